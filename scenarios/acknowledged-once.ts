@@ -1,7 +1,6 @@
 /**
- * The end of the transaction fails. Of the clients that got a success, some retry and some do not. If an operation has
- * no failpoint there, the database rejects each write and each commit in turn: one of them is the end of the
- * transaction.
+ * Makes the commit fail. Some clients that got a success retry, and others do not. If an operation has no failpoint
+ * before its commit, the database rejects each write and each commit in turn.
  */
 
 import type { AttemptPlan, Endpoint, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
@@ -63,8 +62,8 @@ function refusedSteps(context: PlanContext, endpoints: readonly Endpoint[]): rea
     ...endpoints.flatMap((endpoint) =>
       refusedInTurn(context, endpoint, (plans) => untilResponse(plans, []), { word: "once" }),
     ),
-    // These retry at once. Only one endpoint does, because a stored error delays the final response by a whole
-    // retention.
+    // These clients retry at once. Only one endpoint has them, because a stored error delays the final response for the
+    // whole retention period.
     ...endpoints
       .slice(0, 1)
       .flatMap((endpoint) =>

@@ -1,6 +1,6 @@
 /**
- * One operation at a time is sent, retried, and raced. So every call to a dependency can be tied to its operation, even
- * one that carries no marker, key, or id.
+ * Sends, retries, and races one operation at a time. Every call to a dependency can then be attributed to its
+ * operation, even without a marker, key, or id.
  */
 import type { Scenario, Step } from "../harness/model/run/scenario.ts";
 import { copies, times } from "../harness/plan/attempts.ts";

@@ -20,7 +20,7 @@ const RETENTION_MS_MAX = 10_000;
 const KEYS = 3;
 /** The processor stays silent this long after retention, so that the cleanup runs meanwhile. */
 const SILENT_MS = 1_000;
-/** The processor has responded by then. */
+/** Extra time for the processor's late response to arrive. */
 const RESPONDED_MS = 300;
 /** Long enough for a reconciler with backoff. */
 const RECONCILED_MS = 4_000;

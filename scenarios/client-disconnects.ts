@@ -26,7 +26,7 @@ const scenario: Scenario = {
       (attempt, index): AttemptPlan => ({
         ...attempt,
         condition: "slow",
-        // At four moments, from soon after the start to shortly before the response.
+        // Disconnect at four different times, from soon after the start to shortly before the response.
         abortAfterMs: Math.ceil((endpoint.slowMs * (1 + (index % 4))) / 5),
       }),
     );

@@ -12,7 +12,7 @@ import { endpointNeed, needed } from "../harness/plan/need.ts";
 import { PROCESSOR, SHORT_LEASE } from "../harness/plan/needs.ts";
 import { warmUp } from "../harness/plan/warm-up.ts";
 
-/** From the processor's decision to the commit that records it. */
+/** The phases from the processor's decision to the commit that records it. */
 const PHASES = ["downstream-called", "outcome-recorded", "before-completion", "before-commit"];
 const RECONCILING = "reconciling";
 /** A reconciler checks the key within this time after its lease has expired, even one with backoff. */

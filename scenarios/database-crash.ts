@@ -1,6 +1,6 @@
 /**
- * The database crashes and recovers. Some operations were completed before, and one is still running. Of several
- * databases, each first crashes alone.
+ * The database crashes and recovers. Some operations were completed before, and one is still running. If there are
+ * several databases, each first crashes on its own.
  */
 
 import type { FaultStep } from "../harness/model/run/fault.ts";
@@ -68,7 +68,7 @@ function round(context: PlanContext, fault: FaultStep, mark: string): readonly S
     { do: "observe" },
     { do: "persist", attempts: before },
     { do: "send", attempts: before },
-    // This one comes last: its key may stay claimed for longer than the retention of the others.
+    // Retry the running operation last, because its key may stay claimed for longer than the other keys are retained.
     ...(running.length > 0 ? [{ do: "persist", attempts: running } as const] : []),
     { do: "observe" },
   ];

@@ -14,7 +14,7 @@ import { keysAtOnce } from "../harness/plan/sizes.ts";
 import { withTwin } from "../harness/plan/stopping-clients.ts";
 
 const ERRORS = ["serialization-failure", "deadlock", "statement-timeout"] as const;
-/** For each replica: more than an ordinary pool has connections. */
+/** The number of concurrent keys per replica. It exceeds the size of a typical connection pool. */
 const KEYS_PER_POOL = 24;
 const EXHAUSTED_MS = 300;
 

@@ -9,6 +9,7 @@ export default faultsAt({
   cells: databaseLinkCells,
   link: "database",
   together: true,
-  // Where phases come from statements, `fault-after-commit` loses the response of the commit.
+  // Not a core fault if phases are derived from statements, because `fault-after-commit` then drops the commit's
+  // response.
   core: ({ phase }, { seesStatements }) => (phase === "before-commit" && !seesStatements ? [responseLost] : []),
 });

@@ -30,7 +30,8 @@ const scenario: Scenario = {
       const onOneReplica = onReplica(REPLICA, attempts);
       return [
         ...underFaults(processorWill(behaviour, attempts), [{ do: "start", attempts: onOneReplica }, { do: "join" }]),
-        // Many services respond to the decline of a dependency with a 5xx. The report advises against that.
+        // With a dependency, do not wait for a final response. Many services answer its decline with a 5xx, which the
+        // report advises against.
         { do: endpoint.usualCall === undefined ? "persist" : "send", attempts: onOneReplica },
         { do: "send", attempts },
       ];
@@ -43,7 +44,10 @@ const scenario: Scenario = {
   },
 };
 
-/** `${processor}` stores every decline. The client does not see the refusal of a call that follows its response. */
+/**
+ * Whether the response waits for a dependency's call. Only then can a single refusal be tested: `${processor}` stores
+ * every decline, and the client never sees the result of a later call.
+ */
 function waitsForDependency({ calls = [], usualCall }: Endpoint): boolean {
   return calls.some((call) => call.isAwaited && siteOf(call) === usualCall);
 }

@@ -5,9 +5,9 @@ import { times } from "../harness/plan/attempts.ts";
 import { barrierOf } from "../harness/plan/bursts.ts";
 import { furtherEndpoints } from "../harness/plan/further-endpoints.ts";
 
-/** The target executes every operation of such a burst, so there are fewer of these bursts. */
+/** Send one burst per this many rounds, because the target executes every request in it. */
 const ROUNDS_PER_BURST = 10;
-/** Any two of these requests show a target that confuses equal bodies. */
+/** A small burst is enough, because any two requests reveal a target that treats equal bodies as duplicates. */
 const EQUAL_BODIES_MAX = 10;
 
 const scenario: Scenario = {

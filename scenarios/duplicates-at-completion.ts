@@ -13,9 +13,12 @@ import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
 
 /** With more keys the target would be too busy to finish any of them in time. */
 const KEYS = 16;
-/** One round here has as many keys as this many rounds of a plain race, and takes as long as a few of them. */
+/**
+ * One round here replaces this many rounds of an ordinary race. It tests as many keys, and takes only as long as a few
+ * of them.
+ */
 const PLAIN_ROUNDS = 8;
-/** On a busy machine no duplicate of a round may arrive at the right moment. */
+/** Run at least this many rounds, because on a busy machine all duplicates of one round may miss the window. */
 const ROUNDS_MIN = 2;
 /** The duplicates arrive from shortly before the first request can finish until after the last one has. */
 const EARLY_MS = 10;
@@ -36,7 +39,8 @@ const scenario: Scenario = {
   plan(context) {
     const endpoint = needed(slowEndpoint(context));
     const { rounds, callers } = context;
-    // The interleaving scenarios find such a race between two statements deterministically.
+    // A quick run uses fewer keys, because the interleaving scenarios find such a race between statements
+    // deterministically.
     const keys = keysAtOnce(context, context.isCoreOnly ? KEYS / 2 : KEYS, 1 + WAVES);
     const steps = times(Math.max(ROUNDS_MIN, Math.ceil(rounds / PLAIN_ROUNDS)), (round): readonly Step[] => {
       const attempts = slowly(numbered(keys, { operation: `r${round}`, endpoint: endpoint.name, caller: callers[0] }));

@@ -35,12 +35,14 @@ const scenario: Scenario = {
   ],
 };
 
-/** The other faults of a quick run reach only the first write to each route. */
+/** Whether a quick run's other faults miss this call. They reach only the first write to each route. */
 function isLeftOut({ noun, nth }: CallPoint): boolean {
   return noun === "read" || nth > 1;
 }
 
-/** The scenarios of the processor already inject most of these faults at the usual call. */
+/**
+ * Omits most faults at the operation's main call (`usualCall`), because the processor scenarios already inject them.
+ */
 function injectionsOf(context: PlanContext, endpoint: Endpoint): readonly Injection[] {
   const { isCoreOnly, contract, callers } = context;
   return (endpoint.calls ?? []).flatMap((call, index) => {

@@ -9,7 +9,10 @@ import { times } from "../harness/plan/attempts.ts";
 import { endpointNeed } from "../harness/plan/need.ts";
 import { isQuick, repeatsOf } from "../harness/plan/quick-run.ts";
 
-/** A target may treat these as equal to the plain value. Sending each with its own key shows whether it does. */
+/**
+ * The variations that a target may treat as equal to the original value. Sending each with its own key shows whether it
+ * does.
+ */
 const MAY_BE_EQUAL = ["fraction", "case", "accent", "space-after", "space-inside", "longer"];
 
 const scenario: Scenario = {

@@ -26,15 +26,19 @@ const scenario: Scenario = {
   yield: 9,
   faulty: true,
   isLong: true,
-  // Without failpoints, only this reaches the writes between the first and the last one.
+  // Without failpoints, only this scenario reaches the writes between the first and the last.
   isCore: ({ seesStatements, hasSqlite = false }) => seesStatements || hasSqlite,
   needs: [either(REFUSABLE_WRITES, LOCKING_STATEMENTS), SHORT_LEASE],
 
-  /** The twins retry after any response. One endpoint at a time, so that no key outlives its retention. */
+  /**
+   * Each refusal also hits a twin operation that retries even after a success. Endpoints run one at a time, so that no
+   * key outlives its retention.
+   */
   plan(context) {
     return context.endpoints.flatMap((endpoint) => {
       const also = conflictsAt(context, endpoint);
-      // In a quick run they take the place of a twin: the refusal of the first write leaves the least behind.
+      // To make time for these conflicts, a quick run drops the twin of the first write, whose refusal leaves the least
+      // state behind.
       const isShort = context.isCoreOnly && also.length > 0;
       const clientsOf = (attempt: AttemptPlan, moment = 0) => (isShort && moment === 1 ? [attempt] : withTwin(attempt));
       return refusedInTurn(context, endpoint, retried, { clientsOf, also });

@@ -18,7 +18,10 @@ const PAUSED_REPLICA = 0;
 const OTHER_REPLICA = 1;
 /** A pause takes as long as the lease, so each one is used for several keys. */
 const KEYS_PER_PAUSE = 8;
-/** On a busy machine, more racers make the scenario outlast a short retention. */
+/**
+ * The number of concurrent duplicates per key. On a busy machine, more would make the scenario outlast a short
+ * retention.
+ */
 const RACERS_PER_KEY = 3;
 /** Time for the zombie to finish what it still can. */
 const AFTERMATH_MS = 400;

@@ -56,7 +56,8 @@ const scenario: Scenario = {
       { do: "join" },
       { do: "wait", ms: Math.ceil(retentionMs * 0.6) },
       { do: "send", attempts: onEachReplica },
-      // No later than this: a store that counts whole seconds may forget a response up to one second early.
+      // Retry at 90 % of the retention and no later, because a store that counts whole seconds may expire a response up
+      // to one second early.
       { do: "wait", ms: Math.ceil(retentionMs * 0.3) },
       { do: "send", attempts: onEachReplica },
       { do: "wait", ms: Math.ceil(retentionMs * 0.1) + MARGIN_MS },

@@ -27,7 +27,7 @@ const scenario: Scenario = {
     const failing = endpoints.find(({ canFail }) => canFail);
     const burst = (round: number, attempt: AttemptPlan): readonly Step[] => [
       { do: "burst", barrier: barrierOf(context, round), attempts: copies(DUPLICATES, attempt) },
-      // Now all of them find the failure at the same moment.
+      // In the second burst, all duplicates find the state that the failure left.
       { do: "burst", barrier: barrierOf(context, round), attempts: copies(DUPLICATES, attempt), mayMiss: true },
       // The corrected request, with a new key.
       {

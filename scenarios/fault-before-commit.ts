@@ -9,7 +9,7 @@ export default faultsAt({
   phases: ["before-commit"],
   when: "before the commit",
   cells: localCells,
-  // A crash here leaves the same behind as one before the completion.
+  // Skip the crash if `fault-before-completion` covers it, because both crashes leave the same state.
   core: (place, context) =>
     place.endpoint.phases.includes("before-completion") ? [failing] : errorAndOneCrash(place, context),
 });

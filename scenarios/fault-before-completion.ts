@@ -1,4 +1,4 @@
-/** The transaction has written the effect and not yet the completed record, which belongs to it. */
+/** The transaction has written the effect, but has not yet marked the key's record as completed. */
 
 import { errorAndOneCrash } from "../harness/plan/core-faults.ts";
 import { localCells } from "../harness/plan/fault-cells.ts";

@@ -7,7 +7,8 @@ export default faultsAt({
   phases: ["replaying"],
   when: "during a replay",
   cells: localCells,
-  // A replay follows a success. So each operation has an equal one that is never sent again, and shows a loss.
+  // Replays need a retry after a success, which could hide a lost effect. Each operation therefore has a copy that is
+  // sent only once.
   before: (attempts) => [
     { do: "send", attempts: attempts.flatMap((one) => [one, { ...one, operation: `${one.operation}, sent once` }]) },
   ],

@@ -9,8 +9,8 @@ import { need } from "../harness/plan/need.ts";
 import { repeatsOf } from "../harness/plan/quick-run.ts";
 
 /**
- * The target file may name a value, such as `x-replay: force`. Without one, a retry tries those that idempotency layers
- * use.
+ * Values that idempotency layers commonly use. Retries try them unless the target file gives a value, such as
+ * `x-replay: force`.
  */
 const USUAL_VALUES = ["true", "false", "1", "0", "force", "bypass", "skip", "refresh", "new"];
 

@@ -14,11 +14,11 @@ import { keysAtOnce } from "../harness/plan/sizes.ts";
 const HOLDING = "claimed";
 const TAKING_OVER = "taking-over";
 const OLD_REPLICA = 0;
-/** The lease has certainly expired this long after its end. */
+/** The safety margin added when waiting for a lease to expire. */
 const TAKEOVER_MS = 100;
 /**
- * Both count from the end of the lease. The old holder resumes while the retry is held at its takeover, and finishes
- * before the retry continues.
+ * Both delays count from the end of the lease. The old holder resumes while the retry is paused at its takeover, and
+ * finishes before the retry continues.
  */
 const OLD_GOES_ON_MS = 600;
 const NEW_IS_HELD_MS = 900;

@@ -15,7 +15,7 @@ import { warmUp } from "../harness/plan/warm-up.ts";
 
 const KILLED_REPLICA = 0;
 const KEYS_PER_KILL = 6;
-/** The operations of the client whose last response starts the kill. */
+/** The number of operations that the leading client completes before the kill. */
 const LEAD = 2;
 
 /** The broker, and not the sender, chooses the replica of a message. */

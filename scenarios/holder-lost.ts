@@ -29,14 +29,15 @@ const scenario: Scenario = {
   exercises: ["every-key-resolves", "unrelated-keys-are-unaffected", "at-most-one-effect"],
   faulty: true,
   isLong: true,
-  // Otherwise `expired-lease` freezes a holder.
+  // A quick run needs this scenario only without a slow endpoint. With one, `expired-lease` already pauses a holder.
   isCore: (context) => slowEndpoint(context) === null,
   needs: [failpoint([PHASE]), PAUSE, TWO_REPLICAS, SHORT_LEASE],
 
   plan(context) {
     const place = needed(placesAt(context, [PHASE])[0]);
     const plain = { endpoint: place.endpoint.name, caller: context.callers[0] };
-    // Only a later attempt shows what a frozen holder did when it resumed. The client of the killed one stops.
+    // The paused operation is sent again after its success, to show what its holder did on resuming. The killed
+    // operation's client stops at its success.
     const frozen = { ...plain, operation: "frozen", ...(context.canKill && { stopsAtSuccess: false }) };
     const killed = { ...plain, operation: "killed" };
     const unrelated = numbered(keysAtOnce(context, UNRELATED), {

@@ -1,4 +1,4 @@
-/** The team's own test is recorded. Each request that writes is sent again, on the state that it was made for. */
+/** Records the user's own test, and replays each request that writes on the state in which it was recorded. */
 
 import type { Scenario } from "../harness/model/run/scenario.ts";
 import { groupNeed, groupSteps } from "../harness/plan/trials/related.ts";

@@ -14,7 +14,7 @@ import { FAILURE, SHORT_LEASE, TAKEOVER } from "../harness/plan/needs.ts";
 
 const PHASE = "claimed";
 const HOLDER_REPLICA = 0;
-/** The lease has certainly expired this long after its end. */
+/** The safety margin added when waiting for a lease to expire. */
 const TAKEOVER_MS = 100;
 /**
  * The old holder is delayed this much longer than the lease, so that the other attempt has finished before it fails.

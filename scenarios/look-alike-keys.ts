@@ -1,4 +1,4 @@
-/** Keys that a careless store confuses, because it ignores case, cuts long keys, or compares only their beginning. */
+/** Sends keys that collide in a store that ignores case, truncates long keys, or compares only a prefix. */
 
 import type { AttemptPlan, PlanContext, Scenario } from "../harness/model/run/scenario.ts";
 import { bodyOf, keyOf, UNIQUE } from "../harness/plan/keys.ts";
@@ -40,7 +40,10 @@ function similarKeys(context: PlanContext): readonly string[] {
   ];
 }
 
-/** A service that refuses the longer keys may still cut the shorter ones. A provider takes 255 characters, with a prefix. */
+/**
+ * Two key lengths, because a service that refuses the longer keys may still truncate the shorter ones. Both leave room
+ * for a prefix within a provider's limit of 255 characters.
+ */
 const LONG_KEYS = [64, 200];
 
 /**
@@ -67,12 +70,12 @@ function longKeys(context: PlanContext): readonly AttemptPlan[] {
   );
 }
 
-/** `UNIQUE` is a placeholder with another length than the text that replaces it. */
+/** Pads a key so that it has `length` characters after the placeholder `UNIQUE` is replaced. */
 function padded(unique: string, length: number): string {
   return unique.padEnd(length - UNIQUE_CHARACTERS + UNIQUE.length, "x");
 }
 
-/** `runner/sending/operation-names.ts` makes texts of this length. */
+/** The length of the text that `runner/sending/operation-names.ts` substitutes for `UNIQUE`. */
 const UNIQUE_CHARACTERS = 12;
 
 function ownKey({ contract }: PlanContext, name: string): string {

@@ -33,7 +33,7 @@ const scenario: Scenario = {
       const racing = attemptsOf(`s${sample}-race`);
       return [
         { do: "send", attempts: [...attemptsOf(`s${sample}`), ...attemptsOf(`s${sample}`)] },
-        // If a new token revokes the old one, the two cannot race.
+        // The burst may miss, because two tokens cannot race if the new one revokes the old one.
         { do: "burst", barrier: barrierOf(context, sample), mayMiss: true, attempts: racing },
         { do: "send", attempts: racing },
       ];

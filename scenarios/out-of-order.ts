@@ -1,8 +1,9 @@
 /**
- * Nothing keeps messages in their order: a message that failed comes after later ones, and several senders overtake each other. A
- * receiver that stores what each event says lets an old state overwrite a new one. The groups of `related` show that.
+ * Messages can arrive out of order, because failed messages are redelivered late and senders run concurrently. A
+ * receiver that stores each event's state then overwrites new state with old. The `related` groups test this.
  *
- * Unrelated messages show less: that a receiver which remembers only the newest message forgets the older ones.
+ * With unrelated messages, the scenario can only find a receiver that remembers the newest message and forgets older
+ * ones.
  */
 
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
@@ -11,7 +12,7 @@ import { DELIVERIES } from "../harness/plan/needs.ts";
 import { groupNeed, groupSteps } from "../harness/plan/trials/related.ts";
 
 const MESSAGES = 4;
-/** Between the times at which two messages were signed. */
+/** The interval between the signature timestamps of two messages. */
 const APART_MS = 10_000;
 
 const scenario: Scenario = {

@@ -7,7 +7,7 @@ import type { AttemptPlan, Endpoint, PlanContext, Scenario, Step } from "../harn
 import { abortedAfter, numbered } from "../harness/plan/attempts.ts";
 import { DELIVERIES } from "../harness/plan/needs.ts";
 
-/** The others must be processed before the broker gives up the message that fails. */
+/** The other messages must be processed before the broker gives up on the failing message. */
 const CLIENT_TIMEOUT_MS = { others: 5_000, poison: 6_000 };
 
 const scenario: Scenario = {
@@ -27,7 +27,7 @@ const scenario: Scenario = {
 
 function oneEndpoint({ callers, replicas, samples }: PlanContext, { name, delivery }: Endpoint): readonly Step[] {
   const plain = { endpoint: name, caller: callers[0] };
-  // One for each replica, because a replica that is free could process the others.
+  // Send one poison message per replica, because a free replica could process the other messages.
   const poison = numbered(replicas, { ...plain, operation: `${name}-poison` }).map(
     (attempt): AttemptPlan => ({ ...attempt, payload: { kind: "invalid" }, condition: "fails" }),
   );
@@ -40,7 +40,7 @@ function oneEndpoint({ callers, replicas, samples }: PlanContext, { name, delive
       { do: "observe" },
     ];
   }
-  // The sender of a webhook repeats it by itself.
+  // Webhooks have no broker, so resend the poison messages as their sender would.
   return [...others.map((other): Step => ({ do: "send", attempts: [...poison, other] })), { do: "observe" }];
 }
 

@@ -7,7 +7,7 @@ import { CALLS } from "../harness/plan/needs.ts";
 const THROTTLED = { do: "throttle-before" } as const;
 const ONCE: CallFault = { name: "429", behaviours: [THROTTLED] };
 const BUSY: CallFault = { name: "503", behaviours: [{ do: "busy-before" }] };
-/** More often than a usual loop of retries tries. */
+/** Throttles more times than a typical retry loop retries. */
 const LASTING: CallFault = { name: "429 four times", behaviours: Array(4).fill(THROTTLED) };
 const LIMIT_OVER_MS = PROVIDER_RETRY_AFTER_S * 1000 + 500;
 
@@ -34,13 +34,16 @@ const scenario: Scenario = {
   },
 };
 
-/** A job may wait much longer after each failure, so it is refused only once. Calls without a name take turns. */
+/**
+ * A background job's call is refused only once, because its backoff may be long. Calls that do not identify their
+ * operation must fail one at a time, so a quick run tests fewer of them.
+ */
 function faultsAt({ noun, nth, of, isNamed, isAwaited }: CallPoint, { isCoreOnly }: PlanContext): readonly CallFault[] {
   if (isCoreOnly && !isNamed) return nth === of && noun !== "read" ? [ONCE] : [];
   return noun === "read" ? [ONCE] : [ONCE, BUSY, ...(isAwaited ? [LASTING] : [])];
 }
 
-/** Their success shows that the service does not hold back all calls, as a circuit breaker would. */
+/** Sends new operations. Their success shows that the service is not blocking all calls, as a circuit breaker would. */
 function newOperations({ endpoints, callers }: PlanContext): readonly Step[] {
   const attempts = endpoints
     .filter(({ callPoints = [] }) => callPoints.some(({ isAwaited }) => isAwaited))

@@ -1,4 +1,7 @@
-/** Two guests book the last seat, or two withdrawals meet one balance. Each request is new, so nothing marks one as a repeat. */
+/**
+ * Different requests compete, as when two guests book the last seat or two withdrawals use the same balance. Neither
+ * request is a retry of the other.
+ */
 
 import type { Scenario } from "../harness/model/run/scenario.ts";
 import { groupNeed, groupSteps } from "../harness/plan/trials/related.ts";

@@ -70,7 +70,10 @@ const scenario: Scenario = {
   },
 };
 
-/** Every other operation is charged. The target cannot tell, because the processor is silent either way. */
+/**
+ * The processor charges every second operation. The target cannot tell which, because it gets no response in either
+ * case.
+ */
 function silences(attempts: readonly AttemptPlan[]): readonly FaultStep[] {
   return attempts.flatMap((attempt, index) =>
     processorWill({ do: index % 2 === 0 ? "stall-after" : "stall-before" }, [attempt]),

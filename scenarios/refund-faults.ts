@@ -53,7 +53,10 @@ function repeats(context: PlanContext, endpoint: Endpoint): readonly Step[] {
   ];
 }
 
-/** A client that has its final refusal stops. Its retry could make the refund that the service has lost. */
+/**
+ * Only the twin operations retry after their final refusal, because a retry could make the missing refund and hide its
+ * loss.
+ */
 function faults(context: PlanContext, endpoint: Endpoint): readonly Step[] {
   const own: PlanContext = { ...context, endpoints: [{ ...endpoint, callPoints: undoPointsOf(endpoint) }] };
   const faultsAt = ({ isNamed }: CallPoint) => [FAILS, TIMES_OUT, ...(isNamed || !context.isCoreOnly ? OTHERS : [])];

@@ -41,7 +41,7 @@ const scenario: Scenario = {
       .flatMap((kill) => stepsOf(context, kill)),
 };
 
-/** Right before the refund, the service has written the most, and has the most to lose. */
+/** Always includes a kill right before the refund, where the service has written the most and has the most to lose. */
 function killsOf(context: PlanContext): readonly Kill[] {
   return compensatedEndpoints(context).flatMap((endpoint) =>
     (endpoint.compensation?.undoings ?? []).flatMap(({ charge, undo }): readonly Kill[] => {
@@ -62,7 +62,7 @@ function stepsOf(context: PlanContext, { endpoint, point, position }: Kill): rea
   const { operation } = attempt;
   const at = { operation, endpoint: endpoint.name, phase, pass: 1 };
   const kill: FaultStep = { fault: point.isAwaited ? "kill-replica" : "kill-worker", at };
-  // The call that shows the moment has left the process already, and must not arrive.
+  // Drop the call that triggers the kill. It has already left the process, but must not take effect.
   const dropped: FaultStep = {
     fault: "processor",
     operation,

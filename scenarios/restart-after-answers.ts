@@ -17,10 +17,11 @@ const scenario: Scenario = {
 
   plan(context) {
     const { callers, endpoints, replicas, samples } = context;
-    // A restart is the slowest step of a run, and the faults after the commit kill a replica too.
+    // A quick run skips the kill if `fault-after-commit` already kills a replica, because a restart is the slowest step
+    // of a run.
     const skipsKill = context.isCoreOnly && replicas > 1 && everyPlaceAt(context, ["committed"]).length > 0;
     const numbers = skipsKill ? [2] : times(replicas, (number) => number);
-    // Of two clients, one stops at its success and one retries after the restart.
+    // Use at least two clients, so that one stops at its success and one retries after the restart.
     const attemptsOf = (number: number): readonly AttemptPlan[] =>
       endpoints.flatMap(({ name }) =>
         numbered(Math.max(2, Math.ceil(samples / replicas)), {
@@ -32,7 +33,7 @@ const scenario: Scenario = {
     // The clients retry after each restart: on a busy machine, several restarts can outlast a short retention.
     const restarts = numbers.map((number): readonly Step[] => {
       const attempts = onReplica(number - 1, attemptsOf(number));
-      // Some are killed: a process that saves its state only when it is asked to end loses it then.
+      // Kill every second replica, to find services that save their state only on a graceful shutdown.
       const fault = number % 2 === 1 ? "kill-replica" : "stop-replica";
       return [
         { do: "persist", attempts },

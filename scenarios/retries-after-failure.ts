@@ -39,7 +39,7 @@ const scenario: Scenario = {
           context,
           endpoints.find(({ writesNothing }) => !writesNothing) ?? endpoints[0],
           (attempts) => retriedAtOnce(context, round, attempts),
-          // `each-write-refused` has the clients that continue after these faults.
+          // These clients stop at their success, because `each-write-refused` covers clients that continue.
           { word: `refused in round ${round}`, clientsOf: (attempt) => [{ ...attempt, stopsAtSuccess: true }] },
         ),
       ).flat();

@@ -32,7 +32,8 @@ const scenario: Scenario = {
     );
     const [caller] = callers;
     const others = endpoints.map(({ name: endpoint }) => ({ operation: `${endpoint}-between`, endpoint, caller }));
-    // The later samples of a single operation are such requests already.
+    // Send new requests before the concurrent retries. With a single endpoint, its later samples already serve that
+    // purpose.
     const between: readonly Step[] =
       endpoints.length === 1 && inTurn.length > 1 ? [] : [{ do: "send", attempts: others }];
     // Reading a stored response needs no lock, so these retries must not block each other.

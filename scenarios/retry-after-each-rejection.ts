@@ -1,4 +1,4 @@
-/** After each kind of rejection with its key, the original response must still be there. */
+/** Checks that the original response is still replayed after each kind of rejected request with the same key. */
 
 import type { AttemptPlan, Endpoint, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { copies, times } from "../harness/plan/attempts.ts";

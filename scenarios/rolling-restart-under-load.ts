@@ -11,7 +11,7 @@ import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
 
 /** New operations for each replica that restarts. */
 const KEYS_PER_WAVE = 16;
-/** A replica is away for this long. */
+/** How long a replica stays down. */
 const AWAY_MS = 100;
 
 const scenario: Scenario = {

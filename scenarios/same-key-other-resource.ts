@@ -28,7 +28,8 @@ const scenario: Scenario = {
       .filter(({ hasSetup }) => hasSetup)
       .flatMap(({ name: endpoint, canShareText }): readonly Step[] => [
         ...rivalsInTurnAndRacing(context, (name) => rivals(endpoint, name)),
-        // Different markers would hide a fingerprint that has the body, but not the id in the path.
+        // Also send identical bodies. Different markers would hide a fingerprint that covers the body but not the id in
+        // the path.
         ...(canShareText
           ? [{ do: "send", attempts: rivals(endpoint, "equal", { payload: SHARED_TEXT }) } as const]
           : []),

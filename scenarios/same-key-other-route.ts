@@ -41,13 +41,16 @@ const scenario: Scenario = {
   },
 };
 
-/** An inbox that endpoints share makes the second one skip an event that only the first has seen. */
+/**
+ * Sends one event to two endpoints. If they share an inbox table, the second may skip an event that only the first has
+ * handled.
+ */
 function fanOut(context: PlanContext): Plan {
   const steps = context.endpoints.flatMap(({ name, subscribers = [] }) =>
     subscribers.map((subscriber) => afterSubscriber(context, name, subscriber)),
   );
   if (steps.length === 0) return { skip: "the target file names no two endpoints that can get the same event" };
-  // Endpoints that refuse each other's events are correct, and leave only this event to judge.
+  // Add an ordinary event, so that there is something to judge if the endpoints correctly refuse each other's events.
   const control = { operation: "control", endpoint: context.endpoints[0].name, caller: context.callers[0] };
   return [...steps, { do: "send", attempts: [control] }];
 }

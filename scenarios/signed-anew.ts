@@ -7,7 +7,7 @@ import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.
 import { times } from "../harness/plan/attempts.ts";
 import { endpointNeed } from "../harness/plan/need.ts";
 
-/** Receivers accept signatures for five minutes. */
+/** The age of an expired signature. Receivers accept signatures for five minutes. */
 const EXPIRED_MS = 600_000;
 
 const scenario: Scenario = {

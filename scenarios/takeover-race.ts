@@ -74,8 +74,8 @@ function killedHolders(attempts: readonly AttemptPlan[], slowMs: number, leaseMs
       do: "during",
       fault: { fault: "kill-replica", replica: KILLED_REPLICA },
       steps: [
-        // The other replica tells these requests to wait. The restart may take longer than the lease, and then no later
-        // request would show that the keys were held.
+        // Show now that the keys are held: the other replica tells these requests to wait. Later may be too late,
+        // because the restart can outlast the lease.
         { do: "burst", barrier: "last-body-byte", mayMiss: true, attempts: onReplica(OTHER_REPLICA, attempts) },
         { do: "join" },
       ],
@@ -85,7 +85,7 @@ function killedHolders(attempts: readonly AttemptPlan[], slowMs: number, leaseMs
   ];
 }
 
-/** `leftMs`: until the leases expire. */
+/** `leftMs` is the time until the leases expire. */
 function race(attempts: readonly AttemptPlan[], leftMs: number): readonly Step[] {
   const racers = attempts.flatMap((attempt) => copies(RACERS_PER_KEY, attempt));
   return [

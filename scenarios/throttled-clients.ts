@@ -17,7 +17,7 @@ const scenario: Scenario = {
   requirement: "A rate-limited client that waits for Retry-After gets a normal response, and not a stored 429",
   exercises: ["every-key-resolves", "acknowledged-effect-exists"],
   yield: 15,
-  // The rate limit would refuse the requests of other scenarios too.
+  // Run in isolation, because the rate limit would also refuse the requests of other scenarios.
   faulty: true,
 
   plan(context) {

@@ -1,4 +1,4 @@
-/** The process that runs a job is killed between any two of its steps that outlive it, and is started again. */
+/** Kills and restarts the process that runs a job, between each two of the job's durable steps. */
 import type { Scenario } from "../harness/model/run/scenario.ts";
 import { lateCallPhases, phasesAt, spread, WORK, workPlan } from "../harness/plan/work-faults.ts";
 
@@ -21,7 +21,8 @@ const scenario: Scenario = {
     return workPlan(
       context,
       ({ steps }, endpoint) => {
-        // The job has been taken by then, also from a queue that Idemproof does not see.
+        // Find the job's first statement. By then the worker has taken the job, even from a queue that Idemproof cannot
+        // observe.
         const first = steps.findIndex(({ isPoll, isCommit }) => !isPoll && !isCommit);
         const taken = steps.slice(0, first).some(({ isPublished }) => isPublished) ? -1 : first;
         const statements = [

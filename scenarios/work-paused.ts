@@ -35,12 +35,12 @@ const scenario: Scenario = {
     return workPlan(
       context,
       ({ steps }) => {
-        // After a read, the worker acts on what it has read. After a commit, it holds no lock that stops the other.
+        // Pause after reads, whose results then become stale, and after commits, when no lock blocks the other worker.
         const last = steps.findLastIndex(({ isPublished }) => isPublished);
         const phases = phasesAt("after", "work", steps, (step, index) => {
           return step.hasRival && index < last && (step.isPublished || step.isRead);
         });
-        // `work-two-workers` holds a worker after its poll too.
+        // A quick run skips the polls, because `work-two-workers` already pauses a worker there.
         const polls = context.isCoreOnly
           ? phasesAt("after", "work", steps, ({ isPoll, isRead }) => isPoll && isRead)
           : [];

@@ -1,14 +1,17 @@
 /**
- * A job that is enqueued outside the request's transaction can run before its row exists, or without it. So each commit of
- * the request is held until a worker has had its chance, and then each is refused.
+ * A job that is enqueued outside the request's transaction can run before its row exists, or without it. This scenario
+ * delays each commit of the request long enough for a worker to start, and then refuses each commit.
  */
 import type { Scenario } from "../harness/model/run/scenario.ts";
 import { quietMsOf } from "../harness/model/run/work.ts";
 import { phasesAt, spread, WORK, workPlan } from "../harness/plan/work-faults.ts";
 
-/** A longer commit would make the request time out. */
+/** The maximum delay of a commit. A longer delay would make the request time out. */
 const HOLD_MS_MAX = 3_500;
-/** Both samples may have come just before a poll, so their delay can be shorter than the time between two polls. */
+/**
+ * The minimum delay of a commit. The measured job delay can be shorter than the polling interval, if both sample
+ * requests came right before a poll.
+ */
 const HOLD_MS_MIN = 800;
 const COMMITS_MAX = { quick: 3, usual: 8 };
 
@@ -38,7 +41,8 @@ const scenario: Scenario = {
         const all = phasesAt("before", "commit", work.commits, () => true);
         return [
           ...spread(commits, most).map((phase) => ({ phase, fault: slow })),
-          // A relay that reads on from the last id it has seen skips a row that commits after a later one.
+          // Let a later operation commit first. An outbox relay that resumes from the highest id it has seen then skips
+          // the delayed row.
           ...commits.slice(-1).map((phase) => ({ phase, fault: slow, isOvertaken: true as const })),
           ...spread(all, most).map((phase) => ({ phase, fault: { fault: "commit-refused" } as const })),
         ];

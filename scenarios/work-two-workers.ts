@@ -1,6 +1,6 @@
 /**
- * Two pollers meet at one job. The first has found it, and its response is held until the second has had its chance. No
- * lease can end meanwhile, because the first has not published a claim yet.
+ * Two polling workers find the same job. The first worker's query result is delayed until the second has had time to
+ * poll. No lease can expire meanwhile, because the first has not committed a claim yet.
  */
 import type { Scenario } from "../harness/model/run/scenario.ts";
 import { quietMsOf } from "../harness/model/run/work.ts";

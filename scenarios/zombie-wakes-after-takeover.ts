@@ -1,7 +1,7 @@
 /**
- * A holder is stopped exactly at a phase and its replica is frozen. The lease expires and another attempt takes the key
- * over. Then the old holder wakes up and continues with its next step. The next step differs from phase to phase, and
- * none of them may do anything now. `expired-lease` does the same for targets without failpoints.
+ * A key's holder is stopped at a phase, and its replica is paused. The lease expires, and another attempt takes over
+ * the key. The old holder then resumes, and its next step must have no effect, whatever the phase. `expired-lease`
+ * tests the same for targets without failpoints.
  */
 
 import { assumedLeaseMs } from "../harness/model/run/retry-policy.ts";
@@ -50,7 +50,7 @@ function onePause(context: PlanContext, places: readonly Place[]): readonly Step
   const leaseMs = assumedLeaseMs(context.contract);
   const fired = places.flatMap(({ endpoint: { name }, phase }) => {
     const first = { operation: `${name} ${phase}`, endpoint: name, caller: context.callers[0] };
-    // At a later phase, the first holder may have locks that would keep a twin from it.
+    // Add a twin operation only at the first phase. At later phases, the first holder's locks could block the twin.
     const hasTwin = phase === "claimed" && (forCalls(context).inFlightMax ?? Infinity) >= 2 * places.length;
     return (hasTwin ? withTwin(first) : [first]).map((attempt) => ({ phase, attempt }));
   });

@@ -19,11 +19,11 @@ const BEFORE_CALL = ["claimed", "intent-recorded"];
 const AFTER_CALL = "downstream-called";
 const OLD_REPLICA = 0;
 const NEW_REPLICA = 1;
-/** The lease has certainly expired this long after its end. */
+/** The safety margin added when waiting for a lease to expire. */
 const TAKEOVER_MS = 100;
 /**
- * In leases. The old holder continues in the middle of the new lease, and the new holder is delayed for almost all of
- * it.
+ * Delays as multiples of the lease. The old holder resumes during the new lease, and the new holder is delayed for
+ * almost all of that lease.
  */
 const OLD_DELAY_LEASES = 1.75;
 const NEW_DELAY_LEASES = 0.9;

@@ -1,6 +1,6 @@
 /**
- * A duplicate in flight is 422 or 409 with the error code 704. Every response repeats the header of the key, so it
- * marks no replay. Keys are kept for 7 to 14 days.
+ * A duplicate of a running request gets 422 or 409 with error code 704. Every response echoes the key header, so that
+ * header does not identify a replay. Keys are kept for 7 to 14 days.
  */
 import { profile } from "./profile.ts";
 

@@ -1,6 +1,6 @@
 /**
- * A replay is 200 and marked. Keys have at most 36 characters, so Idemproof sends nothing but UUIDs. They never expire,
- * which is a year here.
+ * A replay has status 200 and a marker header. Keys have at most 36 characters, so Idemproof sends only UUIDs. Keys
+ * never expire, which this profile models as one year.
  */
 import { profile } from "./profile.ts";
 

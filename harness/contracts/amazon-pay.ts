@@ -1,6 +1,6 @@
 /**
- * The key has at most 32 characters, so Idemproof sends UUIDs without their dashes. Responses are kept permanently,
- * which is a year here. Each merchant has its own keys.
+ * A key has at most 32 characters, so Idemproof sends UUIDs without dashes. Responses are kept permanently, which this
+ * profile models as one year. Each merchant has its own keys.
  */
 import { profile } from "./profile.ts";
 

@@ -1,6 +1,6 @@
 /**
- * A retry gets 201 with the first response, and 409 while the first request is in progress. Nothing is said of another
- * payload.
+ * A retry gets 201 with the first response, or 409 while the first request is in progress. The response to a different
+ * payload is undocumented.
  */
 import { profile } from "./profile.ts";
 

@@ -1,7 +1,7 @@
 /**
- * The expired IETF draft. The key is a string of a structured field, so it is in quotes (section 2.1). 400, 422, and
- * 409 are a SHOULD (section 2.7), and a target may compare payloads or not (section 2.4). The draft leaves lease,
- * retention, scope, and stored errors to the resource.
+ * The expired IETF draft. The key is a structured field string, so it is quoted (section 2.1). The statuses 400, 422,
+ * and 409 are a SHOULD (section 2.7), and comparing payloads is optional (section 2.4). The draft leaves lease,
+ * retention, scope, and stored errors to each resource.
  */
 import { profile } from "./profile.ts";
 

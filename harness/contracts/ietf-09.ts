@@ -1,7 +1,7 @@
 /**
- * The draft of November 2026. Two keys match only if they are exactly equal. A target without fingerprints takes a used
- * key for a duplicate, whatever the payload. A retry gets a response that is consistent with the completed operation,
- * and no longer the same bytes. As in version 07, the statuses 400, 409, and 422 are a SHOULD.
+ * The draft of November 2026. Keys match only if they are exactly equal. A target without fingerprints treats any
+ * request with a used key as a duplicate. A retry's response must be consistent with the completed operation, but need
+ * not have the same bytes. As in version 07, the statuses 400, 409, and 422 are a SHOULD.
  */
 import { profile } from "./profile.ts";
 

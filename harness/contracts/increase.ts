@@ -1,5 +1,6 @@
 /**
- * A key creates at most one object. The same arguments get that object again, others a 409 that names it.
+ * A key creates at most one object. A retry with the same arguments gets that object. Different arguments get a 409
+ * that names it.
  */
 import { profile } from "./profile.ts";
 

@@ -1,6 +1,4 @@
-/**
- * Keeps successes only. The key belongs to the API key of the caller and does not depend on the route.
- */
+/** Stores only successful responses. An idempotency key is scoped to the caller's API key, not to the route. */
 import { profile } from "./profile.ts";
 
 export const modernTreasury = profile({

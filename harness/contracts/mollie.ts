@@ -1,4 +1,4 @@
-/** Keeps a key for one hour; another payload or another endpoint is 400. */
+/** Keeps a key for one hour. Reusing it with a different payload or endpoint gets 400. */
 import { profile } from "./profile.ts";
 
 export const mollie = profile({

@@ -1,4 +1,4 @@
-/** The project's own profile: the whole lifecycle of the reference target, every promise spelled out. */
+/** Idemproof's own profile. It specifies every promise of the key lifecycle that the reference target implements. */
 import { profile } from "./profile.ts";
 
 export const strict = profile({

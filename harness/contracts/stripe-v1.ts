@@ -1,6 +1,6 @@
 /**
- * Stores what an endpoint responded once it began to execute: usually a 500 too, and a 400 that the endpoint itself
- * gave. Parameters that fail before that leave the key free (https://docs.stripe.com/error-low-level).
+ * Stripe stores the response once an endpoint starts executing, usually including a 500 or the endpoint's own 400. If
+ * parameter validation fails before that, the key stays free (https://docs.stripe.com/error-low-level).
  */
 import { profile } from "./profile.ts";
 

@@ -1,6 +1,6 @@
 /**
- * The opposite of v1 after a failure: a retry runs failed work again and gets an updated response. A success is not
- * repeated. Keys count for POST and DELETE.
+ * Unlike in v1, a retry runs failed work again and gets an updated response. Successful work is not repeated. Keys
+ * apply to POST and DELETE.
  */
 import { profile } from "./profile.ts";
 

@@ -1,5 +1,6 @@
 /**
- * The page says that another payload gets an error, and not which one. It does not show what a retry gets.
+ * The documentation says that a different payload gets an error, but not which one. It does not show the response to a
+ * retry.
  */
 import { profile } from "./profile.ts";
 

@@ -1,6 +1,6 @@
 /**
- * What a sender of webhooks may expect of a receiver: any 2xx acknowledges the message, and nothing else is promised. Harm is
- * judged all the same, so a message must take effect once.
+ * What a webhook sender may expect of a receiver: any 2xx acknowledges the message, and nothing else is promised. Harm
+ * is still checked, so a message must take effect once.
  */
 
 import { ACKNOWLEDGED } from "../model/target/delivery.ts";

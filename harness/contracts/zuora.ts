@@ -1,4 +1,4 @@
-/** Repeats status, headers, and body of every first response, errors included. Keys count for POST and PATCH. */
+/** Replays the status, headers, and body of every first response, including errors. Keys apply to POST and PATCH. */
 import { profile } from "./profile.ts";
 
 export const zuora = profile({

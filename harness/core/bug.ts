@@ -8,7 +8,10 @@ const crash = new AbortController();
 let hasReportsToWrite = false;
 let hide = (text: string): string => text;
 
-/** The module that keeps the secrets calls it when it is loaded. Until then there is no secret to hide. */
+/**
+ * Registers the function that redacts secrets. The secrets module calls this when it loads; before that, there are no
+ * secrets to hide.
+ */
 export function hideInBugs(withoutSecrets: (text: string) => string): void {
   hide = withoutSecrets;
 }
@@ -19,15 +22,15 @@ export function bugText(error: unknown): string {
   return hide(`this is a bug in Idemproof, please report it: ${messageOf(error)}${stack}`);
 }
 
-/** Also gets unhandled rejections, whatever `--unhandled-rejections` says. */
+/** Calls `listener` for uncaught exceptions and unhandled rejections, regardless of `--unhandled-rejections`. */
 export function onUncaught(listener: (error: unknown) => void): void {
   const onError = (error: unknown): void => {
     if (!hasReportsToWrite) listener(error);
     else if (!crashed.aborted) {
-      // Node.js may print a rejection as a warning too, with its secrets.
+      // Silence warnings, because Node.js may also print the rejection as a warning, without redacting secrets.
       process.removeAllListeners("warning");
       setTimeout(listener, WIND_DOWN_MS, error).unref();
-      // A plain error is reported as a bug, whatever was thrown.
+      // Wrap the thrown value in a plain `Error`, so that it is always reported as a bug.
       crash.abort(Object.assign(new Error(messageOf(error)), { stack: error instanceof Error ? error.stack : "" }));
     }
   };

@@ -1,4 +1,7 @@
-/** The bytes of a stream that wait for the rest of their message. A long message costs one copy, however it was cut. */
+/**
+ * Buffers the bytes of a stream until a whole message has arrived. A long message is copied once, however many chunks
+ * it has.
+ */
 export class ByteQueue {
   #chunks: Buffer[] = [];
   #length = 0;
@@ -12,14 +15,14 @@ export class ByteQueue {
     this.#length += bytes.length;
   }
 
-  /** Begins with the first `count` bytes, and may have more. Null: they have not arrived yet. */
+  /** Returns at least the first `count` bytes without removing them, or null if they have not arrived yet. */
   peek(count: number): Buffer | null {
     if (this.#length < count) return null;
     if ((this.#chunks[0]?.length ?? 0) < count) this.#chunks = [Buffer.concat(this.#chunks)];
     return this.#chunks[0] ?? null;
   }
 
-  /** Removes the first `count` bytes. Null: they have not arrived yet. */
+  /** Removes and returns the first `count` bytes. Returns null if they have not arrived yet. */
   take(count: number): Buffer | null {
     const first = this.peek(count);
     if (first === null) return null;

@@ -1,4 +1,4 @@
-/** Reads a time with its units, as people type it: `250ms`, `2s`, `1m30s`, `1.5 min`, `24 hours`, `7d`. */
+/** Parses durations such as `250ms`, `2s`, `1m30s`, `1.5 min`, `24 hours`, and `7d`. */
 
 const UNITS: readonly (readonly [names: string, ms: number])[] = [
   ["ms|msecs?|milliseconds?", 1],
@@ -9,10 +9,10 @@ const UNITS: readonly (readonly [names: string, ms: number])[] = [
   ["w|weeks?", 604_800_000],
 ];
 
-/** For the published schemas, as a pattern in lower case. */
+/** A lower-case pattern that matches all unit names, for the published schemas. */
 export const DURATION_UNITS = UNITS.map(([names]) => names).join("|");
 
-/** Null: the text is not a time, or a number in it has no unit. */
+/** Returns null if the text is not a duration, or if a number in it has no unit. */
 export function msWithUnit(text: string): number | null {
   const plain = text
     .trim()
@@ -21,7 +21,7 @@ export function msWithUnit(text: string): number | null {
   const parts = [...plain.matchAll(/(\d*\.\d+|\d+)\s*([a-z]+)\s*/gy)];
   if (parts.length === 0 || parts.map(([part]) => part).join("") !== plain) return null;
   const ms = parts.reduce((sum, [, amount, unit = ""]) => sum + Number(amount) * msOfUnit(unit), 0);
-  // Removes the error of floating point, as in 1.1 * 1000.
+  // Round away floating-point errors from the multiplication.
   return Number.isFinite(ms) ? Number(ms.toFixed(6)) : null;
 }
 

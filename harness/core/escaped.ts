@@ -1,4 +1,6 @@
-/** Makes foreign text safe to print: it cannot start a line, move the cursor, or give a command to a CI server. */
+/**
+ * Makes untrusted text safe to print: it cannot start a new line, move the cursor, or issue a command to a CI server.
+ */
 
 const CONTROL = /[\p{Cc}\p{Cs}\p{Bidi_Control}\u2028\u2029\ufffe\uffff]/gu;
 /** GitHub obeys `::error::` at the start of a line, and `##[error]` anywhere. Azure and TeamCity have `##name[`. */
@@ -20,7 +22,7 @@ export function escapedCommand(command: string): string {
   let start = "";
   const line = command.replace(/\\.|"[^"]*"|'[^']*'/g, (word) => {
     if (!word.startsWith("'") || escaped(word) === word) return word;
-    // The shell drops line breaks at the end of what a command prints.
+    // Append trailing line breaks separately, because the shell's command substitution strips them.
     const text = word.slice(1, -1).replace(/\n+$/, "");
     const breaks = "${nl%.}".repeat(word.length - 2 - text.length);
     if (breaks !== "") start = "nl=$(printf '\\n.'); ";

@@ -10,30 +10,35 @@ export type FailureCode =
   | "usage"
   /** The target, the database, or another server does not start or does not respond. */
   | "not-ready"
-  /** Only some targets need the missing part. The run skips this target and says so. */
+  /** An optional prerequisite is missing. The run skips the target that needs it, and says so. */
   | "unavailable"
   /** A server that was running has gone. */
   | "target-lost";
 
 /** Where the service itself has failed. */
 export interface ServiceTrouble {
-  /** `step`: a command such as `start.migrate`. */
+  /** `step` means a setup command, such as `start.migrate`. */
   readonly at: "step" | "start" | "request";
   /** The replica that did not start. */
   readonly replica?: number;
-  /** It was still running when its time to start was over. */
+  /** Whether the process was still running when its start timeout expired. */
   readonly isLate?: boolean;
 }
 
 /** The response that a request got in place of a success. */
 export interface Refusal {
-  /** 0: there was none. */
+  /** The HTTP status, or 0 if there was no response. */
   readonly status: number;
   /** The response in one short line. */
   readonly shown: string;
-  /** `first`: the first try of `init`. `repeat`: it had worked before. `setup`: a login or a step of a `setup`. */
+  /**
+   * Which request was refused:
+   * - `first`: the first try of `init`.
+   * - `repeat`: a request that had succeeded before.
+   * - `setup`: a login or a step of a `setup`.
+   */
   readonly of?: "first" | "repeat" | "setup";
-  /** The operation whose plain request got it at the beginning of a run. */
+  /** The operation whose sample request was refused at the start of a run. */
   readonly endpoint?: string | undefined;
 }
 
@@ -50,17 +55,20 @@ export interface Blocked {
   readonly kind: string;
   /** An address, a path, or a program. */
   readonly subject: string;
-  /** Where the project names it, such as `.env:3`. */
+  /** Where the project mentions `subject`, such as `.env:3`. */
   readonly places: readonly string[];
   readonly text: string;
 }
 
-/** Writes a message around the guess at its cause, so that code which knows more can give another guess. */
+/** Builds an error message from a guess about the cause, so that a caller who knows more can replace the guess. */
 export type Wording = (guess: string) => string;
 
 type FailureFacts = Partial<Omit<Failure, keyof Error | "code" | "headline" | "wording">>;
 
-/** Code decides by its fields, and never by its message. Each but `service` defaults to that of its cause. */
+/**
+ * Callers must branch on a failure's fields, never on its message. Every optional field except `service` defaults to
+ * the value in `cause`.
+ */
 export class Failure extends Error {
   readonly code: FailureCode;
   readonly service: ServiceTrouble | undefined;
@@ -68,7 +76,7 @@ export class Failure extends Error {
   readonly step: string | undefined;
   /** The name in `start.beside` of the process that has failed. */
   readonly worker: string | undefined;
-  /** That of the command or replica. Null: a signal ended it. */
+  /** The exit code of the command or replica, or null if a signal ended it. */
   readonly exitCode: number | null | undefined;
   /** The last lines that the service, a command, or a test wrote. */
   readonly log: string | undefined;
@@ -78,13 +86,13 @@ export class Failure extends Error {
   readonly isOfSetup: boolean;
   /** The part of the message that guesses at the cause of a refusal, with the punctuation before it. */
   readonly guess: string | undefined;
-  /** The lines of the message that say how to go on. */
+  /** The lines of the message that tell the user what to do next. */
   readonly ways: readonly string[];
   readonly blocks: readonly Blocked[];
 
   readonly #wording: Wording;
 
-  /** Only a `Wording` keeps the guess of its cause replaceable. */
+  /** Pass a `Wording` as `message` to keep the guess replaceable. A string message has no `guess`. */
   constructor(code: FailureCode, message: string | Wording, options?: ErrorOptions & FailureFacts) {
     const facts: FailureFacts = options?.cause instanceof Failure ? { ...options.cause, ...options } : { ...options };
     const wording = typeof message === "string" ? () => message : message;
@@ -115,19 +123,21 @@ export class Failure extends Error {
   }
 }
 
-/** Replaces the guess in its message. By default, none is left. */
+/** Returns the failure with a different guess in its message. By default, the guess is removed. */
 export function withGuess(cause: Failure, guess = ""): Failure {
   if (!cause.guess) return cause;
   return new Failure(cause.code, cause.wording, { cause, service: cause.service, guess });
 }
 
-/** For a `catch`. Throws any other error again. */
+/** Narrows a caught error to a `Failure`, and rethrows any other error. */
 export function asFailure(error: unknown): Failure {
   if (error instanceof Failure) return error;
   throw error;
 }
 
-/** For the `catch` of a try after which the next one can follow. Throws a bug, and the loss of the service, again. */
+/**
+ * Narrows a caught error to a failure after which another try makes sense. Rethrows bugs and the loss of the service.
+ */
 export function asFailedTry(error: unknown): Failure {
   const failure = asFailure(error);
   if (failure.code === "target-lost") throw failure;

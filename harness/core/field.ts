@@ -9,7 +9,7 @@ export function isPattern(field: string): boolean {
   return !field.startsWith("/");
 }
 
-/** Is it a regular expression with exactly one group? */
+/** Whether `pattern` is a valid regular expression with exactly one capture group. */
 export function isValidPattern(pattern: string): boolean {
   try {
     // The empty alternative always matches, and a match has an entry for each group.
@@ -19,12 +19,12 @@ export function isValidPattern(pattern: string): boolean {
   }
 }
 
-/** Undefined: the body has no such field. A pattern gives the text of its first match, as it is written. */
+/** Returns undefined if the body has no such field. For a pattern, returns the raw text of its first match. */
 export function fieldIn(body: string, field: string): unknown {
   return isPattern(field) ? new RegExp(field, "s").exec(body)?.[1] : valueAt(parseJson(body), field);
 }
 
-/** A single value as text. Null: the field is missing, or it is a list or a map. */
+/** Returns a scalar value as text, or null if the field is missing or is a list or map. */
 export function fieldText(body: string, field: string): string | null {
   const value = fieldIn(body, field);
   return value === undefined || typeof value === "object" ? null : String(value);

@@ -1,4 +1,4 @@
-/** Items by a name that they share, in their order. Node 20 has no `Map.groupBy`. */
+/** Groups items by a key, and preserves their order. Node 20 has no `Map.groupBy`. */
 export function grouped<Item, Name>(items: Iterable<Item>, nameOf: (item: Item) => Name): Map<Name, [Item, ...Item[]]> {
   const groups = new Map<Name, [Item, ...Item[]]>();
   for (const item of items) {

@@ -9,7 +9,7 @@ export function parseJson(text: string): unknown {
   }
 }
 
-/** The same, with text for each whole number that would lose digits, such as an id of 64 bits. */
+/** Like `parseJson`, but returns integers that would lose precision, such as 64-bit ids, as strings. */
 export function parseJsonWithIds(text: string): unknown {
   const isLong = (token: string): boolean => /^\d{16,}$/.test(token) && !Number.isSafeInteger(Number(token));
   if (!/[:,[]\s*\d{16}/.test(text)) return parseJson(text);
@@ -18,7 +18,7 @@ export function parseJsonWithIds(text: string): unknown {
   );
 }
 
-/** The names on the way that a pointer describes: `/a~1b/0` gives `a/b` and `0`. */
+/** Splits a JSON pointer into its segments: `/a~1b/0` gives `a/b` and `0`. */
 export function stepsOf(pointer: string): readonly string[] {
   return pointer
     .split("/")
@@ -26,7 +26,7 @@ export function stepsOf(pointer: string): readonly string[] {
     .map((token) => token.replaceAll("~1", "/").replaceAll("~0", "~"));
 }
 
-/** The pointer to a name of an object. Pointers of a path are joined by putting them one after another. */
+/** The JSON pointer for one property name. Concatenate pointers to build a path. */
 export function pointerTo(name: string): string {
   return `/${name.replaceAll("~", "~0").replaceAll("/", "~1")}`;
 }
@@ -41,12 +41,12 @@ export function valueAt(document: unknown, pointer: string): unknown {
   return value;
 }
 
-/** An object that is no list. */
+/** Whether the value is an object but not an array. */
 export function isMap(value: unknown): value is Record<string, unknown> {
   return isContainer(value) && !Array.isArray(value);
 }
 
-/** An object or a list. */
+/** Whether the value is an object or an array. */
 export function isContainer(value: unknown): value is Record<string, unknown> {
   return typeof value === "object" && value !== null;
 }

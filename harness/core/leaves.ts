@@ -1,4 +1,4 @@
-/** The single values of a JSON document, each with its pointer. */
+/** Lists the scalar values of a JSON document, each with its pointer. */
 import { isContainer, pointerTo } from "./json.ts";
 
 export interface Leaf {
@@ -7,10 +7,10 @@ export interface Leaf {
   readonly value: unknown;
 }
 
-/** Envelopes and rows are flatter than this. */
+/** The maximum nesting depth. Message envelopes and database rows are not this deep. */
 const DEPTH_MAX = 8;
 
-/** The fields that hold a single value, also inside others. */
+/** Returns all scalar fields, including nested ones. */
 export function leavesOf(value: unknown, depthMax = DEPTH_MAX, pointer = ""): readonly Leaf[] {
   if (depthMax < 0) return [];
   if (!isContainer(value)) return pointer === "" ? [] : [{ pointer, value }];

@@ -1,6 +1,6 @@
 /** Finds the known name that a mistyped name was most likely meant to be. */
 
-/** A longer text is no typing mistake, and would take long to compare. */
+/** A longer text is not a mistyped name, and would be slow to compare. */
 const NAME_CHARACTERS_MAX = 500;
 
 /** Undefined if no known name is similar enough to suggest it. */
@@ -24,7 +24,7 @@ export function suggestions(names: readonly string[], known: readonly string[]):
   return nearest.size === 0 ? "" : `\ndid you mean ${[...nearest].join(", ")}?`;
 }
 
-/** People most often forget upper case and the marks between words. */
+/** Ignores case and word separators, which people get wrong most often. */
 function plain(name: string): string {
   return name.toLowerCase().replaceAll(/[-_ ]/g, "");
 }

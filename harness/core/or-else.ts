@@ -1,4 +1,7 @@
-/** For a read that may fail for a harmless reason: a process has ended meanwhile, or a file belongs to another user. */
+/**
+ * Returns `otherwise` if `read` throws. Use it where failure is harmless, such as when a process has ended or a file
+ * belongs to another user.
+ */
 export function orElse<Value>(read: () => Value, otherwise: Value): Value {
   try {
     return read();

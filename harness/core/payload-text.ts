@@ -1,6 +1,5 @@
 /**
- * Changes JSON as text. If a body were parsed and written again, 9007199254740993 would become another number, and 1.0
- * another spelling.
+ * Edits JSON as text. Parsing and serialising it would change the value of 9007199254740993, and the spelling of 1.0.
  */
 import { applyEdits, type JSONPath, modify, type Node, parseTree, stripComments } from "jsonc-parser";
 import { parseJson, stepsOf } from "./json.ts";
@@ -10,7 +9,7 @@ export function withValue(text: string, pointer: string, value: unknown): string
   return applyEdits(text, modify(text, pathOf(parseJson(text), pointer), value, {}));
 }
 
-/** With `10.0` for its first whole number. Undefined: it has none. */
+/** Appends `.0` to the first integer, as in `10.0`. Returns undefined if the JSON has no integer. */
 export function withDecimalPoint(text: string): string | undefined {
   const nodes = [parseTree(text) ?? []].flat();
   for (const { type, offset, length, children = [] } of nodes) {
@@ -27,7 +26,7 @@ export function withoutComments(text: string): string {
   return stripComments(text);
 }
 
-/** `/lines/0/price` as the names and, for lists, the numbers of a path. */
+/** Converts a pointer such as `/lines/0/price` to a path of property names and array indexes. */
 function pathOf(document: unknown, pointer: string): JSONPath {
   let place = document;
   return stepsOf(pointer).map((name) => {
@@ -40,7 +39,7 @@ function pathOf(document: unknown, pointer: string): JSONPath {
 export interface Layout {
   /** The members of every object come in the opposite order. */
   readonly isReversed: boolean;
-  /** One step of indentation. Empty: all on one line. */
+  /** One level of indentation. If it is empty, the output is a single line. */
   readonly indent: string;
 }
 

@@ -29,7 +29,7 @@ const ESCAPES_AND_NAMES = new RegExp(`\\$\\$\\{|${NAME}`, "g");
 export function withoutParts(names: readonly string[]): ReadonlySet<string> {
   const serverOf = (name: string): string => {
     if (["port", "sharedPort"].includes(kindOf(name))) return name;
-    // Without the port, `${postgres.user}` is a database named "user".
+    // Unless `${postgres.port}` is used too, `${postgres.user}` means a database named "user".
     const isDatabase = name === `${kindOf(name)}.user` && !names.includes(`${kindOf(name)}.port`);
     return isDatabase ? name : name.replace(LAST_PART, "");
   };

@@ -1,12 +1,23 @@
-/** Finds the quoted parts of a text in one pass. A pattern for a whole part would overflow V8's stack on a long one. */
+/**
+ * Finds the quoted parts of a text in one pass. A regular expression for a whole part would overflow V8's stack if the
+ * part is long.
+ */
 
-/** `open`: how the part begins, at `from`. Returns the offset after the part, or -1 if it does not end. */
+/**
+ * `open` is the opening delimiter at offset `from`. Returns the offset after the part, or -1 if the part is
+ * unterminated.
+ */
 export type PartEnd = (text: string, open: string, from: number) => number;
 
-/** Millions of short pieces need far more memory than their text. */
+/**
+ * Pieces are joined in batches of this size, because millions of short strings need far more memory than their text.
+ */
 const PIECES_MAX = 4_096;
 
-/** `openers`: a global pattern for the beginnings of parts. A part that does not end stays as it is. */
+/**
+ * Replaces each quoted part. `openers` is a global pattern for the opening delimiters. An unterminated part stays
+ * unchanged.
+ */
 export function withQuotedParts(
   text: string,
   openers: RegExp,
@@ -15,7 +26,9 @@ export function withQuotedParts(
 ): string {
   let done = "";
   const pieces: string[] = [];
-  /** First characters. Another search for their end would read the whole rest again. */
+  /**
+   * The first characters of delimiters that are never closed. Remembering them avoids rescanning the rest of the text.
+   */
   const endless = new Set<string | undefined>();
   let at = 0;
   for (let found = nextMatch(openers, text, 0); found !== null; ) {

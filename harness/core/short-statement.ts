@@ -1,29 +1,32 @@
-/** Shortens SQL for people. Lists of columns and values go first, because the table and the condition say more. */
+/**
+ * Shortens SQL for display. Lists of columns and values are removed first, because the table and the condition matter
+ * more.
+ */
 
 const CHARACTERS_MIN = 20;
-/** A shorter part says more than the `…` that would replace it saves. */
+/** Shorter parts are kept, because replacing them with `…` saves too little. */
 const PART_CHARACTERS_MIN = 12;
 
 const LISTS: readonly ((text: string) => string)[] = [
   (text) => text.replace(/::[a-z]+( varying| with(out)? time zone)?(\[\])?/g, "").replace(/(?<=\() | (?=\))/g, ""),
   // A script of Redis has dozens of keys and values.
   (text) => text.replace(/^(eval\w*|fcall\w*) \S+ \S+ (\S+ \S+) .*/s, "$1 … $2 …"),
-  // `keys as keys where keys.key = $1`
+  // Drop a redundant alias, as in `keys as keys where keys.key = $1`.
   (text) => text.replace(/\b(from|update) ([^ (]+) (?:as )?\2\b/, "$1 $2"),
-  // A lock that a `select` takes is in its list of columns.
+  // Keep the column list of a `select` if it calls a lock function.
   (text) => without(text, /\bselect /g, /(?<!distinct) from /y, (list) => (/lock\w*\(/.test(list) ? list : "…")),
   (text) => without(text, / returning /g, /$/y),
   (text) => without(text, /(?<=\binsert (ignore )?into [^ (]+ ?\([^()]*\) )(?=values)/g, AFTER_VALUES),
   withoutOnlyQualifier,
   (text) => without(text, /\binsert (ignore )?into [^ (]+(?= ?\()/g, AFTER_VALUES, () => " …"),
   (text) => text.replace("… returning …", "…"),
-  // An ORM may look at a made-up table first.
+  // Drop a derived table that reads no real table, as some ORMs generate.
   (text) => without(text, /\bfrom (?=\()/g, / where /y, (table) => (/\bfrom [a-z]/.test(table) ? table : "…")),
   (text) => without(text, /\border by /g, / (limit|for|offset) /y),
   (text) => without(text, /\b(set|key update) [^,()]+,/g, / (where|from|returning) /y, () => " …"),
 ];
 
-/** These have conditions of their own. */
+/** Rules for subqueries. They apply last, because subqueries have their own conditions. */
 const QUERIES: typeof LISTS = [
   (text) => without(text, /\b[a-z_]+ as (materialized )?\((?=select)/g, /$/y, withOnlyLock),
   (text) => without(text, /\((?=select )/g, /$/y, withOnlyLock),
@@ -31,7 +34,10 @@ const QUERIES: typeof LISTS = [
 
 const AFTER_VALUES = / (on conflict|on duplicate|returning|where)\b/y;
 
-/** Lists go until it has `wanted` characters. The rest, such as a condition, is cut only beyond `most`. */
+/**
+ * Removes lists until the text has at most `wanted` characters. Other parts, such as conditions, are cut only if it
+ * exceeds `most`.
+ */
 export function shortStatement(text: string, wanted: number, most = wanted): string {
   const withoutLists = LISTS.reduce((short, shorten) => (short.length > wanted ? shorten(short) : short), text);
   const plain = QUERIES.reduce((short, shorten) => (short.length > most ? shorten(short) : short), withoutLists);
@@ -65,14 +71,17 @@ function withOnlyLock(query: string): string {
   return `select …${/ for (no key )?update( skip locked| nowait)?/.exec(query)?.[0] ?? ""}`;
 }
 
-/** Several qualifiers stay: `a.id = b.id` and `id = excluded.id` would lose their meaning. */
+/**
+ * Removes the table qualifier if only one is used. With several, `a.id = b.id` and `id = excluded.id` would lose their
+ * meaning.
+ */
 function withoutOnlyQualifier(text: string): string {
   const qualifier = /(?<!\b(from|into|update|join) )\b[a-z0-9_]+\.(?=[a-z])/g;
   const used = new Set(text.match(qualifier));
   return used.size === 1 && !used.has("excluded.") ? text.replace(qualifier, "") : text;
 }
 
-/** The table is at the beginning, and the condition at the end. */
+/** Cuts out the middle, because the table is at the start and the condition at the end. */
 function withoutMiddle(text: string, most: number): string {
   if (text.length <= most) return text;
   const half = Math.floor(most / 2) - 1;

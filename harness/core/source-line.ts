@@ -1,12 +1,12 @@
 /** Where the code of a service has sent a statement or a call. */
 
 export interface SourceLine {
-  /** From the root of the user's repository, or else of the project. */
+  /** The path relative to the root of the user's repository, or else of the project. */
   readonly file: string;
   readonly line: number;
 }
 
-/** The line that sent it, and then its callers. */
+/** The line that sent the statement or call, followed by its callers. */
 export type Source = readonly SourceLine[];
 
 const CALLERS_MAX = 3;

@@ -11,7 +11,7 @@ export function spanText(ms: number): string {
   return `${Number((ms / size).toFixed(unit === "h" ? 1 : 0))} ${unit}`;
 }
 
-/** For a key. `lastsMs`: how long its claim lasts, if that has an expiry. */
+/** Says how long a key is blocked. `lastsMs` is the lifetime of its claim, or undefined if the claim never expires. */
 export function blockedText(lastsMs: number | undefined): string {
   return `blocked for ${lastsMs === undefined ? "ever" : spanText(lastsMs)}`;
 }

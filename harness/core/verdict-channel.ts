@@ -1,4 +1,7 @@
-/** Both judges announce each verdict here. The test suite listens, so that it never retries a wrong verdict. */
+/**
+ * The judges for services and for clients publish each verdict on this channel. Idemproof's own test suite subscribes,
+ * so that it never retries a test with a wrong verdict.
+ */
 import { channel } from "node:diagnostics_channel";
 
 export interface AnnouncedVerdict {

@@ -90,6 +90,6 @@ export async function prepare(step: FaultStep, surroundings: Surroundings): Prom
 }
 
 function faultOf(step: FaultStep): Fault {
-  // The type of `faults` ties each name to its step, but the compiler loses that at the index.
+  // The cast is safe: the type of `faults` matches each name to its step, but TypeScript loses that when indexing.
   return faults[step.fault] as Fault;
 }

@@ -1,4 +1,7 @@
-/** A fault of a link that Toxiproxy makes with one toxic. Each has a file of its own that says what the client sees. */
+/**
+ * Builds a network fault from one Toxiproxy toxic. Each such fault has its own file, which describes what the client
+ * sees.
+ */
 import { Failure } from "../core/fail.ts";
 import type { Cure, FaultyLink } from "../model/run/controls.ts";
 import type { LinkName, NetworkFault, StepOf } from "../model/run/fault.ts";

@@ -2,7 +2,7 @@
 import type { FaultStep } from "../model/run/fault.ts";
 import type { Fault } from "../model/run/injection.ts";
 
-/** The record of the fault then names that database. */
+/** Restricts the fault to the step's database, and names that database in the fault's record. */
 export function atNamedDatabase<Step extends FaultStep>(fault: Fault<Step>): Fault<Step> {
   return {
     id: fault.id,
@@ -17,7 +17,7 @@ export function atNamedDatabase<Step extends FaultStep>(fault: Fault<Step>): Fau
       return {
         async heal() {
           const { hasFired, place, impossible } = await heal();
-          // Another database may still have something for the fault to act on.
+          // Report a miss instead of an impossible fault, because the fault may still work on another database.
           if (impossible !== undefined) return { hasFired: false };
           return { hasFired, place: place === undefined ? `only ${database}` : `${place}, only in ${database}` };
         },

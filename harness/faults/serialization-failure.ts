@@ -1,6 +1,4 @@
-/**
- * The database cannot put two transactions into an order (40001). The transaction has no effect and may be repeated.
- */
+/** The database reports a serialization failure (40001). The transaction has no effect and may be retried. */
 import { databaseError } from "./database-error.ts";
 
 export const serializationFailure = databaseError("serialization-failure", {

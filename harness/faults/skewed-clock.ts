@@ -1,6 +1,6 @@
 /**
- * The clock of one replica is more than a day ahead. Nothing may change when leases and retention use the clock of the
- * database. So this fault explains only what its two restarts explain.
+ * Sets one replica's clock more than a day ahead. This has no effect if leases and retention use the database's clock,
+ * so only the fault's two restarts may excuse an error.
  */
 import { Failure } from "../core/fail.ts";
 import type { StepOf } from "../model/run/fault.ts";

@@ -1,4 +1,4 @@
-/** Turns the short form of a load's attempts into the events that it stands for. */
+/** Expands the compact attempt records of a load test into full events. */
 import type { Event } from "../model/run/event.ts";
 import { GAPS, type PlainEvent, type TemplateEvent } from "../model/run/plain-attempt.ts";
 import type { Attempt, Responded } from "../model/target/operation.ts";

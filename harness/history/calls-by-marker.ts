@@ -1,4 +1,4 @@
-/** Gives all calls one shape, and arranges them by marker: those in the processor's account, and those to dependencies. */
+/** Converts the calls to the processor and to other dependencies to one format, and groups them by marker. */
 import { grouped } from "../core/grouped.ts";
 import type { Account, Call, CallResult, Charge } from "../model/run/account.ts";
 import type { RunFacts } from "../model/run/event.ts";
@@ -29,7 +29,10 @@ const RESULTS: Readonly<Record<CallResult, OutboundResult>> = {
   unknown: "read",
 };
 
-/** A status query may come before every call that names the operation. Calls with the same key show its owner. */
+/**
+ * Attributes a call without a marker through other calls with the same key. Keys are collected first, because a status
+ * query may precede every call that has the marker.
+ */
 function callsIn({ calls, charges }: Account): readonly OutboundCall[] {
   const referenceOfKey = new Map<string | null, string>();
   for (const { key, reference } of calls) if (key !== null && reference !== null) referenceOfKey.set(key, reference);
@@ -43,7 +46,7 @@ function callsIn({ calls, charges }: Account): readonly OutboundCall[] {
   });
 }
 
-/** The account has neither times nor endpoints. */
+/** Uses placeholders for the time and the endpoint, which the processor's account does not record. */
 function callOf({ kind, key, result }: Call, reference: string, made: Charge | undefined): OutboundCall {
   const tie = { reference, endpoint: "", by: "name" } as const;
   const call = { dependency: PROCESSOR, at: 0, key, tie };

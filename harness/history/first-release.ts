@@ -10,7 +10,7 @@ import type { Event } from "../model/run/event.ts";
 const MOMENTS_MAX = 24;
 
 export class FirstReleaseEvents {
-  /** By scenario: the write that is refused, or was refused last. */
+  /** For each scenario, the number of the most recently refused write. */
   readonly #moments = new Map<string, number>();
 
   converted(event: Event): Event {

@@ -1,4 +1,6 @@
-/** What the last reading of an environment's ground truth showed, by marker and by key, or why it showed nothing. */
+/**
+ * Indexes the final reading of an environment's ground truth by marker and by key, or records why it is unavailable.
+ */
 
 import type { Effect, GroundTruthReading, KeyRecord, RunFacts } from "../model/run/event.ts";
 import type { GroundTruth, History } from "../model/run/history.ts";

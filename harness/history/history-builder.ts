@@ -17,7 +17,7 @@ import { type LastReading, type Truths, truthsIn } from "./ground-truth.ts";
 import type { Line } from "./lines.ts";
 import { ScenarioDraft } from "./scenario-draft.ts";
 
-/** The history of events that are in memory. `damage`: what could not be read before. */
+/** Builds the history from events in memory. `damage` describes input that could not be read. */
 export function historyOf(events: Iterable<Event>, damage: readonly string[] = []): RunHistory {
   const builder = new HistoryBuilder();
   for (const event of events) builder.add(event);
@@ -39,13 +39,13 @@ export class HistoryBuilder {
   #busy: History["busy"] = [];
   #spending: RunHistory["spending"];
   #lastAt: Micros = 0;
-  /** Outcomes whose attempt is missing. */
+  /** The number of outcomes whose attempt is missing. */
   #orphans = 0;
   /** How many events of each unknown type there are. */
   readonly #unknown = new Map<string, number>();
   #experiments: { readonly trials: HistoryBuilder; readonly results: Minimised[] } | null = null;
 
-  /** Adds the event of a line that need not be parsed. False: nothing was added, so parse the line and call `add`. */
+  /** Tries to add a line's event without parsing it. If this returns false, parse the line and call `add`. */
   addLine(line: Line): boolean {
     const at = this.#attempts.addLine(line);
     if (at === null) return false;
@@ -59,7 +59,7 @@ export class HistoryBuilder {
       return;
     }
     if (event.type === "trial" || event.type === "minimised") this.#addExperiment(event);
-    // After the first trial, what the watchers of the run still notice comes from the trials.
+    // Ignore ordinary events once minimisation has started, because its trials caused them.
     if (this.#experiments !== null) return;
     this.#lastAt = Math.max(this.#lastAt, event.at);
     switch (event.type) {
@@ -94,7 +94,7 @@ export class HistoryBuilder {
         this.#draft(event.scenario).addJob(event.job);
         return;
       case "setup":
-        // The readings of a load leave out what its setups wrote.
+        // Nothing to record, because a load test's readings exclude the writes of its setups.
         return;
       case "follow-up":
         if (event.sent.isResent) this.#draft(event.scenario).resent.add(event.sent.reference);
@@ -159,7 +159,9 @@ export class HistoryBuilder {
     }
   }
 
-  /** `damage`: what the reader could not read. `hasGaps`: some of it was not at the end. */
+  /**
+   * `damage` describes lines that could not be read. `hasGaps` is true if any of them was before the end of the file.
+   */
   build(damage: readonly string[] = [], hasGaps = false): RunHistory {
     const scenarios = this.#run === null ? [] : this.#histories(this.#run);
     const orphans = this.#orphans === 0 ? [] : [`outcomes whose attempt is missing: ${this.#orphans}`];
@@ -197,7 +199,10 @@ export class HistoryBuilder {
     else this.#experiments.results.push(event.result);
   }
 
-  /** What was read before a repeat lacks its operations, so it would show them as lost. */
+  /**
+   * Discards the readings taken before a scenario is repeated. They lack the repeat's operations, which would appear
+   * lost.
+   */
   #resume(stage: StageName): void {
     this.#end = null;
     for (const readings of [this.#lastReadings, this.#outbound, this.#tables]) readings.delete(stage);
@@ -233,7 +238,7 @@ export class HistoryBuilder {
   }
 }
 
-/** A run that names no contract is judged under each published one. */
+/** A run that names no contract is judged against every published contract, so it keeps the headers for all of them. */
 function headersToKeep({ contract, recipe }: RunFacts): readonly string[] {
   return [...new Set([contract, ...(hasDefaultContract(recipe) ? contracts : [])].flatMap(headersJudged))];
 }

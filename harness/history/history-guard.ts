@@ -1,14 +1,17 @@
-/** Refuses a file that is not the history of exactly one run, as early as its lines show it. */
+/** Rejects a file that is not the history of exactly one run, as early as possible. */
 import { Failure } from "../core/fail.ts";
 
 const FORMAT = 1;
-/** A history describes its run in the first line. A file that has not done so within these limits is something else. */
+/** A history starts with its run event. A file without that event within these limits is rejected. */
 const OPENING_MAX = { lines: 100, bytes: 4 * 1024 ** 2 };
 /** The longest lines are readings of the ground truth, which have up to 64 MiB. */
 const LINE_BYTES_MAX = 256 * 1024 ** 2;
 /** A crash damages one line. Each damaged line costs an exception, so a file full of them would take minutes. */
 const DAMAGED_LINES_MAX = 10_000;
-/** Finds a history that follows a cut line. Recorded text cannot match, because its quotes are escaped. */
+/**
+ * Matches a second history that was appended to a truncated line. Recorded text cannot match, because its quotes are
+ * escaped.
+ */
 const LATER_RUN = /(?!^)\{"type":"(?:client-)?run","format":/;
 
 export interface AnyEvent {
@@ -39,7 +42,7 @@ export class HistoryGuard {
     if (bytes >= LINE_BYTES_MAX) throw this.#noHistory(`a line of more than ${LINE_BYTES_MAX / 1024 ** 2} MiB`);
   };
 
-  /** The event of a line, why the line is damaged, or null for an empty line. `number` counts from 1. */
+  /** Returns the line's event, an error if the line is damaged, or null if it is empty. `number` counts from 1. */
   eventIn(text: string, number: number): AnyEvent | Error | null {
     if (!this.#hasRun) this.#checkOpening(text, number);
     // This also removes the byte order mark that some editors write.
@@ -79,7 +82,7 @@ export class HistoryGuard {
     }
     if (this.#hasRun || this.#hasEnd || this.#hasCutEvent) throw this.#secondRun(number);
     this.#hasRun = true;
-    // In another format the same words may mean something else, and a verdict would be a guess.
+    // Reject other format versions, because their fields may have different meanings.
     if ((event.format ?? FORMAT) === FORMAT) return;
     throw new Failure(
       "usage",
@@ -112,7 +115,7 @@ function parsed(text: string): AnyEvent | Error {
   }
 }
 
-/** `firstLine` was read as UTF-8, so other bytes have become U+FFFD. */
+/** Suggests how to fix an unreadable file. `firstLine` was decoded as UTF-8, so invalid bytes appear as U+FFFD. */
 function hintFor(firstLine: string): string {
   if (firstLine.startsWith("\x1f\ufffd")) return ": the file is compressed, so unpack it with gunzip first";
   if (firstLine.slice(0, 8).includes('{\0"')) return ": the file is UTF-16, so save it as UTF-8";

@@ -3,22 +3,25 @@ import { Failure } from "../core/fail.ts";
 import type { Event } from "../model/run/event.ts";
 import { LastingFile } from "./lasting-file.ts";
 
-/** Each write wakes another thread, which takes a core away from the target. A killed run loses this much. */
+/**
+ * Events are batched for this long, because each write wakes a thread that competes with the target for CPU. A killed
+ * run loses the last batch.
+ */
 const WRITE_WITHIN_MS = 100;
 const WRITE_BYTES = 512 * 1024;
-/** In UTF-8, for each unit of a string's length. */
+/** The maximum number of UTF-8 bytes per UTF-16 code unit. */
 const UNIT_BYTES_MAX = 3;
 const NEWLINE = 0x0a;
 
 export class Journal implements AsyncDisposable {
   readonly #file: LastingFile;
   readonly path: string;
-  /** Lines that are not written yet. They wait as bytes, because the garbage collector would copy strings. */
+  /** Lines that are not written yet. They are buffered as bytes, because the garbage collector would copy strings. */
   readonly #waiting = Buffer.allocUnsafeSlow(WRITE_BYTES);
   #waitingBytes = 0;
   readonly #listeners = new Set<(event: Event) => void>();
 
-  /** `onEvent` gets each event of `record` at once. */
+  /** `onEvent` is called synchronously for each event passed to `record`. */
   constructor(path: string, onEvent?: (event: Event) => void) {
     if (onEvent !== undefined) this.listen(onEvent);
     this.path = path;
@@ -35,18 +38,18 @@ export class Journal implements AsyncDisposable {
     this.announce(event);
   }
 
-  /** Tells the listeners of an event that is stored in another form. */
+  /** Notifies the listeners without writing the event, for events that are stored in another form. */
   announce(event: Event): void {
     for (const listener of this.#listeners) listener(event);
   }
 
-  /** The listener gets each further event of `record` at once, until the returned function is called. */
+  /** Calls `listener` synchronously for each later event passed to `record`. Returns a function that unsubscribes. */
   listen(listener: (event: Event) => void): () => void {
     this.#listeners.add(listener);
     return () => void this.#listeners.delete(listener);
   }
 
-  /** The same for an event that is JSON already. */
+  /** Writes an event that is already serialised as JSON. Listeners are not notified. */
   recordText(line: string): void {
     const { failure } = this.#file;
     if (failure) {
@@ -57,7 +60,7 @@ export class Journal implements AsyncDisposable {
     const bytesMax = UNIT_BYTES_MAX * line.length + 1;
     if (this.#waitingBytes + bytesMax > WRITE_BYTES) this.#flush();
     if (bytesMax > WRITE_BYTES) {
-      // Such as the ground truth of a long run.
+      // Write an oversized line directly, such as the ground truth of a long run.
       this.#file.write(Buffer.from(`${line}\n`));
       return;
     }

@@ -1,4 +1,7 @@
-/** A file that another thread writes. If the process exits first, as after a crash, the rest is written at the exit. */
+/**
+ * A file that is written asynchronously. If the process exits first, as after a crash, an exit handler writes the
+ * remaining bytes.
+ */
 import { once } from "node:events";
 import { createWriteStream, openSync, type WriteStream, writeSync } from "node:fs";
 
@@ -13,7 +16,7 @@ export class LastingFile implements AsyncDisposable {
   readonly #descriptor: number = -1;
   readonly #stream: WriteStream | undefined;
   readonly #beforeExit: () => void;
-  /** In order. They follow `#writtenBytes`. */
+  /** The buffers whose writes are still pending, in order. They start at the offset `#writtenBytes`. */
   readonly #unconfirmed: Buffer[] = [];
   #writtenBytes = 0;
 
@@ -48,7 +51,10 @@ export class LastingFile implements AsyncDisposable {
     if (stream?.writable) await new Promise((resolve) => stream.write("", resolve));
   }
 
-  /** A write that is still under way puts the same bytes at the same place. */
+  /**
+   * Writes all pending bytes synchronously. A write still in progress does no harm, because it puts the same bytes at
+   * the same offset.
+   */
   writeRest(): void {
     this.#beforeExit();
     if (this.#stream?.destroyed) return;

@@ -1,6 +1,7 @@
 /**
- * The lines of a file as bytes. Most lines of a long history never have to become strings, and reading them is several
- * times faster without. Only \n ends a line: JSON may contain other characters that some readers take for an end.
+ * Reads the lines of a file as bytes. Most lines of a long history need no decoding to strings, which makes reading
+ * several times faster. Only LF ends a line, because JSON may contain other characters that some readers treat as line
+ * breaks.
  */
 import { isAscii } from "node:buffer";
 import { closeSync, openSync, readSync } from "node:fs";
@@ -16,7 +17,7 @@ export interface Line {
 const CHUNK_BYTES = 256 * 1024;
 const NEWLINE = 0x0a;
 
-/** `checkLength` gets the bytes of an unfinished line before each read, and may throw to refuse the file. */
+/** `checkLength` receives the length of the unfinished line before each read, and may throw to reject the file. */
 export function* linesOf(path: string, checkLength?: (bytes: number) => void): Generator<Line, void> {
   const descriptor = openSync(path, "r");
   try {

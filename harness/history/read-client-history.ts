@@ -5,7 +5,7 @@ type Draft = { -readonly [Name in keyof Round]: Round[Name] } & { requests: Clie
 
 const CUT = "the history ends before the run does";
 
-/** `events`: those after the description of the run. Undefined stands for a damaged line. */
+/** `events` are the events after the run's description. An undefined entry represents a damaged line. */
 export function readClientHistory(run: ClientHistory["run"], events: Iterable<ClientEvent | undefined>): ClientHistory {
   const rounds: Draft[] = [];
   let reason: string | null = CUT;

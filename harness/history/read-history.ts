@@ -10,13 +10,13 @@ import { HistoryGuard } from "./history-guard.ts";
 import { type Line, linesOf, textOf } from "./lines.ts";
 import { readClientHistory } from "./read-client-history.ts";
 
-/** Some millions of attempts. A run has thousands, and the longest bench about a million. */
+/** This size holds several million attempts. A normal run has thousands, and the longest benchmark about a million. */
 const HISTORY_BYTES_MAX = 4 * 1024 ** 3;
 /** Further damaged lines are only counted. */
 const DAMAGE_LISTED_MAX = 20;
 const LINES_PER_NEWS = 4_096;
 
-/** Hears how much of the file has been read, from 0 to 1. */
+/** A progress callback that receives the fraction of the file read so far, from 0 to 1. */
 type OnShare = (share: number) => void;
 
 /** The history of a target. See `readAnyHistory`. */
@@ -52,7 +52,7 @@ export async function readAnyHistory(path: string, onShare?: OnShare): Promise<R
     if ("type" in event && event.type === "client-run" && event.run instanceof Object) {
       return readClientHistory(event.run as ClientHistory["run"], clientEvents(unread, lines, guard));
     }
-    // Text before the run, such as the banner of a command, stands for no lost event.
+    // Forget damage before the run event. Text there, such as a command's banner, is not a lost event.
     if ("type" in event && event.type === "run" && event.run instanceof Object) {
       damagedLines = 0;
       damage.length = 0;
@@ -88,7 +88,10 @@ function* clientEvents(
   }
 }
 
-/** A pipe is read like a file, as in `zcat history.ndjson.gz | idemproof check /dev/stdin`. */
+/**
+ * Returns the size of the history, or throws if it cannot be read. Pipes are accepted, as in `zcat history.ndjson.gz |
+ * idemproof check /dev/stdin`.
+ */
 async function readableSize(path: string): Promise<number> {
   const found = await stat(path).catch((error: unknown) => {
     throw new Failure("usage", `${path}: the history cannot be read (${messageOf(error)})`, { cause: error });

@@ -8,20 +8,20 @@ import type { Headers } from "../model/target/operation.ts";
 import { linesOf, textOf } from "./lines.ts";
 
 export interface RecordedPlace {
-  /** Lines of the history, from 1. Null: the attempt has no such line. */
+  /** Line numbers in the history, counted from 1. Null if the attempt has no such line. */
   readonly invokedLine: number | null;
   readonly completedLine: number | null;
   /** All headers of the response. */
   readonly headers: Headers;
 }
 
-/** A report is to be written within a second, and a longer file takes longer to read again. */
+/** Larger files are not read again, because writing a report should take less than a second. */
 const BYTES_MAX = 256 * 1024 * 1024;
-/** The id of an attempt stands this early in its lines. */
+/** An attempt's id appears within this many bytes of the start of its line. */
 const HEAD_BYTES = 160;
 const HEAD = /^\{"type":"(?:invoked|completed)","at":\d+,"attempt(?:Id":|":\{"id":)"([^"]+)"/;
 
-/** Empty for a file that is too long, or is no file but a pipe. */
+/** Returns an empty map if the file is too large or is a pipe. */
 export async function recordedPlaces(
   path: string,
   ids: ReadonlySet<string>,
@@ -45,7 +45,7 @@ export async function recordedPlaces(
   return places;
 }
 
-/** Null: the line is damaged. The judge has named it already. */
+/** Returns null for a damaged line, which the judge has already reported. */
 function eventIn(text: string): Event | null {
   try {
     return JSON.parse(text) as Event;

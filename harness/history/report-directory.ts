@@ -1,10 +1,10 @@
 /**
- * The directory for the history and the reports of a run. A run claims it, because two runs in one directory would
- * overwrite each other's evidence.
+ * The directory for a run's history and reports. A run locks it, because two runs in one directory would overwrite each
+ * other's evidence.
  *
- * Every process that wants the directory adds a line to the claim file. The directory belongs to the first line whose
- * process is alive. The line of a killed process stays in the file: while two later processes removed it, they could
- * both get the directory.
+ * Each process that wants the directory appends a line to the claim file. The first line whose process is alive holds
+ * the lock. Lines of killed processes are not removed, because two processes that removed one concurrently could both
+ * get the lock.
  */
 
 import { randomUUID } from "node:crypto";
@@ -30,7 +30,7 @@ export class ReportDirectory implements AsyncDisposable {
   /** Throws a `usage` failure if another running process has the directory, or if it is not writable. */
   static async claim(path: string): Promise<ReportDirectory> {
     try {
-      // With a relative path, it would never return if the working folder was deleted.
+      // Use an absolute path. With a relative one, `mkdir` never returns if the working directory was deleted.
       await mkdir(resolve(path), { recursive: true });
       for (let count = 0; count < TRIES_MAX; count += 1) {
         const owner = await ownerAfter(join(path, CLAIM_FILE), await ownLine());
@@ -58,7 +58,10 @@ export async function makeLogs(logs: string): Promise<void> {
   await writeFile(join(logs, LOGS_MARK), "");
 }
 
-/** What a run writes. It removes them first, so that a run without a verdict does not leave an earlier one. */
+/**
+ * The files that a run writes. It removes them at its start, so that a run without a verdict does not leave a stale one
+ * behind.
+ */
 export const RUN_FILES = ["history.ndjson", "report.json", "junit.xml", "report.md", "report.html", "logs"];
 
 /** Removes what an earlier run wrote. */
@@ -74,7 +77,10 @@ export async function emptyOf(directory: string, names: readonly string[]): Prom
   }
 }
 
-/** The first release left no mark, but usually a history. */
+/**
+ * Whether the `logs` folder is safe to remove. The first release wrote no marker file, so a history next to the folder
+ * also counts.
+ */
 async function areLogsOurs(directory: string): Promise<boolean> {
   const found = await readdir(join(directory, "logs")).catch((): string[] => []);
   return found.length === 0 || found.includes(LOGS_MARK) || (await readdir(directory)).includes("history.ndjson");
@@ -83,7 +89,9 @@ async function areLogsOurs(directory: string): Promise<boolean> {
 /** A line of the claim file: `pid startTime since id`. */
 interface Claim {
   readonly pid: number;
-  /** Tells the process from a later one with the same pid. `-`: the system does not say. */
+  /**
+   * Distinguishes the process from a later one with the same pid. It is `-` if the system does not report start times.
+   */
   readonly startTime: string;
   readonly since: string;
 }
@@ -92,14 +100,14 @@ async function ownLine(): Promise<string> {
   return `${process.pid} ${await startTimeOf(process.pid)} ${new Date().toISOString()} ${randomUUID()}`;
 }
 
-/** Adds the line unless another process has the directory, and returns whose it is then. */
+/** Appends the line unless another process holds the directory, and returns the resulting owner. */
 async function ownerAfter(file: string, line: string): Promise<"own" | "file-gone" | Claim> {
   await using handle = await open(file, "a+");
   const before = await ownerIn(handle, line);
   if (before !== null && before !== "own") return before;
   await handle.appendFile(`${line}\n`);
   const found = await ownerIn(handle, line);
-  // The last owner removed the file after it was opened here.
+  // `file-gone` means that the previous owner removed the file after this process opened it.
   return found === null || !(await isAt(file, handle)) ? "file-gone" : found;
 }
 
@@ -112,7 +120,7 @@ async function ownerIn(handle: FileHandle, own: string): Promise<"own" | Claim |
   return null;
 }
 
-/** From its start, wherever the handle is. */
+/** Reads the whole file, regardless of the handle's position. */
 async function wholeOf(handle: FileHandle): Promise<string> {
   const { size } = await handle.stat();
   const { buffer, bytesRead } = await handle.read(Buffer.alloc(size), 0, size, 0);
@@ -124,7 +132,7 @@ async function isAt(file: string, handle: FileHandle): Promise<boolean> {
   return there !== null && opened.ino === there.ino && opened.dev === there.dev;
 }
 
-/** Null: the line was cut, for example by a full disk. */
+/** Returns null if the line was truncated, for example by a full disk. */
 function claimIn(line: string): Claim | null {
   const [, pid, startTime, since] = /^([1-9]\d*) (\S+) (\S+) \S+$/.exec(line) ?? [];
   if (pid === undefined || startTime === undefined || since === undefined) return null;
@@ -142,7 +150,7 @@ async function isAlive({ pid, startTime }: Claim): Promise<boolean> {
   return startTime === "-" || now === "-" || startTime === now;
 }
 
-/** In containers, a killed run and the next one often have the same pid. Linux says when each began. */
+/** Reads a process's start time on Linux. In containers, a killed run and the next run often have the same pid. */
 async function startTimeOf(pid: number): Promise<string> {
   const text = await readFile(`/proc/${pid}/stat`, "utf8").catch(() => "");
   // The program's name may contain anything and ends at the last parenthesis. The start time is the 22nd field.

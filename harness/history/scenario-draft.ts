@@ -1,4 +1,4 @@
-/** One scenario while its events are read, and the history that is made of them. */
+/** Collects the events of one scenario and builds its history. */
 
 import type { BlockedKey } from "../model/run/blocked-key.ts";
 import type { Event, GroundTruthReading, RaceReceipt, RunFacts, StageName } from "../model/run/event.ts";
@@ -20,9 +20,9 @@ export class ScenarioDraft {
   readonly faults = new ScenarioFaults();
   readonly receipts: RaceReceipt[] = [];
   trace: History["trace"];
-  /** By their first attempts. */
+  /** The jobs, by the id of their first attempt. */
   readonly #jobs = new Map<string | undefined, Job>();
-  /** By name. A repeat replaces them. */
+  /** The groups, by name. Repeating the scenario replaces them. */
   readonly related = new Map<string, RelatedGroup>();
   readonly resent = new Set<string>();
   readonly blockedKeys = new Map<string, BlockedKey>();
@@ -105,17 +105,17 @@ export class ScenarioDraft {
     this.#explored = [];
   }
 
-  /** After a repeat, the run records every job again. */
+  /** Replaces any earlier record of the job, because a repeated scenario records every job again. */
   addJob(job: Job): void {
     this.#jobs.set(job.attempts[0], job);
   }
 
-  /** A burst never overlapped. */
+  /** Counts a burst whose requests never overlapped. */
   addUnraced(): void {
     this.#facts = { ...this.#facts, unraced: this.#facts.unraced + 1 };
   }
 
-  /** `steps`: the statements of its two requests. */
+  /** Adds an interleaving. `steps` are the statements of its two requests. */
   addOrder(
     { type: _, at: __, scenario: ___, ...order }: Extract<Event, { type: "order" }>,
     steps: readonly InterleavingStep[],
@@ -131,7 +131,7 @@ export class ScenarioDraft {
     this.#observations.push({ from, at, books });
   }
 
-  /** `truths`: from the last reading of the environment. */
+  /** `truths` is the ground truth from the environment's final reading. */
   history(
     run: RunFacts,
     truths: Truths,
@@ -159,7 +159,7 @@ export class ScenarioDraft {
         return group().operations;
       },
       putAway() {
-        // The window of a load is small, and its verdict reads the attempts again.
+        // Keep the objects of a load test. Its window is small, and its verdict reads the attempts again.
         if (this.scenario.id !== LOAD_SCENARIO) grouped = null;
       },
       receipts: this.receipts,

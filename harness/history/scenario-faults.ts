@@ -8,11 +8,11 @@ type FaultEvent = Extract<Event, { type: "fault" }>;
 
 export class ScenarioFaults {
   readonly windows: FaultWindow[] = [];
-  /** Faults that wait for their phase, in words, by id. */
+  /** Descriptions of the armed faults that have not fired yet, by id. */
   readonly #armed = new Map<string, string>();
   #missed: string[] = [];
   forestalled: { readonly fault: string; readonly words: string }[] = [];
-  /** In words. */
+  /** Descriptions of the faults that cannot fire, because the service never runs the step that they wait for. */
   absent: string[] = [];
   impossible: History["impossibleFault"];
 
@@ -51,7 +51,7 @@ export class ScenarioFaults {
     this.windows[index] = { ...window, blocks: [...blocks.filter((one) => one !== known), { ...block, waiters }] };
   }
 
-  /** The scenario runs again, so that every fault gets another chance to fire. */
+  /** Forgets the faults that did not fire, because the scenario is about to run again. */
   beginAgain(): void {
     this.#armed.clear();
     this.#missed = [];
@@ -60,7 +60,7 @@ export class ScenarioFaults {
     this.impossible = undefined;
   }
 
-  /** In words. */
+  /** Descriptions of the faults that missed or are still armed. */
   get missed(): readonly string[] {
     return [...this.#missed, ...this.#armed.values()];
   }

@@ -28,7 +28,7 @@ export async function markShard(directory: string, mark: ShardMark, files: reado
   }
 }
 
-/** Another run replaces the shard in this folder, with its earlier starts. */
+/** Removes the shard file and the earlier starts, because another run is taking over this folder. */
 export async function unmarkShard(directory: string): Promise<void> {
   if ((await readMark(directory).catch(() => null)) === null) return;
   for (const name of [EARLIER_STARTS, SHARD_FILE]) await rm(join(directory, name), { recursive: true, force: true });
@@ -38,7 +38,7 @@ export async function readMark(directory: string): Promise<ShardMark> {
   return shardMarkSchema.parse(JSON.parse(await readFile(join(directory, SHARD_FILE), "utf8")));
 }
 
-/** The mark moves last. If this process is killed before that, the next start completes the move. */
+/** Moves `shard.json` last, so that the next start completes the move if this process is killed. */
 async function moveAside(directory: string, { shard }: ShardMark, files: readonly string[]): Promise<void> {
   const aside = join(directory, EARLIER_STARTS, shard.id);
   for (const name of [...files, SHARD_FILE]) {
@@ -49,7 +49,7 @@ async function moveAside(directory: string, { shard }: ShardMark, files: readonl
   }
 }
 
-/** A killed process leaves the whole file or no file. */
+/** Writes atomically, so a killed process leaves the whole file or no file. */
 async function writeMark(directory: string, mark: ShardMark): Promise<void> {
   const path = join(directory, SHARD_FILE);
   await writeFile(`${path}.new`, `${JSON.stringify(mark, null, 2)}\n`);

@@ -1,4 +1,7 @@
-/** The groups of related messages have invariants of their own, and only the owner's rules apply to them too. */
+/**
+ * Selects the invariants that apply to a run. Groups of related messages have their own invariants, and share only the
+ * user-defined rules with other runs.
+ */
 
 import { isKeyCheck, RESPONSE_INVARIANTS } from "../model/run/contract-checks.ts";
 import type { RunFacts } from "../model/run/event.ts";
@@ -34,14 +37,19 @@ export function invariantsOfRun(run: RunFacts | null, invariants: readonly Invar
   });
 }
 
-/** The trials of a journey use one key in many plays, so only the checks of its contract can be judged by keys. */
+/**
+ * In a journey, key-based invariants apply only to the contract checks, because its trials reuse one key many times.
+ */
 export function invariantsOfScenario(history: History, invariants: readonly Invariant[]): readonly Invariant[] {
   const all = invariantsOfRun(history.run, invariants);
   if (!history.run.checksContract) return all;
   return all.filter(({ id }) => OF_GROUPS.journey.includes(id) !== isKeyCheck(history));
 }
 
-/** Why a scenario without a violation is still no pass, or null. Messages about different objects have no order to keep. */
+/**
+ * Why a scenario cannot pass although it has no violation, or null. Messages about different objects do not test
+ * ordering.
+ */
 export function untestedOrder({ run, scenario }: History): string | null {
   return scenario.id === GROUP_SCENARIOS.inOrder && run.lacksOrder ? UNTESTED_ORDER : null;
 }

@@ -12,16 +12,18 @@ import { plainOperations, refusalOf } from "./evidence/responses/final-refusal.t
 import { hasResponse, isMarkedReplay, isSuccess, type RecordedResponse } from "./evidence/responses/responses.ts";
 import { falseRefusals } from "./ledger/false-refusals.ts";
 
-/** The refusals that new operations got in a run, each without what differs from request to request. */
+/** The refusals that new operations got in a run, with request-specific values masked. */
 export type Exhaustion = ReadonlySet<string>;
 
-/** Other keys, such as very long ones, may be refused for their form or be taken for each other. */
+/**
+ * Matches an ordinary random key. Other keys, such as very long ones, may be refused for their format or may collide.
+ */
 const RANDOM_KEY = /^([\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}|[\da-f]{16,32})$/;
 
 export function refusalsOfNewOperations(history: History): readonly string[] {
-  // Each play of a journey begins at a checkpoint, so it uses up nothing.
+  // Each trial of a journey restores a checkpoint, so it uses up no quota.
   if (history.run.groupKinds?.includes("journey")) return [];
-  // A provider that refuses calls by itself may have used up its balance too.
+  // Keeps operations that the provider refused on its own, because its balance may be used up too.
   const undeclined = plainOperations(history).filter(({ reference }) => !hasDeclinedCall(history, reference));
   return undeclined.flatMap(({ attempts: [first, second] }) => {
     if (first === undefined || !hasResponse(first) || refusalOf(history, first) === null) return [];
@@ -48,7 +50,7 @@ function isExhausted(exhaustion: Exhaustion, recorded: Recorded): recorded is Re
   return hasResponse(recorded) && exhaustion.has(signatureOf(recorded));
 }
 
-/** Removes the violations that depend on such a refusal. Keeps those that the ground truth proves. */
+/** Removes the violations that depend on a refusal for a used-up quota. Keeps those that the observed effects prove. */
 export function withoutExhaustion(history: History, exhaustion: Exhaustion, verdict: Verdict): Verdict {
   if (verdict.result !== "fail" || exhaustion.size === 0) return verdict;
   const contradicted = falseRefusals(history).filter(({ extent }) => extent !== "nothing" && extent !== "unknown");

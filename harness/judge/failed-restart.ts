@@ -1,4 +1,4 @@
-/** A replica that does not start again ends the run. Only the violations that this may have caused are in doubt. */
+/** A replica that fails to restart ends the run. Only the violations that this may have caused become inconclusive. */
 import type { StageName } from "../model/run/event.ts";
 import type { History } from "../model/run/history.ts";
 import type { Verdict, Violation } from "../model/run/invariant.ts";
@@ -9,21 +9,21 @@ const IN_DOUBT: Verdict = {
   reason: "a replica did not start again, which may have caused what looks like a violation",
 };
 
-/** A refund may still have followed. */
+/** The violations that a later refund could have repaired. */
 const OF_REFUNDS: readonly ViolationKind[] = ["extra-charge", "never-refunded"];
 
 /** `stages`: the environments that lack a replica. */
 export function despiteFailedRestart({ scenario }: History, stages: readonly StageName[], verdict: Verdict): Verdict {
   if (verdict.result !== "fail" || stages.length === 0) return verdict;
   if (scenario.finished && !stages.includes(scenario.stage)) return verdict;
-  // The retries that did not come could have repaired anything but a second effect.
+  // An unfinished scenario keeps only duplicate effects, because the missing retries could have repaired anything else.
   const [first, ...others] = verdict.violations.filter(
     (one) => !mayBeMadeGood(one) && (scenario.finished || one.harm === "twice"),
   );
   return first === undefined ? IN_DOUBT : { ...verdict, violations: [first, ...others] };
 }
 
-/** Work and retries go on after their scenario, and may need the replica. */
+/** Whether later background work or retries could have repaired the violation if the replica had been running. */
 function mayBeMadeGood({ harm, kind }: Violation): boolean {
   if (OF_REFUNDS.includes(kind)) return true;
   if (harm === undefined) return OF_GROUND_TRUTH.includes(kind) || kind === "endless-job" || kind === "broken-rule";

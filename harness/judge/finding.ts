@@ -1,4 +1,4 @@
-/** What one invariant has found in one scenario, and how much that weighs. */
+/** The verdict of one invariant on one scenario, and how it affects the result of the run. */
 
 import type { History } from "../model/run/history.ts";
 import {

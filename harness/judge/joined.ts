@@ -14,15 +14,18 @@ import { concludeSearch } from "./search.ts";
 import { joinedExperiments } from "./trials/minimised.ts";
 
 export interface Joining {
-  /** The first one gives the facts of the run. */
+  /** The first history provides the facts of the run. */
   readonly histories: readonly RunHistory[];
-  /** Their ids must differ. */
+  /** The scenario ids must be unique. */
   readonly scenarios: readonly ScenarioVerdict[];
-  /** Why single shards prove less, such as that one is missing. */
+  /** Problems of individual shards that prevent a pass, such as a missing shard. */
   readonly reasons: readonly string[];
-  /** A failed scenario is not enough: the judge doubts it if its environment failed too. */
+  /**
+   * Whether a shard failed. A failed scenario does not imply that, because the judge distrusts it if its environment
+   * failed too.
+   */
   readonly hasFailed: boolean;
-  /** What the defects that each shard planted have shown. */
+  /** The results of each shard's self-check with planted defects. */
   readonly proofs: readonly Pick<Judgement, "proof" | "unproved">[];
 }
 
@@ -47,7 +50,10 @@ export function joined(
   };
 }
 
-/** Without the reasons that other shards can remove, such as that every scenario was skipped. */
+/**
+ * Why a shard is inconclusive, without the reasons that other shards can resolve, such as that every scenario was
+ * skipped.
+ */
 export function reasonsOfShard({ history, scenarios, reasons }: Judgement): readonly string[] {
   const ofWhole = reasonsOfWhole({ ...history, ending: "done", damage: [] }, scenarios);
   return reasons.filter((reason) => !ofWhole.includes(reason));
@@ -102,7 +108,7 @@ function distinct<Item>(items: readonly Item[], nameOf: (item: Item) => unknown)
 
 /** The same verdict under another id. */
 export function renamed(verdict: ScenarioVerdict, id: string): ScenarioVerdict {
-  // The history keeps its getters, which make its attempts only when they are needed.
+  // Copies the property descriptors to preserve the getters, which build the attempts lazily.
   const history = Object.defineProperties(
     {},
     {

@@ -1,6 +1,6 @@
 /**
- * What this judge asks about the routes of journeys. `journeys/judge/` has the answers. The caller adds them to the
- * history with `withJourneyJudge`, so this folder imports no feature.
+ * The interface through which the shared judge evaluates the routes of journeys. `journeys/judge/` implements it. The
+ * caller attaches it to the history with `withJourneyJudge`, so this folder imports no feature.
  */
 import type { Footprints, Question, WatchedTables } from "../model/run/footprint.ts";
 import type { History, RunHistory } from "../model/run/history.ts";
@@ -11,23 +11,23 @@ import type { Told } from "./ledger/harm.ts";
 import type { Place } from "./proof/place.ts";
 
 export interface JourneyJudge {
-  /** For the ledger: what each trial that counts has done too often or too seldom, by its marker. */
+  /** The extra and missing effects of each judged trial, by its marker. */
   tallies(group: RouteGroup): Footprints["tallies"];
-  /** What the client of such a trial believes in the end. */
+  /** What the trial's client believes at the end. */
   told(group: RouteGroup, trial: RouteTrial): Told;
-  /** The words of its violation. */
+  /** Describes the trial's violation. */
   proof(group: RouteGroup, trial: RouteTrial, harm: Harm): Proof | undefined;
   /** Why the route cannot pass. */
   obstacles(group: RouteGroup): readonly string[];
   /** What one request writes. */
   footprints(group: RouteGroup): WatchedTables["footprints"];
-  /** May a repeat run again? */
+  /** Questions about whether a repeated request may run again. */
   repeatQuestions(group: RouteGroup): readonly Question[];
-  /** Is a repeated call an effect? */
+  /** Questions about whether a repeated call is an effect. */
   callQuestions(group: RouteGroup): readonly Question[];
-  /** Does unfinished work come back? */
+  /** Questions about whether unfinished work is resumed later. */
   recoveryQuestions(groups: readonly RouteGroup[]): readonly Question[];
-  /** When may a key end? The cells of these questions keep the run from passing. */
+  /** Questions about when a key may expire. Their scorecard cells keep the run from passing. */
   keyLifeQuestions(groups: readonly RouteGroup[]): readonly Question[];
   /** Where defects can be planted. */
   places(recorded: RunHistory): readonly Place[];
@@ -37,7 +37,10 @@ export interface JourneyHistory extends History {
   readonly journeyJudge?: JourneyJudge;
 }
 
-/** Undefined: these scenarios have no route of a journey. Throws if they have one and no judge, which would hide it. */
+/**
+ * Returns undefined if the scenarios have no journey. Throws if they have one but no judge, so that no route is
+ * silently skipped.
+ */
 export function journeyJudgeOf(scenarios: readonly JourneyHistory[]): JourneyJudge | undefined {
   const scenario = scenarios.find(hasRoutes);
   if (scenario && !scenario.journeyJudge) throw new Error("a history with a journey needs `withJourneyJudge`");

@@ -33,12 +33,15 @@ export interface Judgement {
   readonly reasons: readonly string[];
   readonly scenarios: readonly ScenarioVerdict[];
   readonly invariants: readonly InvariantVerdict[];
-  /** Set by `withProof`: what a planted defect does at each place, and the questions about those where it passes. */
+  /**
+   * Set by `withProof`: the result of planting a defect at each place. `unproved` has questions about the places where
+   * it went unnoticed.
+   */
   readonly proof?: readonly PlaceProof[];
   readonly unproved?: readonly Question[];
 }
 
-/** `onShare` hears how much is done, from 0 to 1. */
+/** `onShare` receives the progress, from 0 to 1. */
 export function judge(recorded: RunHistory, invariants: readonly Invariant[], onShare?: OnShare): Judgement {
   const judgement = judgeQuietly(recorded, invariants, onShare);
   const violated = judgement.invariants.filter((one) => one.result === "fail").map(({ invariant }) => invariant.id);
@@ -48,7 +51,7 @@ export function judge(recorded: RunHistory, invariants: readonly Invariant[], on
   return judgement;
 }
 
-/** For a verdict that is not that of a run, so it is not announced. */
+/** Like `judge`, but does not announce the verdict. Use it for any verdict other than the run's own. */
 export function judgeQuietly(recorded: RunHistory, invariants: readonly Invariant[], onShare?: OnShare): Judgement {
   const tallied = withFootprints(withTrials(recorded));
   const judged = judgeScenarios(tallied, invariants, new Set(), onShare);
@@ -101,14 +104,14 @@ export function overall(invariant: Invariant, scenarios: readonly ScenarioVerdic
   const violations: { scenario: string; violation: Violation }[] = [];
   for (const { verdict, history } of findings) {
     if ("checked" in verdict) checked += verdict.checked;
-    // That some scenarios had nothing to check explains only a skip.
+    // Keeps the reasons of skipped scenarios only if the overall result is a skip.
     if ("reason" in verdict && (verdict.result !== "skip" || result === "skip")) reasons.add(verdict.reason);
     if (verdict.result !== "fail") continue;
     for (const violation of verdict.violations) violations.push({ scenario: history.scenario.id, violation });
   }
   return {
     invariant,
-    // Harm fails a run, so it is a `must` for the reader too.
+    // Shows the level as `must` if harm failed the run.
     level: findings.some((finding) => weight(finding) === "fail") ? "must" : (findings[0]?.level ?? invariant.level),
     result,
     checked,

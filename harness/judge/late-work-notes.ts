@@ -1,4 +1,4 @@
-/** What a scenario says about work that is missing and not called lost. */
+/** Notes and reasons about background work that is missing, but not proved lost. */
 
 import { counted } from "../core/counted.ts";
 import type { History } from "../model/run/history.ts";
@@ -12,7 +12,7 @@ import { isInLastTry } from "./evidence/tries.ts";
 import { type Entry, ledgerOf } from "./ledger/ledger.ts";
 import { relatedEntriesOf } from "./ledger/related-entries.ts";
 
-/** The same words for each scenario, so that a report has them once. */
+/** The texts are the same for every scenario, so that a report shows each once. */
 export function lateWorkNotes(history: History): readonly string[] {
   const missing = "some work after the response is still missing after a fault, and is not decided";
   const fix = isUnderLoad(history.scenario)
@@ -28,18 +28,18 @@ export function lateWorkNotes(history: History): readonly string[] {
   ];
 }
 
-/** How many operations lack work that only `work.comesBackMs` can call lost. */
+/** How many operations lack background work that can be judged only if `work.comesBackMs` is set. */
 export function awaitedWorkIn(history: History): number {
   if (!mayAsk(history) || history.run.comesBackMs !== undefined) return 0;
   return markersOf(history, "no-limit", "may-come-back").size;
 }
 
-/** A load does not wait for jobs, and a group has reasons of its own. */
+/** Load tests raise no such question, because they do not wait for jobs. Groups report their own reasons. */
 function mayAsk({ scenario, related }: History): boolean {
   return !isUnderLoad(scenario) && related === undefined;
 }
 
-/** Of the operations that lack a write or a call. */
+/** The markers of the operations that lack a write or a call. */
 function markersOf(history: History, why: WorkDoubt, absence: Absence): ReadonlySet<string> {
   return new Set([
     ...inDoubt(history, why).map(({ use }) => use.reference),
@@ -47,7 +47,10 @@ function markersOf(history: History, why: WorkDoubt, absence: Absence): Readonly
   ]);
 }
 
-/** How many operations lack work that the fault of another one may have hit. Only a repeat can tell. */
+/**
+ * How many operations lack work that another operation's fault may have hit. Only a repeat of the scenario can decide
+ * them.
+ */
 export function openWorkIn(history: History): number {
   const markers = new Set(
     missingLateCalls(history).flatMap((one) => (one.absence === "met-again" ? one.reference : [])),
@@ -77,7 +80,7 @@ export function lateWorkReasons(history: History): readonly Reason[] {
 }
 
 function inDoubt(history: History, why: WorkDoubt): readonly Entry[] {
-  // An item may wait for the next scheduled run. That is no job, and its group has its own reason.
+  // Skips groups without jobs. Their items may wait for the next scheduled run, which the group reports itself.
   const withoutJobs = relatedEntriesOf(history).flatMap(({ group, use }) =>
     group.hasBackgroundWork ? [] : use.reference,
   );

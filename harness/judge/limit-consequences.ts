@@ -10,7 +10,7 @@ interface Judged {
   readonly limited: readonly { readonly violation: Violation }[];
 }
 
-/** Takes out broken promises about a key with a documented harm. Another harm of that key stays. */
+/** Removes the broken promises of a key that has a documented harm. Other harms of that key are kept. */
 export function withoutConsequences<Finding extends Judged>(findings: readonly Finding[]): readonly Finding[] {
   const keys = new Set(findings.flatMap(({ limited }) => limited.map(({ violation }) => violation.key)));
   return findings.map((finding) => {

@@ -1,4 +1,4 @@
-/** A scenario that never got the target into its situation is no pass, even if every invariant holds. */
+/** A scenario that never produced its situation does not pass, even if every invariant holds. */
 import { counted } from "../core/counted.ts";
 import type { History, Recorded } from "../model/run/history.ts";
 import type { Reason } from "../model/run/repeat.ts";
@@ -34,7 +34,7 @@ export function nothingTestedReasons(history: History): readonly Reason[] {
   if (cameTooLate(history))
     return [{ text: "the slow request ended before the fault could reach it", remedy: "run-again" }];
   if (isUnderLoad(scenario) || impossibility(history) !== null) return [];
-  // A server error can be the subject: one that was asked for, promised, or stored.
+  // A server error counts as a test result if it was requested, promised by the contract, or stored.
   const isSubject = (one: Recorded): boolean =>
     one.attempt.condition === "fails" ||
     isKeyRefused(contract, one) ||
@@ -44,7 +44,9 @@ export function nothingTestedReasons(history: History): readonly Reason[] {
   return [{ text: `no request got a final response (${outcomesOf(attempts)})`, remedy: "run-again" }];
 }
 
-/** The fault might have found something while the slow request was in progress, such as its lock. */
+/**
+ * Whether the slow request ended before the fault. An earlier fault might have had something to hit, such as its lock.
+ */
 function cameTooLate(history: History): boolean {
   if (history.impossibleFault === undefined) return false;
   const { at } = history.impossibleFault;

@@ -1,4 +1,7 @@
-/** Operations that the run's own timing left without a final response. A repeat must not make the judge forget them. */
+/**
+ * Finds operations that lack a final response because of the run's own timing. They still count after the scenario is
+ * repeated.
+ */
 import { counted } from "../core/counted.ts";
 import type { History, OperationRecord, Recorded } from "../model/run/history.ts";
 import type { Reason } from "../model/run/repeat.ts";
@@ -19,7 +22,10 @@ export function openOperations(history: History): readonly OperationRecord[] {
   return history.operations.filter((one) => awaitsResponse(history, one) && one.attempts.some(isLeftOpen));
 }
 
-/** Would its client retry? A target need not accept an unusual value, and no retry can work without a key. */
+/**
+ * Whether the operation's client would retry. Excludes unusual values, which the target may refuse, and requests
+ * without a valid key.
+ */
 export function awaitsResponse({ contract }: History, { kinds, attempts }: OperationRecord): boolean {
   if (kinds.some((kind) => kind.key === null || kind.malformed !== null || isVariation(kind))) return false;
   return !attempts.some(({ outcome }) => isFinal(contract, outcome));

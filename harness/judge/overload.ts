@@ -7,7 +7,7 @@ import { isUnderLoad } from "../model/run/shed-load.ts";
 import type { Micros } from "../model/target/operation.ts";
 import { isCompensated } from "./evidence/effects/reference-use.ts";
 
-/** No amount of traffic excuses these. */
+/** The invariants that must hold under any load. */
 export const AT_ANY_LOAD: readonly string[] = [
   "at-most-one-effect",
   "totals-count-once",
@@ -16,7 +16,10 @@ export const AT_ANY_LOAD: readonly string[] = [
   "one-downstream-operation",
 ] satisfies readonly InvariantId[];
 
-/** Nor these, which only a key promises. `every-key-resolves` looks only at the retries after the load. */
+/**
+ * The further invariants that operations with a key must keep under load. `every-key-resolves` checks only the retries
+ * after the load.
+ */
 const WITH_KEYS: readonly string[] = [
   "refusal-is-true",
   "effect-matches-answer",
@@ -27,8 +30,8 @@ const WITH_KEYS: readonly string[] = [
 ] satisfies readonly InvariantId[];
 
 /**
- * No contract says how a failure by design is stored or replayed. The first four read the ledger, which has only the
- * other operations of such a scenario, as those that check its recovery.
+ * The invariants for scenarios with requests that fail by design. No contract says how such a failure is stored or
+ * replayed. The first four check only the scenario's other operations, such as its recovery checks.
  */
 const OF_FAILURES: readonly string[] = [
   "at-most-one-effect",
@@ -50,7 +53,9 @@ export function invariantsFor(
   return invariants.filter(({ id }) => AT_ANY_LOAD.includes(id) || WITH_KEYS.includes(id));
 }
 
-/** An operation with `once` breaks no promise about keys, and its violations name no key. */
+/**
+ * For operations with `once`, which send no key: drops the violations about keys, and removes the key from the others.
+ */
 export function withoutUnsentKeys(history: History, { id }: Invariant, verdict: Verdict): Verdict {
   if (verdict.result !== "fail" || history.scenario.id !== LOAD_SCENARIO) return verdict;
   const groups = history.groups.filter(({ endpoint }) => history.run.endpoints[endpoint]?.keylessContract);
@@ -90,7 +95,10 @@ export function withoutLateExecutions(history: History, verdict: Verdict): Verdi
   };
 }
 
-/** Later successes do not show when a request ran: a connection can wait to be accepted while older ones are served. */
+/**
+ * When a reading first showed the duplicate. Later successes cannot date the execution, because a connection can wait
+ * to be accepted while older ones are served.
+ */
 function seenTwiceAt({ observations, lastReadAt }: History, marker: string): Micros {
   const earlier = observations.find(({ effects }) => (effects?.get(marker)?.length ?? 0) > 1);
   return earlier?.at ?? lastReadAt ?? Infinity;

@@ -1,4 +1,4 @@
-/** Rows of a rule never end in a pass, even if the scenario that they belong to was cut short and is not judged. */
+/** Rows that violate a rule always prevent a pass, even if their scenario was cut short and not judged. */
 import type { History } from "../model/run/history.ts";
 import type { Result } from "../model/run/invariant.ts";
 import { goneText, rowsText } from "../model/run/owner-rules.ts";
@@ -20,7 +20,7 @@ export function unjudgedRowReasons(scenarios: readonly Judged[]): readonly strin
   ];
 }
 
-/** One for each rule that was untrue only for a while. */
+/** One note for each rule that was violated only temporarily. */
 export function goneRowNotes(scenarios: readonly Pick<Judged, "history">[]): readonly string[] {
   const gone = readingsIn(scenarios).flatMap((reading) => reading.gone ?? []);
   const longest = new Map(gone.toSorted((one, other) => one.lastedMs - other.lastedMs).map((one) => [one.rule, one]));
@@ -31,7 +31,7 @@ function isFound(result: Result): boolean {
   return result === "fail" || result === "inconclusive";
 }
 
-/** The scenarios of an environment share one list. */
+/** Removes duplicates, because the scenarios of an environment share one list of readings. */
 function readingsIn(scenarios: readonly Pick<Judged, "history">[]) {
   return [...new Set(scenarios.map(({ history }) => history.ruleReadings ?? []))].flat();
 }

@@ -5,7 +5,10 @@ import { isUnderLoad } from "../model/run/shed-load.ts";
 import { hasResponse, meaningIn } from "./evidence/responses/responses.ts";
 import { attemptsOfLastTry } from "./evidence/tries.ts";
 
-/** `others`: why else the scenario is inconclusive. If most responses are 429, that comes first. */
+/**
+ * Adds the rate limit to `others`, the scenario's other reasons for being inconclusive. It comes first if most
+ * responses are 429.
+ */
 export function withRateLimit(history: History, others: readonly Reason[]): readonly Reason[] {
   if (isUnderLoad(history.scenario)) return others;
   const responses = attemptsOfLastTry(history).filter(hasResponse);
@@ -19,8 +22,8 @@ export function withRateLimit(history: History, others: readonly Reason[]): read
 }
 
 /**
- * The operations that a rate limit has touched. If only duplicates in flight got 429, that is how the service tells
- * them to wait.
+ * The operations that a rate limit affected. Empty if only concurrent duplicates got 429, which then means "in
+ * progress".
  */
 export function throttledOperations(history: History): ReadonlySet<OperationRecord> {
   const isRefused = (one: Recorded): boolean => one.outcome.kind === "responded" && one.outcome.status === 429;

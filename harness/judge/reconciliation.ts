@@ -1,6 +1,6 @@
 /**
- * Gives every key of a scenario one class, so that none is overlooked. A key has a harm exactly if a violation says so. For
- * the others it compares the ledger with the key records.
+ * Puts every key of a scenario into exactly one class, so that none is overlooked. A key counts as harmed only if a
+ * violation says so. The other keys are classified by comparing the ledger with the key records.
  */
 
 import type { History, KeyGroup } from "../model/run/history.ts";
@@ -22,9 +22,9 @@ import { CHARGES } from "./ledger/words.ts";
 const CLASSES = [
   /** Acknowledged, and in the database once. */
   "exactly-once",
-  /** It has the harm `twice`. */
+  /** Took effect more than once (the harm `twice`). */
   "duplicated",
-  /** It has the harm `lost`. */
+  /** Acknowledged, but without its effect (the harm `lost`). */
   "lost",
   /** Refused, although it took effect. */
   "ghost",
@@ -39,11 +39,11 @@ const CLASSES = [
   "unresolved-unknown",
 ] as const;
 
-/** These are left out of the counts while they are 0. */
+/** The classes that are omitted from the counts while they are 0. */
 type RareClass =
-  /** It has the harm `fails-for-good`. */
+  /** Every retry fails (the harm `fails-for-good`). */
   | "failed-for-good"
-  /** It has a harm if an open question turns out so, or if its job never comes back. */
+  /** The result depends on an open question, or on whether a job is retried. */
   | "undecided";
 
 export type UsualClass = (typeof CLASSES)[number];
@@ -84,7 +84,7 @@ export function notReconciled(reason: string): Reconciliation {
   return { counts: noCounts(), notCompared: 0, unresolved: [], reason };
 }
 
-/** `violations`: those of all invariants, also under a documented limit. */
+/** `violations` come from all invariants, including those that a documented limit covers. */
 export function reconcile(history: History, violations: readonly Violation[]): Reconciliation {
   const { effects } = history;
   const counts = noCounts();
@@ -103,7 +103,7 @@ export function reconcile(history: History, violations: readonly Violation[]): R
       continue;
     }
     const holdings = withChargeOfKey(history, use, holdingsOf(history, entry));
-    // In a load, the effect may come with the payment. A client that gave up leaves its Checkout Session unpaid.
+    // In a load test, the effect may depend on the payment. A client that gave up leaves its Checkout Session unpaid.
     const isUnpaid = isUnderLoad(history.scenario) && !entry.isAcknowledged && !holdings.isMoney && !holdings.effects;
     const found = harmed ?? classOf(history, entry, isUnpaid ? { ...holdings, charged: null } : holdings);
     counts[found] = (counts[found] ?? 0) + 1;
@@ -124,7 +124,10 @@ function harmsByMarker({ attempts }: History, violations: readonly Violation[]):
   return harms;
 }
 
-/** Other wrong responses and stuck keys say nothing about the effect of their operation. */
+/**
+ * The class for a key's worst harm. Stuck keys, and wrong responses other than false refusals, say nothing about the
+ * effect.
+ */
 function harmClassOf({ told, harms: own }: Entry, harms: readonly Harm[] | undefined): KeyClass | undefined {
   if (harms === undefined) return undefined;
   const isGhost = told !== "success-and-refusal" && own.includes("wrong-answer");
@@ -154,12 +157,12 @@ function noCounts(): Counts {
 
 /** What the ground truth holds for one marker. */
 interface Holdings {
-  /** Null: nothing ties effects to this marker. */
+  /** Null if effects cannot be attributed to this marker. */
   readonly effects: number | null;
   readonly charged: number | null;
   /** False: `charged` counts calls that move no money, such as those that open a Checkout Session. */
   readonly isMoney: boolean;
-  /** Some of its requests call no processor: equal ones on two routes may have one marker. */
+  /** Some requests with this marker call no processor. Equal requests on two routes may share a marker. */
   readonly isPartlyCharged: boolean;
   /** Undefined: there is no record, or the target file names no `records`. */
   readonly states: readonly string[] | undefined;
@@ -175,7 +178,7 @@ function holdingsOf(history: History, { use, tallies }: Entry): Holdings {
   const counted =
     effectCounter(history)?.(use.reference) ??
     (totals.length > 0 ? Number(totals.some(({ least }) => least > 0)) : null);
-  // The rows of another payload differ from those of the samples, so they are there without being counted.
+  // The rows of another payload differ from those of the samples, so they may exist without being counted.
   const others = use.attempts.filter((one) => one.attempt.payload.kind !== "original" && isSuccess(history, one));
   const uncounted = new Set(others.map(({ attempt }) => attempt.fingerprint)).size;
   const charged = charges?.least ?? 0;
@@ -196,8 +199,8 @@ function holdingsOf(history: History, { use, tallies }: Entry): Holdings {
 }
 
 /**
- * Of two payloads under one key, the request of one may make the call for the effect of the other. If the calls have no
- * marker, only the sums of the key can be compared.
+ * With two payloads under one key, one request may make the call for the other's effect. If the calls have no marker,
+ * this compares only the totals of the key.
  */
 function withChargeOfKey(history: History, { reference }: ReferenceUse, holdings: Holdings): Holdings {
   const count = effectCounter(history);
@@ -228,7 +231,8 @@ function statesOf({ records, contract }: History, { operations }: ReferenceUse):
 
 function classOf(history: History, entry: Entry, holdings: Holdings): KeyClass {
   const { harms, allowed } = entry;
-  // The judge has set such a harm aside, for example because the request may have waited beyond the retention.
+  // These harms have no violation because the judge dismissed them, for example if the request may have waited beyond
+  // the retention.
   if (harms.includes("twice") || harms.includes("lost") || entry.awaited || doubtsOf(entry).length > 0)
     return "undecided";
   if (isContradictory(holdings)) return "unresolved-unknown";

@@ -6,7 +6,7 @@ import { REPEATS_MAX } from "../model/run/tolerances.ts";
 import { awaitsResponse, openOperations } from "./open-operations.ts";
 import type { Reconciliation } from "./reconciliation.ts";
 
-/** Undefined: one of the reasons would stay, or the scenario has had its repeats. */
+/** Returns undefined if a repeat cannot resolve every reason, or if the scenario has no repeats left. */
 export function repeatFor(
   history: History,
   reasons: readonly Reason[],

@@ -49,7 +49,10 @@ export function runReasons(history: RunHistory, scenarios: readonly Judged[]): s
   return reasons;
 }
 
-/** Faults in jobs do not replace the interleavings. A shard may have got only those faults, so its merge decides. */
+/**
+ * `explore` cannot pass with only faults in jobs and no interleavings. One shard may get only those faults, so shards
+ * are checked after the merge.
+ */
 function unexploredReasons({ run, scenarios }: RunHistory): readonly string[] {
   const explores = run?.explores ?? scenarios.some(({ scenario }) => olderSkipExplores(scenario.skipped));
   if (!explores || run?.shard !== undefined || scenarios.some(({ interleavings }) => interleavings.length > 0))

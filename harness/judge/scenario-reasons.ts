@@ -21,7 +21,7 @@ export function scenarioReasons(history: History): readonly Reason[] {
   ];
 }
 
-/** A repeat would end in the same way. */
+/** The reasons that a repeat cannot resolve. */
 function lastingReasons(history: History): readonly string[] {
   const { scenario, attempts } = history;
   const reasons: string[] = [];
@@ -38,7 +38,7 @@ function lastingReasons(history: History): readonly string[] {
   return [...reasons, ...unfollowedReasons(history)];
 }
 
-/** What the last try failed to arrange. */
+/** The timing problems of the last try, which a repeat may resolve. */
 function timingReasons(history: History): readonly string[] {
   const { scenario, missedFaults } = history;
   const reasons: string[] = [];
@@ -66,7 +66,10 @@ function timingReasons(history: History): readonly string[] {
   return reasons;
 }
 
-/** The first write of a request is refused at any speed, if there is one. */
+/**
+ * A hint for `each-write-refused`. Its first fault does not depend on timing, so a miss suggests that the service
+ * writes nothing.
+ */
 function unusedDatabase({ scenario }: History): string {
   return scenario.id === "each-write-refused"
     ? ". If the service writes nothing to ${postgres} or ${scratch}, point it there, or remove that name from `start`"

@@ -1,4 +1,4 @@
-/** Checks every invariant on the history of one scenario, and says why that does not pass. */
+/** Checks every invariant on the history of one scenario, and explains any result other than a pass. */
 
 import { counted } from "../core/counted.ts";
 import { isKeyCheck } from "../model/run/contract-checks.ts";
@@ -37,9 +37,9 @@ import { openRepeatsIn } from "./work-questions.ts";
 export interface ScenarioVerdict {
   readonly history: History;
   readonly result: Result;
-  /** Why it is not a pass, apart from the violations. */
+  /** Why the scenario does not pass, apart from its violations. */
   readonly reasons: readonly string[];
-  /** What could decide it. Left out unless it is inconclusive and each reason has a remedy. */
+  /** The repeat that could decide the scenario. Set only if it is inconclusive and each reason has a remedy. */
   readonly repeat?: Repeat | undefined;
   /** Why none of the scenario's own invariants could be checked, if the target file explains that. Otherwise null. */
   readonly excuse: string | null;
@@ -50,17 +50,19 @@ export interface ScenarioVerdict {
   /** How many server errors and timeouts each explanation excused. */
   readonly excused: ReadonlyMap<Excuse, number>;
   readonly findings: readonly Finding[];
-  /** Harm that only writes without proof show. */
+  /** Possible harm in writes that are not proved to be effects. */
   readonly doubts: readonly Doubt[];
   /** How many operations lack work that may still come back. */
   readonly awaitedWork?: number;
-  /** The calls that a job repeated after a fault, if only the owner knows whether it may. */
+  /** The calls that a job repeated after a fault, where only the user knows whether that is allowed. */
   readonly openRepeats?: readonly Route[];
-  /** Null: it was skipped. */
+  /** Null if the scenario was skipped. */
   readonly reconciliation: Reconciliation | null;
-  /** Do its responses distinguish a replay from a second execution? Null: unknown, or the ground truth shows it. */
+  /**
+   * Whether responses distinguish a replay from a second execution. Null if unknown, or if observed effects do that.
+   */
   readonly tellsReplays: boolean | null;
-  /** Nothing counts its effects, and one request got several ids. */
+  /** One request got several ids, and no source counts the scenario's effects. */
   readonly hasSeveralIds?: boolean;
 }
 
@@ -163,8 +165,9 @@ function skipped(history: History, reason: string): ScenarioVerdict {
 }
 
 /**
- * After a fault, the retries that the budget prevented could have repaired anything but a second effect. `--bail` has
- * its failure, so it takes no such risk without a fault either. A trial on a checkpoint is recorded only when it has ended.
+ * Whether a failure counts although its scenario was cut short. After a fault, the missing retries could have repaired
+ * anything but a duplicate. With `--bail`, which already has a failure, only duplicates count even without a fault. A
+ * journey's trials always count, because they are recorded only when complete.
  */
 function holdsWithoutTheEnd({ history, verdict }: Finding): boolean {
   return (
@@ -177,7 +180,7 @@ function holdsWithoutTheEnd({ history, verdict }: Finding): boolean {
 
 /** Notes faults that missed their phase because the target's reconciler finished the operation first. */
 function forestalledNotes({ scenario, forestalledFaults }: History): readonly string[] {
-  // A job that goes another way leaves nothing to do. If most do, the scenario is inconclusive.
+  // Skips faults in jobs, which miss if the job takes another path. If most of them miss, the scenario is inconclusive.
   const [first, ...others] = forestalledFaults.filter(({ fault }) => !isWorkFault(fault));
   if (first === undefined) return [];
   const why = "the service's own background recovery finished the operation first";
@@ -224,7 +227,10 @@ function notExercised(history: History, findings: readonly Finding[]): Reason[] 
 
 const NEED_A_REJECTION: readonly string[] = ["no-effect-without-acceptance", "original-survives-rejection"];
 
-/** Other checks say whether the service may accept them. An accepted `invalid` request is a mistake of the target file. */
+/**
+ * Whether every operation was accepted with a valid payload. Other checks decide whether that is allowed. An accepted
+ * `invalid` request is a mistake in the target file.
+ */
 function acceptedAll(history: History): boolean {
   const valid = history.attempts.filter((one) => one.attempt.payload.kind !== "invalid" && isAccepted(history, one));
   return new Set(valid.map(({ attempt }) => attempt.operation)).size === history.operations.length;

@@ -30,7 +30,7 @@ export function concludeSearch<Batch extends Judged>(
   const shown = [...grouped(repeats, ({ history }) => sequencesText(history)).values()].at(-1);
   if (shown !== undefined) {
     const harms = new Set(shown.flatMap(provenHarms));
-    // A sequence does not stand for the scenarios of jobs and refunds, which run before the search.
+    // The reported sequence does not replace failures in the job and refund scenarios, which run before the search.
     const isCovered = (one: Batch): boolean =>
       one.history.scenario.batch !== undefined &&
       !shown.includes(one) &&
@@ -97,7 +97,7 @@ function violatedIn(batches: readonly Judged[]): string {
   return [...new Set(failed.map(({ invariant }) => invariant.id))].join(", ");
 }
 
-/** It keeps its verdict, and names its invariants instead of listing each violation. */
+/** Keeps the batch's result, but replaces its violations with the names of the violated invariants. */
 function superseded<Batch extends Judged>(batch: Batch): Batch {
   const findings = batch.findings.filter(({ verdict }) => verdict.result !== "fail");
   return { ...batch, findings, reasons: [`violated ${violatedIn([batch])}; ${SUPERSEDED}`] };

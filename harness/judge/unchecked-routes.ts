@@ -1,4 +1,4 @@
-/** Each keyed route must have its checks, so one that was judged does not stand in for another. */
+/** Finds the keyed routes whose contract checks did not run. Checking one route says nothing about another. */
 
 import type { History, Recorded } from "../model/run/history.ts";
 import { checkSafely, type Invariant } from "../model/run/invariant.ts";
@@ -17,7 +17,7 @@ export function uncheckedRoutes(
   findings: readonly { readonly invariant: Invariant }[],
 ): readonly UncheckedRoute[] {
   const exercised = findings.filter(({ invariant }) => history.scenario.exercises.includes(invariant.id));
-  // A play may begin on another route, and ends on its own.
+  // Assigns each trial to the route of its last request, because it may begin on another route.
   const routeOfPlay = new Map(history.attempts.map(({ attempt }) => [attempt.reference, attempt.endpoint]));
   return [...new Set(routeOfPlay.values())].flatMap((route) => {
     const isOwn = (one: Recorded | undefined): boolean => routeOfPlay.get(one?.attempt.reference ?? "") === route;
@@ -39,7 +39,10 @@ export function uncheckedRoutes(
   });
 }
 
-/** No invariant judges such a response. An earlier play may have met an expired token, or the limit of an old process. */
+/**
+ * Finds a 401, 403, or 429, which no invariant judges. Checks only the last run, because an earlier one may have had an
+ * expired token or an old process's rate limit.
+ */
 function excusedInLastPlay(history: History): Recorded | undefined {
   const last = history.attempts.at(-1)?.attempt.reference;
   return history.attempts.find(

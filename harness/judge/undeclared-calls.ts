@@ -1,4 +1,7 @@
-/** An operation whose writing call was refused did not run as it does in production, and a repeat of it has no effect. */
+/**
+ * Prevents a pass if a mock refused an undeclared writing call. The operation then did not run as in production, and a
+ * duplicate call would have no effect.
+ */
 import type { History, RunHistory } from "../model/run/history.ts";
 import type { Verdict } from "../model/run/invariant.ts";
 import { type OutboundCall, routeLine, siteOf, unmodelledText } from "../model/run/outbound.ts";
@@ -9,7 +12,10 @@ export function undeclaredCallReasons({ scenarios }: RunHistory): readonly strin
   return [...new Set(calls.flatMap((call) => reasonOf(call) ?? []))];
 }
 
-/** The real dependency would have served the call. Any violation may follow from its refusal, even that of a read. */
+/**
+ * Makes a failure inconclusive if a mock refused a parameter that the real dependency accepts. Even a refused read
+ * could cause any violation.
+ */
 export function unlessUnmodelled({ outbound }: History, verdict: Verdict): Verdict {
   const call = verdict.result === "fail" ? outbound?.calls.find(({ parameter }) => parameter !== undefined) : undefined;
   if (call === undefined) return verdict;

@@ -1,4 +1,7 @@
-/** What only the owner knows about a job: when it comes back after a fault, and whether it may then repeat a call. */
+/**
+ * Questions about jobs that only the user can answer: when a job is retried after a fault, and whether it may then
+ * repeat a call.
+ */
 
 import { counted } from "../core/counted.ts";
 import { grouped } from "../core/grouped.ts";
@@ -25,7 +28,7 @@ const SHORTENED = {
 };
 const ANY_QUEUE = { when: "if it is back within a time, such as 30 s", line: "work: { comesBackMs: 30000 }" };
 
-/** The queues that show in the names of the tables, the settings of their leases, and the answer to offer. */
+/** Known queue libraries: the table names that reveal them, their lease settings, and the answer to suggest. */
 const LEASES = [
   {
     table: /^redis:\{?bull/,
@@ -49,7 +52,7 @@ function jobQuestions(history: RunHistory, scenarios: readonly JudgedWork[]): re
   return [...missingWork(history, scenarios), ...ofRoutes, ...repeatedCalls(scenarios)];
 }
 
-/** With `tables.undecided: inconclusive`, a pass needs their answers. */
+/** With `tables.undecided: inconclusive`, each open question about jobs prevents a pass. */
 export function workReasons(history: RunHistory, scenarios: readonly JudgedWork[]): readonly string[] {
   if (history.run?.undecided === undefined) return [];
   return jobQuestions(history, scenarios).map(({ name, harms }) => {
@@ -89,7 +92,7 @@ function missingWork({ watchedTables }: RunHistory, scenarios: readonly JudgedWo
 }
 
 function repeatedCalls(scenarios: readonly JudgedWork[]): readonly Question[] {
-  // The run fails for a repeat of these calls, whatever the answer is.
+  // Skips calls whose repeat already fails the run, because the answer would change nothing.
   const failed = scenarios
     .flatMap(({ findings = [] }) => findings)
     .flatMap(({ verdict }) => (verdict.result === "fail" ? verdict.violations : []))

@@ -5,11 +5,14 @@ import { withTwin } from "./stopping-clients.ts";
 
 type During = Extract<Step, { do: "during" }>;
 
-/** A request may send a statement for each of hundreds of lines. The last ones have the most to undo or to repeat. */
+/**
+ * The maximum number of statements that get a fault, because a request may send hundreds. Half are taken from the end,
+ * where there is the most to undo or repeat.
+ */
 const PLACES_MAX = 24;
 
 export interface NumberedPlace extends StatementPlace {
-  /** Among all places of its operation, from 1. */
+  /** The position among all statements of the operation, counted from 1. */
   readonly number: number;
 }
 
@@ -20,8 +23,8 @@ export function placesFor({ statements = [] }: Endpoint, fault: StatementFault):
 }
 
 /**
- * The faults that abort a transaction. A quick run injects each only at the last possible statement of a transaction: a
- * service that goes on after the rollback loses the most there, and one that starts again repeats the most.
+ * Builds the faults that abort a transaction. A quick run injects each only at a transaction's last eligible statement.
+ * There, a service that ignores the rollback loses the most work, and one that restarts repeats the most.
  */
 export function conflictsAt(context: PlanContext, endpoint: Endpoint): readonly During[] {
   return (["deadlock", "serialization-failure"] as const).flatMap((fault) => {
@@ -32,13 +35,13 @@ export function conflictsAt(context: PlanContext, endpoint: Endpoint): readonly 
 }
 
 interface Trials {
-  /** Keeps the operation names of several calls distinct. */
+  /** A word for the operation names, which keeps them distinct across calls of `atStatements`. */
   readonly word?: string;
   /** The operations that get the fault at one statement, one after another. Default: two, of which one continues after its success. */
   readonly clientsOf?: (attempt: AttemptPlan) => readonly AttemptPlan[];
 }
 
-/** For a step `while-fired`. */
+/** Builds the injections for a `while-fired` step. */
 export function atStatements(
   { callers: [caller] }: PlanContext,
   { name: endpoint }: Endpoint,

@@ -11,7 +11,7 @@ export function numbered(count: number, attempt: AttemptPlan): readonly AttemptP
   return times(count, (number) => ({ ...attempt, operation: `${attempt.operation}-${number}` }));
 }
 
-/** The same for operations that take turns at all endpoints of the target. */
+/** Like `numbered`, but spreads the operations over all endpoints, round-robin. */
 export function atAllEndpoints(
   { endpoints, callers }: PlanContext,
   count: number,

@@ -3,14 +3,14 @@ import type { Barrier } from "../model/run/event.ts";
 import type { AttemptPlan, PlanContext, Step } from "../model/run/scenario.ts";
 import { times } from "./attempts.ts";
 
-/** The barriers take turns, so that a few rounds use each of them. */
+/** Picks barriers round-robin, so that a few rounds use all of them. */
 export function barrierOf({ barriers }: PlanContext, round: number): Barrier {
   return barriers[round % barriers.length] ?? barriers[0];
 }
 
 /**
- * One burst with several keys, which are named after the round. For slow handlers: one key at a time would take the
- * whole run.
+ * One burst with several keys, named after the round. Use it for slow handlers, where racing one key at a time would
+ * take too long.
  */
 export function burstOfKeys(
   context: PlanContext,

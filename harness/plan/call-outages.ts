@@ -8,7 +8,7 @@ import { withTwin } from "./stopping-clients.ts";
 
 /** What a dependency does with one call of an operation, and with its next tries. */
 export interface CallFault {
-  /** Tells several faults at one position apart. */
+  /** Distinguishes several faults at the same position. */
   readonly name?: string;
   readonly behaviours: readonly ProcessorBehaviour[];
 }
@@ -33,8 +33,8 @@ export function callOutages(context: PlanContext, isChosen: (point: CallPoint) =
 }
 
 /**
- * Faults at the first, the second, and the last call of each route. Calls with a name fail at the same time, so that the
- * waits for their retries overlap. The others take turns.
+ * Plans faults at the first, second, and last call of each route. Calls that identify their operation fail
+ * concurrently, so that their retry delays overlap. Other calls fail one at a time.
  */
 export function callFaultWaves(
   { endpoints, callers, isCoreOnly, inFlightMax }: PlanContext,
@@ -45,7 +45,7 @@ export function callFaultWaves(
     callPoints.flatMap((point) =>
       (point.nth > 2 && point.nth < point.of ? [] : faultsAt(point)).flatMap((fault): readonly Trial[] => {
         const first = { operation: `${endpoint} ${nameOf(point, fault)}`, endpoint, caller: callers[0], ...request };
-        // A twin that needs a turn of its own takes too long for a quick run.
+        // A quick run omits the twin operation if it cannot run concurrently, to save time.
         const attempts = point.isNamed || !isCoreOnly ? withTwin(first) : [{ ...first, stopsAtSuccess: true }];
         return attempts.map((attempt) => ({ ...fault, point, attempt }));
       }),
@@ -56,7 +56,10 @@ export function callFaultWaves(
   return [...alone, ...wavesOf(named, inFlightMax)].filter((wave) => wave.length > 0).map(waveOf);
 }
 
-/** Of the calls that take turns, a quick run has the likeliest fault. */
+/**
+ * Where to fail a call: before or after its effect. For calls that must fail one at a time, a quick run uses only the
+ * position most likely to show a defect.
+ */
 function positionsOf(point: CallPoint, isCoreOnly: boolean): readonly CallPosition[] {
   const { nth, of, noun, isNamed } = point;
   if (noun === "read") return ["before"];
@@ -72,7 +75,7 @@ function nameOf(point: CallPoint, { name, behaviours }: CallFault): string {
 function waveOf(trials: readonly Trial[]): CallFaultWave {
   const attempts = trials.map(({ attempt }) => attempt);
   const steps = trials.reduceRight<readonly Step[]>(
-    // A read may come from a cache.
+    // A fault at a read may never fire, because the service may use a cache.
     (steps, one) => [{ do: "during", fault: faultOf(one), steps, ...(one.point.noun === "read" && { mayMiss: true }) }],
     [{ do: "persist", attempts }],
   );

@@ -20,7 +20,10 @@ export function failingAttempt({ callers }: PlanContext, endpoint: Endpoint, nam
   return { operation: `${endpoint.name} ${name}`, endpoint: endpoint.name, caller: callers[0], ...FAILING };
 }
 
-/** Several operations may run at once only if each of these calls names its own. */
+/**
+ * Whether each charge and each compensating call identifies its operation. Only then can several operations run at
+ * once.
+ */
 export function hasNamedCalls({ compensation }: Endpoint): boolean {
   return (compensation?.undoings ?? []).every(({ charge, undo }) => charge.isNamed && (undo?.isNamed ?? true));
 }

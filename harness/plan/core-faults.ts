@@ -7,14 +7,18 @@ import type { PlanContext } from "../model/run/scenario.ts";
 import { everyPlaceAt, type Place } from "./failpoints.ts";
 import { type Cell, failing, killed } from "./fault-cells.ts";
 
-/** For phases outside of a transaction. A crash that leaves a claim shows nothing before its lease has expired. */
+/**
+ * The core faults for phases outside a transaction. With a long lease, a crash that leaves a claim is omitted, because
+ * its result shows only after the lease expires.
+ */
 export function errorAndCrash({ phase }: Place, { contract }: PlanContext): readonly Cell[] {
   return hasLongLease(contract) && phase !== "committed" ? [failing] : [killed, failing];
 }
 
 /**
- * For phases at which a transaction may be open. Its locks could keep a second operation from the phase, so only one
- * crashes. That is one with a call to the processor if possible, since no rollback undoes the call.
+ * The core faults for phases where a transaction may be open. Only one operation crashes, because its locks could block
+ * a second one from reaching the phase. An operation that calls the processor is preferred, because no rollback undoes
+ * that call.
  */
 export function errorAndOneCrash(place: Place, context: PlanContext): readonly Cell[] {
   const endpoints = everyPlaceAt(context, [place.phase]).map(({ endpoint }) => endpoint);
@@ -25,8 +29,9 @@ export function errorAndOneCrash(place: Place, context: PlanContext): readonly C
 export const CLAIM_HELD = "claimed";
 
 /**
- * Only a crash leaves a claim that no `finally` frees. Without a lease, a holder that hangs resumes before its clients give
- * up, so it shows no stuck key. One operation is enough, and it shares the kill of another phase.
+ * Adds a crash while a key is claimed, because only a crash skips the `finally` that frees the claim. Without a lease,
+ * a hung holder resumes before its clients give up, so a hang shows no stuck key. One operation is enough, and it
+ * shares the kill of another phase.
  */
 export function crashWithClaim({ endpoint }: Place, context: PlanContext): readonly Cell[] {
   if (context.contract.leaseMs !== "undocumented" || !context.seesStatements) return [];
@@ -34,7 +39,7 @@ export function crashWithClaim({ endpoint }: Place, context: PlanContext): reado
   return first?.endpoint === endpoint && endpoint.phases.includes("committed") ? [killed] : [];
 }
 
-/** Without a phase after the effect, the core falls back on faults that need no phase. */
+/** Whether no phase after the effect is known. The core faults are then replaced by faults that need no phase. */
 export function hasNoPhaseAfterEffect(context: PlanContext): boolean {
   return everyPlaceAt(context, ["before-completion", "before-commit", "committed"]).length === 0;
 }

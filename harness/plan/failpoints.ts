@@ -8,7 +8,10 @@ export interface Place {
   readonly phase: string;
 }
 
-/** Only statements show this phase: the effect is committed, and the request has more statements to send. */
+/**
+ * The phase where the effect is committed but the request has more statements to send. It is known only from observed
+ * statements.
+ */
 export const EFFECT_COMMITTED = "effect-committed";
 
 export const NOT_IN_CORE: Skip = {
@@ -17,7 +20,7 @@ export const NOT_IN_CORE: Skip = {
 };
 const TAKING_OVER = "taking-over";
 
-/** What a target does not do if its statements do not show a phase. */
+/** The skip reason for each phase, if the target's statements do not show that phase. */
 const LACKS: Readonly<Record<string, Skip>> = {
   "before-claim": { skip: "no request writes its key to a store that Idemproof watches" },
   claimed: { skip: "no request writes to a store that Idemproof watches" },
@@ -34,7 +37,8 @@ export function noPlaceAt(context: PlanContext, phases: readonly string[]): Skip
   const { endpoints, seesStatements, unrecognisedWrite, isCoreOnly } = context;
   if (phases.every((phase) => OF_CALLS.includes(phase)) && !endpoints.some(({ isDownstream }) => isDownstream))
     return noCalls(context);
-  // A quick run does not look for a takeover, and an unrecognised write of a first use hides none.
+  // Handle the takeover phase first. A quick run does not look for it, and an unrecognised write of a first request
+  // cannot hide it.
   if (seesStatements && phases.every((phase) => phase === TAKING_OVER))
     return isCoreOnly ? NOT_IN_CORE : { skip: "no request was seen to take a key over", kind: "no-such-step" };
   const [lack] = phases.flatMap((phase) => LACKS[phase] ?? []);
@@ -82,7 +86,7 @@ export function everyPlaceAt({ endpoints }: PlanContext, phases: readonly string
   );
 }
 
-/** The same, but of endpoints with equal phases only the first is taken. */
+/** Like `everyPlaceAt`, but keeps only the first of several endpoints with identical phases. */
 export function placesAt({ endpoints }: PlanContext, phases: readonly string[]): readonly Place[] {
   return phases.flatMap((phase) => {
     const byPhases = new Map<string, Place>();

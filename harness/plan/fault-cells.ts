@@ -12,19 +12,21 @@ import type { Endpoint, PlanContext } from "../model/run/scenario.ts";
 export interface Cell {
   readonly name: string;
   /**
-   * - `alone`: it affects other operations, so it is healed before the next fault is injected.
-   * - `held`: it lasts longer than the lease, and the other replica continues meanwhile.
+   * How the fault can be combined with others:
+   * - `alone`: it affects other operations, so it ends before the next fault is injected.
+   * - `held`: it outlasts the lease, while the other replica continues.
    * - `own`: it affects only its own operation.
    */
   readonly kind: "alone" | "held" | "own";
-  /** It ends the process, and with it every operation that is at the phase: one injection is enough for all of them. */
+  /** Whether the fault kills the process. One injection then covers all operations that are at the phase. */
   readonly isLethal?: boolean;
   /**
-   * Which operation gets attempts after its success. `twin`: a second one with the same fault, which must hold nothing
-   * that the first one needs. `own`: the only one, so another cell must test for a loss. Default: see `groupSteps`.
+   * Which operation is sent again after its success. Default: see `groupSteps`.
+   * - `twin`: a second operation with the same fault, which must hold nothing that the first needs.
+   * - `own`: the operation itself, so another cell must test for a lost effect.
    */
   readonly continues?: "twin" | "own";
-  /** Injects it only at these phases, if that is enough. Default: at all phases that a scenario names. */
+  /** Restricts the fault to these phases. Default: all phases that the scenario names. */
   readonly phases?: readonly string[];
   isPossible(context: PlanContext, endpoint: Endpoint, phase: string): boolean;
   step(at: Placement, leaseMs: number): FaultStep;
@@ -51,7 +53,8 @@ const frozen: Cell = {
 const delayed: Cell = {
   name: "the handler is delayed beyond the lease",
   kind: "own",
-  // Only a later attempt shows what the handler did when it resumed. With `hanging`, the client stops.
+  // Keep sending, because only a later attempt shows what the resumed handler did. `hanging` covers the client that
+  // stops.
   continues: "own",
   isPossible: () => true,
   step: (at, leaseMs) => ({ fault: "delay", ms: leaseMs + BEYOND_LEASE_MS, at }),
@@ -76,7 +79,7 @@ function databaseCell(fault: DatabaseFault, name: string): Cell {
   return { name, kind: "alone", isPossible: ({ hasDatabase }) => hasDatabase, step: (at) => ({ fault, at }) };
 }
 
-/** The database raises these errors at a write, or at its commit. */
+/** Whether the endpoint writes to the database, which raises these errors only at a write or its commit. */
 function isWriting({ hasDatabase }: PlanContext, { writesNothing }: Endpoint): boolean {
   return hasDatabase && !writesNothing;
 }
@@ -90,7 +93,8 @@ function statementErrorCell(fault: DatabaseFault, name: string): Cell {
 }
 
 /**
- * After its last commit a request sends nothing to the database that a fault could hit. It may still write to Redis.
+ * Whether the phase follows the request's last commit, so that no database statement is left to fail. The request may
+ * still write to Redis.
  */
 function isAfterDatabase({ seesStatements }: PlanContext, { phases }: Endpoint, phase: string): boolean {
   const commit = phases.indexOf("before-commit");
@@ -168,14 +172,17 @@ function processorCell(name: string, ...behaviours: readonly ProcessorBehaviour[
   };
 }
 
-/** Longer than a target waits for its processor, and shorter than a client waits for its final response. */
+/**
+ * This delay is longer than a target waits for its processor, and shorter than a client waits for its final response.
+ */
 const LATE_MS = 900;
 
 /** What the processor itself can do with a call. */
 export const processorCells: readonly Cell[] = [
   {
     ...processorCell("the processor declines", { do: "decline" }),
-    // These clients wait for a final response. `declined-charge` declines the call to a dependency without that.
+    // Only for the test processor, because these clients wait for a final response. The scenario `declined-charge`
+    // covers other dependencies without that wait.
     isPossible: ({ hasProcessor }, { isDownstream, usualCall }) =>
       hasProcessor && isDownstream && usualCall === undefined,
   },

@@ -20,8 +20,8 @@ export interface PhaseFaults extends Pick<Scenario, "yield"> {
   /** The scenario's id. */
   readonly id: string;
   /**
-   * The phases at which the faults are injected. `anywhere`: they need no failpoint, and hit operations that call the
-   * processor.
+   * The phases at which faults are injected. With `anywhere`, the faults need no failpoint and hit operations that call
+   * the processor.
    */
   readonly phases: readonly string[] | "anywhere";
   /** The words that follow "Faults" in the title, such as "before the commit". */
@@ -29,12 +29,12 @@ export interface PhaseFaults extends Pick<Scenario, "yield"> {
   readonly cells: readonly Cell[];
   /** The link that carries the faults. */
   readonly link?: LinkName;
-  /** One endpoint after the other, each with all its phases. Default: all endpoints at once. */
+  /** Whether to test one endpoint at a time, each with all its phases. Default: all endpoints at once. */
   readonly together?: boolean;
   readonly before?: Approach;
-  /** Further phases, at which only the cells of the core are injected. */
+  /** Additional phases that get only the cells from `core`. */
   readonly corePhases?: readonly string[];
-  /** The cells that every run injects at this place: also a quick run, and whatever the lease. Default: none. */
+  /** The cells that every run injects at this place, even a quick run or one with a long lease. Default: none. */
   readonly core?: (place: Place, context: PlanContext) => readonly Cell[];
 }
 
@@ -94,7 +94,7 @@ function planOf(context: PlanContext, faults: PhaseFaults): Plan {
   return [...warmUp(context, first.attempt.endpoint), ...groups.flatMap((group) => groupSteps(context, group, before))];
 }
 
-/** At every endpoint, even those with equal phases: each has its own code for errors. */
+/** Core faults go to every endpoint, even to those with identical phases, because each has its own error handling. */
 function coreInjections(context: PlanContext, { phases, core, corePhases = [] }: PhaseFaults): readonly Injection[] {
   const places = phases === "anywhere" ? placesOf(context, phases) : everyPlaceAt(context, [...phases, ...corePhases]);
   return places.flatMap((place) => injectsAt(place, core?.(place, context) ?? [], context));

@@ -20,9 +20,12 @@ export type Approach = (operations: readonly AttemptPlan[], leaseMs: number) => 
 const CLIENT_TIMEOUT_MS = 400;
 /** Faults of the kinds `alone` and `held` are injected into this replica. */
 const FAULTY_REPLICA = 0;
-/** Time for a replica that was frozen or delayed to finish what it still can. One that failed or died has finished. */
+/** How long to wait for a paused or delayed replica to finish its work. A replica that failed or died needs no wait. */
 const AFTERMATH_MS = 400;
-/** Each operation that waits for a kill holds a connection, and a pool may be small. */
+/**
+ * The maximum number of operations that share one kill. Each holds a connection while it waits, and a pool may be
+ * small.
+ */
 const OPERATIONS_PER_KILL = 4;
 
 /** Adds the operations that continue after their success. Call it before the injections are split into groups. */
@@ -35,14 +38,15 @@ export function withContinuing(injections: readonly Injection[]): readonly Injec
 }
 
 /**
- * A fault of the kind `alone` takes time, so it hits one operation, which stops at its success. A twin gets the fault too
- * only if the service has responded with a success in spite of it: then the record of the key may be what is lost.
+ * Builds the steps for a group of injections. A fault of kind `alone` is slow, so it hits one operation, whose client
+ * stops at its first success. A twin operation gets the fault too only if the service succeeded despite it, because the
+ * key's record may then have been lost.
  */
 export function groupSteps(context: PlanContext, injections: readonly Injection[], before?: Approach): readonly Step[] {
   const leaseMs = assumedLeaseMs(context.contract);
   const other = otherReplica(context);
   const alone = ofKind(injections, "alone");
-  // A frozen replica cannot take a second fault.
+  // Use only one such fault, because a paused replica cannot take a second.
   const held = ofKind(injections, "held").slice(0, 1);
   const own = ofKind(injections, "own");
   // A failure at a statement can cut a connection that requests share, so these requests go one at a time.
@@ -68,7 +72,8 @@ export function groupSteps(context: PlanContext, injections: readonly Injection[
     ...(injections.every(({ cell }) => cell === failing || cell.isLethal)
       ? []
       : [{ do: "wait", ms: AFTERMATH_MS } as const]),
-    // Every operation is finished, so that a retry gets the same response as before, at once or after a short wait.
+    // Retry once more. All operations have finished, so each should get its earlier response, at once or after a short
+    // wait.
     ...twinRetries,
     { do: "persist", attempts: all },
     { do: "observe" },

@@ -24,11 +24,11 @@ interface InterleavingScenario {
   readonly requirement: string;
   readonly exercises: readonly InvariantId[];
   readonly isSymmetric: boolean;
-  /** For `explore`: its part of the time that is left for it and for the scenarios after it. */
+  /** For `explore`: the fraction of the remaining time that this scenario gets. */
   readonly share: (context: PlanContext) => number;
   /** What the pair needs, beside the store proxy. */
   readonly needs?: readonly Need[];
-  /** Default: every endpoint has such a pair. */
+  /** Selects the endpoints that have such a pair. Default: all. */
   readonly fits?: (endpoint: Endpoint) => boolean;
   readonly pair: (endpoint: Endpoint, operation: string, context: PlanContext) => readonly [AttemptPlan, AttemptPlan];
 }
@@ -75,7 +75,8 @@ export function interleavingsOf({
           ? limits.isWhole || endpoint === first.name || (hasFloor && start === "fresh")
           : isCase(only, endpoint, start),
       );
-      // The first request to an operation can fill caches, with statements that no later one sends.
+      // Warm up the other endpoints too. A first request may fill caches with statements that later requests do not
+      // send.
       const others = endpoints.slice(1).filter(({ name }) => chosen.some(({ pair }) => pair[0].endpoint === name));
       return [
         ...warmUpInTurn(context, first.name),
@@ -90,7 +91,7 @@ export function interleavingsOf({
   };
 }
 
-/** A quick run has no `floorMs`. */
+/** Removes `floorMs` from the limits in a quick run. */
 function limitsOf(context: PlanContext): PlanContext["interleavings"] {
   const { interleavings } = context;
   if ("skip" in interleavings || interleavings.isWhole || !isQuick(context)) return interleavings;
@@ -98,7 +99,7 @@ function limitsOf(context: PlanContext): PlanContext["interleavings"] {
   return limits;
 }
 
-/** Does the target have two payloads for one key? */
+/** Whether the target can send two different payloads with one key. */
 export function hasPayloads({ endpoints }: PlanContext): boolean {
   return endpoints.some(({ fields }) => fields.length > 0);
 }

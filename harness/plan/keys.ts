@@ -2,7 +2,10 @@
 import type { AttemptPlan, PlanContext } from "../model/run/scenario.ts";
 import type { Contract } from "../model/target/contract.ts";
 
-/** In a key: 12 characters that are unique to the run and the scenario. `operation-names.ts` in `runner/sending/` puts them there. */
+/**
+ * A placeholder in a key. `runner/sending/operation-names.ts` replaces it with 12 characters that are unique to the run
+ * and the scenario.
+ */
 export const UNIQUE = "${unique}";
 
 /** The key that another operation has by default. */
@@ -19,7 +22,7 @@ export function bodyOf(
 }
 
 /**
- * An empty key is left out where a request without a key is executed: many servers cannot tell an empty header from a
+ * Omits the empty key if the contract allows requests without a key, because many servers treat an empty header as a
  * missing one.
  */
 export function malformedKeys(

@@ -1,4 +1,7 @@
-/** Builds the needs of scenarios, and checks them. One declaration decides the skip and fills the reference page. */
+/**
+ * Builds and checks the prerequisites (needs) of scenarios. The same declaration decides whether to skip a scenario and
+ * generates its reference documentation.
+ */
 
 import type { Endpoint, Need, Plan, PlanContext, Scenario } from "../model/run/scenario.ts";
 import { SKIP_KINDS, type SkipKind } from "../model/run/skip-kind.ts";

@@ -1,4 +1,4 @@
-/** What several scenarios need of a target. A promise is needed only by scenarios that test this promise. */
+/** Prerequisites that several scenarios share. A scenario requires a contract promise only if it tests that promise. */
 import type { LinkName } from "../model/run/fault.ts";
 import { hasLongLease, LEASE_MS_MAX } from "../model/run/retry-policy.ts";
 import type { Need } from "../model/run/scenario.ts";
@@ -27,7 +27,10 @@ export const TWO_REPLICAS = need(
   "one-replica",
 );
 
-/** A duplicate must get past a stalled holder. In the holder's own process, it may wait for the holder instead. */
+/**
+ * A takeover needs a duplicate that gets past the stalled key holder. In the holder's own process, the duplicate may
+ * wait for the holder instead.
+ */
 export const TAKEOVER = need(
   'two replicas, or one that responds "in progress" to duplicates',
   ({ replicas, holdsDuplicates }) => replicas > 1 || !holdsDuplicates,
@@ -115,7 +118,8 @@ export const OUTCOME = endpointNeed(
 
 export const SETUP = endpointNeed(
   "`operations.*.setup`",
-  // A sender never gives one id to messages about two objects. The groups of `related` send new ids about one.
+  // Exclude deliveries, because a sender never reuses an id for messages about two objects. The `related` groups cover
+  // new ids for one object.
   ({ hasSetup, delivery }) => hasSetup === true && delivery === null,
   "no operation acts on a resource of its own, such as a payment (operations.<name>.setup)",
   "no-setup",
@@ -154,7 +158,7 @@ export function retentionUpTo(limitMs: number): Need {
   );
 }
 
-/** An operation that passes one of the phases, and also the phase `also`. */
+/** Requires an operation that passes one of `phases` and, if given, the phase `also`. */
 export function failpoint(phases: readonly string[], also?: string): Need {
   const names = phases.map((phase) => `\`${phase}\``).join(" or ");
   return {
@@ -178,7 +182,7 @@ export function link(name: LinkName): Need {
   };
 }
 
-/** The mock of a dependency injects its own connection faults. */
+/** A dependency's mock injects connection faults itself, so it needs no Toxiproxy. */
 export const PROCESSOR_LINK: Need = {
   text: `${link("processor").text}, or ${CALLS.text}`,
   unmet: (context) => (context.endpoints.some(({ usualCall }) => usualCall) ? null : link("processor").unmet(context)),

@@ -13,7 +13,10 @@ export function isQuick({ samples }: PlanContext): boolean {
   return samples <= QUICK_SAMPLES;
 }
 
-/** A claim that rolls back with its transaction leaves nothing to take over. */
+/**
+ * Whether a failed request may leave its key claimed. A claim that rolls back with its transaction leaves nothing to
+ * take over.
+ */
 export function leavesClaims({ seesStatements, endpoints }: PlanContext): boolean {
   return !seesStatements || endpoints.some(({ canFail }) => canFail);
 }

@@ -1,4 +1,4 @@
-/** The ways to leave one ingredient out of a recipe. */
+/** Lists the ways to shrink a failing plan (recipe), each by removing one condition, such as a fault or a retry. */
 import { grouped } from "../core/grouped.ts";
 import {
   allSteps,
@@ -13,23 +13,29 @@ import type { AttemptPlan, Step } from "../model/run/scenario.ts";
 import { type Edit, edited, tidied, unwrapped } from "./recipe-edit.ts";
 import { wavesOf } from "./sizes.ts";
 
-/** Its edits recognise the objects of the recipe that it was made for. */
+/**
+ * One removal. Its edits match steps and attempts by identity, so they work only on the recipe that the cut was made
+ * for.
+ */
 export interface Cut {
   readonly without: Ingredient;
   readonly attempt?: (attempt: AttemptPlan, original: AttemptPlan) => AttemptPlan | null;
   readonly step?: Edit["step"];
-  /** Even if the failure stays, the recipe keeps this ingredient, because it makes the trace clearer. */
+  /**
+   * Whether the cut is only a control experiment. The recipe keeps the condition even if the failure does not need it,
+   * because it makes the trace clearer.
+   */
   readonly isOnlyControl?: boolean;
 }
 
-/** Many operations or attempts are left out in this many groups. */
+/** Large sets of operations or attempts are removed in at most this many chunks. */
 const GROUPS_MAX = 4;
 /** A request under one of these faults ends only while later steps run. */
 const HOLDING: readonly string[] = ["hang", "pause-replica", "delay", "pause-worker"];
-/** More choices than two requests have statements. */
+/** The length of a schedule. It exceeds the number of statements in any two requests. */
 const SIDES_MAX = 200;
 
-/** The cuts that explain most come first. `own`: the operation that suffers the failure. */
+/** Returns the most informative cuts first. `own` is the operation that the failure harms. */
 export function cutsOf(steps: readonly Step[], own: string): readonly Cut[] {
   const all = allSteps(steps);
   if (all.some((step) => step.do === "interleavings")) return [IN_TURN];
@@ -87,7 +93,7 @@ function inTurn(step: Step): readonly Step[] {
   if (start === "orphaned" || first === undefined)
     return [{ ...step, limits: { ...step.limits, only: { endpoint, start, times, sides: Array(SIDES_MAX).fill(0) } } }];
   const [one, other] = first.pair;
-  // The scheduler sends each request again after an interleaving.
+  // Resend both requests, as the scheduler does after an interleaving.
   const again = one.operation === other.operation ? [] : [one, other];
   const attempts = [...(start === "finished" ? [one] : []), one, other, ...again];
   return [{ do: "send", attempts: attempts.map((attempt, index) => ({ ...attempt, replica: index % 2 })) }];
@@ -113,7 +119,10 @@ function otherOperations(requests: readonly AttemptPlan[], own: string): readonl
   });
 }
 
-/** An operation that shares the key of another one needs its variant: without it, it would still be another request. */
+/**
+ * Cuts that reset request variants to the default. Operations that share a key are skipped, because they would still be
+ * different requests.
+ */
 function variants(requests: readonly AttemptPlan[]): readonly Cut[] {
   const byKey = [...grouped(requests, plannedKey).values()];
   const single = byKey.filter((same) => same.every(({ operation }) => operation === same[0].operation)).flat();
@@ -133,7 +142,10 @@ function variants(requests: readonly AttemptPlan[]): readonly Cut[] {
   ];
 }
 
-/** Plans make retries slow or failing too, although most of those never reach the handler. */
+/**
+ * Removes the slow or failing condition from all but the first request. Plans set it on retries too, although most
+ * retries never reach the handler.
+ */
 function conditions(requests: readonly AttemptPlan[]): readonly Cut[] {
   const later = requests.filter(({ condition }) => condition !== undefined && condition !== null).slice(1);
   const attempt: Cut["attempt"] = (one, original) =>
@@ -141,7 +153,10 @@ function conditions(requests: readonly AttemptPlan[]): readonly Cut[] {
   return later.length === 0 ? [] : [{ without: "retry", attempt }];
 }
 
-/** Each attempt of an operation that has several. Of a large burst, all but two, or half of it. */
+/**
+ * Cuts that remove repeated attempts one at a time. From a burst, they remove all attempts, half of them, or all but
+ * two.
+ */
 function retries(all: readonly Step[]): readonly Cut[] {
   const operations = grouped(
     all.flatMap((step) => ("attempts" in step ? step.attempts : [])),

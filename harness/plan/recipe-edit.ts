@@ -1,12 +1,12 @@
-/** Rewrites the steps of a plan, and removes what has lost its purpose. */
+/** Rewrites the steps of a plan, and removes steps that become unnecessary. */
 import type { FaultStep } from "../model/run/fault.ts";
 import { allSteps, hasFault, requestsIn } from "../model/run/recipe.ts";
 import type { AttemptPlan, Step } from "../model/run/scenario.ts";
 
 export interface Edit {
-  /** Null: the attempt is left out. */
+  /** Return null to remove the attempt. */
   readonly attempt?: (attempt: AttemptPlan) => AttemptPlan | null;
-  /** `step` has its edited parts already. `original` is the object in the given plan. */
+  /** The children of `step` are already edited. `original` is the step from the input plan. */
   readonly step?: (step: Step, original: Step) => readonly Step[];
 }
 
@@ -14,7 +14,7 @@ export function edited(steps: readonly Step[], edit: Edit): readonly Step[] {
   const inner = (some: readonly Step[]): readonly Step[] => edited(some, edit);
   const withParts = (step: Step): readonly Step[] => {
     if (step.do === "during") {
-      // A recipe has only the operations that ran, so its faults need no condition.
+      // Drop `afterSuccessOf`. A recipe contains only operations that ran, so its faults are unconditional.
       const { meanwhile = [], afterSuccessOf: _, ...rest } = step;
       const later = inner(meanwhile);
       return [{ ...rest, steps: inner(step.steps), ...(later.length > 0 && { meanwhile: later }) }];
@@ -35,7 +35,7 @@ export function edited(steps: readonly Step[], edit: Edit): readonly Step[] {
   return steps.flatMap((original) => withParts(original).flatMap((step) => edit.step?.(step, original) ?? step));
 }
 
-/** The steps that ran under a fault, without it. */
+/** Removes a fault, and returns the steps that ran during it. */
 export function unwrapped(step: Step): readonly Step[] {
   return step.do === "during" ? [...step.steps, ...(step.meanwhile ?? [])] : [];
 }
@@ -45,7 +45,7 @@ export function victimOf(fault: FaultStep): string | undefined {
   return fault.fault === "processor" ? fault.operation : fault.at?.operation;
 }
 
-/** Without faults whose operation is gone, and without the steps and fields that only served a fault. */
+/** Removes faults whose operation is gone, and the steps and fields that only a removed fault needed. */
 export function tidied(steps: readonly Step[]): readonly Step[] {
   const operations = new Set(requestsIn(steps).map(({ operation }) => operation));
   const isVain = ({ fault, steps: within }: Extract<Step, { do: "during" }>): boolean => {
@@ -67,7 +67,8 @@ export function tidied(steps: readonly Step[]): readonly Step[] {
         ...(abortAfterMs !== undefined && (isVictim || !waitsUntilFired) && { abortAfterMs }),
         ...(waitsUntilFired && isVictim && { waitsUntilFired }),
         ...(throughLink && faults.some((fault) => "link" in fault) && { throughLink }),
-        // Otherwise a recipe without its fault would lose its retries too, and every failure would seem to need the fault.
+        // Keep `stopsAtSuccess` only with a fault. Otherwise removing the fault would also remove the retries, and
+        // every failure would seem to need the fault.
         ...(stopsAtSuccess && isFaulty && { stopsAtSuccess }),
       };
     },

@@ -1,8 +1,8 @@
-/** Makes a scenario of a recipe, so that it runs like any other. */
+/** Wraps a minimised failure (recipe) in a scenario, so that the runner can execute it. */
 import { allSteps } from "../model/run/recipe.ts";
 import type { Scenario, Step } from "../model/run/scenario.ts";
 
-/** As a report stores it. */
+/** A recipe in the format of the report. */
 interface StoredRecipe {
   readonly steps: readonly unknown[];
   readonly isFaulty: boolean;

@@ -4,7 +4,7 @@ import { allSteps, requestsIn } from "../model/run/recipe.ts";
 import type { AttemptPlan, Step } from "../model/run/scenario.ts";
 import { edited, tidied, unwrapped } from "./recipe-edit.ts";
 
-/** A recipe can be made of these steps. A plan with any other is not taken apart. */
+/** The step types that a recipe may contain. A plan with any other type is not minimised. */
 const DIVISIBLE: readonly string[] = [
   "send",
   "burst",
@@ -25,10 +25,10 @@ export function isDivisible(plan: readonly Step[]): boolean {
 }
 
 export interface Slicing {
-  /** By their names in the plan. */
+  /** The names of the operations to keep. */
   readonly operations: ReadonlySet<string>;
   readonly replicas: number;
-  /** The failure shows only in a reading during the scenario. */
+  /** Whether to keep `observe` steps, because only a reading during the scenario shows the failure. */
   readonly observes: boolean;
 }
 
@@ -36,7 +36,7 @@ export function sliceOf(plan: readonly Step[], { operations, replicas, observes 
   const isOwn = ({ operation }: AttemptPlan): boolean => operations.has(operation);
   const hasOwn = (step: Step): boolean => requestsIn([step]).some(isOwn);
   const isForeign = (step: Step): boolean => requestsIn([step]).length > 0 && !hasOwn(step);
-  // A plan has rounds. The waits and faults of the other rounds lie beyond their requests.
+  // Keep only this round of the plan. Waits and faults beyond the nearest unrelated requests belong to other rounds.
   const from = plan.slice(0, plan.findIndex(hasOwn)).findLastIndex(isForeign) + 1;
   const last = plan.findLastIndex(hasOwn);
   const until = plan.findIndex((step, index) => index > last && isForeign(step));
@@ -53,7 +53,7 @@ export function sliceOf(plan: readonly Step[], { operations, replicas, observes 
   return withReplicas(tidied(own), replicas);
 }
 
-/** Names the replica of each attempt. Otherwise, leaving one out would send all later ones elsewhere. */
+/** Pins each attempt to a replica. Otherwise removing one attempt would move all later ones to other replicas. */
 function withReplicas(steps: readonly Step[], replicas: number): readonly Step[] {
   const hasFault = allSteps(steps).some((step) => step.do === "during");
   let turn = 0;
@@ -71,7 +71,7 @@ function withReplicas(steps: readonly Step[], replicas: number): readonly Step[]
   });
 }
 
-/** A guess that saves trials: each operation is sent once and retried once, without waits between the steps. */
+/** A first guess at the minimal plan, which saves trials: send each operation once and retry it once, without waits. */
 export function shortened(slice: readonly Step[]): readonly Step[] {
   const requests = requestsIn(slice);
   const retries = allSteps(slice).flatMap((step) => (step.do === "persist" && !step.only ? step.attempts : []));

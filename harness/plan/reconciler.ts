@@ -9,7 +9,10 @@ const RECONCILING = "reconciling";
 const HOLDER_MS = 400;
 /** After a lease has expired, a reconciler looks at the key within this time. */
 export const RECONCILER_MS = 600;
-/** A client that resumes an operation waits for one lease, and then needs time for the operation. */
+/**
+ * How many leases the reconciler stays blocked. A client that resumes an operation waits for one lease, and then needs
+ * time for the operation.
+ */
 const BUSY_LEASES = 4;
 
 /**

@@ -15,13 +15,19 @@ import { times } from "./attempts.ts";
 
 type During = Extract<Step, { do: "during" }>;
 
-/** Each row that is written counts. A first use rarely makes so many, and the report says if it may make more. */
+/**
+ * The maximum number of writes to refuse, counting each written row. Few requests write more, and the report says if
+ * one might.
+ */
 const MOMENTS_MAX = 24;
 
 interface Refusals {
-  /** Keeps the operation names of several calls distinct. */
+  /** A word for the operation names, which keeps them distinct across calls of `refusedInTurn`. */
   readonly word?: string;
-  /** The operations that get the refusal of one write, one after another. Default: one. `moment`: only with triggers. */
+  /**
+   * The operations that get the same refused write, one after another. Default: one. `moment` is passed only if
+   * triggers refuse the write.
+   */
   readonly clientsOf?: (attempt: AttemptPlan, moment?: number) => readonly AttemptPlan[];
   /** Further faults at statements, whose clients retry with the others. */
   readonly also?: readonly During[];
@@ -69,7 +75,10 @@ export function refusedByProxy(context: PlanContext, endpoint: Endpoint): readon
   return placesFor(endpoint, "write-refused").filter(({ database }) => !hasTriggers || kindOf(database) !== "postgres");
 }
 
-/** With two SQL databases, a request may never write to the one with the triggers. */
+/**
+ * Whether triggers refuse this endpoint's writes. With two SQL databases the proxy is preferred, because a request may
+ * never write to the one with the triggers.
+ */
 export function usesTriggers(
   { hasDatabase, hasSqlite = false, databases = [] }: PlanContext,
   endpoint: Endpoint,

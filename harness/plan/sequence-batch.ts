@@ -6,11 +6,14 @@ import { type Batch, faultOf, isShared, requestsOf, type Sequence } from "../mod
 import { times } from "./attempts.ts";
 import { sequenceSteps } from "./sequence-steps.ts";
 
-/** More sequences at once would make each of them late. A target with smaller bursts gets fewer. */
+/**
+ * The maximum number of concurrent sequences (lanes). More would delay each other. A target with smaller bursts gets
+ * fewer.
+ */
 const LANES_MAX = 24;
 /** Lanes begin this far apart, so that a batch is not a burst. */
 const STAGGER_MS = 40;
-/** For each replica. A stalled request may hold a connection, and a pool may be small. */
+/** The maximum number of stalled requests per replica. Each may hold a connection, and a pool may be small. */
 const STALLS_MAX = 3;
 
 const TITLES = { search: "Search", shrink: "Shrink", confirm: "Confirm", replay: "Replay" };
@@ -45,7 +48,10 @@ export function laneCountOf({ bursts }: PlanContext): number {
   return Math.min(LANES_MAX, Math.max(...bursts));
 }
 
-/** The first sequence, and those of the others that fit beside it. Each lane takes `depth` of them, one after another. */
+/**
+ * Selects the first sequence and the others that can run with it. Each lane runs up to `depth` sequences, one after
+ * another.
+ */
 export function firstBatch(sequences: readonly Sequence[], laneCount: number, depth = 1): readonly Sequence[] {
   if (sequences[0]?.steps.some(isShared)) return sequences.slice(0, 1);
   const own = sequences.filter(({ steps }) => !steps.some(isShared));
@@ -73,7 +79,10 @@ function dealt(sequences: readonly Sequence[], laneCount: number): readonly (rea
   );
 }
 
-/** A stored sequence can outlive a part of its target. Without its fault it would pass, and prove nothing. */
+/**
+ * Lists what a stored sequence needs but the target no longer has. Without its fault, the sequence would pass and prove
+ * nothing.
+ */
 function lacksOf({ endpoints, replicas, links }: PlanContext, { endpoint, steps }: Sequence): readonly string[] {
   const { phases, statements = [] } = endpoints.find(({ name }) => name === endpoint) ?? {};
   if (phases === undefined) return [`the operation ${endpoint}`];

@@ -12,12 +12,15 @@ export type Family = readonly SequenceFault[];
 
 /** A request that stops at one of these phases leaves its key as it was, or completed. */
 const OUTSIDE_WORK = ["before-claim", "taking-over", "committed", "replaying"];
-/** Moments for a request whose duration is unknown. */
+/** The delays after which to interrupt a request whose duration is unknown. */
 const MOMENTS_MS = [2, 5, 15, 40];
-/** `run` refuses the later writes too. */
+/** Sequences refuse only this many of a request's first writes. The `run` command covers the later ones. */
 const WRITES_MAX = 5;
 
-/** Variants that the contract tells apart from the plain request. One that is listed twice is twice as likely. */
+/**
+ * The request variants that the contract distinguishes from the default request. Listing one twice doubles its
+ * probability.
+ */
 export function variantsOf({ callers, contract }: PlanContext, endpoint: Endpoint): SequenceRequest["variant"][] {
   const comparesPayloads = endpoint.fields.length > 0 && contract.fingerprint !== "none";
   const separatesCallers = callers.length > 1 && !contract.scope.caller.includes("shared");
@@ -28,12 +31,12 @@ export function variantsOf({ callers, contract }: PlanContext, endpoint: Endpoin
   ];
 }
 
-/** Faults that reach only their own key. */
+/** Faults that affect only their own key. */
 export function ownFaults({ contract, hasProcessor }: PlanContext, endpoint: Endpoint): readonly Family[] {
   const hasPhases = endpoint.phases.length > 0;
   const hasClient = endpoint.delivery !== "queue";
-  // A sequence waits for a final response, which many services never give after the decline of a dependency.
-  // The API of `${processor}` has no rate limit.
+  // Omit `decline` for a dependency: a sequence waits for a final response, which many services never give after a
+  // decline. Omit throttling for `${processor}`, whose API has no rate limit.
   const behaviours = CALL_FAULTS.filter(
     (one) => one !== (endpoint.usualCall === undefined ? "throttle-before" : "decline"),
   );
@@ -68,7 +71,7 @@ export function sharedFaults(context: PlanContext, endpoint: Endpoint): readonly
   return families.filter((family) => family.length > 0);
 }
 
-/** What a pass of this target does not cover, with the key that would add it. */
+/** Lists what fuzzing cannot cover for this target, with the setting that would enable it. */
 export function leftOutOf({
   canKill,
   canCrashDatabase,
@@ -87,7 +90,7 @@ export function leftOutOf({
   ];
 }
 
-/** Phases inside the work count three times, because a key that is left unfinished lets later steps do more. */
+/** Phases in the middle of the work get triple weight, because an unfinished key gives later steps more to test. */
 function atPhases({ phases }: Endpoint, ...kinds: Extract<SequenceFault, { phase: string }>["kind"][]): Family[] {
   const weighted = phases
     .filter((phase) => phase !== "reconciling")

@@ -1,6 +1,7 @@
 /**
- * Generates sequences with fast-check. Each one draws from only two kinds of faults and one rival (swarm testing). It
- * usually begins with one fault of each kind: a completed key reaches few faults, and `run` already tries them one by one.
+ * Generates sequences with fast-check. Each uses only two kinds of faults and one competing request (swarm testing). A
+ * sequence usually starts with one fault of each kind, because few faults can hit a completed key, and `run` already
+ * tests single faults.
  */
 import fc, { type Arbitrary } from "fast-check";
 import { hasLongLease } from "../model/run/retry-policy.ts";
@@ -15,9 +16,9 @@ import {
 } from "../model/run/sequence.ts";
 import { type Family, ownFaults, sharedFaults, variantsOf } from "./sequence-choices.ts";
 
-/** A longer sequence would hold up its whole batch. */
+/** The maximum number of lease expiries in a sequence. More would delay its whole batch. */
 const LEASES_MAX = 2;
-/** A restart takes seconds. */
+/** The maximum number of steps that affect other sequences, because a restart takes seconds. */
 const SHARED_STEPS_MAX = 2;
 /** After these faults a key is usually held until its lease ends. */
 const LEAVE_CLAIMS: readonly string[] = ["die", "stall", "kill", "kill-after", "call"];
@@ -28,7 +29,7 @@ export interface Draw {
   readonly seed: number;
   readonly count: number;
   readonly leaseMs: number;
-  /** True: each sequence has a step that would affect others. False: none has. */
+  /** If true, each sequence has a step that would affect other sequences. If false, none has. */
   readonly isAlone: boolean;
 }
 
@@ -44,7 +45,8 @@ export function generateSequences(context: PlanContext, { seed, count, leaseMs, 
         .map(([steps, sendsAgain]) => ({ endpoint: endpoint.name, leaseMs, steps, sendsAgain })),
     );
   if (sequences.length === 0) return [];
-  // In every second sequence the clients stop. The seed decides for one that runs alone.
+  // In every second sequence, clients stop at their first success. Adding the seed varies this for sequences that run
+  // alone.
   return fc
     .sample(fc.oneof(...sequences), { seed, numRuns: count, unbiased: true })
     .map((one, index) => ((seed + index) % 2 === 0 ? { ...one, sendsAgain: false, stopsAtSuccess: true } : one));
@@ -60,7 +62,7 @@ function stepsAt(context: PlanContext, endpoint: Endpoint, isAlone: boolean): Ar
       fc.oneof(
         stepsWith(context, [first, second], other, isAlone),
         stepsWith(context, [second, first], other, isAlone),
-        // Two kills of one key are too rare otherwise.
+        // Also use the same kind of fault twice, because two kills on one key would otherwise be too rare.
         { arbitrary: stepsWith(context, [first, first], other, isAlone), weight: isAlone ? 1 : 0 },
       ),
     )
@@ -105,7 +107,10 @@ function reachesFreshKey(fault: SequenceFault): boolean {
   return !("phase" in fault && NEED_RECORD.includes(fault.phase));
 }
 
-/** The end of the lease follows seven times in eight if the fault leaves a claim, and otherwise once in eight. */
+/**
+ * Generates a request with a fault. A lease expiry follows with probability 7/8 if the fault leaves a claim, and 1/8
+ * otherwise.
+ */
 function faultedSend(request: Arbitrary<SequenceRequest>, faults: Family): Arbitrary<SequenceStep[]> {
   return fc.tuple(request, fc.constantFrom(...faults), fc.nat(7)).map(([one, fault, chance]): SequenceStep[] => {
     const sent: SequenceStep = { do: "send", request: one, fault };

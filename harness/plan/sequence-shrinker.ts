@@ -46,7 +46,7 @@ function simplerSteps(step: SequenceStep): readonly SequenceStep[] {
   return [...single, ...pairs, withPlainRequests(step)];
 }
 
-/** A request that dies leaves the same in the store as a killed replica, and needs no restart. */
+/** Replaces a kill with a request that dies, which leaves the same state in the store but needs no restart. */
 function withoutKill(step: SequenceStep): SequenceStep {
   return step.do === "send" && step.fault?.kind === "kill" ? { ...step, fault: { ...step.fault, kind: "die" } } : step;
 }

@@ -11,15 +11,18 @@ import {
 } from "../model/run/sequence.ts";
 import { keyOf } from "./keys.ts";
 
-/** A lease has certainly ended this long after its time. */
+/** The safety margin added when waiting for a lease to expire. */
 const AFTER_LEASE_MS = 150;
 /** A stalled request wakes up this long after its lease, so that another one can take over first. */
 const STALL_MS = 700;
-/** Enough for the next few requests to meet a slow one. */
+/** The delay of a slow request, long enough for the next few requests to overlap it. */
 const SLOW_MS = 300;
 /** A fault stays this long after the response, because a service may still be working. */
 const AFTER_RESPONSE_MS = 50;
-/** The store proxy refuses the cleanup of a request that died. The next request must not be affected by that. */
+/**
+ * The wait after a request dies. The store proxy rejects that request's cleanup, which must not affect the next
+ * request.
+ */
 const AFTER_DEATH_MS = 250;
 /** A client waits this long for a request whose call to the provider gets no response. */
 const STALLED_CALL_MS = 1_500;
@@ -32,7 +35,7 @@ const PAYLOADS: Partial<Record<SequenceRequest["variant"], Pick<AttemptPlan, "pa
 interface Lane {
   readonly context: PlanContext;
   readonly sequence: Sequence;
-  /** Its place in the batch. */
+  /** The sequence's position in the batch. */
   readonly index: number;
 }
 

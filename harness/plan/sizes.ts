@@ -6,7 +6,10 @@ export function scaled({ share = 1 }: LoadLimits, usual: number, least = 1): num
   return Math.min(usual, Math.max(least, Math.round(usual * share)));
 }
 
-/** How many keys can be in flight together if each needs room for `perKey` requests. Default: one and its duplicate. */
+/**
+ * How many keys can be in flight together if each has `perKey` concurrent requests. The default is a request and its
+ * duplicate.
+ */
 export function keysAtOnce({ inFlightMax = Infinity }: LoadLimits, usual: number, perKey = 2): number {
   return Math.max(1, Math.min(usual, Math.floor(inFlightMax / perKey)));
 }

@@ -1,4 +1,4 @@
-/** Many situations need a request that is still being handled when the next thing happens. */
+/** Finds an endpoint for scenarios in which a request must still be running during the next step. */
 import type { Endpoint, PlanContext } from "../model/run/scenario.ts";
 
 /** The first endpoint whose handler can be made slow. */

@@ -1,6 +1,7 @@
 /**
- * A client that has a success stops. A further attempt could repair an effect that a fault has lost, and hide the loss.
- * But only a further attempt shows a wrong replay or a forgotten key. So a fault needs operations of both kinds.
+ * Decides which clients stop at their first success. A further attempt could repair a lost effect and hide the loss,
+ * but only a further attempt reveals a wrong replay or a forgotten key. Each fault therefore needs clients of both
+ * kinds.
  */
 import { grouped } from "../core/grouped.ts";
 import { allSteps, hasFault } from "../model/run/recipe.ts";
@@ -11,14 +12,14 @@ import { victimOf } from "./recipe-edit.ts";
 const NAMES: readonly string[] = ["operation", "reference", "resourceOf", "keyOwner"];
 
 /**
- * Of the operations that a plan with a fault treats alike, every second one stops at its first success. The first one
- * does, and so does an operation that has no equal. If that stops all of them, as at a target that takes one request at
- * a time, the plan runs once more with twins. A plan can decide for itself with `stopsAtSuccess`.
+ * In a plan with a fault, makes every second operation of each equivalent set stop at its first success, starting with
+ * the first. If all operations then stop, as for a target that takes one request at a time, the plan is repeated with
+ * twin operations that continue. A plan can override this with `stopsAtSuccess`.
  */
 export function withStoppingClients(steps: readonly Step[]): readonly Step[] {
   if (!hasFault(steps)) return steps;
   const all = allSteps(steps);
-  // A step for unanswered operations never follows a success.
+  // Ignore steps for unanswered operations, because they never run after a success.
   const attempts = all.flatMap((step) => ("attempts" in step && !isForUnanswered(step) ? step.attempts : []));
   const undecided = [...grouped(attempts, ({ operation }) => operation)]
     .filter(([, own]) => own.length > 1 && own.every(isUndecided))
@@ -52,12 +53,14 @@ function isForUnanswered(step: Step): boolean {
   return "only" in step && step.only === "unanswered";
 }
 
-/** An invalid request has no effect to lose. */
+/**
+ * Whether the plan leaves `stopsAtSuccess` open. Invalid requests are excluded, because they have no effect to lose.
+ */
 function isUndecided({ stopsAtSuccess, payload }: AttemptPlan): boolean {
   return stopsAtSuccess === undefined && payload?.kind !== "invalid";
 }
 
-/** The steps that send the operation and the faults that are placed at it, without its name. */
+/** A grouping key made of an operation's steps and faults, without its name. */
 function treatmentOf(operation: string, all: readonly Step[]): string {
   const parts = all.flatMap((step, index): readonly unknown[] => {
     if (step.do === "during") return victimOf(step.fault) === operation ? [step.fault] : [];
@@ -78,7 +81,7 @@ function marked<One extends Step>(step: One, stopping: ReadonlySet<string>): One
   return { ...step, attempts };
 }
 
-/** The same steps for other operations. */
+/** Copies the steps, and renames each operation to its twin. */
 function forTwins(steps: readonly Step[]): readonly Step[] {
   return JSON.parse(JSON.stringify(steps), (field, value) => {
     if (typeof value !== "string") return value;

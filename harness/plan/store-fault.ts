@@ -24,7 +24,7 @@ export function storeFaultSteps(context: PlanContext, step: FaultStep): readonly
   });
 }
 
-/** The same for a failover, which happens when the fault is healed. Writes during the fault are lost. */
+/** Like `storeFaultSteps`, but for a failover, which happens when the fault ends. Writes during the fault are lost. */
 export function failoverSteps(context: PlanContext, step: FaultStep): readonly Step[] {
   return atEachDatabase(context, step, (fault, mark) => {
     const { completed, running, begin } = operationsOf(context, mark);

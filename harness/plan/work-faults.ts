@@ -8,7 +8,7 @@ import { phaseOfWork, quietMsOf, type Work, type WorkPosition, type WorkStep } f
 export interface WorkFault {
   readonly fault: FaultStep;
   readonly phase: string;
-  /** A later operation commits while the fault holds this one. */
+  /** Set if a later operation commits while the fault pauses this one. */
   readonly isOvertaken?: true;
 }
 
@@ -26,7 +26,7 @@ export const SEVERAL_WORKERS: Need = {
   text: "two replicas, or `work.several`",
   unmet({ endpoints }) {
     const all = endpoints.flatMap(({ work }) => work ?? []);
-    // One part of the work is enough, as a consumer behind the only relay of an outbox.
+    // It is enough if one step can run in several workers, such as the consumer behind an outbox's single relay.
     if (all.some(({ steps }) => steps.some(({ hasRival }) => hasRival))) return null;
     const names = [...new Set(all.flatMap(({ single }) => single))].join(", ");
     if (names !== "")
@@ -55,14 +55,14 @@ export function phasesAt(
   return steps.flatMap((step, index) => (fits(step, index) ? phaseOfWork(position, list, index) : []));
 }
 
-/** At most `most`, spread evenly, with the first and the last. */
+/** Picks at most `most` evenly spaced items, including the first and the last. */
 export function spread<One>(all: readonly One[], most: number): readonly One[] {
   if (all.length <= most) return all;
   const chosen = new Set(Array.from({ length: most }, (_, turn) => Math.round((turn * (all.length - 1)) / (most - 1))));
   return all.filter((_, index) => chosen.has(index));
 }
 
-/** `nothing`: why there is no fault, if there is none. */
+/** `nothing` is the skip reason to use if there are no faults to inject. */
 export function workPlan(
   { endpoints, callers }: PlanContext,
   faultsOf: (work: Work, endpoint: Endpoint) => readonly WorkFault[],

@@ -1,4 +1,7 @@
-/** What a report asks about the routes of journeys. `journeys/report/` has the answers, and `api/` passes them in. */
+/**
+ * The interface through which a report gets the results of journeys. `journeys/report/` implements it, and `api/`
+ * passes it in.
+ */
 import type { Judgement } from "../judge/judge.ts";
 import type { Report, ReportedViolation } from "./report.ts";
 import type { ReportedRoute } from "./reported-route.ts";
@@ -6,7 +9,7 @@ import type { ReportedRoute } from "./reported-route.ts";
 export type IsKnown = (violation: ReportedViolation) => boolean;
 
 export interface Failures {
-  /** The first violations of each invariant, then those that lead a cause. */
+  /** The first violations of each invariant, followed by the main violation of each cause. */
   readonly violations: readonly ReportedViolation[];
   readonly causes: NonNullable<Report["causes"]>;
 }
@@ -14,6 +17,6 @@ export interface Failures {
 export interface JourneyReport {
   /** The failed trials, and their causes. */
   failures(judgement: Judgement, isKnown?: IsKnown): Failures;
-  /** One row for each tested route. `report` has all but the table of routes. */
+  /** Returns one row per tested route. `report` is complete except for its table of routes. */
   rows(judgement: Judgement, report: Report): readonly ReportedRoute[];
 }

@@ -8,9 +8,9 @@ export type Defect = NonNullable<Report["known"]>["new"][number];
 export interface Seen extends Defect {
   /** The harm of the violation itself. */
   readonly harm?: string | undefined;
-  /** What an earlier release called its route. */
+  /** The name of the defect's route in an earlier release. */
   readonly formerName?: string | undefined;
-  /** An entry with `trials` can name it. */
+  /** A known failure with `trials` can identify this defect. */
   readonly hasTrial?: true;
   /** The indexes of its possible causes in the report. */
   readonly causes: readonly number[];
@@ -26,8 +26,7 @@ export function defectsIn({ causes = [], invariants, scenarios }: Report): reado
     if (violations.some(({ isOfJourney }) => isOfJourney)) return violations.map(brokenPromise);
     const listed = violations.slice(0, VIOLATIONS_LISTED_MAX).map(({ id, scenario, operation, harm }): Seen => {
       const place = causes.findIndex(({ violation, consequences }) => violation === id || consequences.includes(id));
-      // The leading violation of a cause differs from run to run. If the cause has no harm, only its invariant can name
-      // it.
+      // Names the cause by its harm, or else by its invariant, because its main violation differs from run to run.
       const cause = causes[place]?.harm ?? causes[place]?.violation.replace(/\.\d+$/, "");
       return {
         invariant,
@@ -103,7 +102,7 @@ export function isSameDeed(one: Seen, other: Seen): boolean {
   );
 }
 
-/** Older reports do not name the operation, and unlisted violations have neither. */
+/** A missing value matches anything. Older reports lack the operation, and unlisted violations also lack the cause. */
 function isAlike(one: string | undefined, other: string | undefined, formerName?: string): boolean {
   return one === undefined || other === undefined || one === other || [one, other].includes(formerName ?? "");
 }
@@ -112,7 +111,7 @@ export function isTestedIn(report: Report, defect: Defect): boolean {
   return isChecked({ checked: checkedIn(report) }, defect) && isTested(report, defect);
 }
 
-/** `--route` and `--shard` leave routes out. */
+/** Whether the run tested the defect's route, which `--route` or `--shard` may have excluded. */
 function isTested({ routes }: Report, { operation }: Defect): boolean {
   if (routes === undefined || operation === undefined) return true;
   return routes.some(

@@ -9,25 +9,34 @@ export const knownFileSchema = z.strictObject({
   failures: z.array(
     z.strictObject({
       invariant: z.string(),
-      /** Left out: every operation. */
+      /** If absent, the entry covers every operation. */
       operation: z.string().optional(),
-      /** For a route of a journey: the table or the call that ends wrong. Left out: any. */
+      /** For a journey's route: the table or call with the wrong result. If absent, the entry covers any. */
       place: z.string().optional(),
       harm: z.string().optional(),
       cause: z.string().optional(),
-      /** For a route of a journey. With `trials`, these four decide, and `place` and `harm` only name the worst. */
+      /**
+       * For a journey's route. If `trials` is set, these four fields identify the failure, and `place` and `harm` only
+       * describe its worst part.
+       */
       family: z.enum(TRIAL_FAMILIES).optional(),
       trials: names.optional(),
       wrong: names.optional(),
       mayVary: names.optional(),
-      /** For a promise that a route of a journey breaks. Left out: any response. */
+      /**
+       * For a promise that a journey's route breaks: how the response differs. If absent, the entry covers any
+       * response.
+       */
       differs: z.string().optional(),
       scenarios: names,
-      /** For people, such as the number of a ticket. */
+      /** A free-text note, such as a ticket number. */
       note: z.string().optional(),
     }),
   ),
-  /** By route: the trials like its failures that were played. A failure in one of the others is new. Left out: all. */
+  /**
+   * By route: the trials that ran and are similar to its known failures. If one that passed then fails now, the failure
+   * is new. If absent, all trials count as run.
+   */
   tried: z.record(z.string(), names).optional(),
   /** By route of a journey: its scorecard cells that had trials, and the tables that it wrote. Left out by older releases. */
   routes: z.record(z.string(), z.strictObject({ tested: names, writes: names })).optional(),

@@ -23,7 +23,10 @@ export function isNewOnRoute(
   return newOnRoute(violation, earlier, others).length > 0;
 }
 
-/** An entry without `trials` is of an earlier release. It covers a place and a harm for all trials of its `cause`. */
+/**
+ * Returns the defects that are new. An entry without `trials` comes from an earlier release, and covers one place and
+ * harm for all trials of its `cause`.
+ */
 export function newOnRoute(
   violation: RouteViolation,
   earlier: readonly KnownFile[],
@@ -52,7 +55,7 @@ export function unknownOnRoute({ invariant, route }: RouteViolation, earlier: re
   return route?.identity ? unknownIn({ ...route.identity, route: route.name }, ofCheck) : [];
 }
 
-/** After that failure, earlier releases did not play this trial, so their files cannot have it. */
+/** Whether earlier releases skipped this trial after `failure`, so that their files cannot list it. */
 function endedTrials(failure: FailedRoute, { name, partners, disturbance, identity }: FailedRoute): boolean {
   const [family, later] = [failure.identity?.family, identity?.family];
   if (family === later || ![name, ...partners].includes(failure.name)) return false;
@@ -61,7 +64,7 @@ function endedTrials(failure: FailedRoute, { name, partners, disturbance, identi
   return family === "repeat" || ((family === "duplicate-race" || family === "job-race") && isRace);
 }
 
-/** For a history of an earlier release, whose trials have no names. */
+/** Converts an entry to the form without trial names, to match a history of an earlier release. */
 function coarsened({ invariant, operation, cause, wrong = [], scenarios }: KnownFailure): readonly Seen[] {
   return wrong.flatMap((one) => partsOf({ invariant, operation, cause, place: placeOfWrong(one), scenarios }));
 }
@@ -72,7 +75,7 @@ export function routeViolationsIn({ invariants }: Report): readonly ReportedViol
     .flatMap(({ violations }) => violations.filter(({ route }) => route));
 }
 
-/** For any violation in the run of a journey. */
+/** Whether a violation from a journey's run is known, for both failed trials and contract checks. */
 export function isKnownIn(earlier: readonly KnownFile[], violation: ReportedViolation): boolean {
   if (!violation.isOfJourney) return !isNewOnRoute(violation, earlier);
   return seenIn(earlier).some((then) => isSame(brokenPromise(violation), then));

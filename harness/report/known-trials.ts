@@ -1,6 +1,6 @@
 /**
- * The known failures of journeys. An entry covers its trials on its route, as long as nothing else ends wrong. A whole
- * run plays more trials than a quick one, so a trial that was never played is covered if it does the same harm.
+ * The known failures of journeys. An entry covers its trials on its route, as long as nothing else is wrong. A full run
+ * has more trials than a quick one, so the entry also covers a trial that never ran before if it does the same harm.
  */
 import { raceWith } from "../model/run/trial-identity.ts";
 import { placeOfWrong } from "../model/run/wrong-place.ts";
@@ -13,7 +13,7 @@ export interface PlayedTrial extends ReportedTrial {
   readonly route: string;
 }
 
-/** What ends wrong in this trial, and what no entry covers. */
+/** The wrong results of this trial that no known failure covers. */
 export function unknownIn(trial: PlayedTrial, files: readonly KnownFile[]): readonly string[] {
   const { route, name, family, wrong = [] } = trial;
   const entries = files.flatMap(({ failures }) => failures).filter(({ trials }) => trials);
@@ -25,7 +25,7 @@ export function unknownIn(trial: PlayedTrial, files: readonly KnownFile[]): read
     !wasTried(operation === route ? trial : mirrored(trial), files);
   if (own.length === 0 && entries.some(followsFrom)) return [];
   const covering = wasTried(trial, files) ? own : [...own, ...ofRoute.filter((one) => one.family === family)];
-  // Chance explains nothing in a trial that was held, both then and now.
+  // A trial that used a breakpoint both then and now is deterministic, so `mayVary` does not apply.
   const isHeld = trial.mayVary === undefined && own.some(({ mayVary }) => mayVary === undefined);
   return wrong.filter((one) => !covering.some((entry) => (isHeld ? entry.wrong?.includes(one) : covers(entry, one))));
 }
@@ -55,7 +55,7 @@ export function trialFailuresIn({ invariants, routes = [] }: Report): readonly K
   });
 }
 
-/** By route: the trials that its entries would cover if they had not been played. */
+/** By route: the trials that ran, and that its known failures would otherwise cover as untried. */
 export function triedIn(report: Report, failures: readonly KnownFailure[]): NonNullable<KnownFile["tried"]> {
   const played = playedIn(report);
   const all = [...played, ...played.filter(({ partner }) => partner).map(mirrored)];
@@ -73,7 +73,7 @@ export function playedIn({ routes = [] }: Report): readonly PlayedTrial[] {
   return routes.flatMap(({ route, trials = [] }) => trials.map((one) => ({ ...one, route })));
 }
 
-/** The run has played one of its trials, and none of them has done any of its harm. */
+/** Whether the run executed one of the entry's trials, and none of them showed the entry's harm. */
 export function isFixedIn(report: Report, entry: KnownFailure): boolean {
   const { operation, trials = [] } = entry;
   const isStillWrong = (now: KnownFailure): boolean =>
@@ -93,7 +93,7 @@ function wasTried(trial: PlayedTrial, files: readonly KnownFile[]): boolean {
   return lists.length === 0 || lists.some((names) => names?.includes(exactNameOf(trial)));
 }
 
-/** The same race, as its other route has it. */
+/** The same race, seen from its other route. */
 function mirrored({ route, partner = route }: PlayedTrial): PlayedTrial {
   return { ...raceWith(route), route: partner };
 }

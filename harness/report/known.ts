@@ -59,7 +59,7 @@ export function comparedWith(report: Report, files: readonly (Report | KnownFile
   };
 }
 
-/** What the run has tested of this entry, and has not found. */
+/** The parts of a known failure that the run tested and no longer found. */
 export function fixedPartsOf(entry: KnownFailure, report: Report): readonly Seen[] {
   const { invariant, operation, cause, trials, wrong = [], scenarios } = entry;
   if (trials === undefined) {
@@ -72,7 +72,7 @@ export function fixedPartsOf(entry: KnownFailure, report: Report): readonly Seen
   return isTestedIn(report, defect) && isFixedIn(report, entry) ? [defect] : [];
 }
 
-/** This defect fails a run whatever its cause is, and whatever the other scenarios show. */
+/** Whether the defect is new regardless of its cause and of the other scenarios' results. */
 export function isCertainlyNew(defect: Defect, earlier: readonly KnownFile[]): boolean {
   const failures = earlier.flatMap((one) => one.failures);
   const isListed = failures.some(
@@ -81,7 +81,10 @@ export function isCertainlyNew(defect: Defect, earlier: readonly KnownFile[]): b
   return !isListed && (failures.length === 0 || earlier.some((then) => isChecked(then, defect)));
 }
 
-/** One short file for all of them. It is sorted, so that a new version differs only where the failures do. */
+/**
+ * Merges reports and known files into one known file. It is sorted, so that a new version differs only where the
+ * failures do.
+ */
 export function knownFileOf(files: readonly (Report | KnownFile)[]): KnownFile {
   const all = files.map(shortFormOf);
   const union = (namesOf: (file: KnownFile) => readonly string[] | undefined): string[] =>

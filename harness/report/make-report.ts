@@ -28,7 +28,7 @@ import { fewNames } from "./reporters/few-names.ts";
 import { routesIn } from "./route-table.ts";
 import { withTraces } from "./trace/with-traces.ts";
 
-/** `known` only keeps the causes of known and of new failures apart. */
+/** `known` is used only to keep known and new failures in separate causes. */
 export function makeReport(judgement: Judgement, journeys: JourneyReport, known?: readonly KnownFile[]): Report {
   const report = withTraces(withoutSummary(judgement, journeys, known), judgement.history);
   const [abandoned] = judgement.scenarios.flatMap((scenario) => scenario.abandoned);
@@ -142,7 +142,7 @@ function withoutSummary(
   };
 }
 
-/** Without the waits between its tries. */
+/** The scenario's duration, excluding the waits between its tries. */
 function durationOf({ startedAt, finishedAt, repeats = [] }: ScenarioFacts): { readonly durationMs?: number } {
   if (startedAt === null || finishedAt === null) return {};
   const waited = repeats.reduce((sum, { after, at }) => sum + at - after, 0);
@@ -163,7 +163,10 @@ function reconciledIn({ scenarios }: Judgement): Report["reconciliation"] {
   return { ...rest, unresolved: unresolved.slice(0, UNRESOLVED_LISTED_MAX).map((one) => ({ ...one })) };
 }
 
-/** One for the whole run. The summary says "not decided" also for a scenario that the run ended early. */
+/**
+ * One note for the whole run about keys without a final response. Skips scenarios that were cut short, which the
+ * summary already calls "not decided".
+ */
 function abandonedNote({ scenarios }: Judgement): readonly string[] {
   const [first, ...others] = scenarios.filter(
     ({ abandoned, history }) => abandoned.length > 0 && !history.scenario.isCutShort,

@@ -17,7 +17,7 @@ export interface Seen {
   })[];
   /** The note about a key that was still in progress when its client stopped. */
   readonly abandoned?: string | undefined;
-  /** Keys whose claims end in time, but later than the run. */
+  /** Describes the locked keys that will expire in time, but only after the run. */
   readonly endingClaims?: string | null;
   /** Why an effect could not be counted. */
   readonly blindSpot?: string | undefined;
@@ -68,7 +68,7 @@ export function summaryOf(report: Report, seen: Seen): Summary {
   };
 }
 
-/** A defect may hide in a scenario that was not decided. */
+/** Downgrades a clean result to `partial` if a scenario was inconclusive, because it may hide a defect. */
 function besideOpenScenarios(finding: Finding, { scenarios }: Report): Finding {
   const open = scenarios.filter(({ verdict }) => verdict === "inconclusive").length;
   if (finding.state !== "held" || open === 0) return finding;
@@ -88,7 +88,7 @@ export function foundResult(found: Seen["found"], { verdict, reasons }: Report):
   return null;
 }
 
-/** What these invariants prove about a violation that none of them found. */
+/** The result for a harm or promise that none of these invariants found violated. */
 export function cleanResult(ids: readonly string[], report: Report, { abandoned }: Pick<Seen, "abandoned">): Finding {
   if (abandoned !== undefined && ids.includes("every-key-resolves"))
     return { state: "inconclusive", reason: abandoned };
@@ -119,7 +119,7 @@ function withoutHarm(harm: Harm, report: Report, seen: Seen): Finding {
     return { state: "partial", reason: "for equal payloads; another payload got the first response" };
   if (harm !== "wrong-answer" || clean.state !== "unchecked" || report.watched?.isReceiver) return clean;
   const ofRetries = cleanResult(["refusal-is-true"], report, seen);
-  // Whether a retry that got another response was misled, only the owner can say.
+  // If a retry got a different response, only the user can say whether it was misleading.
   const differs = report.invariants.some(({ id, verdict }) => id === "replay-is-identical" && verdict === "fail");
   return ofRetries.state === "held" &&
     !differs &&
@@ -128,7 +128,7 @@ function withoutHarm(harm: Harm, report: Report, seen: Seen): Finding {
     : clean;
 }
 
-/** A tick needs a place at which a planted defect fails the run. */
+/** Keeps a pass only if the self-check found a place where a planted defect fails the run. */
 function ifProved(harm: "twice" | "lost", finding: Finding, { proof }: Seen): Finding {
   const control = harm === "twice" ? "second" : "missing";
   const isTick = finding.state === "held" || finding.state === "partial";

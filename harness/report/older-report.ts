@@ -1,4 +1,4 @@
-/** Gives the report of an earlier release the fields that views decide by. */
+/** Upgrades a report of an earlier release with the fields that today's reporters need. */
 import {
   olderAmounts,
   olderEnding,

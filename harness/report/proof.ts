@@ -1,4 +1,4 @@
-/** The defects that a run planted into its own record, and what the judge made of each. */
+/** The self-check: the defects that a run planted into its own history, and how the judge reacted to each. */
 import { z } from "zod";
 import { CONTROL_RESULTS } from "../model/run/proof.ts";
 

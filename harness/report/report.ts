@@ -20,12 +20,12 @@ import { reportedRoute } from "./reported-route.ts";
 import { summarySchema } from "./summary.ts";
 import { violationSchema } from "./violation-schema.ts";
 
-/** Further violations of an invariant are only counted, unless they lead a cause. */
+/** The maximum number of listed violations per invariant. The main violation of a cause is always listed. */
 export const VIOLATIONS_LISTED_MAX = 10;
 
 const result = z.enum(["pass", "fail", "inconclusive", "skip"]);
 
-/** `failure`: the violation in the trial that is shown. It has the id of the violation that leads its cause. */
+/** `failure` is the violation in the displayed trial. It has the id of its cause's main violation. */
 const causeRecipe = reportedRecipe.extend({ failure: violationSchema });
 
 export type ReportedRecipe = z.output<typeof causeRecipe>;
@@ -83,12 +83,15 @@ const defect = z.strictObject({
   operation: z.string().optional(),
   /** The harm of its cause, or the invariant that shows the cause best. */
   cause: z.string().optional(),
-  /** Only for a journey: the table or the call that ends wrong. `operation` is then its route, and `cause` the kind of its trial. */
+  /**
+   * Journeys only: the table or call with the wrong result. `operation` is then the route, and `cause` the kind of
+   * trial.
+   */
   place: z.string().optional(),
-  /** Only for a journey: the name of its trial, and how the place ends wrong. Left out for older histories and files. */
+  /** Journeys only: the trial's name, and in `wrong` how its result is wrong. Absent for older histories and files. */
   trial: z.string().optional(),
   wrong: z.string().optional(),
-  /** Only for a promise that a route of a journey breaks. */
+  /** For a promise that a journey's route breaks: how the response differs. */
   differs: z.string().optional(),
 });
 
@@ -103,7 +106,7 @@ export const reportSchema = z.strictObject({
   routes: z.array(reportedRoute).optional(),
   /** Only with a suite: how many of `routes` have had trials. */
   testedRoutes: z.int().optional(),
-  /** How the run ended. `cut`: its history ends before it does. Left out by older releases, and for clients. */
+  /** How the run ended. `cut` means that the history is truncated. Absent in older reports, and for clients. */
   ending: z.enum(["done", "interrupted", "target-lost", "failed", "cut"]).optional(),
   target: z.string(),
   contract: z.string(),
@@ -115,14 +118,14 @@ export const reportSchema = z.strictObject({
   books: z.strictObject({
     effects: z.boolean(),
     records: z.boolean(),
-    /** Idemproof's processor keeps its own records. */
+    /** The run read the records of Idemproof's mock processor. */
     downstream: z.boolean(),
     /** Left out by releases that did not know totals. */
     totals: z.boolean().optional(),
   }),
   /** Left out by older releases, and for clients. */
   watched: watchedSchema.optional(),
-  /** Left out if the run failed, by older releases, and for clients. */
+  /** The results of the self-check. Absent if the run failed, in older reports, and for clients. */
   proof: proofSchema.optional(),
   /** Findings that do not change the verdict until the target file settles them. */
   weakEvidence: z.array(warningSchema).optional(),
@@ -151,8 +154,8 @@ export const reportSchema = z.strictObject({
       /** Left out for a scenario that did not run to its end. */
       durationMs: z.number().optional(),
       /**
-       * Why the run took it up again, for each repeat. `run-again`: it ran again with new keys. `retry-keys`: only its open
-       * keys were retried. Left out if it ran once.
+       * The reason for each repeat of the scenario. `run-again` reruns it with new keys, and `retry-keys` retries only
+       * its unfinished keys. Absent if it ran once.
        */
       repeats: z.array(z.strictObject({ remedy: z.enum(["run-again", "retry-keys"]), reason: z.string() })).optional(),
     }),
@@ -178,24 +181,24 @@ export const reportSchema = z.strictObject({
       }),
     )
     .optional(),
-  /** Violations with one cause, harm first, by trigger. Left out by releases that did not know causes. */
+  /** The violations grouped by cause, sorted by harm and then by trigger. Absent in older reports. */
   causes: z
     .array(
       z.strictObject({
         harm: z.enum(HARM_IDS).optional(),
-        /** The id of its repair. Left out if the history proves none. */
+        /** The id of the advised repair. Absent if the history supports none. */
         repair: z.string().optional(),
-        /** The id of the violation that shows it best. */
+        /** The id of the violation that best shows this cause. */
         violation: z.string(),
-        /** Ids of violations that follow from it. */
+        /** The ids of the other violations with this cause. */
         consequences: z.array(z.string()),
-        /** Every scenario that shows it. Left out by older releases. */
+        /** Every scenario that shows this cause. Absent in older reports. */
         scenarios: z.array(z.string()).optional(),
-        /** The operations of the target file that show it. Left out if it is only one. */
+        /** The operations of the target file that show this cause. Absent if there is only one. */
         operations: z.array(z.string()).optional(),
-        /** The smallest recipe that still fails. */
+        /** The minimal steps that reproduce the failure. */
         recipe: causeRecipe.optional(),
-        /** Why it has no recipe. Left out if it was not tried. */
+        /** Why the failure could not be minimised. Absent if that was not tried. */
         notMinimised: z.string().optional(),
       }),
     )
@@ -212,7 +215,7 @@ export const reportSchema = z.strictObject({
         left: z.int(),
         /** Every interleaving with at most this many switches was run. Null: every interleaving. */
         switches: z.int().nullable(),
-        /** Why there was no interleaving to run, or why some of them prove less. */
+        /** Why no interleaving could run, or why some of them are weaker evidence. */
         reason: z.string().optional(),
         /** What the interleavings do not cover. */
         gaps: z.array(z.string()).optional(),
@@ -234,10 +237,10 @@ export const reportSchema = z.strictObject({
   /** The comparison with earlier reports (`--known`). */
   known: z
     .strictObject({
-      /** The verdict without what the earlier reports have. It decides the exit code. */
+      /** The verdict without the known failures. It decides the exit code. */
       result,
       new: z.array(defect),
-      /** What the earlier reports have, and this run did not see although it ran the scenario. */
+      /** The known failures that this run did not find, although it ran their scenario. */
       fixed: z.array(defect),
       /** What the earlier reports tested and this run did not. With `trial`: a known failure that it could not confirm. */
       untested: z

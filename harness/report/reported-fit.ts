@@ -1,11 +1,14 @@
-/** For `run --url` without `--contract`: harm apart from promises, and the published contract that fits best. */
+/**
+ * For `run --url` without `--contract`: separates harm from broken promises, and names the published contract that fits
+ * best.
+ */
 import { z } from "zod";
 import { HARM_IDS } from "../model/target/harm.ts";
 
 /** A promise that the service does not keep, without harm. */
 const difference = z.strictObject({
   check: z.string(),
-  /** False: the contract only recommends it. */
+  /** False if the contract only recommends this behaviour. */
   failsRun: z.boolean(),
   expected: z.string(),
   actual: z.string(),
@@ -17,7 +20,7 @@ const standing = z.strictObject({
   title: z.string(),
   /** The verdict of the same responses under this contract. */
   verdict: z.enum(["pass", "fail", "inconclusive", "skip"]),
-  /** The checks that hold, of those that need a promise. */
+  /** The checks that pass and that depend on a promise of the contract. */
   kept: z.array(z.string()),
   differences: z.array(difference),
   /** Harm that this run found, and that would not fail a run under this contract. */
@@ -26,9 +29,9 @@ const standing = z.strictObject({
 
 export const fitSchema = z.strictObject({
   harms: z.array(z.enum(HARM_IDS)),
-  /** Violations that need no promise and are no harm, such as a server error. */
+  /** The harmless violations that occur under any contract, such as a server error. */
   anyway: z.array(difference),
-  /** Under the default contract, which decides the exit code. */
+  /** The result under the default contract, which decides the exit code. */
   assumed: standing,
   /** Null: no published contract fits. */
   best: standing.nullable(),

@@ -6,7 +6,7 @@ import type { Report, ReportedViolation } from "./report.ts";
 /** More statements than this are only counted. The history has them all. */
 const STEPS_LISTED_MAX = 60;
 
-/** Null: no interleaving shows it. */
+/** Returns null if no interleaving shows the violation. */
 export function reportedInterleaving(
   history: History,
   violation: Pick<Violation, "attempts" | "key">,
@@ -35,7 +35,10 @@ export function reportedInterleaving(
   };
 }
 
-/** The witnesses can be later requests of the same client. */
+/**
+ * Finds the interleaving behind a violation. Also matches by operation, because the violation may name only later
+ * retries.
+ */
 export function orderOf(
   { interleavings, attempts }: History,
   violation: Pick<Violation, "attempts" | "key">,

@@ -1,4 +1,4 @@
-/** The recipe of a cause in a report. */
+/** The minimal steps that reproduce a cause, as a report stores them. */
 import { z } from "zod";
 import { INGREDIENTS } from "../model/run/recipe.ts";
 
@@ -7,18 +7,18 @@ export const reportedRecipe = z.strictObject({
   words: z.array(z.string()),
   failed: z.int(),
   tries: z.int(),
-  /** The recipe without one ingredient. Only those that passed every trial are listed. */
+  /** Control experiments: the recipe without one of its conditions. Only those that passed every trial are listed. */
   controls: z.array(
     z.strictObject({ without: z.enum(INGREDIENTS), words: z.array(z.string()), fine: z.int(), tries: z.int() }),
   ),
   ingredients: z.array(z.enum(INGREDIENTS)),
   /** The harm is in the work after the response, where workers may overlap. */
   isOfJob: z.boolean().optional(),
-  /** Its trace has two replicas, but a control failed on one. */
+  /** The trace shows two replicas, but a control experiment also failed with one. */
   failsOnOneToo: z.boolean().optional(),
-  /** The letter in `words` of each operation of the trial that is shown. */
+  /** Maps each operation of the displayed trial to its letter in `words`. */
   labels: z.record(z.string(), z.string()),
-  /** What `again --keep` runs. Their form may change between releases. */
+  /** The steps that `again --keep` runs. Their format may change between releases. */
   steps: z.array(z.unknown()),
   isFaulty: z.boolean(),
 });

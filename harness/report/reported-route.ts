@@ -146,13 +146,16 @@ export function failedTrialText(route: FailedRoute): string {
   return identity?.wrong ? `${name} with ${identity.name} (${identity.wrong.join(", ")})` : routeHeadline(route);
 }
 
-/** The lowest is the worst. Among serious damages, and among the others, one that needs an injected fault comes last. */
+/**
+ * A sort key, lowest for the worst failure. Serious damage comes first. Within each class, failures that need an
+ * injected fault come last.
+ */
 export function severityOf({ damage = "other", disturbance }: FailedRoute): number {
   const tier = 2 * Number(damage === "other") + Number(disturbance === "fault");
   return tier * DAMAGES.length + DAMAGES.indexOf(damage);
 }
 
-/** Undefined: none of them is a failure of that route. */
+/** The worst failure of the route `name`, or undefined if it has none. */
 export function worstOf(failures: readonly (FailedRoute | undefined)[], name: string): FailedRoute | undefined {
   const own = failures.flatMap((one) => (one?.name === name ? one : []));
   return own.sort((one, other) => severityOf(one) - severityOf(other))[0];

@@ -1,4 +1,4 @@
-/** The trace of a failure as a report has it: what happened, step by step, in words that every format only lays out. */
+/** The step-by-step trace of a failure in a report. Its texts are final, and each format only lays them out. */
 import { z } from "zod";
 
 export const reportedSource = z
@@ -8,11 +8,14 @@ export const reportedSource = z
 const row = z.strictObject({
   /** `missing`: a step of a clean request that did not happen here. */
   kind: z.enum(["request", "response", "statement", "call", "fault", "missing"]),
-  /** A request such as `A2`, several that cannot be told apart, or a process. Empty for a fault, and if it is unknown. */
+  /**
+   * Who executed the step: a request such as `A2`, several possible requests, or a process. Empty for a fault, or if
+   * unknown.
+   */
   by: z.string(),
   /** For a step of a job: the operation that its values name, such as `B`. */
   about: z.string().optional(),
-  /** Since the first request. Left out if it is unknown. */
+  /** The time since the first request. Absent if unknown. */
   atMs: z.number().optional(),
   text: z.string(),
   result: z.string().optional(),
@@ -23,14 +26,14 @@ const row = z.strictObject({
   notes: z.array(z.string()).optional(),
   /** The statement has the idempotency key, or uses a table that has it. */
   isOfKey: z.literal(true).optional(),
-  /** A reader of a long trace can skip it. */
+  /** A minor step, which is collapsed in a long trace. */
   isFolded: z.literal(true).optional(),
 });
 
 export const reportedTrace = z.strictObject({
   /** The short name of each attempt and marker, by its id. Requests of one operation share a letter: A1, A2. */
   labels: z.record(z.string(), z.string()),
-  /** In their order in time. Texts refer to a row by its place in this list, from 1. */
+  /** The steps in order of time. Texts refer to a row by its position in this list, from 1. */
   rows: z.array(row),
   /** What the trace leaves out. */
   omissions: z.array(z.string()),

@@ -12,11 +12,11 @@ import { shownAttempt } from "./failures/shown-attempt.ts";
 import type { ReportedViolation } from "./report.ts";
 import { reportedInterleaving } from "./reported-interleaving.ts";
 
-/** Further faults are only in the history. */
+/** The maximum number of faults to list. The history has them all. */
 const FAULTS_LISTED_MAX = 4;
 const SQL = /\b(insert into|update \w+|delete from|select …)/;
 
-/** `isLead`: it represents a cause. The others are symptoms, and get no advice of their own. */
+/** `isLead` marks the main violation of a cause. The others are symptoms, and get no advice of their own. */
 export function reportedViolation(
   id: string,
   finding: Finding,
@@ -26,12 +26,12 @@ export function reportedViolation(
   const { invariant, violation: found, attempts: witnesses } = finding;
   const replaySettings = history?.run.recipe;
   const isOfJourney = history !== undefined && isKeyCheck(history);
-  // A check of a journey may begin on another route.
+  // Uses the last attempt for a journey's contract check, which may begin on another route.
   const named = history?.attempts.find(({ attempt }) => attempt.id === found.attempts.at(isOfJourney ? -1 : 0));
   const order = history === undefined ? null : reportedInterleaving(history, found);
   const action = history && actionOf(history, found);
   const entry = history && action && entryOf(history, found);
-  // To ignore a table would neither make an early "done" true, nor give an amount back.
+  // Suggests no setting for a premature "done" or a duplicated amount. Ignoring a table would only hide those.
   const isNeverIntended = action?.symptom === "done-too-early" || (entry !== undefined && movedAmountTwice(entry));
   const searchedBy = history && searchOf(history);
   return {
@@ -65,7 +65,7 @@ export function reportedViolation(
   };
 }
 
-/** Known failures have these words, so they must not change. */
+/** Describes how a response breaks a promise. Files of known failures store this text, so it must not change. */
 function differenceOf({ kind, header }: Finding["violation"], { attempt, outcome }: Recorded): string {
   const sent = attempt.malformed ?? (attempt.payload.kind === "changed" ? attempt.payload.field : undefined);
   return [kind, header, sent, outcome.kind === "responded" ? outcome.status : "no response"].filter(Boolean).join(" ");
@@ -87,7 +87,7 @@ function adviceOf({
       advice: {
         id: repair.id,
         title: title ?? repair.title,
-        // The service may have these statements already.
+        // Omits the SQL example if the service's statements are known, because it may already use the same SQL.
         code: hasStatements && SQL.test(repair.code) ? "" : repair.code,
         text: text ?? repair.text,
         facts: [...facts],

@@ -1,4 +1,4 @@
-/** Makes the table of routes. Every view shows it, and decides nothing itself. */
+/** Builds the table of route results. Reporters display this table and compute no results themselves. */
 
 import { grouped } from "../core/grouped.ts";
 import type { Judgement } from "../judge/judge.ts";
@@ -62,7 +62,7 @@ function unreachedRows(groups: readonly RouteGroup[], listed: readonly string[])
     .map((route) => ({ route, result: "skip", reason: UNREACHED, isUnreached: true, operations: [] }));
 }
 
-/** A cell without a trial does not take away the tick that another row of its route has earned. */
+/** Marks a cell without trials as partly tested and passed if another row of the same route passed that situation. */
 export function withSharedTicks(rows: readonly ReportedRoute[]): readonly ReportedRoute[] {
   return rows.map((row) => {
     const ticks = rows
@@ -79,7 +79,7 @@ export function withSharedTicks(rows: readonly ReportedRoute[]): readonly Report
   });
 }
 
-/** The rows of one route become one, with the worst result. */
+/** Merges the rows of each route into one row with the worst result. */
 export function joinedRoutes(rows: readonly ReportedRoute[]): ReportedRoute[] {
   const withBraces = (route: string): string => route.replace(/\/:(\w+)/g, "/{$1}");
   const reached = rows.flatMap(({ route, operations }) => (operations.length > 0 ? withBraces(route) : []));

@@ -1,9 +1,12 @@
-/** A route that loses a race with itself lacks a lock, so it also loses races with other requests. */
+/**
+ * Finds race failures that share a cause. A route that fails a race with itself lacks a lock, so it also fails races
+ * with other requests.
+ */
 import type { TrialFamily } from "../model/run/trial-identity.ts";
 import { placeOfWrong } from "../model/run/wrong-place.ts";
 import type { FailedRoute, ReportedTrial } from "./reported-route.ts";
 
-/** Each may follow from those before it. */
+/** The kinds of race, simplest first. A failure of one kind may explain failures of later kinds. */
 export const RACES: readonly TrialFamily[] = ["duplicate-race", "route-race", "pair-race"];
 
 export interface Race extends Pick<ReportedTrial, "family" | "partner" | "wrong"> {
@@ -15,7 +18,7 @@ export function followsFromRace(one: FailedRoute, other: FailedRoute): boolean {
   return isSameRace({ ...one.identity, route: one.name }, { ...other.identity, route: other.name });
 }
 
-/** `simpler` is a race of one of its routes with itself, and both harm one place. */
+/** Whether `simpler` is a simpler kind of race on one of the same routes, and both races harm the same place. */
 export function isSameRace({ route, partner, family, wrong = [] }: Race, simpler: Race): boolean {
   const places = simpler.wrong?.map(placeOfWrong) ?? [];
   return (

@@ -1,22 +1,28 @@
-/** The result for each harm, and for the promises. Every view of a run shows this result, and computes none itself. */
+/**
+ * The result for each harm and for the contract's promises. Reporters display these results and compute none
+ * themselves.
+ */
 import { z } from "zod";
 import type { Harm } from "../model/target/harm.ts";
 
 const resultSchema = z.strictObject({
   /**
-   * - `broken`: it was found, and fails the run. `advice`: the contract lowers it to a recommendation.
-   * - `limit`: it was found, and the publisher documents it.
-   * - `held`: the run looked for it and found none. `partial`: the same, for a part of what could show it.
-   * - `inconclusive`: the evidence does not decide it. `unchecked`: the run could not see it.
+   * - `broken`: the harm was found and fails the run.
+   * - `advice`: it was found, but the contract makes the check a recommendation.
+   * - `limit`: it was found, and the API's publisher documents it.
+   * - `held`: the run checked for it and found none.
+   * - `partial`: like `held`, but the check was incomplete.
+   * - `inconclusive`: the evidence is insufficient.
+   * - `unchecked`: the run could not detect it.
    */
   state: z.enum(["broken", "advice", "limit", "held", "partial", "inconclusive", "unchecked"]),
-  /** The scenarios that show it. */
+  /** The scenarios in which the harm was found. */
   scenarios: z.array(z.string()),
-  /** The names of the open questions about it, as in `weakEvidence` and its `joins`. */
+  /** The names of the open questions about this harm, as in `weakEvidence` and its `joins`. */
   questions: z.array(z.string()),
-  /** For `partial`, `inconclusive`, and `unchecked`. */
+  /** Explains the states `partial`, `inconclusive`, and `unchecked`. */
   reason: z.string().optional(),
-  /** For `unchecked`: the run found none, but a planted defect would not have failed it either. */
+  /** Set with `unchecked` if the run found no harm, but would also have missed a planted defect. */
   isUnproved: z.literal(true).optional(),
 });
 

@@ -10,13 +10,16 @@ import type { Report } from "./report.ts";
 
 export interface UpdatedKnown {
   readonly file: KnownFile;
-  /** The old entries that the run has tested and has not found, each with one scenario. */
+  /** The old entries that the run tested and did not reproduce, split into one entry per scenario. */
   readonly fixed: readonly KnownFailure[];
-  /** The old entries that it could say nothing about. */
+  /** The old entries that the run did not test. */
   readonly untested: readonly KnownFailure[];
 }
 
-/** `reports`: those of all parts. `others`: further files that the target names, whose entries are not repeated. */
+/**
+ * `reports` has the reports of all parts. `others` lists the target's other files of known failures, whose entries are
+ * not duplicated.
+ */
 export function updatedKnown(
   saved: KnownFile | undefined,
   reports: readonly Report[],
@@ -29,7 +32,7 @@ export function updatedKnown(
   const isFixed = (entry: KnownFailure): boolean =>
     testersOf(entry).length > 0 && testersOf(entry).every((report) => fixedPartsOf(entry, report).length > 0);
   const notRun = entries.filter((entry) => testersOf(entry).length === 0);
-  // An entry without an operation may be about one that `--route` has left out.
+  // An entry that names no operation may belong to an operation that `--route` excluded.
   const mayBeLeftOut = ({ operation, invariant }: KnownFailure): boolean =>
     operation === undefined && notRun.some((one) => one.invariant === invariant);
   const fixed = entries.filter((entry) => isFixed(entry) && !mayBeLeftOut(entry));
@@ -66,7 +69,7 @@ function isTestedBy(report: Report, { invariant, operation, scenarios: [scenario
   return isPlayed && isTestedIn(report, { invariant, scenario, operation });
 }
 
-/** What the new entries do not replace. */
+/** The part of an old entry that the new entries do not replace. */
 function restOf(entry: KnownFailure, found: readonly KnownFailure[], reports: readonly Report[]): KnownFailure | [] {
   if (entry.trials === undefined) {
     const isSharpened = entry.operation !== undefined && found.some((one) => one.trials && succeeds(one, entry));
@@ -84,7 +87,7 @@ function unplayedOf(
   return trials.filter((trial) => !played.some(({ name }) => name === trial));
 }
 
-/** The new entry is about the failure of the old one, so it gets its note. */
+/** Whether the new entry describes the same failure as the old one, and so inherits its note. */
 function succeeds(now: KnownFailure, then: KnownFailure): boolean {
   if (now.invariant !== then.invariant || now.operation !== then.operation) return false;
   if (then.trials) return then.trials.some((name) => now.trials?.includes(name));

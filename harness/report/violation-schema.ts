@@ -19,7 +19,7 @@ const witness = z.strictObject({
   invokedAt: z.number(),
   completedAt: z.number().nullable(),
   outcome: z.string(),
-  /** Empty for the request of a client. */
+  /** Empty if the request came from a client under test. */
   curl: z.string(),
 });
 
@@ -27,41 +27,44 @@ const witness = z.strictObject({
 const order = z.strictObject({
   endpoint: z.string(),
   start: z.enum(INTERLEAVING_STARTS),
-  /** From 1, among the interleavings with this endpoint and this start. */
+  /** The position among the interleavings with this endpoint and start, counted from 1. */
   number: z.int(),
-  /** How many there are. Left out if not all were run. */
+  /** The total number of such interleavings. Absent if not all were run. */
   of: z.int().optional(),
-  /** How often the scheduler left a request that could have continued. */
+  /** How often the scheduler preempted a request that could have continued. */
   switches: z.int(),
-  /** The choices that make this interleaving. `replay` repeats them. */
+  /** The scheduler's choices that produce this interleaving. `replay` repeats them. */
   sides: z.array(z.union([z.literal(0), z.literal(1)])),
   /** Every step, with the statements that were sent in parallel. `replay` prefers it to `sides`. */
   moves: z.array(z.string()).optional(),
   steps: z.array(
     z.strictObject({
-      /** 0: of the first request. 1: of the second one. */
+      /** The request that sent the statement: 0 for the first, 1 for the second. */
       request: z.int(),
       replica: z.int(),
       /** The statement without its values. */
       text: z.string(),
       result: z.string(),
-      /** It waited for a lock of the other request. */
+      /** Set if the statement waited for a lock that the other request held. */
       hasWaited: z.literal(true).optional(),
     }),
   ),
-  /** Statements that are left out of `steps`. */
+  /** The number of statements omitted from `steps`. */
   moreSteps: z.int().optional(),
   /** How often this interleaving was run again, and how often it failed again. */
   again: z.strictObject({ times: z.int(), failed: z.int() }).optional(),
 });
 
 export const violationSchema = z.strictObject({
-  /** Unique in the report. `idemproof replay` takes it. at-most-one-effect.2 is the second violation in the list. */
+  /**
+   * Unique in the report, and accepted by `idemproof replay`. For example, `at-most-one-effect.2` is that invariant's
+   * second violation.
+   */
   id: z.string(),
   invariant: z.string(),
-  /** What was found. Left out by older releases. */
+  /** What was found. Absent in reports from older releases. */
   kind: z.enum(VIOLATION_KINDS).optional(),
-  /** For a kind that counts: how many there are of `noun`, and how many are right. */
+  /** For a wrong count: the actual (`found`) and expected (`due`) number of `noun`. */
   count: z.strictObject({ noun: z.string(), found: z.int(), due: z.int() }).optional(),
   /** For a total or a state: what was measured, and its table or column. A total also has its values. */
   measure: z
@@ -72,21 +75,21 @@ export const violationSchema = z.strictObject({
       due: z.string().optional(),
     })
     .optional(),
-  /** For a kind about a header: its name. */
+  /** The header's name, if the violation is about a header. */
   header: z.string().optional(),
-  /** For a rule of the target file: its name, and the other scenarios that may have made its rows. */
+  /** For a user-defined rule: its name, and the other scenarios that may have written the violating rows. */
   rule: z.strictObject({ name: z.string(), otherScenarios: z.array(z.string()).optional() }).optional(),
-  /** Only for `once`, `scheduled`, and `race`: which of them, and what the failed trial shows. */
+  /** For `once`, `scheduled`, and `race` actions: the kind of action and the symptom of the failed trial. */
   action: reportedAction.optional(),
-  /** Only for a journey. */
+  /** The failed route, if a journey found the violation. */
   route: failedRoute.optional(),
-  /** Only for a group: this command ran trials that its scenario alone does not. */
+  /** For a group: the command that ran extra trials, beyond those of the normal scenario. */
   searchedBy: z.enum(["fuzz", "explore"]).optional(),
-  /** For a kind about time: how long the client waited, or how long the lock was held. */
+  /** For a timing violation: how long the client waited, or how long the lock was held. */
   durationMs: z.number().optional(),
   message: z.string(),
   scenario: z.string(),
-  /** The name of the operation in the target file. Left out by older releases. */
+  /** The name of the operation in the target file. Absent in reports from older releases. */
   operation: z.string().optional(),
   isOfJourney: z
     .literal(true)
@@ -100,18 +103,18 @@ export const violationSchema = z.strictObject({
   expected: z.string(),
   actual: z.string(),
   key: z.string().nullable(),
-  /** What the client suffers. Left out for a promise that was broken without harm. */
+  /** The harm to the client. Absent if a promise was broken without harm. */
   harm: z.enum(HARM_IDS).optional(),
   /** The line of the target file that permits this behaviour. */
   permit: z.string().optional(),
-  /** The route of a dependency that it is about. */
+  /** The dependency route that the violation is about. */
   call: z.strictObject({ dependency: z.string(), route: z.string() }).optional(),
   /** For a client: what to change in the program. */
   repair: z.string().optional(),
-  /** For the violation that leads a cause: what triggered it, and the injected faults in words. */
+  /** For the main violation of a cause: its trigger, and descriptions of the injected faults. */
   trigger: z.enum(TRIGGERS).optional(),
   faults: z.array(z.string()).optional(),
-  /** The repair of its cause, with the facts in the history that support it. Left out if the history proves none. */
+  /** The suggested repair, with the recorded facts that support it. Absent if the history supports no repair. */
   advice: z
     .strictObject({
       id: z.string(),
@@ -126,16 +129,16 @@ export const violationSchema = z.strictObject({
   /** Ids of the attempts that the invariant names. */
   attempts: z.array(z.string()),
   script: reportedScript.optional().describe("For the violation that leads a cause: how to see it without Idemproof"),
-  /** The few attempts that prove it. */
+  /** A small set of attempts that proves the violation. */
   witnesses: z.array(witness),
-  /** What happened, step by step. Only for the violation that shows a cause. */
+  /** What happened, step by step. Only the violation that is displayed for a cause has a trace. */
   trace: reportedTrace.optional(),
-  /** Left out if no interleaving shows it. */
+  /** The interleaving that shows the violation, if there is one. */
   order: order.optional(),
-  /** Only for `fuzz`: the generated sequence that shows it. */
+  /** For `fuzz`: the generated sequence that shows the violation. */
   sequence: reportedSequence.optional(),
   /** The command that runs this scenario again. */
   repeat: z.string(),
-  /** The command that runs it several times and counts how often it fails again. Empty without replay settings. */
+  /** The command that runs the scenario several times and counts its failures. Empty without replay settings. */
   replay: z.string(),
 });

@@ -7,7 +7,10 @@ import { FIT_ATTEMPTS_MAX } from "../model/run/tolerances.ts";
 import type { Report } from "./report.ts";
 import type { ReportedDifference, ReportedStanding } from "./reported-fit.ts";
 
-/** A part of a run, or one with unreliable evidence, would give advice that the next run contradicts. */
+/**
+ * Leaves the report unchanged if the run is partial or its evidence is unreliable, because the next run could
+ * contradict the advice.
+ */
 export function withFit(report: Report, judgement: Judgement): Report {
   const { run, ending, hasGaps, attempts } = judgement.history;
   if (run === null || !hasDefaultContract(run.recipe) || run.shard || ending !== "done" || hasGaps) return report;

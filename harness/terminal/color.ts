@@ -3,7 +3,7 @@ export function hasColor(): boolean {
   return process.stdout.isTTY === true && !process.env["NO_COLOR"] && !isDumb();
 }
 
-/** Such a terminal, as in Emacs, prints escape codes as text. */
+/** Whether the terminal prints escape codes as text, as in Emacs. */
 export function isDumb(): boolean {
   return process.env["TERM"] === "dumb";
 }

@@ -1,15 +1,18 @@
-/** What the main thread and its watchdog agree on. */
+/** The constants and types that the main thread shares with its watchdog thread. */
 
 export const SIGNALS = ["SIGINT", "SIGTERM"] as const;
 
-/** After a signal, all remaining steps share this time. The reaper gets the rest of the ten seconds. */
+/**
+ * The time allowed for a graceful shutdown after a signal. The rest of the ten-second limit is for the reaper, which
+ * ends leftover processes.
+ */
 export const WIND_DOWN_MS = 7_500;
 
 /** `npx` passes on the Ctrl-C that the terminal has already sent to this process. Signals this close count as one. */
 export const SAME_SIGNAL_MS = 500;
 
-/** The event of `process` with which the watchdog ends a main thread that is computing. */
+/** The `process` event that the watchdog emits to end a busy main thread. */
 export const OVERDUE = "idemproof:overdue";
 
-/** `winds-down`: the command wants time after a signal. */
+/** `winds-down` means that the command needs time to shut down after a signal. */
 export type ToWatchdog = "winds-down" | "signal";

@@ -35,7 +35,7 @@ export function watchSignals(): void {
     watchdog.on("error", () => undefined);
     watchdog.unref();
   } catch {
-    // The same holds if Node.js permits no threads.
+    // Continue without the watchdog if Node.js does not permit threads.
   }
 }
 
@@ -46,7 +46,10 @@ export function interruption(): AbortSignal {
   return controller.signal;
 }
 
-/** For a command that from now on only waits to be stopped. The signal then does not change its exit code. */
+/**
+ * Makes a signal the normal way to end the command, so that it does not change the exit code. Call it once the command
+ * only waits to be stopped.
+ */
 export function expectSignal(): void {
   isUsualEnd = !controller.signal.aborted;
 }
@@ -89,7 +92,7 @@ function leave(): never {
 
 function leaveComputation(): void {
   if (isExiting) return;
-  // Node.js would print that it waits for a debugger, although it does not.
+  // Close stderr, because Node.js would wrongly print that it is waiting for a debugger.
   process.once("exit", () => closeSync(process.stderr.fd));
   leave();
 }

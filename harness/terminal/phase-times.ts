@@ -1,4 +1,7 @@
-/** Where the time of a run went, for `--verbose`. Further environments work meanwhile, and their time is not added. */
+/**
+ * Measures the duration of each phase of a run, for `--verbose`. The time of other environments that run in parallel is
+ * not added.
+ */
 
 export class PhaseTimes {
   readonly #spentMs = new Map<string, number>();

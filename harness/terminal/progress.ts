@@ -1,4 +1,7 @@
-/** Progress on stderr: one bar on a terminal. A log gets a few lines, or with `--verbose` one for each step. Failures stay. */
+/**
+ * Shows progress on stderr. A terminal gets a progress bar. A log gets a few lines, or one per step with `--verbose`.
+ * Failure lines are never overwritten.
+ */
 
 import { counted } from "../core/counted.ts";
 import { escaped } from "../core/escaped.ts";
@@ -10,20 +13,20 @@ import { isVerbose } from "./verbose.ts";
 type Stream = { readonly isTTY?: boolean; readonly columns: number; write(text: string): unknown };
 type ShownProgress = Omit<Required<Progress>, "phase"> & { end(): void };
 type TimedProgress = ShownProgress & Required<Progress> & { readonly times: PhaseTimes };
-/** What is going on. The text of a wait changes with the time. */
+/** Returns the current status text. It is a function because a countdown changes over time. */
 type Line = () => string;
 
 const FAILED = "failed: ";
 const BAR_CHARACTERS = 20;
 const REDRAW_MS = 1_000;
-/** After a longer silence, people take a run for stuck. */
+/** The longest time without output. After a longer silence, users assume that the run is stuck. */
 const HEARTBEAT_MS = 30_000;
-/** A log gets a line for a wait that may take this long, and one after each such time of computing. */
+/** A log gets a line for each wait that may exceed this time, and a line at this interval during a computation. */
 const LONG_STEP_MS = 10_000;
-/** A log gets a line whenever another such part of the scenarios has started. */
+/** The number of evenly spaced progress lines that a log gets for the scenarios. */
 const PARTS = 5;
 
-/** `everyMs`: a log is never silent for longer. */
+/** `everyMs` is the longest time between two lines of a log. */
 export function progressOn(stream: Stream, everyMs = HEARTBEAT_MS): TimedProgress {
   const times = new PhaseTimes();
   const print = (text: string): void => void stream.write(`${escaped(text)}\n`);
@@ -64,7 +67,10 @@ function barOn(stream: Stream): ShownProgress {
   };
 }
 
-/** Prints the first step, long waits, a few scenarios, and a "still running" line after a silence, unless it prints all. */
+/**
+ * Prints the first step, long waits, a few scenarios, and "still running" after a silence. With `printsAll`, it prints
+ * every step.
+ */
 function heartbeat(print: (text: string) => void, everyMs: number, printsAll: boolean): ShownProgress {
   let latest: Line | undefined;
   let lastPart = -1;
@@ -101,7 +107,7 @@ function heartbeat(print: (text: string) => void, everyMs: number, printsAll: bo
       waitedFor = text;
       note(() => text, true);
     },
-    // No timer fires while the process computes.
+    // Check the time here, because timers do not fire during a computation.
     computing: (text, share) => {
       if (Date.now() - toldAt >= Math.min(everyMs, LONG_STEP_MS)) note(() => shareText(text, share), true);
     },

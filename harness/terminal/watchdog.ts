@@ -1,6 +1,6 @@
 /**
- * The thread that keeps the deadline of `interruption.ts` while the main thread computes, such as when it judges a long
- * history. Node.js calls no listener of a signal and no timer during that time.
+ * The thread that enforces the deadline of `interruption.ts` while the main thread is busy, such as when it judges a
+ * long history. Node.js runs no signal listeners or timers during that time.
  */
 import { createRequire } from "node:module";
 import { parentPort } from "node:worker_threads";
@@ -8,7 +8,10 @@ import { OVERDUE, SAME_SIGNAL_MS, SIGNALS, type ToWatchdog, WIND_DOWN_MS } from 
 
 /** A main thread that has not reacted after this time is computing. */
 const REACTION_MS = 200;
-/** Nothing can stop a main thread that waits in a system call, such as a read from a silent pipe. */
+/**
+ * The delay before SIGKILL. Nothing else stops a main thread that is blocked in a system call, such as a read from an
+ * idle pipe.
+ */
 const KILL_AFTER_MS = 2_400;
 
 let windsDown = false;
@@ -21,8 +24,8 @@ parentPort?.on("message", (message: ToWatchdog) => {
 listenForSignals();
 
 /**
- * Node.js has no public way to give a signal to a thread. If this one stops working, the deadline begins when the main
- * thread has seen the signal.
+ * Uses an internal API, because Node.js has no public way to deliver a signal to a thread. If that API stops working,
+ * the deadline starts only when the main thread sees the signal.
  */
 function listenForSignals(): void {
   try {
@@ -46,7 +49,7 @@ function onSignal(): void {
 
 /** The inspector runs code in the main thread even in the middle of a loop. It opens no port for this. */
 async function endMainThread(): Promise<void> {
-  // A build of Node.js may lack it.
+  // Some builds of Node.js have no inspector.
   const inspector = await import("node:inspector").catch(() => null);
   if (inspector === null) return;
   const session = new inspector.Session();

@@ -1,6 +1,6 @@
-/** A run numbers the attempts of a scenario: `client-network#12`. The number alone takes four bytes. */
+/** Parses attempt ids such as `client-network#12`, so that only the number needs storing, in four bytes. */
 
-/** Numbers below this one fit into a column. */
+/** Numbers below this limit fit into a `Uint32Array` column. */
 export const NUMBER_LIMIT = 0xffffffff;
 
 export interface NumberedId {
@@ -8,7 +8,10 @@ export interface NumberedId {
   readonly number: number;
 }
 
-/** Null: an id of another form, which has to be kept as it is. In an edited history it may not even be a string. */
+/**
+ * Returns null for an id of another form, which must be stored unchanged. In an edited history, the id may not even be
+ * a string.
+ */
 export function numberedId(id: unknown): NumberedId | null {
   if (typeof id !== "string") return null;
   const at = id.lastIndexOf("#");

@@ -30,7 +30,7 @@ export class StoredKind implements AttemptKind {
     this.scenario = own.scenario;
     this.operation = own.operation;
     this.reference = own.reference;
-    // Invariants look these two up for every attempt.
+    // Intern these two strings, because invariants look them up for every attempt.
     this.endpoint = texts.share(own.endpoint);
     this.caller = texts.share(own.caller);
     this.key = own.key;

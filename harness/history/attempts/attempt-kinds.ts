@@ -1,6 +1,6 @@
 /**
- * The kinds of attempts of one scenario, each kept once, as the bytes that a journal writes of it. Comparing the bytes of
- * a line with these tells whether the line is of a kind that is known.
+ * Stores each kind of attempt of a scenario once, as the bytes that the journal writes for it. A byte comparison then
+ * shows whether a history line has a known kind.
  */
 import { LOAD_SCENARIO } from "../../model/run/scenario.ts";
 import type { Attempt } from "../../model/target/operation.ts";
@@ -10,7 +10,7 @@ import { BEFORE, END, kindOnLine, REPLICA, REQUEST } from "./kind-on-line.ts";
 import { isPlain, type LineCursor } from "./line-cursor.ts";
 import { SharedTexts } from "./shared-texts.ts";
 
-/** Where the bytes of one kind stand. The attempt's replica is left out; it belongs at `replicaAt`. */
+/** The byte offsets of one kind in the store. The replica number is omitted; its position is `replicaAt`. */
 interface Stored {
   readonly index: number;
   readonly from: number;
@@ -30,15 +30,18 @@ type BeforeReplica = Pick<
 >;
 type AfterReplica = Omit<AttemptKind, keyof BeforeReplica | "request">;
 
-/** So many kinds stay parsed, which is enough for a window of a load. Beyond it, memory matters more than time. */
+/**
+ * The maximum number of kinds cached in parsed form, which is enough for one window of a load test. Beyond that, memory
+ * matters more than speed.
+ */
 const PARSED_MAX = 4_096;
 
 export class AttemptKinds {
-  /** By index, until `all` has used them. */
+  /** Parsed kinds by index. `all` clears this cache. */
   readonly #parsed = new Map<number, object>();
   readonly #bytes = new ByteStore();
   readonly #stored: Stored[] = [];
-  /** By the hash of the operation's name. */
+  /** The stored kinds, by the hash of the operation's name. */
   readonly #byOperation = new Map<number, Stored[]>();
 
   /** The index of the attempt's kind, which is added if it is new. */
@@ -71,8 +74,9 @@ export class AttemptKinds {
   }
 
   /**
-   * The kind of the attempt on a line, which is added if it is new. The cursor stands after the attempt's id, and
-   * `operationAt` is where the operation's name would begin. Null: the line is not as a journal writes it.
+   * Looks up the kind of the attempt on a line, and adds the kind if it is new. The cursor must be after the attempt's
+   * id. `operationAt` is the expected offset of the operation's name. Returns null if the line is not in the journal's
+   * exact format.
    */
   indexOnLine(cursor: LineCursor, scenario: string, operationAt: number): Found | null {
     const { at } = cursor;
@@ -101,7 +105,7 @@ export class AttemptKinds {
     return kinds;
   }
 
-  /** Frees the memory that only comparing needs. A later attempt adds its kind again. */
+  /** Frees the deduplication index. Attempts can still be added, but their kinds are stored again. */
   close(): void {
     this.#byOperation.clear();
     this.#bytes.trim();
@@ -117,7 +121,7 @@ export class AttemptKinds {
   #addFromLine(cursor: LineCursor, scenario: string): Found | null {
     const { bytes, at, until } = cursor;
     const found = kindOnLine(cursor, scenario);
-    // The hash of another name would differ between a line and a string.
+    // Accept only plain ASCII names, because `hashOnLine` and `hashOf` would disagree on any other name.
     if (found === null || !isPlain(found.operation)) return null;
     const from = this.#bytes.end;
     this.#bytes.addBytes(bytes, at, found.replicaFrom);

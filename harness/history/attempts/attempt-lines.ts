@@ -1,7 +1,7 @@
 /**
- * Adds attempts and outcomes straight from the bytes of their lines. Most lines of a history repeat a request or an
- * outcome that was seen before. Such a line is compared with the bytes that a journal would write, and equal bytes are an
- * equal event. Every other line, such as one that was written by hand, is left to `JSON.parse`.
+ * A fast path that adds attempts and outcomes without parsing their lines. Most history lines repeat an earlier request
+ * or outcome, so comparing bytes identifies the event. Any other line, such as a handwritten one, falls back to
+ * `JSON.parse`.
  */
 import type { Micros } from "../../model/target/operation.ts";
 import type { Line } from "../lines.ts";
@@ -24,7 +24,7 @@ interface ExpectedScenario {
   readonly open: Map<number, Place>;
   /** The beginning of each attempt's id: `client-network#`. */
   readonly idBegin: Buffer;
-  /** From the end of an attempt's id to the operation's name. */
+  /** The number of bytes from the end of an attempt's id to the operation's name. */
   readonly operationOffset: number;
 }
 
@@ -51,7 +51,9 @@ export class AttemptLines {
     });
   }
 
-  /** The time of the event that was added. Null: nothing was added. `headers`: the names that responses keep. */
+  /**
+   * Returns the time of the added event, or null if nothing was added. `headers` names the response headers to keep.
+   */
   add(line: Line, headers: readonly string[]): Micros | null {
     const cursor = this.#cursor;
     cursor.place(line);
@@ -83,7 +85,10 @@ export class AttemptLines {
     return at;
   }
 
-  /** Moves over `client-network#` in an attempt's id. Null: no such scenario is expected. */
+  /**
+   * Skips the prefix of an attempt's id, such as `client-network#`. Returns null if `expect` has not registered that
+   * scenario.
+   */
   #skipScenarioOfId(cursor: LineCursor): ExpectedScenario | null {
     if (this.#last !== null && cursor.skip(this.#last.idBegin)) return this.#last;
     const { bytes, at } = cursor;

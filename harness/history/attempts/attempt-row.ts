@@ -1,15 +1,15 @@
 /**
- * An attempt with its outcome, as invariants read them, made from a row of the table. It shares most values with other
- * attempts and leaves its times in their columns, and so needs a fifth of the memory of plain objects.
+ * A view of one table row as an attempt with its outcome, for invariants. It shares most values with other attempts and
+ * reads its times from the table's columns, so it needs a fifth of the memory of plain objects.
  */
 import type { History, Recorded } from "../../model/run/history.ts";
 import type { Attempt, Micros, Outcome } from "../../model/target/operation.ts";
 import type { AttemptKind } from "./attempt-kind.ts";
 
-/** By row. */
+/** The time columns, indexed by row. */
 export interface Times {
   invokedAt: Float64Array;
-  /** Infinity: the attempt never completed. */
+  /** `Infinity` if the attempt never completed. */
   completedAt: Float64Array;
 }
 

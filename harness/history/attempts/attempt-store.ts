@@ -1,7 +1,6 @@
 /**
- * The attempts of a run, kept so that a million of them need less than 256 MiB of heap. How they are kept, and how
- * most of their lines are read without `JSON.parse`, is the business of this folder alone
- * (harness/DESIGN.md).
+ * Stores the attempts of a run so compactly that a million need less than 256 MiB of heap. The storage format and the
+ * fast path that avoids `JSON.parse` are private to this folder (harness/DESIGN.md).
  */
 import type { Attempt, Micros, Outcome } from "../../model/target/operation.ts";
 import type { Line } from "../lines.ts";
@@ -14,9 +13,9 @@ import { ResponseBytes } from "./response-bytes.ts";
 /** The attempts of one scenario. */
 export interface ScenarioAttempts {
   readonly size: number;
-  /** Frees memory that only adding attempts needs. More attempts may follow all the same. */
+  /** Frees the deduplication indexes. Attempts can still be added afterwards. */
   close(): void;
-  /** Makes the objects that invariants read. They need far more memory than the attempts need here. */
+  /** Builds the objects that invariants read. They need far more memory than the stored form. */
   grouped(): GroupedAttempts;
 }
 
@@ -41,7 +40,7 @@ export class AttemptStore {
     this.#open.add(attempt.id, { attempts, row: attempts.invoked(attempt, at) });
   }
 
-  /** False: no attempt with this id is open. */
+  /** Returns false if no attempt with this id is open. */
   completed(attemptId: string, outcome: Outcome, at: Micros): boolean {
     const open = this.#open.get(attemptId);
     if (open === undefined) return false;
@@ -51,8 +50,8 @@ export class AttemptStore {
   }
 
   /**
-   * Adds the attempt or the outcome of a line, if the line repeats an earlier one in all that matters. Returns the time
-   * of the event. Null: nothing was added, and the line has to be parsed as JSON.
+   * Tries to add a line's attempt or outcome without parsing the line. Returns the time of the event, or null if the
+   * caller must parse the line as JSON.
    */
   addLine(line: Line): Micros | null {
     return this.#headers === null ? null : this.#lines.add(line, this.#headers);

@@ -14,11 +14,11 @@ import { Outcomes } from "./outcomes.ts";
 import { ResponseBytes } from "./response-bytes.ts";
 
 const ROWS_AT_FIRST = 8;
-/** In `#turn`: the attempt never completed. */
+/** The `#turn` value of an attempt that never completed. */
 const NEVER = 0xffffffff;
-/** In `#kind`: the row was dropped, because another attempt has the same id. */
+/** The `#kind` value of a row that was dropped because another attempt has the same id. */
 const DROPPED = 0xffffffff;
-/** In `#number`: the id has another form and is in `#otherIds`. */
+/** The `#number` value of an id that has another form and is stored in `#otherIds`. */
 const OTHER_ID = NUMBER_LIMIT;
 
 const OPEN: Outcome = { kind: "indeterminate", reason: "open" };
@@ -61,20 +61,20 @@ export class AttemptTable {
   }
 
   /**
-   * The same for an attempt on a line. The cursor stands after its id, and `operationAt` is where the operation's name
-   * would begin. -1: the line has to be parsed as JSON.
+   * Like `invoked`, but reads the attempt from a line. The cursor must be after the attempt's id. `operationAt` is the
+   * expected offset of the operation's name. Returns -1 if the line must be parsed as JSON.
    */
   invokedOnLine(cursor: LineCursor, { scenario, number }: NumberedId, operationAt: number, at: Micros): number {
     const found = this.#kinds.indexOnLine(cursor, scenario, operationAt);
     return found === null ? -1 : this.#add(found.index, number, found.replica, at);
   }
 
-  /** `headers`: the names of those that a response keeps; null: all. */
+  /** `headers` names the response headers to keep. Null keeps all. */
   completed(row: number, outcome: Outcome, at: Micros, headers: readonly string[] | null): void {
     this.#complete(row, this.#outcomes.indexOf(this.#kind[row] ?? 0, outcome, headers), at);
   }
 
-  /** The same for an outcome that begins at the cursor. False: the line has to be parsed as JSON. */
+  /** Like `completed`, but reads the outcome at the cursor. Returns false if the line must be parsed as JSON. */
   completedOnLine(row: number, cursor: LineCursor, at: Micros, headers: readonly string[]): boolean {
     const outcome = this.#outcomes.indexOnLine(this.#kind[row] ?? 0, cursor, headers);
     if (outcome >= 0) this.#complete(row, outcome, at);
@@ -87,13 +87,13 @@ export class AttemptTable {
     this.#dropped += 1;
   }
 
-  /** Frees the memory that only comparing needs. What is added later is kept again, even if it is known. */
+  /** Frees the deduplication indexes. Kinds and outcomes that are added later are stored again. */
   close(): void {
     this.#kinds.close();
     this.#outcomes.close();
   }
 
-  /** In order of invocation; attempts of the same moment in order of completion. */
+  /** Returns the attempts in order of invocation. Ties are ordered by completion. */
   grouped(): GroupedAttempts {
     const kinds = this.#kinds.all();
     const outcomes = this.#outcomes.all();

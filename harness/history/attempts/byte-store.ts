@@ -1,9 +1,9 @@
 /**
- * Texts as bytes, one after the other, outside the heap. The garbage collector never looks at them, and a long history
- * has hundreds of thousands of requests and responses.
+ * Stores texts consecutively in one buffer outside the heap, so the garbage collector does not scan them. A long
+ * history has hundreds of thousands of requests and responses.
  */
 const BYTES_AT_FIRST = 1024;
-/** In UTF-8, for each unit of a string's length. */
+/** The maximum number of UTF-8 bytes per UTF-16 code unit. */
 const UNIT_BYTES_MAX = 3;
 
 export class ByteStore {
@@ -25,12 +25,12 @@ export class ByteStore {
     this.#length += bytes.copy(this.#bytes, this.#length, from, until);
   }
 
-  /** Removes everything from there on. */
+  /** Truncates the store to `end` bytes. */
   cut(end: number): void {
     this.#length = end;
   }
 
-  /** Frees the memory that was reserved for more. */
+  /** Frees unused capacity. */
   trim(): void {
     this.#resize(this.#length);
   }
@@ -39,12 +39,12 @@ export class ByteStore {
     return this.#bytes.toString("utf8", from, until);
   }
 
-  /** Are these bytes the same as those of `other` from `otherFrom` on? */
+  /** Whether the stored range equals the bytes of `other` that start at `otherFrom`. */
   isSame(from: number, until: number, other: Buffer, otherFrom: number): boolean {
     return this.#bytes.compare(other, otherFrom, otherFrom + until - from, from, until) === 0;
   }
 
-  /** Are these bytes the same as those that stand here from `otherFrom` on? */
+  /** Whether the stored range equals the stored bytes that start at `otherFrom`. */
   isRepeated(from: number, until: number, otherFrom: number): boolean {
     return this.isSame(from, until, this.#bytes, otherFrom);
   }

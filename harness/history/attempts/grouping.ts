@@ -44,7 +44,7 @@ function add(group: GrowingKeyGroup | GrowingOperation, recorded: Recorded): voi
   group.lastAt = Math.max(group.lastAt, completedAt === Infinity ? invokedAt : completedAt);
 }
 
-/** The attempt's operation, to which its kind is added. */
+/** Finds or creates the attempt's operation, and adds the attempt's kind to it. */
 function operationWithKind(operations: Map<string, GrowingOperation>, attempt: Attempt): GrowingOperation {
   const { operation, reference } = attempt;
   const known = operations.get(operation);
@@ -57,7 +57,10 @@ function operationWithKind(operations: Map<string, GrowingOperation>, attempt: A
   return begun;
 }
 
-/** The group of the attempt's key, to which its kind is added. Null: the attempt has no key. */
+/**
+ * Finds or creates the group of the attempt's key, and adds the attempt's kind to it. Returns null if the attempt has
+ * no key.
+ */
 function groupWithKind(
   groups: GrowingKeyGroup[],
   byKey: Map<string, GrowingKeyGroup[]>,

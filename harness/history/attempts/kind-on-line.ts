@@ -1,10 +1,10 @@
 /**
- * Finds a new kind of attempt on a line that is as a journal writes it, and parses only what describes the kind. A line
- * with its members in another order, or with other members, is not such a line.
+ * Parses a new kind of attempt from a line in the journal's exact format. A line with different or reordered JSON
+ * members is rejected.
  */
 import type { LineCursor } from "./line-cursor.ts";
 
-/** What stands on a line around the parts that describe the kind. */
+/** The delimiters around the parts of a line that describe the kind. */
 export const [BEFORE, REPLICA, REQUEST, END] = ['",', ',"replica":', ',"request":', "}}"];
 
 /** The members before the replica are strings. The key may also be null. */
@@ -23,13 +23,13 @@ export interface KindOnLine {
   readonly requestFrom: number;
 }
 
-/** The cursor stands after the attempt's id. Null: the whole line has to be parsed as JSON. */
+/** The cursor must be after the attempt's id. Returns null if the whole line must be parsed as JSON. */
 export function kindOnLine(cursor: LineCursor, scenario: string): KindOnLine | null {
   const { bytes, at, until } = cursor;
-  // Inside a string the quotes would be escaped, so this is a member, and the first one of that name.
+  // Find the first `replica` member. Text inside a string cannot match, because its quotes are escaped.
   const replicaAt = bytes.indexOf(REPLICA, at, "latin1");
   if (bytes[at] !== QUOTE || bytes[at + 1] !== COMMA || replicaAt < 0 || replicaAt >= until) return null;
-  // After a brace it may be a member of the payload.
+  // Reject a match after an opening brace, because it may be a member of the payload.
   if (bytes.indexOf(OPENING_BRACE, at) < replicaAt) return null;
   cursor.at = replicaAt + REPLICA.length;
   const replicaFrom = cursor.at;
@@ -47,7 +47,7 @@ export function kindOnLine(cursor: LineCursor, scenario: string): KindOnLine | n
   return { operation: String(kind["operation"]), members: kind, replica, replicaFrom, replicaUntil, requestFrom };
 }
 
-/** Null: the text is not an object with exactly these members, in this order. */
+/** Returns null unless the text is a JSON object with exactly these members, in this order. */
 function parsedWith(names: readonly string[], text: string): Readonly<Record<string, unknown>> | null {
   try {
     const found: unknown = JSON.parse(text);

@@ -1,11 +1,11 @@
-/** A position on a line. It moves forward over bytes that are as expected, so that no strings have to be made of them. */
+/** A cursor that matches expected bytes on a line without allocating strings. */
 import type { Line } from "../lines.ts";
 import type { ByteStore } from "./byte-store.ts";
 
 const [ZERO, NINE, QUOTE, BACKSLASH] = [0x30, 0x39, 0x22, 0x5c];
-/** Every number with so many digits is exact. */
+/** A JavaScript number represents every integer with this many digits exactly. */
 const DIGITS_MAX = 15;
-/** By byte: 1 if JSON writes the character as it is, and it is ASCII. */
+/** A lookup table with 1 for each ASCII byte that JSON writes unescaped. */
 const IS_PLAIN = Uint8Array.from({ length: 256 }, (_, byte) =>
   byte >= 0x20 && byte < 0x7f && byte !== QUOTE && byte !== BACKSLASH ? 1 : 0,
 );
@@ -22,7 +22,7 @@ export class LineCursor {
     this.until = until;
   }
 
-  /** Moves over these bytes. False: others stand here, and the cursor stays. */
+  /** Skips the expected bytes. Returns false, without moving, if they do not match. */
   skip(expected: Uint8Array): boolean {
     const { bytes, at } = this;
     const { length } = expected;
@@ -32,7 +32,7 @@ export class LineCursor {
     return true;
   }
 
-  /** The same with bytes of a store. */
+  /** Like `skip`, but takes the expected bytes from a store. */
   skipStored(store: ByteStore, from: number, until: number): boolean {
     const end = this.at + until - from;
     if (end > this.until || !store.isSame(from, until, this.bytes, this.at)) return false;
@@ -40,7 +40,7 @@ export class LineCursor {
     return true;
   }
 
-  /** Moves over a whole number as `JSON.stringify` writes it, and returns it. -1: something else stands here. */
+  /** Reads an integer as `JSON.stringify` writes it. Returns -1 if there is none at the cursor. */
   integer(): number {
     const { bytes, at: from } = this;
     const last = Math.min(this.until, from + DIGITS_MAX);
@@ -56,7 +56,7 @@ export class LineCursor {
     return value;
   }
 
-  /** Moves to the quote that ends a string. False: the string is not plain ASCII. */
+  /** Moves to the closing quote of a string. Returns false if the string is not plain ASCII. */
   toQuote(): boolean {
     const { bytes, until } = this;
     let { at } = this;
@@ -66,7 +66,7 @@ export class LineCursor {
   }
 }
 
-/** Does JSON write this string as it is, in ASCII? In an edited history it may not even be a string. */
+/** Whether `text` is an ASCII string that JSON writes unescaped. In an edited history, it may not even be a string. */
 export function isPlain(text: unknown): boolean {
   if (typeof text !== "string") return false;
   for (let index = 0; index < text.length; index += 1) if (IS_PLAIN[text.charCodeAt(index)] !== 1) return false;

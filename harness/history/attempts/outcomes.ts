@@ -14,7 +14,7 @@ const RESPONSES_COMPARED_MAX = 4;
 
 export class Outcomes {
   readonly #bytes = new ByteStore();
-  /** By index: where the outcome's bytes end. The next outcome begins there. */
+  /** The end offset of each outcome, which is also the start of the next. */
   readonly #ends: number[] = [];
   /** The responses to each kind of attempt. */
   readonly #byKind = new Map<number, number[]>();
@@ -29,7 +29,10 @@ export class Outcomes {
     this.#response = response;
   }
 
-  /** The index of the outcome, which is added if it is new. `headers`: the names of those to keep; null: all. */
+  /**
+   * Returns the index of the outcome, and adds the outcome if it is new. `headers` names the response headers to keep.
+   * Null keeps all.
+   */
   indexOf(kind: number, outcome: Outcome, headers: readonly string[] | null): number {
     if (outcome.kind !== "responded") return this.#indexWithoutResponse(JSON.stringify(outcome));
     this.#response.take(withHeaders(outcome, headers));
@@ -38,8 +41,8 @@ export class Outcomes {
   }
 
   /**
-   * The index of the outcome that begins at the cursor and ends its line. A new response is added. -1: the line must be
-   * parsed as JSON, because it is not as a journal writes it, or because it has a new outcome without a response.
+   * Like `indexOf`, but reads the outcome from the cursor to the end of the line. Returns -1 if the line must be parsed
+   * as JSON: it is not in the journal's exact format, or it has a new outcome without a response.
    */
   indexOnLine(kind: number, cursor: LineCursor, headers: readonly string[]): number {
     const { bytes, at, until } = cursor;
@@ -58,13 +61,13 @@ export class Outcomes {
     const texts = new SharedTexts();
     return this.#ends.map((until, index) => {
       const outcome = JSON.parse(this.#bytes.text(this.#beginOf(index), until));
-      // Invariants compare the body of a response with those of its replays many times.
+      // Intern the body, because invariants compare it with the bodies of its replays many times.
       if (isBody(outcome.body)) outcome.body.text = texts.share(outcome.body.text);
       return outcome as Outcome;
     });
   }
 
-  /** Frees the memory that only comparing needs. A later outcome is added again. */
+  /** Frees the deduplication indexes. Outcomes that are added later are stored again. */
   close(): void {
     this.#byKind.clear();
     this.#byStatus.clear();
@@ -72,7 +75,7 @@ export class Outcomes {
     this.#bytes.trim();
   }
 
-  /** The index of the response in the buffer. -1: it is new. */
+  /** The index of the stored response that equals `#response`, or -1 if there is none. */
   #knownResponse(kind: number): number {
     const responses = this.#byKind.get(kind) ?? NONE;
     for (const index of responses) if (this.#isResponse(index)) return index;

@@ -1,6 +1,6 @@
 /**
- * A buffer for the JSON of one response, with the headers that are kept, in the order of their names' list. It is filled
- * from a response, or from the line of a response without parsing it. Equal responses then have equal bytes.
+ * A buffer for the canonical JSON of one response: only the kept headers, in a fixed order. Equal responses therefore
+ * have equal bytes. It is filled from a response object, or from a history line without parsing.
  */
 import type { Responded } from "../../model/target/operation.ts";
 import type { ByteStore } from "./byte-store.ts";
@@ -9,11 +9,11 @@ import type { LineCursor } from "./line-cursor.ts";
 const BEGIN = Buffer.from('{"kind":"responded","status":');
 const HEADERS = Buffer.from(',"headers":{');
 const BODY = Buffer.from('},"body":');
-/** They end the outcome and the event. */
+/** The braces that close the outcome and the event. */
 const ENDS = "}}";
 const [QUOTE, COLON, COMMA, CLOSING_BRACE] = [0x22, 0x3a, 0x2c, 0x7d];
 const BYTES_AT_FIRST = 1024;
-/** In UTF-8, for each unit of a string's length. */
+/** The maximum number of UTF-8 bytes per UTF-16 code unit. */
 const UNIT_BYTES_MAX = 3;
 
 export class ResponseBytes {
@@ -21,7 +21,7 @@ export class ResponseBytes {
   /** The whole response, or the part before its body if the rest is taken from a line. */
   #begin = Buffer.allocUnsafeSlow(BYTES_AT_FIRST);
   #length = 0;
-  /** The rest, where it stands on its line. */
+  /** The line that holds the rest of the response, between `#from` and `#until`. */
   #line: Buffer = Buffer.alloc(0);
   #from = 0;
   #until = 0;
@@ -35,7 +35,7 @@ export class ResponseBytes {
     this.status = response.status;
   }
 
-  /** Takes the outcome that begins at the cursor. False: it is not a response, or not as a journal writes it. */
+  /** Reads the outcome at the cursor. Returns false unless it is a response in the journal's exact format. */
   takeFromLine(cursor: LineCursor, headers: readonly string[]): boolean {
     const { bytes, at, until } = cursor;
     this.#clear(until - at);
@@ -59,7 +59,7 @@ export class ResponseBytes {
     return true;
   }
 
-  /** Are these the bytes between two places of a store? */
+  /** Whether this response equals the bytes of `store` between `from` and `until`. */
   isIn(store: ByteStore, from: number, until: number): boolean {
     const bodyFrom = from + this.#length;
     return (
@@ -74,7 +74,7 @@ export class ResponseBytes {
     store.addBytes(this.#line, this.#from, this.#until);
   }
 
-  /** The body of a response that was taken from a line. Undefined: it is not valid JSON. */
+  /** Parses the body of a response that was read from a line. Returns undefined if it is not valid JSON. */
   parsedBody(): unknown {
     try {
       return JSON.parse(this.#line.toString("utf8", this.#from + BODY.length, this.#until - 1));
@@ -102,7 +102,7 @@ export class ResponseBytes {
     }
   }
 
-  /** Notes where a header stands, if it is wanted. */
+  /** Records the position of a header's value, if the header is one to keep. */
   #note(bytes: Buffer, nameFrom: number, valueFrom: number, until: number): void {
     for (const header of this.#wanted) {
       const { begin } = header;
@@ -155,8 +155,8 @@ export class ResponseBytes {
 interface WantedHeader {
   /** The name, the colon, and the first quote of the value. */
   readonly begin: Buffer;
-  /** Where the value stands, with the quote that ends it. */
+  /** The offset of the value. The range up to `until` includes the closing quote. */
   from: number;
-  /** 0: the response does not have this header. */
+  /** The end offset, or 0 if the response does not have this header. */
   until: number;
 }

@@ -22,7 +22,7 @@ const SITUATION_OF_FAULT: Readonly<Record<string, Situation>> = {
   "store-fails-over": "after-failover",
 };
 
-/** A client may go on retrying after its scenario. The store may then lose its keys in a later scenario, too. */
+/** Also considers the store faults of later scenarios, because a client may keep retrying after its scenario ends. */
 export function situationsOf(history: History, { key, attempts: ids }: Violation): readonly (Situation | null)[] {
   const witnesses = history.attempts.filter(({ attempt }) => ids.includes(attempt.id));
   const attempts = key === null ? witnesses : history.attempts.filter(({ attempt }) => attempt.key === key);
@@ -30,7 +30,7 @@ export function situationsOf(history: History, { key, attempts: ids }: Violation
   return [ownSituation(history, attempts), ...later.flatMap(({ fault }) => SITUATION_OF_FAULT[fault] ?? [])];
 }
 
-/** Null: a plain retry, one after the other, with nothing wrong. No limit can excuse what happens then. */
+/** Returns null for sequential retries without any failure. No documented limit can excuse a violation there. */
 function ownSituation(history: History, attempts: readonly Recorded[]): Situation | null {
   const fired = history.faults.filter(
     (window) => attempts.some((one) => wasFired(window, one)) || liesBetween(window, attempts),

@@ -31,7 +31,7 @@ export function lastTouching(
   return last !== undefined && last.until >= invokedAt ? last : null;
 }
 
-/** How many of them, sorted by time, are not later than `at`. */
+/** Counts the values at or before `at`. The list must be sorted by time. */
 export function countUntil<Value>(sorted: readonly Value[], at: Micros, timeOf: (value: Value) => Micros): number {
   let low = 0;
   let high = sorted.length;

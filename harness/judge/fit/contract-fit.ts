@@ -19,7 +19,7 @@ import { underContract } from "./under-contract.ts";
 export interface Difference {
   readonly check: string;
   readonly failsRun: boolean;
-  /** Its first violation. */
+  /** The first violation of the check. */
   readonly violation: Violation;
 }
 
@@ -27,9 +27,9 @@ export interface Difference {
 export interface Standing {
   readonly contract: Contract;
   readonly result: Result;
-  /** The checks that hold, of those that need a promise. */
+  /** The checks that pass and that depend on a promise of the contract. */
   readonly kept: readonly string[];
-  /** Only those that come from a promise of the contract. */
+  /** The violated checks that depend on a promise of the contract. */
   readonly differences: readonly Difference[];
   /** Harm that the run found, and that would not fail a run under this contract. */
   readonly overlooked: readonly Harm[];
@@ -37,9 +37,9 @@ export interface Standing {
 
 export interface ContractFit {
   readonly harms: readonly Harm[];
-  /** What needs no promise and is no harm, such as a server error. */
+  /** The harmless violations that occur under any contract, such as a server error. */
   readonly anyway: readonly Difference[];
-  /** Under the contract of the run. */
+  /** The result under the run's own contract. */
   readonly own: Standing;
   /** Null: no contract fits. */
   readonly best: Standing | null;
@@ -83,7 +83,9 @@ function idsWith(wanted: Result, { invariants }: Judgement): readonly string[] {
   return invariants.filter(({ result }) => result === wanted).map(({ invariant }) => invariant.id);
 }
 
-/** Harm that the run found also breaks promises about its key, such as an identical replay. Those are left out. */
+/**
+ * The violated checks. Skips keys that suffered harm, because harm also breaks promises such as an identical replay.
+ */
 function differencesIn(judged: Judgement, ofRun: Judgement): readonly Difference[] {
   const harmed = new Set(failuresIn(ofRun).flatMap(({ harm, key }) => (harm === undefined ? [] : [key])));
   const found = judged.scenarios
@@ -98,7 +100,7 @@ function differencesIn(judged: Judgement, ofRun: Judgement): readonly Difference
   return [...grouped(worstFirst, ({ check }) => check).values()].map(([first]) => first);
 }
 
-/** The history says nothing about a contract whose key travels elsewhere. */
+/** The header that carries the key, or null. A history can only be judged under contracts that use the same header. */
 function headerOf({ key: { placement } }: Contract): string | null {
   return "header" in placement ? placement.header.toLowerCase() : null;
 }
@@ -112,7 +114,7 @@ function byFit(one: Standing, other: Standing): number {
   return ours.map((distance, index) => distance - (theirs[index] ?? 0)).find((gap) => gap !== 0) ?? 0;
 }
 
-/** The most important first. In a tie, the order of the list of contracts decides. */
+/** The sort criteria, most important first. In a tie, the order of the list of contracts decides. */
 function distancesOf({ contract, result, kept, differences, overlooked }: Standing): readonly number[] {
   return [
     differences.filter(({ failsRun }) => failsRun).length,

@@ -7,7 +7,7 @@ import { isMalformed } from "../../model/target/malformed-key.ts";
 import type { Attempt } from "../../model/target/operation.ts";
 import { extended } from "../extended.ts";
 
-/** It leaves out the operations that only test a promise which this contract does not make. */
+/** Omits the operations that only test a promise which this contract does not make. */
 export function underContract(recorded: RunHistory, contract: Contract): RunHistory {
   if (recorded.run === null) return recorded;
   const run = { ...recorded.run, contract };

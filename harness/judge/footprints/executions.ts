@@ -1,11 +1,11 @@
-/** How many executions of an operation its write to one place shows. */
+/** Derives how often an operation was executed from its write to one table or column. */
 import { SUM_TOLERANCE } from "../../model/run/tolerances.ts";
 import type { Write } from "../../model/run/writes.ts";
 import type { Measure } from "./measures.ts";
 import { hollowRowsOf, reversalsOf, unusualRowsOf } from "./row-states.ts";
 import { amountOf } from "./standard.ts";
 
-/** Without rows that record a failure, and without reversals and the rows that they may take back. */
+/** The written amount, excluding failure records, reversals, and the rows that those reversals may undo. */
 export function settledAmountOf(measure: Measure, write: Write | undefined): number {
   const amount = amountOf(measure, write);
   if (measure.isTransient || measure.kind === "sum") return amount;
@@ -13,14 +13,15 @@ export function settledAmountOf(measure: Measure, write: Write | undefined): num
 }
 
 /**
- * A second execution needs a further transaction: more rows in one are the service's own choice, such as a bonus for every
- * tenth order. A worker may commit several executions together.
+ * The minimum number of executions. A second execution needs a second transaction, because extra rows in one
+ * transaction may be intended, such as a bonus for every tenth order. Only a worker may commit several executions
+ * together.
  */
 export function provedExecutions(measure: Measure, write: Write | undefined): number {
   const { unit, commits, kind } = measure;
   if (write === undefined) return 0;
   if (measure.isOptional) {
-    // A row in another state is another write, such as a bonus beside a charge.
+    // Rows in different states are different writes, such as a bonus and a charge.
     const isEachOnce = kind === "rows" && write.states && Math.max(...Object.values(write.states)) === 1;
     return write.commits > commits && (write.net !== 0 || kind === "rows") && !isEachOnce ? 2 : 0;
   }
@@ -34,7 +35,7 @@ export function provedExecutions(measure: Measure, write: Write | undefined): nu
   return kind === "sum" ? Math.max(1, Math.floor(amount / unit + SUM_TOLERANCE)) : Math.ceil(amount / unit);
 }
 
-/** Rows count in almost any state here: a background job may have moved them on. */
+/** The maximum number of executions. Rows count in almost any state, because a background job may have changed it. */
 export function possibleExecutions(measure: Measure, write: Write | undefined): number {
   const amount = amountOf(measure, write) - (measure.kind === "rows" ? hollowRowsOf(measure, write) : 0);
   if (measure.isOptional) return Infinity;

@@ -1,4 +1,4 @@
-/** Holds the measures of the samples against the whole run: what else writes there? */
+/** Checks what the sample requests wrote against the whole run, to find out what else writes to the same places. */
 
 import { grouped } from "../../core/grouped.ts";
 import { CLEAN_SAMPLES_MIN } from "../../model/run/tolerances.ts";
@@ -15,20 +15,20 @@ import { isControl, isFirst, type WrittenUse } from "./written-uses.ts";
 export interface Evidence {
   readonly environments: readonly Environment[];
   readonly memory: Memory;
-  /** The history has the changes that name no operation. */
+  /** The history includes the changes that are attributed to no operation. */
   readonly hasWindows: boolean;
   /** Writes that come after the response had stopped at the last reading. */
   readonly isQuiet: boolean;
-  /** They had not stopped in this table. */
+  /** Whether background writes to this table were still going on at the last reading. */
   isBusy(table: string): boolean;
-  /** `tables.count` names it. */
+  /** Whether `tables.count` lists the table or column. */
   isCounted(site: Site): boolean;
   readonly callers: number;
-  /** It is a window of a load, which books the changes that name no operation as a whole. */
+  /** The history is one time window of a load test. Unattributed changes are then counted over the whole load. */
   readonly isOfLoad?: boolean;
 }
 
-/** Both by operation of the target file. */
+/** Both `measures` and the result are keyed by the operation's name in the target file. */
 export function factsOf(
   measures: ReadonlyMap<string, readonly Measure[]>,
   evidence: Evidence,
@@ -36,16 +36,17 @@ export function factsOf(
   const all = [...measures].flatMap(([endpoint, own]) => own.map((measure) => [endpoint, measure] as const));
   const bookings = new Map<string, Bookings | null>(
     [...grouped(all, ([, measure]) => idOf(measure))].map(([id, same]) => {
-      // A row that is like those of an operation names it. Any other row there is a job's, unless retries write it.
+      // If operations' rows always identify their operation, any other row comes from a background job. This does not
+      // hold for rows that retries write.
       const isTied = same.every(([endpoint, one]) => {
         const { traits, kind, isPerAttempt } = one;
         const needsKey = traits.has("key") || isNamedThroughKey(one, measures.get(endpoint) ?? []);
         return kind === "rows" && traits.has("named") && !needsKey && !isPerAttempt && !hasNamelessRows(one, evidence);
       });
-      // A load ties a row before all responses have come, so only a marker is sure to tie it.
+      // A load test attributes rows before all responses have arrived, so only a marker is reliable.
       if (evidence.isOfLoad)
         return [id, isTied && same.every(([, one]) => one.traits.has("marker")) ? null : new Map()];
-      // A change that names no operation may be that of another environment.
+      // In a shared folder, an unattributed change may come from another environment.
       const isShared = same.some(([, { traits }]) => traits.has("shared-folder"));
       if (!evidence.hasWindows || isTied || isShared) return [id, null];
       const [[, site]] = same;
@@ -62,7 +63,10 @@ export function factsOf(
   );
 }
 
-/** Only an id in the response may name a row. A request that fails after its commit then leaves a row without a name. */
+/**
+ * Whether rows may lack an attribution. If only the id in the response identifies a row, a request that fails after its
+ * commit leaves an unattributed row.
+ */
 function hasNamelessRows(measure: Measure, { environments }: Evidence): boolean {
   const { traits } = measure;
   if (traits.has("marker") || traits.has("link") || traits.has("late") || !traits.has("amount")) return false;
@@ -82,13 +86,13 @@ function factsOfOne(
   const isTied = !traits.has("untied") && (traits.size > 0 || uses.some(({ writes }) => writeOf(measure, writes)));
   const isExcess = (use: WrittenUse): boolean =>
     use.isComparable && provedExecutions(measure, writeOf(measure, use.writes)) > 1;
-  // A job may write now and then while an operation is retried. The first operation of a caller may create its account.
+  // Tolerates a few extra writes: a job may write during a retry, and a user's first operation may create the account.
   const isExceeded = (own: readonly WrittenUse[]): boolean =>
     own.filter((use) => bookings?.has(use)).length > callers || own.some((use) => isExcess(use) && !isFirst(use, own));
   const results = all.filter((one) => one.traits.has("in-response") || one.traits.has("marker"));
   const isCleanRefusal = ({ allowed, isDisturbed, writes }: WrittenUse): boolean =>
     allowed === 0 && !isDisturbed && results.every((one) => unusualRowsOf(one, writeOf(one, writes)) === 0);
-  // A library notes tries and results in the row of its job, also for jobs that no sample shows.
+  // A job library records tries and results in the job's row, even for jobs that no sample request shows.
   const isOfJobRow =
     all.some((one) => one.table === measure.table && one.traits.has("late-update")) && measure.isOptional;
   const isSampled = measure.samples >= CLEAN_SAMPLES_MIN;

@@ -1,4 +1,4 @@
-/** What the judge knows about files. It treats those of one pattern like a table, apart from these rules. */
+/** The special rules for files. Otherwise the judge treats all files of one pattern as a table. */
 
 import { isNamedAsBookkeeping } from "../../model/run/usual-names.ts";
 import {
@@ -17,7 +17,9 @@ type Place = Site & { readonly traits: ReadonlySet<Trait> };
 
 const KEEP_APART = "all environments of a run share the service's folder. Let the service write to ${scratch}";
 
-/** Without the files that some environment could not follow to the end. Their later writes would look lost. */
+/**
+ * The samples, without files that some environment could not watch to the end. Later writes to those would look lost.
+ */
 export function samplesIn(readings: readonly TableReading[]): readonly Sample[] {
   const lost = readings.flatMap((reading) => reading.lost ?? []);
   const all = readings.flatMap(({ samples }) => samples);
@@ -25,7 +27,10 @@ export function samplesIn(readings: readonly TableReading[]): readonly Sample[] 
   return all.map((sample) => ({ ...sample, writes: sample.writes.filter((write) => !isListed(lost, write)) }));
 }
 
-/** A start, a crash, and other programs leave files too. So a file counts only if the samples show that requests write it. */
+/**
+ * Whether a file is unrelated to requests, according to the samples. Startup, crashes, and other programs also create
+ * files.
+ */
 export function isStrayFile(site: Site, samples: readonly Sample[]): boolean {
   if (!isFile(site.table)) return false;
   const isInAll = (wanted: Sample["kind"]): boolean => {
@@ -36,23 +41,32 @@ export function isStrayFile(site: Site, samples: readonly Sample[]): boolean {
   return !isTied && !isInAll("once") && !isInAll("retried");
 }
 
-/** A line of a log or a file of a cache can hold all that an effect holds. Its name turns a failure into a question. */
+/**
+ * Whether a file is named like a log or a cache. Its content can look like an effect, so the name turns a failure into
+ * a question.
+ */
 export function isNamedAsSideFile({ table }: Site): boolean {
   return isFile(table) && isNamedAsBookkeeping(table);
 }
 
-/** Why the changes that name no operation could not be counted. Null: the folder is not the reason. */
+/** Explains that a shared folder prevents counting unattributed changes. Null if the folder is not shared. */
 export function sharingOf({ traits }: Place): string | null {
   return traits.has("shared-folder") ? KEEP_APART : null;
 }
 
-/** `judged`: the parts that can fail the run or raise a question. */
+/**
+ * Notes the shared files in which a missing write cannot be detected. `judged` are the places that can fail the run or
+ * raise a question.
+ */
 export function unnoticedLosses(judged: readonly Place[]): readonly string[] {
   const names = new Set(judged.flatMap(({ traits, table }) => (traits.has("shared-file") ? table : [])));
   return names.size === 0 ? [] : [`a missing write to ${[...names].join(", ")} is not noticed, because ${KEEP_APART}`];
 }
 
-/** No catalogue could show a typing error in the names of files or Redis keys before the run. */
+/**
+ * Notes the file and Redis patterns in `tables.count` that nothing wrote. A typo in them cannot be detected before the
+ * run.
+ */
 export function unwrittenPatterns({ count }: TableRules, all: readonly Place[]): readonly string[] {
   const written = [...new Set(all.flatMap(({ table }) => (isPattern(table) ? table : [])))];
   const others = written.length === 0 ? "" : `. They wrote ${written.join(", ")}`;

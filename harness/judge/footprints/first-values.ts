@@ -1,6 +1,6 @@
 /**
- * Finds a value that only the very first operation changes, because all send the same. `paid = true` on a shared account
- * is one. It is no difference between operations, and no work of a timer.
+ * Detects a value that only the first operation changes, because all operations set the same value, such as `paid =
+ * true` on a shared account. This must not be mistaken for unequal operations or for a timer.
  */
 import { isListed, type Sample, type Span, type TableRules, writeOf } from "../../model/run/writes.ts";
 import { overlap } from "./matching.ts";
@@ -8,7 +8,7 @@ import type { Measure } from "./measures.ts";
 import type { Environment } from "./windows.ts";
 import { isFirst, type WrittenUse } from "./written-uses.ts";
 
-/** `samples`: those of one operation, in the order in which they were sent. */
+/** `samples` belong to one operation, in the order in which they were sent. */
 export function isFirstValue(
   measure: Measure,
   samples: readonly Sample[],
@@ -22,7 +22,7 @@ export function isFirstValue(
   );
 }
 
-/** Each caller may have a row of its own. */
+/** Allows one change per user, because each user may have a separate row. */
 function isChangedOnlyFirst(measure: Measure, { uses, untied }: Environment): boolean {
   const writers = uses.filter(({ writes }) => writeOf(measure, writes));
   const spans = untied.flatMap((one) => (writeOf(measure, one.writes) ? one.spans : []));
@@ -34,7 +34,7 @@ function isChangedOnlyFirst(measure: Measure, { uses, untied }: Environment): bo
       use,
       uses.filter(({ endpoints }) => endpoints.join() === use.endpoints.join()),
     );
-  // The plain request that prepares an environment comes before all operations of its scenarios.
+  // A change before all operations comes from the request that prepares the environment.
   const isOfFirst = (span: Span): boolean =>
     uses.every(({ flights }) => flights.every(({ from }) => from > span.until)) ||
     uses.some((use) => use.flights.some((flight) => overlap(flight, span)) && isFirstOfEndpoint(use));

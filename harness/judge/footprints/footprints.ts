@@ -1,4 +1,7 @@
-/** Learns the footprint of each operation from the watched tables, and gives each scenario its tallies. */
+/**
+ * Learns each operation's expected writes (its footprint) from the watched tables, and adds the write counts to each
+ * scenario.
+ */
 
 import type { StageName } from "../../model/run/event.ts";
 import type { Footprints } from "../../model/run/footprint.ts";
@@ -32,7 +35,7 @@ type Uses = ReadonlyMap<History, readonly WrittenUse[]>;
 
 export interface Learned {
   readonly uses: Uses;
-  /** By operation of the target file. */
+  /** The expected writes, by the operation's name in the target file. */
   readonly footprints: ReadonlyMap<string, Footprint>;
   readonly rules: TableRules;
 }
@@ -46,7 +49,10 @@ export function learnedFrom(history: RunHistory, memory = new Memory()): Learned
   return { uses, footprints: footprintsOf(history, uses, samples, readings[0], memory), rules: readings[0].rules };
 }
 
-/** `memory`: of a record that is judged again. Only some of its scenarios are, so each gets its tallies when it asks. */
+/**
+ * Pass `memory` when judging a history again. The counts are then computed lazily, because only some scenarios need
+ * them.
+ */
 export function withFootprints(history: RunHistory, memory?: Memory): RunHistory {
   const { run, tables = new Map<StageName, TableReading>() } = history;
   const [first] = tables.values();
@@ -60,7 +66,8 @@ export function withFootprints(history: RunHistory, memory?: Memory): RunHistory
     const environment = environments.get(stage) ?? [];
     environments.set(stage, environment);
     const [own, reading] = [uses.get(scenario), tables.get(stage)];
-    // Without the result of the query, a repeated operation would be taken for a repeated part of one.
+    // Skips a scenario whose `effects` query failed, because a repeated operation would look like a repeated part of
+    // one.
     const isReadable = scenario.effects.known || scenario.effects.absent;
     const tallied = own && reading && isReadable && lazily(() => talliesOf(scenario, own, footprints, reading));
     const added = tallied && memory ? tallied : { ...tallied };
@@ -98,7 +105,7 @@ function withGroups(history: RunHistory): RunHistory {
   };
 }
 
-/** Without the scenarios of environments whose stream was lost. */
+/** Omits the scenarios of environments whose change stream was lost. */
 function usesByScenario({ scenarios, tables }: RunHistory, samples: readonly Sample[], memory: Memory): Uses {
   const uses = new Map<History, readonly WrittenUse[]>();
   memory.beginReading();
@@ -117,7 +124,7 @@ function usesByScenario({ scenarios, tables }: RunHistory, samples: readonly Sam
   return uses;
 }
 
-/** By operation of the target file. */
+/** Learns the expected writes, by the operation's name in the target file. */
 function footprintsOf(
   { run, tables, scenarios }: RunHistory,
   uses: Uses,
@@ -139,7 +146,7 @@ function footprintsOf(
     const sent = environments.flatMap((one) => one.uses.filter(({ endpoints }) => endpoints.join() === endpoint));
     if (!hasEnoughSamples(own)) return [];
     const all = measuresOf(own, sent, others, rules, (site, learn) => memory.measureOf(endpoint, site, learn));
-    // The first operation of a window is not the first of its load.
+    // Skips this filter in a load test, where a window's first operation is not the first overall.
     const learned = all.filter((one) => ofLoad !== undefined || !isFirstValue(one, own, environments, rules));
     const isDoubled = scenarios.some(({ outbound }) =>
       outbound?.footprints[endpoint]?.some((site) => site.repeats && movesMoney(site)),
@@ -158,7 +165,8 @@ function footprintsOf(
     isOfLoad: ofLoad !== undefined,
     callers: run?.callers.length ?? 1,
   });
-  // Without a key, no write is committed with one. So names decide there, as they do in a run.
+  // Also allows guesses from names for keyless operations, as `run` does, because no write is committed with a key
+  // there.
   const mayGuess = (endpoint: string): boolean =>
     run?.undecided === undefined || run.endpoints[endpoint]?.keylessContract !== undefined;
   return new Map(

@@ -1,6 +1,7 @@
 /**
- * Weaker evidence that a write is an effect, and its name. A target file without `tables.undecided: inconclusive` cannot
- * fail on a question, so there these guesses turn the likeliest questions into failures. They never remove a question.
+ * Guesses from names and other weak evidence whether a write is an effect. Without `tables.undecided: inconclusive`, a
+ * question cannot fail a run, so these guesses turn the likeliest questions into failures. They never remove a
+ * question.
  */
 
 import { isNamedAsBookkeeping, senseOfColumn, senseOfTable } from "../../model/run/usual-names.ts";
@@ -42,14 +43,14 @@ export function isLikelyEffect(measure: Guessed, main: Measure | undefined): boo
 
 export function mayBeGuessed(measure: Guessed): boolean {
   const { table, column, kind, unit, traits, isUneven, isRepeatedUnprovoked } = measure;
-  // Most keys of Redis are no effects, so only the name of a quantity counts there.
+  // Most Redis keys are not effects, so only a number that is named like a quantity counts.
   if (isInRedis(measure) && (kind !== "sum" || measure.isTemporary || !isQuantity(measure))) return false;
   if (unit === null || isUneven || isRepeatedUnprovoked || traits.has("untied") || traits.has("request")) return false;
   if (isNamedAsBookkeeping(table) || traits.has("key-columns")) return false;
   return kind !== "sum" || senseOfColumn(column ?? "") !== "bookkeeping";
 }
 
-/** A counter of requests grows by one. */
+/** Whether a sum looks like a business quantity, as opposed to a request counter that grows by one. */
 function isQuantity({ table, column = "", unit }: Measure): boolean {
   if (isInRedis({ table })) return senseOfColumn(`${table}_${column}`.replace(/\W+/g, "_")) === "quantity";
   return senseOfColumn(column) === "quantity" || Math.abs(unit ?? 1) !== 1;

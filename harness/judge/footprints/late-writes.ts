@@ -1,24 +1,27 @@
-/** The writes of a footprint that follow the response. */
+/** Judges the writes that an operation makes after its response. */
 import type { Tally } from "../../model/run/tally.ts";
 import { baseNameOf, lineFor, type TableRules, writeOf } from "../../model/run/writes.ts";
 import type { Part } from "./roles.ts";
 import { amountOf } from "./standard.ts";
 import type { WrittenUse } from "./written-uses.ts";
 
-/** A query may read a row that a job inserts, or select the rows that a job has moved on. */
+/** Whether a query depends on background work: it reads a table in which a job inserts or updates rows. */
 export function isQueriedLate(part: Part, { writes }: WrittenUse, { queried }: TableRules): boolean {
   if (!queried.includes(baseNameOf(part.table))) return false;
   return part.traits.has("late") || (part.traits.has("late-update") && writeOf(part, writes) !== undefined);
 }
 
-/** A job or a webhook updates the row of every sample, such as an order that it marks as paid. The row of this operation still waits. */
+/**
+ * Reports a row that lacks the update which a job or a webhook made for every sample request, such as marking an order
+ * as paid.
+ */
 export function unfinishedAt(part: Part, use: WrittenUse, rules: TableRules): readonly Tally[] {
   const { finish, role, name } = part;
   const write = writeOf(part, use.writes);
   if (finish === null || write === undefined || !use.isComparable || use.mayHaveFailed) return [];
   if ((role !== "effect" && role !== "query") || amountOf(part, write) !== part.unit || write.deleted) return [];
   const found = write.updates ?? 0;
-  // Without a column that shows the state, only a row that was never updated is sure to wait.
+  // Without a status column, only a row that was never updated is certainly unfinished.
   const isOtherState = Object.keys(write.states ?? {}).some((state) => !finish.states.has(state));
   if (found >= finish.updates || (found > 0 && !isOtherState)) return [];
   const what = `the number of updates of its row in ${name}`;
@@ -30,7 +33,7 @@ export function unfinishedAt(part: Part, use: WrittenUse, rules: TableRules): re
       most: 0,
       isProof: true,
       isMain: false,
-      // A webhook that was acknowledged does not come back.
+      // Only a job's update may still come. An acknowledged webhook is not delivered again.
       ...(part.traits.has("late-update") && { isLate: true }),
       amounts: { what, expected: String(finish.updates), found: String(found) },
       ...(role === "effect" && { permit: lineFor("ignore", rules, name) }),
@@ -38,7 +41,10 @@ export function unfinishedAt(part: Part, use: WrittenUse, rules: TableRules): re
   ];
 }
 
-/** Its job has written all that the job of a sample writes, so the service holds the operation to be done. */
+/**
+ * Whether the operation's job has made all the writes of a sample's job, so that the service considers the operation
+ * done.
+ */
 export function looksFinished(parts: readonly Part[], { writes }: WrittenUse): boolean {
   const ofJob = parts.filter(
     ({ role, finish, traits, isOptional }) =>

@@ -6,15 +6,15 @@ export function overlap(one: Span, other: Span): boolean {
 }
 
 /**
- * Each pair is in the map in both directions. The span that ends first takes the overlapping span that ends first. No
- * other choice leaves more for the rest, so the number of pairs is the largest possible.
+ * Returns a maximum matching, with each pair in both directions. The span that ends first takes the overlapping span
+ * that ends first. This greedy choice leaves the most options for the rest.
  */
 export function matched<One extends Span, Other extends Span>(
   ones: readonly One[],
   others: readonly Other[],
 ): ReadonlyMap<One | Other, One | Other> {
   const byEnd = (one: Span, other: Span): number => (one.until === other.until ? 0 : one.until - other.until);
-  // Both keep their order, and lose a span when it is paired or over.
+  // Both sets stay sorted. A span is removed when it is paired or has ended.
   const [left, right] = [new Set<One | Other>(ones.toSorted(byEnd)), new Set<One | Other>(others.toSorted(byEnd))];
   const pairs = new Map<One | Other, One | Other>();
   for (const span of [...left, ...right].sort(byEnd)) {
@@ -30,8 +30,8 @@ export function matched<One extends Span, Other extends Span>(
 }
 
 /**
- * The window of a span that has no partner: the spans of its own list that could be without one instead, and the time that
- * they cover. `others` is the other list.
+ * For an unmatched span: the spans of its list that could be the unmatched one instead, and the time that they cover.
+ * `others` is the other list.
  */
 export function windowOf<One extends Span>(
   single: One,

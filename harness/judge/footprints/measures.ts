@@ -1,4 +1,4 @@
-/** What one clean operation writes to each table and column. The samples show it. */
+/** Learns from the sample requests what one fault-free operation writes to each table and column. */
 
 import { CLEAN_SAMPLES_MIN, SUM_TOLERANCE } from "../../model/run/tolerances.ts";
 import {
@@ -21,30 +21,36 @@ import { isControl, type WrittenUse } from "./written-uses.ts";
 
 export interface Measure extends Site, RowStates, Standard {
   readonly name: string;
-  /** How many samples wrote it. */
+  /** How many sample requests made this write. */
   readonly samples: number;
-  /** Its rows are deleted later, as those of an outbox are. Then inserts count. */
+  /** The rows are deleted later, as in an outbox, so inserts are counted instead of remaining rows. */
   readonly isTransient: boolean;
-  /** Its rows expire. */
+  /** The rows expire. */
   readonly isTemporary: boolean;
   readonly traits: ReadonlySet<Trait>;
-  /** How work after the response left the rows of all samples: the fewest updates, and the states. Null: it did not. */
+  /**
+   * How background work updated the samples' rows: the minimum number of updates, and the final states. Null if it did
+   * not.
+   */
   readonly finish: { readonly updates: number; readonly states: ReadonlySet<string> } | null;
-  /** In the first sample. */
+  /** The transactions that made this write in the first sample request. */
   readonly transactions: readonly number[];
-  /** A retry after a success wrote it again. */
+  /** A retry after a success repeated this write. */
   readonly isPerAttempt: boolean;
-  /** That retry only replaced a value by another. */
+  /** A retry after a success only replaced one value with another. */
   readonly isOverwritten: boolean;
-  /** A request that is no operation wrote it too. */
+  /** A request that is not an operation also made this write. */
   readonly isByOthers: boolean;
-  /** Samples of one kind wrote it equally often, which a background job hardly does. */
+  /** All samples of one kind made this write equally often, so it is unlikely to come from a background job. */
   readonly isRegular: boolean;
-  /** A second operation with the same marker wrote it again. It need not: the marker may be a unique order number. */
+  /**
+   * A second operation with the same marker repeated this write. That is optional, because the marker may be a unique
+   * order number.
+   */
   readonly repeatsReference: boolean;
 }
 
-/** One sample is enough for these traits. All samples must have any other. */
+/** The traits that hold if any sample has them. All other traits must occur in every sample. */
 const OF_ANY_SAMPLE: readonly Trait[] = ["late", "late-update", "request", "key"];
 
 export function hasEnoughSamples(samples: readonly Sample[]): boolean {
@@ -55,7 +61,7 @@ export function idOf({ kind, table, column }: Site): string {
   return `${kind} ${table}\0${column}`;
 }
 
-/** `samples` and `uses`: those of one operation. `others`: places that changed without any operation. */
+/** `samples` and `uses` belong to one operation. `others` are the places with unattributed changes. */
 export function measuresOf(
   samples: readonly Sample[],
   uses: readonly WrittenUse[],
@@ -63,19 +69,23 @@ export function measuresOf(
   rules?: TableRules,
   recall = (_: Site, learn: () => Measure): Measure => learn(),
 ): Measure[] {
-  // A place that is written only after a refused call records that refusal, or takes a write back.
+  // Skips operations with a refused call. Their extra writes only record the refusal or undo a write.
   const compared = uses.filter((use) => use.isComparable && !use.hasUnstoredRefusal);
   const written = [...samples.filter(({ kind }) => kind !== "other"), ...compared];
   const sites = new Map([...written.flatMap(({ writes }) => writes), ...others].map((one) => [idOf(one), one]));
   const measures = [...sites.values()]
     .filter((site) => !isStrayFile(site, samples))
     .map((site) => recall(site, () => measureOf(site, samples, uses, rules && answerFor(site, rules))));
-  // The rows that an operation inserts stand for what else happens to rows of that table.
+  // For a table that the operation inserts into, keeps only the inserts and sums. They cover the other changes to its
+  // rows.
   const kept = measures.filter((one) => !beginsSum(one, measures, written));
   return kept.filter((one) => one.kind === "sum" || !isOfOwnRows(one, kept));
 }
 
-/** Redis and an upsert create the row with the first addition to its number. The sum has that addition too. */
+/**
+ * Whether an insert only creates the row of a counter, as Redis or an upsert does on the first increment. The sum
+ * already includes that increment.
+ */
 function beginsSum(rows: Measure, all: readonly Measure[], written: readonly (Sample | WrittenUse)[]): boolean {
   const sums = all.filter(({ kind, table, isOptional }) => kind === "sum" && table === rows.table && !isOptional);
   if (rows.kind !== "rows" || sums.length === 0) return false;
@@ -84,7 +94,7 @@ function beginsSum(rows: Measure, all: readonly Measure[], written: readonly (Sa
     const insert = writeOf(rows, writes);
     return insert === undefined || (insert.net === 1 && sums.some((sum) => writeOf(sum, writes)));
   };
-  // With its table in `count`, the insert is not optional, although only the first sample can have it.
+  // Also checks the sample count: `tables.count` makes the insert required, although only the first sample can have it.
   const isRare = rows.isOptional || rows.samples <= 1;
   return isRare && !rows.isPerAttempt && !rows.traits.has("marker") && written.every(isFirstStep);
 }
@@ -104,7 +114,7 @@ function measureOf(
   const repeated = retried.filter((one) => one !== undefined);
   const shown = seen.length === once.length ? seen : isPerAttempt ? repeated : [...seen, ...repeated];
   const traits = new Set(traitsOf(shown));
-  // On a busy machine, a quick job can commit before the response of each plain sample is seen.
+  // Looks at all kinds of samples, because on a busy machine a fast job can commit before a sample's response is seen.
   const isLateIn = ({ kind: sampled, writes }: Sample): boolean =>
     sampled !== "other" &&
     ["named", "late"].every((trait) => writeOf(site, writes)?.traits.some((one) => one === trait));
@@ -141,19 +151,28 @@ function finishOf(samples: readonly (SampleWrite | undefined)[]): Measure["finis
   return { updates, states: new Set(samples.flatMap((one) => Object.keys(one?.states ?? {}))) };
 }
 
-/** The name of a table in `count` makes its new rows due, but not each change of an older row. */
+/**
+ * The list in the target file that covers this write. A table name in `count` requires its inserts, but not changes to
+ * existing rows.
+ */
 function answerFor(site: Site, { count, sometimes = [] }: TableRules): CleanWrites["answer"] {
   if (isListed(sometimes, site)) return "sometimes";
   const ofColumns = count.filter((name) => !isListed([name], { table: site.table }));
   return isListed(site.kind === "rows" ? count : ofColumns, site) ? "count" : null;
 }
 
-/** For requests whose amounts vary: a sum may follow the amount in any way, as a fee does. So it has no unit. */
+/**
+ * Removes the expected amount, for requests whose amounts vary. A sum may depend on the amount in any way, as a fee
+ * does.
+ */
 export function withAnyAmount(measure: Measure): Measure {
   return { ...measure, copied: null, ...(measure.kind === "sum" && { unit: null }) };
 }
 
-/** For a job that moved the money of a sample twice: what every sample wrote in several transactions may be doubled too. */
+/**
+ * Removes the expected amount of a background write with several transactions. Used if a job moved a sample's money
+ * twice, so the write may be doubled too.
+ */
 export function withoutDoubledUnit(measure: Measure): Measure {
   return measure.traits.has("late") && measure.commits > 1 ? { ...measure, unit: null, copied: null } : measure;
 }
@@ -161,18 +180,18 @@ export function withoutDoubledUnit(measure: Measure): Measure {
 function traitsOf(writes: readonly SampleWrite[]): ReadonlySet<Trait> {
   const holds = (trait: Trait): boolean => {
     const count = writes.filter(({ traits }) => traits.includes(trait)).length;
-    // A background job can spoil the amount of one sample.
+    // Two samples are enough for `amount`, because a background job can distort the amount of one.
     return OF_ANY_SAMPLE.includes(trait) || count === writes.length || (trait === "amount" && count > 1);
   };
   return new Set(writes.flatMap(({ traits }) => traits).filter(holds));
 }
 
-/** It changes a table to which every operation adds rows. */
+/** Whether the write changes a table into which every operation inserts rows. */
 export function isOfOwnRows({ kind, table }: Measure, all: readonly Measure[]): boolean {
   return kind !== "rows" && all.some((one) => one.kind === "rows" && one.table === table && !one.isOptional);
 }
 
-/** Its rows name the operation only through a parent row, which has nothing of the operation but its key. */
+/** Whether the rows are linked to the operation only through a parent row that has nothing but the idempotency key. */
 export function isNamedThroughKey({ traits }: Measure, all: readonly Measure[]): boolean {
   const namesItself = (own: Measure["traits"]): boolean =>
     own.has("marker") || own.has("in-response") || (own.has("named") && !own.has("link"));

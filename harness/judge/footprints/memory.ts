@@ -1,6 +1,6 @@
 /**
- * What the first reading of a record has shown. The proof judges many readings that differ from it in a few writes, and
- * only the tables of those writes must be learned again.
+ * Caches what was learned from the first evaluation of a history. The self-check judges many variants that differ in a
+ * few writes, so only the tables of those writes are learned again.
  */
 import type { StageName } from "../../model/run/event.ts";
 import type { ScenarioFacts } from "../../model/run/history.ts";
@@ -14,7 +14,7 @@ export class Memory {
   readonly #untied = new Map<StageName, readonly Untied[]>();
   readonly #measures = new Map<string, Measure>();
   readonly #bookings = new Map<string, Bookings | null>();
-  /** Both of the current reading. */
+  /** These two fields describe the variant that is being judged. */
   readonly #changedTables = new Set<string>();
   readonly #changedUses = new Map<WrittenUse, WrittenUse>();
 
@@ -65,7 +65,7 @@ function remembered<Key, Value>(all: Map<Key, Value>, key: Key, learn: () => Val
   return all.get(key) as Value;
 }
 
-/** What only one of the lists has. */
+/** The items that are in only one of the two lists. */
 function differenceOf<One>(one: readonly One[], other: readonly One[]): readonly One[] {
   if (one === other) return [];
   const [ones, others] = [new Set(one), new Set(other)];

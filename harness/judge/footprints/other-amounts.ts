@@ -10,8 +10,8 @@ import { amountOf, isNear } from "./standard.ts";
 import type { WrittenUse } from "./written-uses.ts";
 
 /**
- * Whole copies too many, or rows too few, are harm where evidence shows an effect. Any other difference may be a discount
- * or a bonus, so only `tables.count` makes it harm.
+ * Extra whole copies or missing rows are harm if the write is a proven effect. Any other difference may be a discount
+ * or a bonus, so it is harm only with `tables.count`.
  */
 export function otherAmountAt(part: Part, use: WrittenUse, footprint: Footprint, rules: TableRules): readonly Tally[] {
   const difference = isSimple(part, use, footprint) ? differenceAt(part, use) : null;
@@ -34,7 +34,10 @@ export function otherAmountAt(part: Part, use: WrittenUse, footprint: Footprint,
   ];
 }
 
-/** One acknowledged execution of the plain request. The rows of a failed attempt bring their own lines and sums. */
+/**
+ * Whether this is exactly one acknowledged execution of the default request. Rows from a failed attempt would add their
+ * own line items and sums.
+ */
 function isSimple(part: Part, use: WrittenUse, { main, parts }: Footprint): boolean {
   if (!use.isComparable || use.hasRival || use.due.length !== 1 || hasRow(use)) return false;
   if ((part.isPerAttempt && use.attempts.length > 1) || part.isRestless) return false;
@@ -46,7 +49,10 @@ function isSimple(part: Part, use: WrittenUse, { main, parts }: Footprint): bool
   );
 }
 
-/** A row in another state may record a failure, or reverse another row. Equal requests without a fault need neither. */
+/**
+ * Whether the operation may have a row that records a failure or a reversal. A default request without a fault needs
+ * neither.
+ */
 function mayHaveFailedRow({ isDisturbed, attempts }: WrittenUse): boolean {
   return isDisturbed || attempts.some(({ attempt }) => attempt.payload.kind !== "original");
 }
@@ -56,7 +62,7 @@ function differenceAt(part: Part, use: WrittenUse) {
   const write = writeOf(part, use.writes);
   const [, rows] = rowWordsOf(part.table);
   const booking = part.bookings?.get(use);
-  // A window adds up the transactions that name no operation.
+  // Some transactions may be unattributed. Those are counted by time window instead.
   const isPartOfIt = part.bookings !== null && (write?.commits ?? 0) < part.commits;
   const found = booking?.odd ?? (write === undefined || isPartOfIt ? null : amountOf(part, write));
   if (unit === null || found === null) return null;
@@ -71,7 +77,7 @@ function differenceAt(part: Part, use: WrittenUse) {
     return { what: `the change to ${name}`, expected: unit, found, isWhole: isMultiple && booking === undefined };
   const hasUnusual = unusualRowsOf(part, write) > 0;
   const standing = found - unusualRowsOf(part, write) - offsetRowsOf(part, write);
-  // A refund in a ledger looks like the entry for a failure in a log.
+  // Never a proof by itself, because a refund in a ledger looks like a failure entry in a log.
   if (use.isAcceptedAfterDecline && offsetRowsOf(part, write) > 0 && standing < unit) {
     const what = `the number of usual ${rows} in ${name} minus the ${rows} that follow a decline`;
     return { what, expected: unit, found: standing, isWhole: false };

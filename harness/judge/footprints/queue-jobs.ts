@@ -1,12 +1,15 @@
 /**
- * A job in a queue is no effect if the run sees its work: a second job does harm only if it repeats that work, and a
- * missing job leaves it undone.
+ * A queued job does not count as an effect if the run can observe its work. A duplicate or missing job then shows as
+ * duplicate or missing work.
  */
 import type { CallSite } from "../../model/run/outbound.ts";
 import { isInRedis } from "../../model/run/writes.ts";
 import type { Footprint, Part } from "./roles.ts";
 
-/** `calls`: those of a fault-free operation. With two queues, the work that is seen may be that of only one. */
+/**
+ * `calls` are the calls of a fault-free operation. Does nothing if there are two queues, because the observed work may
+ * come from only one.
+ */
 export function withoutSeenJob(footprint: Footprint, calls: readonly CallSite[]): Footprint {
   const { parts, main } = footprint;
   const [job, ...others] = parts.filter(isJob);

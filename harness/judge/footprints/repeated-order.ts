@@ -1,4 +1,7 @@
-/** Tells an order that each retry inserts again from a log of requests, if the request has neither a marker nor an amount. */
+/**
+ * Distinguishes an order that each retry inserts again from a request log, when the request has neither a marker nor an
+ * amount.
+ */
 
 import { senseOfTable } from "../../model/run/usual-names.ts";
 import { mayBeGuessed } from "./guesses.ts";
@@ -7,8 +10,9 @@ import { areTogether, type Measure } from "./measures.ts";
 type Observed = Parameters<typeof mayBeGuessed>[0];
 
 /**
- * The row holds the key and a quantity, and is committed with lines that have a quantity too. A log can have one of the two.
- * A log also needs a real effect that retries do not repeat. So retries must repeat every regular write.
+ * An order has the key and a quantity, and is committed with line items that also have a quantity. A log may meet one
+ * of these conditions. Retries must also repeat every regular write, because a log comes with a real effect that they
+ * do not repeat.
  */
 export function isRepeatedOrder(measure: Observed, all: readonly Observed[]): boolean {
   const isLine = (one: Observed): boolean =>

@@ -1,6 +1,7 @@
 /**
- * Decides what each write of a footprint is. A request log and a usage row that is billed with every retry look alike, so
- * only evidence or the target file decides. Without either, the write is `unclear`, and a deviation raises a question.
+ * Classifies each write of an operation as an effect, a log, and so on. A request log looks like a usage row that every
+ * retry bills again, so only evidence or the target file decides. Without either, the write is `unclear`, and a
+ * deviation raises a question.
  */
 
 import { senseOfColumn } from "../../model/run/usual-names.ts";
@@ -15,31 +16,37 @@ import type { Bookings } from "./windows.ts";
 export type Role = "effect" | "unclear" | "query" | "key record" | "log" | "background" | "ignored";
 
 export interface Facts extends Measure {
-  /** Null: only the changes that name an operation count. */
+  /**
+   * The extra and missing changes that were attributed by time. Null if only changes that identify their operation
+   * count.
+   */
   readonly bookings: Bookings | null;
-  /** It moves without requests, or after them without end. */
+  /** The place changes without requests, or keeps changing after them. */
   readonly isBackground: boolean;
-  /** Every operation writes it after its response, and that had not stopped at the last reading. */
+  /** Every operation writes here after its response, and background writes had not stopped at the last reading. */
   readonly isRestless: boolean;
-  /** It is restless in its own table, and names its operation. So the workers may only be behind. */
+  /** Attributed background writes to this table were still going on, so the workers may only have a backlog. */
   readonly isBehind: boolean;
-  /** An operation that was refused, without any fault, wrote it too. */
+  /** An operation that was refused without any fault also made this write. */
   readonly isWrittenByRefused: boolean;
-  /** Of an optional write: an operation with a retry or a fault wrote it more often than any clean one. */
+  /** For an optional write: an operation with a retry or a fault made it more often than any fault-free one. */
   readonly isExceeded: boolean;
-  /** An operation that was sent once, without a fault, wrote it more often than the samples. */
+  /** An operation that was sent once, without a fault, made this write more often than the samples did. */
   readonly isRepeatedUnprovoked: boolean;
-  /** A tie or several samples show that requests write it. Any job may write while some request is in flight. */
+  /**
+   * An id in the rows or several samples prove that requests make this write. One overlap in time could be a background
+   * job.
+   */
   readonly isOfRequests: boolean;
 }
 
 export interface Part extends Facts {
   readonly role: Role;
-  /** The target file says that it is an effect. */
+  /** The target file declares this write an effect. */
   readonly isCounted: boolean;
-  /** Only a name or other weak evidence makes it an effect. */
+  /** The write counts as an effect only because of its name or other weak evidence. */
   readonly isGuessed: boolean;
-  /** It is the job of a queue, and the run sees what that job does. */
+  /** The write enqueues a job whose work the run can observe. */
   readonly isSeenJob?: true;
 }
 
@@ -50,8 +57,8 @@ export interface Footprint {
 }
 
 /**
- * `mayGuess`: an open question cannot turn this run red, so weaker evidence decides too. `isOnlySource`: no query and no
- * call shows the effect of the operation.
+ * `mayGuess` allows weak evidence, because an open question cannot fail this run. `isOnlySource` means that no query or
+ * call shows the operation's effect.
  */
 export function footprintOf(
   all: readonly Facts[],
@@ -59,7 +66,7 @@ export function footprintOf(
   mayGuess: boolean,
   isOnlySource = false,
 ): Footprint {
-  // The name of a table stands for its columns too. For its bookkeeping, that only raises a question.
+  // A listed table includes its columns, except bookkeeping columns, which only raise a question.
   const isCounted = (one: Facts): boolean =>
     isNamedIn(rules, one) ||
     (isCoveredBy(rules, one) && (one.isOptional || senseOfColumn(one.column ?? "") !== "bookkeeping"));
@@ -94,24 +101,24 @@ export function footprintOf(
   return { parts, main: main && parts[all.indexOf(main)] };
 }
 
-/** `count` or `sometimes` has this very table or column. */
+/** Whether `count` or `sometimes` lists exactly this table or column. */
 function isNamedIn({ count, sometimes = [] }: TableRules, measure: Facts): boolean {
   const names = [...count, ...sometimes];
   const ofColumns = names.filter((name) => !isListed([name], { table: measure.table }));
   return isListed(measure.column === undefined ? names : ofColumns, measure);
 }
 
-/** It is a column of a listed table. */
+/** Whether the write is covered because its table is listed. */
 function isCoveredBy({ count, sometimes = [] }: TableRules, measure: Facts): boolean {
   return !measure.isByOthers && isListed(measure.isOptional ? sometimes : count, measure);
 }
 
-/** Null: it may be an effect. */
+/** The role that rules out an effect, or null if the write may be an effect. */
 function exclusionOf(measure: Facts, all: readonly Facts[], rules: TableRules, mayGuess: boolean): Role | null {
   const isNamed = isNamedIn(rules, measure);
   const isCounted = isNamed || isCoveredBy(rules, measure);
   if (!(isNamed && measure.column !== undefined) && isListed(rules.ignore, measure)) return "ignored";
-  // The rows say what the table is, also for its columns.
+  // Classifies a column by the rows that are inserted into its table.
   const rows = all.find((one) => one.kind === "rows" && one.table === measure.table && !one.isOptional) ?? measure;
   if (!isCounted && !rules.queried.includes(baseNameOf(rows.table))) {
     if (rules.records.includes(baseNameOf(rows.table)) && !isResult(rows)) return "key record";
@@ -124,7 +131,10 @@ function exclusionOf(measure: Facts, all: readonly Facts[], rules: TableRules, m
   return isStray && !isCounted ? "background" : null;
 }
 
-/** The response names the row. A log may give its id to a response too, but it holds no values of the operation. */
+/**
+ * Whether the row is the operation's result, which the response refers to. A response may also contain a log's id, but
+ * a log row lacks the operation's values.
+ */
 function isResult(measure: Measure): boolean {
   const { traits, isPerAttempt } = measure;
   if (isNamedAsSideFile(measure)) return false;
@@ -132,7 +142,7 @@ function isResult(measure: Measure): boolean {
   return traits.has("in-response") && (!isPerAttempt || (hasContent && !traits.has("request")));
 }
 
-/** Other requests write it too, or it describes the request and is not committed with the key. */
+/** A write is a log if other requests make it too, or if it describes the request and is not committed with the key. */
 function isLog(measure: Facts): boolean {
   const { traits, kind, isPerAttempt, isByOthers } = measure;
   if (isResult(measure) || (kind === "sum" && traits.has("amount"))) return false;
@@ -144,18 +154,23 @@ function isLog(measure: Facts): boolean {
   );
 }
 
-/** What expires is a cache, a lock, or a rate limit. Only a steady count of operations or amounts may be a quota. */
+/**
+ * Data that expires is a cache, a lock, or a rate limit. The exception is a steady count of operations or amounts,
+ * which may be a quota.
+ */
 function isCache({ isTemporary, kind, traits, isPerAttempt, isUneven, unit }: Measure): boolean {
   const isSteady = !isPerAttempt && !isUneven && unit !== null;
   return isTemporary && !(kind === "sum" && (isSteady || traits.has("amount")));
 }
 
-/** In Redis, a row that goes away is a job, and a number that expires may be a copy. */
+/**
+ * Whether the data is short-lived: a Redis entry that is removed is a job, and an expiring number may be a cached copy.
+ */
 function isPassing(measure: Measure): boolean {
   return measure.isTemporary || (isInRedis(measure) && measure.isTransient);
 }
 
-/** It holds the key or the response, and no value of the operation in a column of its own. */
+/** A key record holds the key or the response, and has no separate column with a value of the operation. */
 function isKeyRecord(measure: Measure): boolean {
   const { traits, kind, isPerAttempt } = measure;
   return kind === "rows" && !isPerAttempt && traits.has("key") && !traits.has("amount") && !isResult(measure);
@@ -164,22 +179,26 @@ function isKeyRecord(measure: Measure): boolean {
 function canBeMain(measure: Facts, all: readonly Facts[], hasKeyRecord: boolean): boolean {
   const { traits, kind, isPerAttempt } = measure;
   if (isPassing(measure)) return false;
-  // Either the service has no idempotency at all, or this is its log. A write that retries do not repeat shows idempotency.
+  // Retries repeat this write, so it is a log or the service has no idempotency. Any write that retries do not repeat
+  // proves idempotency.
   if (isPerAttempt)
     return isEffect(
       measure,
       all.find((one) => !one.isPerAttempt),
     );
   if (kind !== "rows") return traits.has("amount") || traits.has("with-key") || traits.has("marker");
-  // A row that names the operation only within a text may be a key record with an unknown hash.
+  // Requires a separate key record, because otherwise this row may be the key record with an unknown hash.
   if (hasKeyRecord && traits.has("named") && !isInRedis(measure)) return true;
   return (["in-response", "marker", "amount", "with-key"] as const).some((trait) => traits.has(trait));
 }
 
-/** The best evidence chooses the transaction, and the best tie its write. Each criterion outweighs all later ones. */
+/**
+ * Picks the transaction with the best evidence, and then its most reliably attributed write. Each criterion outweighs
+ * all later ones.
+ */
 function mainOf(candidates: readonly Facts[], isQueried: (one: Facts) => boolean): Facts | undefined {
   const best = (all: readonly Facts[], criteriaOf: (one: Facts) => readonly boolean[]): Facts | undefined => {
-    // An intent is written before its effect, so the later write is safer.
+    // Prefers the later write in a tie, because an intent is recorded before its effect.
     const rankOf = (one: Facts): number =>
       criteriaOf(one).reduce((rank, holds) => 2 * rank + Number(holds), 0) - 1 / (2 + Math.max(0, ...one.transactions));
     return all.toSorted((one, other) => rankOf(other) - rankOf(one))[0];
@@ -211,13 +230,16 @@ function mainOf(candidates: readonly Facts[], isQueried: (one: Facts) => boolean
   );
 }
 
-/** The response names it, or it follows the amount. A row may be a copy of the request, unless it is committed with the main write. */
+/**
+ * A write is an effect if the response refers to it, or if it depends on the amount. A row with the amount must also be
+ * committed with the main write, or it may be only a copy of the request.
+ */
 function isEffect(measure: Facts, main: Measure | undefined): boolean {
   const { traits, kind, isPerAttempt } = measure;
   if (measure.isOptional || isPassing(measure)) return false;
   // A key of Redis may be a copy of a row in the database.
   if (kind !== "sum" && isInRedis(measure) && main !== undefined && !isInRedis(main)) return false;
-  // A job library adds a row or a count for each try. Neither follows the amount.
+  // Requires the amount, to exclude the row or counter that a job library adds for each try.
   if (traits.has("late")) return traits.has("amount") && !isPerAttempt && !measure.isTransient && !traits.has("key");
   // A service may note a time in a transaction of its own, and accept that a crash loses it.
   if (traits.has("stamp") && main !== undefined && !areTogether(measure, main)) return false;

@@ -1,15 +1,24 @@
-/** Tells the rows that are effects from those that record a failed attempt or reverse another row. Only their states show it. */
+/**
+ * Distinguishes effect rows from rows that record a failed attempt or reverse another row. Only the rows' states show
+ * the difference.
+ */
 import { type Site, type Write, writeOf } from "../../model/run/writes.ts";
 import type { WrittenUse } from "./written-uses.ts";
 
 export interface RowStates {
   /** The states in which the rows of a successful operation end. */
   readonly states: ReadonlySet<string>;
-  /** Other states that reverse nothing: they were seen alone, or beside the only rows of a success. */
+  /**
+   * The states that record a failure and reverse nothing. They occurred alone, or next to exactly the rows of one
+   * success.
+   */
   readonly failures: ReadonlySet<string>;
-  /** Failures that are all that some success has left. That operation is lost. */
+  /** The failure states that were all that some acknowledged operation wrote. That operation is lost. */
   readonly hollow: ReadonlySet<string>;
-  /** Other states of which an operation without a success left one row for each usual row, as a refund for each debit. */
+  /**
+   * The states that offset a normal row, like a refund for a debit. An unsuccessful operation left one such row per
+   * normal row.
+   */
   readonly offsets: ReadonlySet<string>;
 }
 
@@ -26,7 +35,8 @@ export function rowStatesOf(measure: Size, samples: readonly Write[], uses: read
   const besideSampled = all.flatMap(({ write, isAcknowledged }) =>
     isAcknowledged && !isOne(write) && rowsIn(write, (state) => sampled.has(state)) === measure.unit ? write : [],
   );
-  // Either the successes with this state are lost, or the others took effect twice. The fewer operations explain it.
+  // Either the successes with only this state are lost, or the others took effect twice. Chooses the explanation that
+  // affects fewer operations.
   const countIn = (writes: readonly Write[], state: string): number =>
     writes.filter(({ states }) => states?.[state]).length;
   const isHollow = (state: string): boolean =>
@@ -56,7 +66,7 @@ export function hollowRowsOf({ hollow }: RowStates, write: Write | undefined): n
   return rowsIn(write, (state) => hollow.has(state));
 }
 
-/** Rows in a state that is neither usual nor known as that of a failure. Each may take back a usual row. */
+/** Counts the rows whose state is neither normal nor a known failure. Each may reverse a normal row. */
 export function reversalsOf({ states, failures }: RowStates, write: Write | undefined): number {
   return rowsIn(write, (state) => !states.has(state) && !failures.has(state));
 }

@@ -1,6 +1,6 @@
 /**
- * The windows of a load overlap in time, so none can book a change that names no operation. Each says how many such changes
- * its operations must and may make, and the load adds these shares up.
+ * The time windows of a load test overlap, so an unattributed change cannot be assigned to one of them. Instead, each
+ * window reports the minimum and maximum number of such changes (its share), and the load test sums the shares.
  */
 import { grouped } from "../../core/grouped.ts";
 import type { Share } from "../../model/run/footprint.ts";
@@ -11,7 +11,9 @@ import { hasRow, mayLackWrite } from "./row-writes.ts";
 import { slotsOf } from "./windows.ts";
 import type { WrittenUse } from "./written-uses.ts";
 
-/** `footprints`: by operation of the target file. One share for each place that some operation is judged by. */
+/**
+ * Returns one share for each judged table or column. `footprints` is keyed by the operation's name in the target file.
+ */
 export function sharesOf(
   footprints: ReadonlyMap<string, Footprint>,
   uses: readonly WrittenUse[],
@@ -30,13 +32,13 @@ export function sharesOf(
       const own = judged.find((one) => one.endpoint === endpoint);
       if (own !== undefined) {
         const { due, spare } = slotsOf(use, own.part, false);
-        // Where only the changes that name an operation count, its window has found a loss already.
+        // If only attributed changes count here, the window's own check has already reported a loss.
         must += own.part.bookings === null || isMovedOn(use, own.part) ? 0 : due.length;
         if (own.part.bookings !== null && mayLackWrite(use, own.part, own.footprint)) mayLack += due.length;
         may +=
           due.length + (spare.length > 0 && mayHaveReached(use, own.part, own.footprint, traced) ? spare.length : 0);
       } else if (!footprints.has(endpoint) || same.some((one) => one.endpoint === endpoint)) {
-        // Nothing says how often it writes there.
+        // The operation's expected writes here are unknown, so each attempt may write.
         may += Math.max(0, use.attempts.length * unit - (writeOf(judged[0].part, use.writes)?.commits ?? 0));
       }
     }
@@ -66,21 +68,26 @@ export function sharesOf(
   });
 }
 
-/** Its row is there, and a job has left it in another state than usual, such as after a second try. */
+/**
+ * Whether the operation's row exists, although a job may have left it in an unusual state, such as after a second try.
+ */
 function isMovedOn({ writes, isDisturbed }: WrittenUse, part: Part): boolean {
   const rows = part.kind === "rows" ? (writeOf(part, writes)?.net ?? 0) : 0;
   return isDisturbed && part.traits.has("late-update") && rows >= (part.unit ?? Infinity);
 }
 
-/** Further rows raise the sums of their table, and the rows decide about that. A write of `sometimes` has only a limit. */
+/**
+ * Skips the columns of a table that the operation inserts into, because the row count covers them. A write listed in
+ * `sometimes` has only an upper limit.
+ */
 function isJudged(part: Part, { parts }: Footprint): boolean {
   const hasLimit = !part.isOptional || (part.isCounted && part.commits > 0);
   return (part.role === "effect" || part.role === "unclear") && hasLimit && !isOfOwnRows(part, parts);
 }
 
 /**
- * False if it left no trace, although an execution leaves one before it writes here, or with it. Otherwise every request
- * that the service sheds would hide one duplicate.
+ * Whether the operation may have reached this write. False if it lacks the attributed writes that come earlier or with
+ * it. Without this check, each request rejected under load would hide one duplicate.
  */
 function mayHaveReached({ writes }: WrittenUse, part: Part, { parts }: Footprint, traced: readonly string[]): boolean {
   const [first = -1] = part.transactions;
@@ -95,7 +102,10 @@ function mayHaveReached({ writes }: WrittenUse, part: Part, { parts }: Footprint
   return traces.length === 0 || traces.some((one) => (writeOf(one, writes)?.net ?? 0) !== 0);
 }
 
-/** Equal requests have equal effects. A job may still owe its write after a failure, and a row of `data` is no equal request. */
+/**
+ * Whether a missing write proves a loss. It may not if a job can still make it after a failure, or if rows of `data`
+ * make the requests differ.
+ */
 function provesLoss(part: Part, { main }: Footprint, uses: readonly WrittenUse[]): boolean {
   if (part.isCounted || part === main) return true;
   const isAwaited = part.traits.has("late") && uses.some(({ isDisturbed }) => isDisturbed);

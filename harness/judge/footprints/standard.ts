@@ -1,34 +1,34 @@
 /**
- * What one operation must write to one place. Only the samples and the target file set this standard. If the judged
- * operations could lower it, a frequent defect would become normal.
+ * The expected write of one operation to one table or column. Only the sample requests and the target file define it.
+ * If the judged operations could change it, a frequent defect would look normal.
  */
 import { grouped } from "../../core/grouped.ts";
 import { CLEAN_SAMPLES_MIN, SUM_TOLERANCE } from "../../model/run/tolerances.ts";
 import type { SampleWrite, Trait, Write } from "../../model/run/writes.ts";
 
 export interface Standard {
-  /** What one operation writes. Null: the amount varies, so only its transactions count. */
+  /** The amount that one operation writes. Null if it varies, so that only transactions are counted. */
   readonly unit: number | null;
-  /** The transactions of one operation. */
+  /** The number of transactions per operation. */
   readonly commits: number;
-  /** What its rows copy from the request. Null: nothing, or it varies. */
+  /** The amount that the rows copy from the request. Null if there is none, or if it varies. */
   readonly copied: number | null;
-  /** An operation may lack it. */
+  /** An operation may omit this write. */
   readonly isOptional: boolean;
-  /** Some sample does not meet it. */
+  /** Some sample request deviates from the expected write. */
   readonly isUneven: boolean;
 }
 
 export interface CleanWrites {
-  /** One for each plain sample. */
+  /** The write of each sample request that was sent once. */
   readonly once: readonly (SampleWrite | undefined)[];
-  /** One for each retried sample, unless retries write there again. */
+  /** The write of each retried sample request. Empty if retries repeat the write. */
   readonly retried: readonly (SampleWrite | undefined)[];
-  /** Of the operations of the run that were sent once, without a fault. */
+  /** The writes of the run's operations that were sent once, without a fault. */
   readonly controls: readonly Write[];
   readonly traits: ReadonlySet<Trait>;
   readonly isTransient: boolean;
-  /** The list of the target file that names this very place. */
+  /** The list in the target file that names exactly this table or column. */
   readonly answer: "count" | "sometimes" | null;
 }
 
@@ -52,23 +52,24 @@ export function standardOf(clean: CleanWrites): Standard {
   return { unit: null, commits, copied: null, isOptional: true, isUneven: samples.length > 0 };
 }
 
-/** Null: the writes agree on nothing. */
+/** The typical amount and number of transactions. Null if the writes have nothing in common. */
 function usualOf(
   writes: readonly (Write & Partial<SampleWrite>)[],
   clean: CleanWrites,
 ): Pick<Standard, "unit" | "commits"> | null {
   const { traits, answer } = clean;
   const commits = Math.min(...writes.map((one) => one.commits));
-  // A background job may have written into the window of a sample, and a sample may have taken effect twice.
+  // Uses the writes with the fewest transactions. The others may include a background job or a duplicate effect.
   const amounts = writes.flatMap((one) => (one.commits === commits ? amountOf(clean, one) : []));
   const byAmount = [...grouped(amounts, (amount) => amounts.findIndex((other) => isNear(amount, other))).values()];
   const [[unit = 0] = [], next = []] = byAmount.toSorted((one, other) => other.length - one.length);
   if (unit === 0) return null;
-  // Two workers may have taken the job of every sample.
+  // Two workers may have run each sample's job, so this counts only one copy.
   const doubled = writes.find(({ copies }) => copies !== undefined);
   if (doubled?.copies !== undefined && traits.has("late") && traits.has("amount"))
     return { unit: doubled.net / doubled.copies, commits: 1 };
-  // Beside one exception, the usual amount still counts. With `count`, the owner could not allow that exception.
+  // Accepts the majority amount despite one other value, unless `count` lists the place, because the user could then
+  // not allow the exception.
   const hasMajority = byAmount.length === 2 && 2 * next.length < amounts.length && answer === null;
   if (byAmount.length === 1 || hasMajority) {
     const same = writes.filter(

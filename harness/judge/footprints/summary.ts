@@ -19,7 +19,7 @@ export function summaryOf(
   const all = [...footprints].flatMap(([operation, { parts }]) => parts.map((part) => ({ operation, part })));
   const judged = all.filter(({ part }) => JUDGED.includes(part.role)).map(({ part }) => part);
   const hasStream = readings.some(({ samples }) => samples.length > 0);
-  // The question names the candidate, and keeps the run from a pass.
+  // Whether a question already names the likely effect and keeps the run from passing.
   const isAsked = (name: string): boolean =>
     run.undecided !== undefined &&
     readings.every(({ ofLoad }) => ofLoad === undefined) &&
@@ -70,7 +70,7 @@ export function summaryOf(
   // A stream that is lost early leaves no samples.
   const isLost = gaps.isStreamLost || (hasStream && readings.some(({ written }) => written === null));
   return {
-    // A run that can only ask has watched nothing that could fail it.
+    // Lists no tables if all are `unclear`, because none of them could fail the run.
     tables: judged.some(({ role }) => role !== "unclear") ? [...new Set(judged.map(({ table }) => table))].sort() : [],
     omitted: [
       ...leftOut.filter((one) => inStore === null || !gaps.stores.map(unwatchedStoreText).includes(one)),
@@ -103,7 +103,9 @@ export function hasOtherSource({ books, endpoints }: RunFacts, operation: string
   return endpoint === undefined || books.effects || books.totals || endpoint.isDownstream || Boolean(endpoint.mainCall);
 }
 
-/** Each operation writes it, and it is no row of each attempt, as that of a log is. */
+/**
+ * Whether an unclear write may be the effect: every operation makes it, and it is not one row per attempt like a log.
+ */
 function isCandidate({ role, kind, isOptional, isPerAttempt, isUneven }: Part): boolean {
   return role === "unclear" && !isOptional && !isUneven && (kind === "sum" || !isPerAttempt);
 }

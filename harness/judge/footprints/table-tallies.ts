@@ -1,4 +1,4 @@
-/** Counts the executions of one operation at each place of its footprint. */
+/** Counts the executions of one operation at each table and column that it should write. */
 
 import type { Tally } from "../../model/run/tally.ts";
 import {
@@ -30,7 +30,7 @@ export interface Context {
 
 type Range = Pick<Tally, "least" | "most">;
 
-/** `footprints`: those of its endpoints. */
+/** `footprints` are the expected writes of the operation's endpoints. */
 export function tableTallies(use: WrittenUse, footprints: readonly Footprint[], context: Context): readonly Tally[] {
   const [footprint] = footprints;
   if (footprint === undefined) return [];
@@ -39,15 +39,16 @@ export function tableTallies(use: WrittenUse, footprints: readonly Footprint[], 
   if (!use.isPlain) return context.effects === null ? ofOtherPayloads(use, footprints) : [];
   const tallies = footprint.parts.flatMap((part): readonly Tally[] => {
     const isMain = part === footprint.main && context.effects === null;
-    // An outbox row with the key looks like a key record, unless `records` says what that is.
+    // Judges apparent key records too, because an outbox row with the key looks the same, unless `records` identifies
+    // the table.
     const isKeyRecord =
       part.role === "key record" &&
       part.kind === "rows" &&
-      // A lock is taken again after each failure.
+      // Excludes locks, which are taken again after each failure.
       !part.isTemporary &&
       !(part.isTransient && isInRedis(part)) &&
       !context.rules.records.includes(baseNameOf(part.table));
-    // A rare write has its question already, unless retries or faults add to it.
+    // Skips a rare write, which already raises a question, unless retries or faults make it more frequent.
     const isRare = part.isOptional && !part.isPerAttempt && !part.isExceeded;
     const isJudged = part.role === "effect" || (part.role === "unclear" && !isRare) || (isKeyRecord && use.allowed > 0);
     if (!isMain && !(isJudged && use.isComparable)) return [];
@@ -59,13 +60,13 @@ export function tableTallies(use: WrittenUse, footprints: readonly Footprint[], 
     const mayDiffer = range.most < use.due.length && part !== footprint.main && hasRow(use);
     const isLate = part.traits.has("late");
     const isMissing = range.most < use.due.length;
-    // A column of its own row may count the tries of a call that has failed.
+    // A column in the operation's own row may count the tries of a failed call.
     const mayCountTries =
       use.mayHaveFailed && part.kind === "sum" && part.unit === 1 && isOfOwnRows(part, footprint.parts);
     const isDoubtful =
       booking?.isDoubtful || mayCountTries || (!isMain && isMissing && mayRightlyLack(part, use, footprint));
-    // What a job writes about every sample, it must write about this operation. A cursor moves once for a whole batch.
-    // A crash may take the buffer of a file with it.
+    // A write that a job makes for every sample is required here too. Cursors and files are excluded: a cursor moves
+    // once per batch, and a crash may lose a file's buffer.
     const isAboutIt =
       !isFile(part.table) && (part.kind === "rows" || (part.kind !== "sum" && part.traits.has("named")));
     const isDue = isLate && isMissing && isAboutIt && !part.isPerAttempt && !part.isUneven && !isKeyRecord;
@@ -97,7 +98,7 @@ function siteOf({ name }: Part, isMain: boolean): Pick<Tally, "source" | "site" 
   return { source: "table", site: name, isMain };
 }
 
-/** A log may give its id to a response too. */
+/** Reports responses whose id matches no row. Skips logs, whose ids may also appear in a response. */
 function unstoredAt(part: Part, { attempts }: WrittenUse, { unstored }: Context): readonly Tally[] {
   const { role, table, isPerAttempt, isOptional } = part;
   const isResult = role === "effect" || role === "query" || (role === "unclear" && !isPerAttempt && !isOptional);
@@ -106,33 +107,35 @@ function unstoredAt(part: Part, { attempts }: WrittenUse, { unstored }: Context)
   return ids.length === 0 ? [] : [{ ...siteOf(part, true), least: 0, most: Infinity, isProof: true, unstored: ids }];
 }
 
-/** Rows that are written with the key may name an operation only through it. A key that two share names neither. */
+/**
+ * Whether the rows identify their operation by more than the key. A key that two operations share identifies neither.
+ */
 function isNamedWithoutKey(part: Part, { parts }: Footprint): boolean {
   const { traits } = part;
   if (isNamedThroughKey(part, parts)) return false;
   return traits.has("named") && (!traits.has("with-key") || traits.has("marker") || traits.has("in-response"));
 }
 
-/** By the changes that name the operation, and by its window. */
+/** Counts executions from the changes that identify the operation, and from those attributed to it by time. */
 function executionsAt(part: Part, use: WrittenUse, footprint: Footprint): Range {
   const write = writeOf(part, use.writes);
   // Another payload may write any amount, so then only transactions count.
   const byCommits = use.hasRival ? Math.ceil((write?.commits ?? 0) / Math.max(1, part.commits)) : Infinity;
   const [least, most] = [Math.min(provedExecutions(part, write), byCommits), possibleExecutions(part, write)];
   const due = use.due.length;
-  // Without a window, a write is found only if it names the operation, or if its key does.
+  // Without attribution by time, a write is found only through the operation's ids or its unique key.
   if (part.bookings === null)
     return { least, most: isNamedWithoutKey(part, footprint) || use.hasOwnKey ? most : Infinity };
   const { surplus = 0, lacking = 0 } = part.bookings.get(use) ?? {};
   const executionsIn = (commits: number): number => Math.ceil(commits / Math.max(1, part.commits));
   if (surplus > 0) return { least: Math.max(least, use.allowed) + executionsIn(surplus), most: Infinity };
   if (lacking > 0) return { least, most: Math.max(0, due - executionsIn(lacking)) };
-  // Its own key ties the parent row, so no change without a tie can be its own.
+  // The operation's unique key identifies its parent row, so no unattributed change can belong to it.
   if (part.isOptional || (use.hasOwnKey && isNamedThroughKey(part, footprint.parts))) return { least, most };
   return { least: Math.max(least, Math.min(due, use.allowed)), most: due === 0 && write ? most : Infinity };
 }
 
-/** Leaves out what the main write explains. */
+/** Adjusts the count of a secondary write by removing what the main write explains. */
 function besideMain(
   range: Range,
   part: Part,
@@ -143,7 +146,7 @@ function besideMain(
   const write = writeOf(part, use.writes);
   const ofMain = main && writeOf(main, use.writes);
   if (isOfOwnRows(part, parts)) {
-    // Further rows raise the sums of their table, and the rows decide about that.
+    // Extra rows also raise the sums of their table, so the row count decides in that case.
     const rows = parts.find(({ kind, table }) => kind === "rows" && table === part.table) ?? part;
     const own = writeOf(rows, use.writes);
     const hasMore = provedExecutions(rows, own) > 1 || unusualRowsOf(rows, own) > 0 || rows.bookings?.has(use);
@@ -151,11 +154,11 @@ function besideMain(
     return { least: hasMore || range.least < 2 ? 0 : range.least, most: isWhole ? range.most : Infinity };
   }
   if (part.role === "key record") {
-    // A record may expire, but then it was there.
+    // A key record that expired still shows as a write, so it does not count as missing.
     const isMissing = write === undefined && use.hasOwnKey && !part.traits.has("untied") && !part.isTransient;
     return { least: range.least < 2 ? 0 : range.least, most: isMissing ? range.most : Infinity };
   }
-  // Each row of the main write has its own lines, also if it failed or if the query leaves it out.
+  // Each main row has its own line items, even if it records a failure or the query omits it.
   const all = main?.kind === "rows" && part !== main ? Math.ceil(amountOf(main, ofMain) / (main.unit ?? Infinity)) : 0;
   const others = Math.max(0, all - (effects ?? (main ? provedExecutions(main, ofMain) : 0)));
   const shown = part.kind === "rows" || range.least < 2 ? Math.max(0, range.least - others) : range.least;
@@ -167,7 +170,10 @@ function besideMain(
   return { least, most: isPartial && part.bookings === null ? 0 : range.most };
 }
 
-/** After a failed call, a debit may be taken back and made again. Its rows then count as often as the balance does. */
+/**
+ * After a failed call, a debit may be reversed and made again. The net change of the balance then gives the number of
+ * executions.
+ */
 function netExecutionsBeside(part: Part, { mayHaveFailed, writes }: WrittenUse, parts: readonly Part[]): number {
   if (!mayHaveFailed || part.kind !== "rows" || !part.traits.has("amount")) return Infinity;
   const balances = parts.filter((one) => one.kind === "sum" && one.traits.has("amount") && areTogether(part, one));
@@ -181,7 +187,10 @@ function netExecutionsBeside(part: Part, { mayHaveFailed, writes }: WrittenUse, 
   return Math.min(...counts);
 }
 
-/** After a failed call, the service may give up a part. Without a log, a row that comes and goes may not be seen. */
+/**
+ * Whether a missing write may be correct. After a failed call, the service may skip a part. Without a change log, a
+ * short-lived row may go unseen.
+ */
 function mayRightlyLack(part: Part, use: WrittenUse, { main }: Footprint): boolean {
   const { isDisturbed, mayHaveFailed, isAcceptedAfterDecline, writes } = use;
   if (part.traits.has("late")) return mayHaveFailed || writeOf(part, writes)?.deleted !== undefined || part.isRestless;
@@ -219,7 +228,7 @@ function ofOtherPayloads({ writes, operations }: WrittenUse, footprints: readonl
     const amount = Math.abs(settledAmountOf(main, write));
     return Math.min(Math.ceil((write?.commits ?? 0) / main.commits), main.kind === "sum" ? Math.sign(amount) : amount);
   });
-  // It may also write to other tables of the footprint alone.
+  // Another payload may also write only to the operation's secondary tables.
   const isThere = footprints.some(
     ({ parts }) =>
       parts.some((part) => ["effect", "unclear"].includes(part.role) && !part.isPerAttempt && writeOf(part, writes)) ||

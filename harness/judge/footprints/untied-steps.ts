@@ -1,18 +1,21 @@
-/** The transactions that changed one place and name no operation, each as so many steps of an execution. */
+/**
+ * Converts the unattributed transactions on one table or column into steps. A step is one expected transaction of an
+ * execution.
+ */
 import { type Site, type Span, type Untied, type Write, writeOf } from "../../model/run/writes.ts";
 import type { Measure } from "./measures.ts";
 import { unusualRowsOf } from "./row-states.ts";
 import { amountOf, isNear } from "./standard.ts";
 
 export interface Step extends Span {
-  /** Its amount or its state is not that of an operation. A job may have made it, or a failed attempt. */
+  /** The amount or the state matches no operation. The change may come from a job or a failed attempt. */
   readonly isOdd: boolean;
   readonly amount: number;
-  /** It may stand for any number of transactions. */
+  /** The step may cover any number of transactions. */
   readonly isMerged: boolean;
 }
 
-/** `measures`: those of all operations that write there. */
+/** `measures` are the expected writes of all operations to `site`. */
 export function stepsAt(site: Site, measures: readonly Measure[], untied: readonly Untied[]): readonly Step[] {
   const steps: Step[] = [];
   const undone: Span[] = [];
@@ -30,7 +33,7 @@ export function stepsAt(site: Site, measures: readonly Measure[], untied: readon
   return withoutUndone(steps, undone);
 }
 
-/** Negative: it takes steps back. Null: it is odd. */
+/** The number of steps in a write. Negative if it undoes steps, and null if it matches no operation. */
 export function stepCountOf(write: Write, measures: readonly Measure[], isMerged: boolean): number | null {
   const counts = measures.map((measure) => {
     const amount = amountOf(measure, write);
@@ -45,7 +48,7 @@ export function stepCountOf(write: Write, measures: readonly Measure[], isMerged
   return counts.find((one) => one !== null && one > 0) ?? counts.find((one) => one !== null) ?? null;
 }
 
-/** A step in the other direction takes back the last one before it. */
+/** Each reversal cancels the last step before it. */
 function withoutUndone(all: readonly Step[], undone: readonly Span[]): readonly Step[] {
   const steps = all.toSorted((one, other) => one.from - other.from);
   for (const { until } of undone.toSorted((one, other) => one.from - other.from)) {

@@ -1,8 +1,10 @@
 /**
- * Books the changes that name no operation. Each needs an operation that was in flight and may still make it, and each
- * acknowledged operation needs its change. What is left over belongs to a window: the operations that could swap with it.
- * A window proves harm only if all windows without a retry or a fault add up. Otherwise a job writes there too,
- * unless the changes follow the amount of the request.
+ * Attributes changes by time if they do not identify their operation. Each change needs an operation that was in
+ * flight, and each acknowledged operation needs its change. An extra or missing change belongs to a window: the set of
+ * operations that it could belong to.
+ *
+ * A window proves harm only if all windows without a retry or a fault have the right count. Otherwise a background job
+ * is assumed to write there too, unless the changes depend on the request's amount.
  */
 import { type Span, type Untied, writeOf } from "../../model/run/writes.ts";
 import { possibleExecutions, settledAmountOf } from "./executions.ts";
@@ -17,19 +19,19 @@ export interface Environment {
   readonly setups: readonly Span[];
 }
 
-/** In transactions. */
+/** The extra and missing transactions that are attributed to one operation. */
 export interface Booking {
   readonly surplus: number;
   readonly lacking: number;
   /** How many operations share the window. */
   readonly window: number;
-  /** Its own change has this amount, which is not the usual one. */
+  /** The amount of the operation's change, if it is unusual. */
   readonly odd?: number;
-  /** An odd change may explain it. */
+  /** A change with an unusual amount or state may explain the difference. */
   readonly isDoubtful: boolean;
 }
 
-/** Only operations whose window does not add up have an entry. */
+/** Has entries only for operations whose changes differ from the expected ones. */
 export type Bookings = ReadonlyMap<WrittenUse, Booking>;
 
 interface Slot extends Span {
@@ -37,7 +39,7 @@ interface Slot extends Span {
 }
 
 interface Rule {
-  /** Odd changes count too. */
+  /** Changes with an unusual amount or state count too. */
   readonly takesOdd: boolean;
   /** A change may come at any time after its operation. */
   readonly isLate: boolean;
@@ -45,12 +47,15 @@ interface Rule {
   readonly blames?: "loss" | "both";
 }
 
-/** The strictest first. */
+/** The attribution rules, strictest first. */
 const RULES: readonly Rule[] = [false, true].flatMap((isLate) =>
   [false, true].map((takesOdd) => ({ takesOdd, isLate })),
 );
 
-/** `measures`: by operation of the target file, all at one place. Null: no rule fits, so requests do not explain it. */
+/**
+ * Attributes the changes at one table or column. `measures` is keyed by operation name. Returns null if no rule fits,
+ * so requests do not explain the changes.
+ */
 export function booked(
   measures: ReadonlyMap<string, Measure>,
   environments: readonly Environment[],
@@ -64,7 +69,7 @@ export function booked(
     return stepsAt(site, all, untied).filter(({ until }) => until >= start);
   });
   const isLate = all.some(({ traits }) => traits.has("late"));
-  // Any background job would fit a write that may come at any time and that no operation must make.
+  // Allows late changes only for a required write. Otherwise any background job would fit.
   const rules = RULES.filter((rule) => (rule.isLate ? all.some((one) => !one.isOptional) : !isLate));
   const bookedBy = (rule: Rule): Bookings | null => {
     const bookings = new Map<WrittenUse, Booking>();
@@ -77,7 +82,8 @@ export function booked(
     const bookings = bookedBy(rule);
     if (bookings !== null) return bookings;
   }
-  // A job adds changes, but it takes none away, and its changes do not have the amount of our requests.
+  // A background job cannot explain a missing change, or one with the amount of our requests. So fault-free operations
+  // can be blamed for those.
   const hasAmount = all.every(({ traits, isOptional }) => traits.has("amount") && !isOptional);
   if (!hasAmount && !isCounted) return null;
   const found = rules.flatMap(
@@ -113,12 +119,12 @@ class Books {
     this.#bookings = bookings;
   }
 
-  /** False: something is left over in a window in which nothing went wrong. */
+  /** Returns false if a window without a retry or a fault has an extra or missing change. */
   addUp(): boolean {
     const slots = this.#environment.uses.map((use) => slotsOf(use, this.#measureOf(use), this.#rule.isLate));
     const short = slots.flatMap((own) => own.due);
     const long = short.map(untilAttemptsEnd);
-    // Short slots say more exactly which operation lacks its change.
+    // Prefers the short time slots, which show more exactly which operation lacks its change.
     const due = matched(long, this.#steps).size > matched(short, this.#steps).size ? long : short;
     return this.#bookLosses(due) && this.#bookSurpluses([...due, ...slots.flatMap((own) => own.spare)]);
   }
@@ -145,7 +151,7 @@ class Books {
     const { uses, setups } = this.#environment;
     const pairs = matched(slots, this.#steps);
     const writers = uses.filter((use) => this.#measureOf(use) !== undefined);
-    // Nothing says how much a setup or another payload writes.
+    // Ignores changes during a setup or another payload, whose expected writes are unknown.
     const unknown = [...setups, ...writers.flatMap((use) => (use.isPlain || use.allowed === 0 ? [] : use.flights))];
     return this.#steps.every((step) => {
       if (pairs.has(step) || unknown.some((span) => overlap(span, step))) return true;
@@ -174,7 +180,7 @@ class Books {
   }
 }
 
-/** The transactions that an operation must and may still make, beside those that name it. */
+/** The time slots for an operation's unattributed transactions: required (`due`) and allowed (`spare`). */
 export function slotsOf(
   use: WrittenUse,
   measure: Measure | undefined,
@@ -198,26 +204,34 @@ export function slotsOf(
 }
 
 /**
- * Its key would tie a later write to it, so a later change without a tie is that of another operation, such as one that
- * shares its key. After a fault, a repair may write without the key, unless the row itself holds it.
+ * Whether a later write of this operation would be attributed by its key. A later unattributed change then belongs to
+ * another operation. After a fault, a repair may write without the key, unless the row itself holds it.
  */
 function wouldNameIt({ hasOwnKey, isDisturbed }: WrittenUse, { traits, kind }: Measure): boolean {
   if (!hasOwnKey || traits.has("untied") || traits.has("late")) return false;
   return (kind === "rows" && traits.has("key")) || (traits.has("with-key") && !isDisturbed);
 }
 
-/** A duplicate can get its replay while the request that executes still writes. */
+/**
+ * Extends the slot to the end of all attempts, because a duplicate can get its replay while the original still writes.
+ */
 function untilAttemptsEnd(slot: Slot): Slot {
   const earlier = slot.use.flights.filter(({ from }) => from <= slot.until);
   return { ...slot, until: earlier.reduce((last, { until }) => Math.max(last, until), slot.until) };
 }
 
-/** One attempt executes at most once, unless the service tries again by itself after a fault. */
+/**
+ * Whether the operation could cause an extra change. One attempt executes at most once, unless the service retries
+ * internally after a fault.
+ */
 function maySurplus({ attempts, allowed, isDisturbed }: WrittenUse): boolean {
   return attempts.length > allowed || isDisturbed;
 }
 
-/** First an operation with an attempt that had not ended, then one that was refused, which is the smaller harm. */
+/**
+ * Sorts by likely blame: first operations with an attempt in flight, then refused operations, for which the harm is
+ * smaller.
+ */
 function bySuspicion(step: Span): (one: WrittenUse, other: WrittenUse) => number {
   const rankOf = ({ attempts, allowed }: WrittenUse): number => {
     const isOpen = attempts.some(({ invokedAt, completedAt }) =>

@@ -21,29 +21,36 @@ import { endOfTry } from "../evidence/tries.ts";
 export interface WrittenUse extends ReferenceUse {
   readonly writes: readonly Write[];
   readonly endpoints: readonly string[];
-  /** Every attempt that was not refused asked for what the samples asked for. */
+  /** Every attempt that was not refused equals the sample requests. */
   readonly isPlain: boolean;
-  /** It is one plain operation within the retention of its key, so it must leave one footprint or none. */
+  /**
+   * This is one default operation within its key's retention, so it must make the expected writes once or not at all.
+   */
   readonly isComparable: boolean;
-  /** No other operation has its key, not even as a part of its own, and a search of rows finds that key. */
+  /** The key can be found in rows, and is neither equal to nor part of another operation's key. */
   readonly hasOwnKey: boolean;
-  /** Another payload raced for its key and was not refused. A write that only the key ties may be that payload's. */
+  /**
+   * Another payload raced for the key and was not refused. A write that is attributed only by the key may come from
+   * that payload.
+   */
   readonly hasRival: boolean;
-  /** A fault or a failure may have interrupted it. */
+  /** A fault or a failure may have interrupted the operation. */
   readonly isDisturbed: boolean;
-  /** A dependency failed or declined, so its job may rightly have given up. */
+  /** A dependency failed or declined, so the operation's job may correctly have given up. */
   readonly mayHaveFailed: boolean;
-  /** It was acknowledged, and its declined call took effect in a later try. So it must have the net writes of a sample. */
+  /**
+   * The operation was acknowledged, and its declined call succeeded later. Its net writes must equal those of a sample.
+   */
   readonly isAcceptedAfterDecline: boolean;
-  /** A dependency refused its call, and did not store that refusal. */
+  /** A dependency refused the operation's call, and did not store that refusal. */
   readonly hasUnstoredRefusal: boolean;
-  /** Redis may have lost its keys meanwhile. A write that comes again then only replaces the lost one. */
+  /** Redis may have lost its data during the operation. A repeated write then only replaces the lost one. */
   readonly hasLostRedis: boolean;
-  /** It has no key, and may have been stopped at a call that cannot commit with its writes. */
+  /** The operation has no key, and may have been interrupted at a call that cannot be atomic with its writes. */
   readonly mayBeCutAtCall: boolean;
   /** For each execution that was acknowledged: from the first attempt to the acknowledgement. */
   readonly due: readonly Span[];
-  /** How many executions it may have. 0: it was refused. */
+  /** The allowed number of executions. 0 if the operation was refused. */
   readonly allowed: number;
   /** When each attempt may have written. */
   readonly flights: readonly Span[];
@@ -117,7 +124,7 @@ export function writtenUses(
   });
 }
 
-/** A search of rows finds `abc` in the key `abc:lock` too, so that word names neither operation. */
+/** The words within longer keys. A row search also finds `abc` in the key `abc:lock`, so the key `abc` is ambiguous. */
 function partsOfKeysIn(history: History): ReadonlySet<string> {
   const keys = referenceUses(history).flatMap(({ operations }) => operations.flatMap(({ kinds }) => kinds));
   return new Set(keys.flatMap(({ key }) => key?.split(/[^\w-]+/).filter((word) => word !== key) ?? []));
@@ -133,12 +140,12 @@ function flightOf(history: History, one: Recorded): Span {
   return { from: one.invokedAt, until };
 }
 
-/** It was sent once and nothing went wrong, so it is as good as a sample. */
+/** Whether the operation was sent once without any failure, so that it can serve as a baseline. */
 export function isControl(use: WrittenUse): boolean {
   return use.attempts.length === 1 && use.isComparable && use.hasOwnKey && use.due.length > 0 && !use.isDisturbed;
 }
 
-/** No other operation of its caller had been acknowledged when it began. */
+/** Whether the operation began before any other operation of its user was acknowledged. */
 export function isFirst({ attempts: [first] }: WrittenUse, all: readonly WrittenUse[]): boolean {
   return !all.some(
     ({ attempts: [other], due: [span] }) =>

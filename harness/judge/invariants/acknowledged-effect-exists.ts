@@ -40,7 +40,7 @@ export const acknowledgedEffectExists = {
 
 function missing({ scenario }: History, { use, witnesses, must, tallies }: Entry, tally: Tally): Violation {
   const [noun, place] = [nounOf(tally), placeOf(tally)];
-  // A load adds up the other writes of all its operations, so it does not know those of this one.
+  // A load test sums the other writes over all operations, so they are unknown for this one.
   const others = tally.source === "table" && !isUnderLoad(scenario) ? otherWritesOf(tallies) : [];
   const where = others.length === 0 ? place : `${tally.site}, although it changed ${others.join(" and ")}`;
   return violation(witnesses, {

@@ -20,7 +20,10 @@ export const acknowledgedMessageHasItsEffect = {
   },
 } as const satisfies Invariant;
 
-/** If another endpoint acknowledged the id first, the loss cannot be reproduced without that delivery. */
+/**
+ * Adds the delivery to another endpoint that acknowledged the id first, because the loss cannot be reproduced without
+ * it.
+ */
 function withOtherEndpoint(history: History, lost: Violation): Violation {
   const [first, second] = groupsByKey(history).get(lost.key ?? "") ?? [];
   if (first === undefined || second === undefined || first.endpoint === second.endpoint) return lost;

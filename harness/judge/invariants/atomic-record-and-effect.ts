@@ -30,7 +30,7 @@ export const atomicRecordAndEffect = {
     if (!effects) return notNamed("effects");
     const accused = new Map<KeyGroup, Violation>();
     let checked = 0;
-    // The record of such an operation is written with its job, and the effect later.
+    // Skips asynchronous operations, which write the record with their job and the effect later.
     const hasJob = ({ endpoint }: KeyGroup): boolean => history.run.endpoints[endpoint]?.pending !== undefined;
     const subjects = subjectsOf(history).filter(({ group }) => !hasJob(group));
     if (subjects.length === 0 && history.groups.some(hasJob)) {

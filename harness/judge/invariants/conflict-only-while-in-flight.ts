@@ -71,7 +71,10 @@ function mayHaveMetItself(history: History, { attempts }: KeyUse, conflict: Reco
   return conflict === first && explanationOf(history, conflict, ["fault"]) !== null;
 }
 
-/** The history does not show the new holder. If a call may be open, a process of the target can hold the key for long. */
+/**
+ * How long the key may stay held. The history does not show the new holder. With an unresolved provider call, the
+ * target can hold the key for any time.
+ */
 function holdOf(history: History, holder: RecordedResponse): Span {
   const { invokedAt: from, completedAt } = holder;
   if (endpointOf(history, holder).isDownstream) return { from, until: Infinity };
@@ -88,7 +91,7 @@ function holdOf(history: History, holder: RecordedResponse): Span {
 function executionOf(history: History, use: KeyUse, recorded: Recorded): Span | null {
   const { outcome, invokedAt: from, completedAt } = recorded;
   if (outcome.kind === "refused") return null;
-  // It may have locked the key briefly to compare the payload.
+  // A request that got a mismatch may have locked the key briefly to compare the payload.
   if (isTurnedDown(history, use, recorded)) return { from, until: completedAt };
   const fault = faultReach(history).lastTouching(recorded);
   const isDone = outcome.kind === "responded" && !mayStillHold(outcome.status, fault);
@@ -96,7 +99,7 @@ function executionOf(history: History, use: KeyUse, recorded: Recorded): Span | 
     return { from, until: completedAt };
   const { isDownstream, slowMs } = endpointOf(history, recorded);
   if (isDownstream) return { from, until: Infinity };
-  // It may have been queued during a fault and started afterwards, unless its process was killed.
+  // The attempt may have been queued during a fault and started afterwards, unless its process was killed.
   const beganBefore = Math.min(
     killedAt(history, recorded) ?? Infinity,
     Math.max(completedAt, fault?.until ?? completedAt) + delayMicros(history),
@@ -107,8 +110,8 @@ function executionOf(history: History, use: KeyUse, recorded: Recorded): Span | 
 }
 
 /**
- * After an error it is safe to keep the claim until its lease ends, unless the contract promises something else. A lease
- * that is not documented must end while a client keeps retrying.
+ * Whether a failed attempt may keep the key until its lease ends. That is safe unless the contract promises otherwise.
+ * An undocumented lease must end while a client keeps retrying.
  */
 function mayAwaitItsLease(history: History, { attempts }: KeyUse, failed: Recorded): boolean {
   const { stored, leaseMs } = history.contract;
@@ -122,7 +125,7 @@ function mayStillHold(status: number, fault: Span | null): boolean {
   return GATEWAY_STATUSES.includes(status) || (status >= 500 && fault !== null);
 }
 
-/** It got a mismatch: the key belongs to another request. */
+/** Whether the attempt got a mismatch, because the key belongs to another request. */
 function isTurnedDown(history: History, { standsForOne }: KeyUse, recorded: Recorded): boolean {
   return isMismatch(history.contract, recorded) && !standsForOne && !isRefusedAsInvalid(history, recorded);
 }

@@ -23,7 +23,7 @@ export const duplicatesCauseNoServerError = {
 
   check(history: History) {
     const excuses = excusesOf(history);
-    // `service-recovers` judges these.
+    // The attempts of recovery checks, which `service-recovers` judges.
     const probes = new Set(history.recoveries.flatMap(({ attempts }) => attempts));
     const failed = new Map<string, Recorded[]>();
     let checked = 0;

@@ -42,7 +42,7 @@ export const duplicatesGetAPromisedAnswer = {
   },
 } as const satisfies Invariant;
 
-/** If an endpoint never succeeded, it refuses its requests for a reason other than their keys. */
+/** The endpoints with at least one success. Any other endpoint refuses requests for a reason unrelated to keys. */
 function acknowledgedEndpoints(history: History): ReadonlySet<string> {
   const acknowledged = new Set<string>();
   for (const recorded of history.attempts) {

@@ -1,4 +1,4 @@
-/** Several runs must have the effects of one clean run. */
+/** Several runs of a scheduled operation must have the effects of one fault-free run. */
 import type { History } from "../../model/run/history.ts";
 import type { Invariant } from "../../model/run/invariant.ts";
 import { relatedVerdict } from "../ledger/related-verdict.ts";

@@ -1,4 +1,4 @@
-/** The one rule for a recorded request: its repeats, races, and faults are invisible in the end. */
+/** The rule for a recorded request: repeats, races, and faults must not change the final result. */
 import type { History } from "../../model/run/history.ts";
 import type { Invariant } from "../../model/run/invariant.ts";
 import { relatedVerdict } from "../ledger/related-verdict.ts";

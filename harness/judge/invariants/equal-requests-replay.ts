@@ -33,7 +33,7 @@ export const equalRequestsReplay = {
     const violations: Violation[] = [];
     let checked = 0;
     for (const group of history.groups) {
-      // Attempts of one kind have the same serialization.
+      // A key with only one kind of request has no second serialization to check.
       const owner = group.kinds.length > 1 && hasOrdinaryKey(group) ? ownerOf(history, group) : null;
       if (owner === null) continue;
       const result = judged(history, group, owner);

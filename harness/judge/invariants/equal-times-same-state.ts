@@ -1,4 +1,6 @@
-/** Timestamps are often whole seconds, so two events can have the same. Only the sender then knows which is newer. */
+/**
+ * Timestamps are often whole seconds, so two events can have the same time. Only the sender then knows which is newer.
+ */
 import type { History } from "../../model/run/history.ts";
 import type { Invariant } from "../../model/run/invariant.ts";
 import { relatedVerdict } from "../ledger/related-verdict.ts";

@@ -71,7 +71,7 @@ export const everyKeyResolves = {
         continue;
       }
       const first = firstWaiting(contract, tries);
-      // The last retries of a run come at any time after the client's own.
+      // Finds the client's last retry before it gave up. The run's final retries can come any time later.
       const own = tries.findLast(({ invokedAt }) => invokedAt <= (outlook?.gaveUpAt ?? Infinity)) ?? last;
       const waited = first === null ? 0 : waitedFor(contract, faults, first, outlook === undefined ? last : own);
       const limitMs = limitOf(history, last);
@@ -237,7 +237,7 @@ function neverExpires(history: History, tries: readonly Recorded[], last: Record
   });
 }
 
-/** The claim or the errors prove it, so it does not matter how long the client retried. */
+/** The key's record or the errors prove the block, so it does not matter how long the client retried. */
 function staysBlocked(history: History, outlook: Outlook): Violation {
   const { first, last, fate, claim } = outlook;
   const lastsMs = claim?.expiry?.lastsMs;

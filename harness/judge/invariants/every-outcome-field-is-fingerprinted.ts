@@ -45,7 +45,7 @@ export const everyOutcomeFieldIsFingerprinted = {
     const isUnknown = fingerprint === "undocumented";
     if (mismatch === "undocumented")
       return undocumented(isUnknown ? "the fingerprint" : "the response to a payload mismatch");
-    // `outcome` names the fields that count. Only the fingerprint says which look-alike values are equal.
+    // Skips look-alike values if the fingerprint is undocumented, because only it defines which of them are equal.
     const tries = triesOf(history, mismatch).filter(({ isLookAlike }) => !(isUnknown && isLookAlike));
     if (isUnknown && tries.every(({ judged }) => judged === 0)) return undocumented("the fingerprint");
     const violations = tries.flatMap(({ violation }) => violation ?? []);
@@ -62,11 +62,11 @@ export const everyOutcomeFieldIsFingerprinted = {
 interface Tries {
   /** The start of a message, such as `changing /amount alone`. */
   readonly what: string;
-  /** What to write in the target file if the changed request is never valid. Null: it may be invalid. */
+  /** What to write in the target file if the changed request is never valid. Null if it is allowed to be invalid. */
   readonly advice: string | null;
   readonly isLookAlike: boolean;
   judged: number;
-  /** Neither judged nor refused as invalid: conflicts, failures. */
+  /** The number of attempts that were neither judged nor refused as invalid, such as conflicts and failures. */
   open: number;
   violation: Violation | null;
 }
@@ -76,7 +76,7 @@ type Change = Pick<Tries, "what" | "advice" | "isLookAlike">;
 function triesOf(history: History, mismatch: readonly ResponsePattern[]): readonly Tries[] {
   const byWhat = new Map<string, Tries>();
   for (const group of history.groups) {
-    // Attempts of one kind differ in no field.
+    // A key with only one kind of request has no changed field to check.
     const owner = group.kinds.length > 1 && hasOrdinaryKey(group) ? ownerOf(history, group) : null;
     if (owner === null) continue;
     for (const later of withinRetention(history.contract, group)) {

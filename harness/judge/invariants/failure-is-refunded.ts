@@ -1,4 +1,7 @@
-/** A request may fail by design after its charge, as a booking that is sold out. The customer then gets the money back, once. */
+/**
+ * A request may fail by design after its charge, such as a booking that is sold out. The customer must then get exactly
+ * one refund.
+ */
 import { counted } from "../../core/counted.ts";
 import type { History } from "../../model/run/history.ts";
 import { type Invariant, type Violation, verdictOf, violation, withoutGroundTruth } from "../../model/run/invariant.ts";
@@ -37,7 +40,7 @@ export const failureIsRefunded = {
   },
 } as const satisfies Invariant;
 
-/** Which call counts as the refund, and what a pass leaves open. */
+/** Notes for the report: which call counts as the refund, and what a pass does not prove. */
 export function refundNotes(history: History): readonly string[] {
   const notes = refundAccounts(history).flatMap(({ state, calls, undoing: { charge, undo } }) => {
     const { honoured, ignored } = keyLines(charge.dependency);

@@ -58,7 +58,7 @@ export const noBlindReexecution = {
   },
 } as const satisfies Invariant;
 
-/** A target that may retry after a decline already knows the outcome of the declined call. */
+/** Whether the outcome of the previous call is unknown. A target that may retry after a decline knows that outcome. */
 function isLeftOpen(contract: Contract, before: OutboundCall | undefined): boolean {
   return before !== undefined && (before.result !== "declined" || (keepsDeclines(contract) && !before.isUnstored));
 }

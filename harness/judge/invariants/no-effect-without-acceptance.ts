@@ -24,7 +24,7 @@ export const noEffectWithoutAcceptance = {
       const { use, allowed, rejections, refusal } = entry;
       const { reference } = use;
       if (rejections.length === 0) continue;
-      // `refusal-is-true` reports a valid request that left only a part.
+      // `refusal-is-true` reports a valid request that was refused after a partial effect.
       const proofs = entry.tallies.filter(({ isProof, isMain }) => isProof && (isMain || refusal === null));
       const [ghost, harm] = [proofs.find(({ least }) => least > allowed), refusalHarmOf(entry)];
       if (ghost !== undefined || proofs.some(({ isMain }) => isMain)) checked += 1;

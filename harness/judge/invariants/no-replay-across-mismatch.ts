@@ -53,7 +53,7 @@ export const noReplayAcrossMismatch = {
     let checked = 0;
     let reused: Recorded | undefined;
     for (const group of history.groups) {
-      // Attempts of one kind have one payload.
+      // A key with only one kind of request has no other payload to check.
       if (group.kinds.length < 2 || !hasOrdinaryKey(group)) continue;
       const owner = ownerOf(history, group);
       if (owner === null) continue;

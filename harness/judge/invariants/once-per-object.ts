@@ -1,4 +1,4 @@
-/** Twice must have the effects of once, and "already done" must be true. */
+/** Two requests must have the effects of one, and an "already done" response must be true. */
 import type { History } from "../../model/run/history.ts";
 import type { Invariant } from "../../model/run/invariant.ts";
 import { relatedVerdict } from "../ledger/related-verdict.ts";

@@ -52,7 +52,10 @@ export const oneDownstreamOperation = {
   },
 } as const satisfies Invariant;
 
-/** A run that asks no question must neither fail nor pass for a repeat with the same key. */
+/**
+ * Why the verdict is inconclusive if a call was repeated with an undeclared key and the run asks no question about it.
+ * Otherwise null.
+ */
 function openKey(history: History): string | null {
   if (history.outbound === null || asksAboutKeys(history)) return null;
   const route = ledgerOf(history)
@@ -93,7 +96,7 @@ function severalCharges(entry: Entry): Violation | null {
   });
 }
 
-/** The processor declines a declined key again, so a new try needs a new key. */
+/** Omits calls with a declined key. The processor would decline that key again, so a new try needs a new key. */
 function withoutDeclined(calls: readonly OutboundCall[]): readonly OutboundCall[] {
   const declined = new Set(calls.filter(({ result }) => result === "declined").map(({ key }) => key));
   return calls.filter(({ key }) => key === null || !declined.has(key));

@@ -1,4 +1,7 @@
-/** Only the owner knows what must never be in the database, such as a negative balance or two bookings of one seat. */
+/**
+ * Checks the user-defined `rules`: data that must never be in the database, such as a negative balance or two bookings
+ * of one seat.
+ */
 import type { History, Recorded } from "../../model/run/history.ts";
 import { type Invariant, type Verdict, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
 import { rowsText } from "../../model/run/owner-rules.ts";

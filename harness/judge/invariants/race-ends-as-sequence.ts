@@ -1,4 +1,6 @@
-/** The winners of a race must be able to win one after another, and the losers must leave nothing. */
+/**
+ * The accepted requests of a race must also be acceptable one after another, and the refused ones must have no effect.
+ */
 import type { History } from "../../model/run/history.ts";
 import type { Invariant } from "../../model/run/invariant.ts";
 import { relatedVerdict } from "../ledger/related-verdict.ts";

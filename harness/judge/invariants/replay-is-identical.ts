@@ -89,7 +89,9 @@ function headersToCompare(history: History, first: RecordedResponse, later: Reco
   return headers.filter((header) => !("header" in place && header.toLowerCase() === place.header));
 }
 
-/** Many APIs respond to a retry with the current state of its job. */
+/**
+ * The setting that would allow this difference, because many APIs respond to a retry with the current state of its job.
+ */
 function permitOf(
   history: History,
   first: RecordedResponse,

@@ -22,7 +22,7 @@ export const replayIsMarked = {
       if (owned === null) continue;
       const { owner } = owned;
       const replays = owned.later.filter((later) => isReplay(history, owner, later));
-      // If other attempts overlapped it, the owner's response may be a replay.
+      // If other attempts overlapped the first success, that success may itself be a replay.
       const isFirst = loneFirst(history, group) === owner;
       checked += replays.length + (isFirst ? 1 : 0);
       const unmarked = replays.find((replay) => isMarkedReplay(contract, replay) === false);

@@ -124,7 +124,7 @@ function firstLost(history: History, original: RecordedResponse, late: readonly 
 /** The first response of an operation that used a key after it had been idle for a whole retention. */
 interface LaterOperation {
   readonly response: RecordedResponse;
-  /** It is the operation's first attempt and no other was in flight, so nothing else explains the response. */
+  /** This is the operation's first attempt and no other was in flight, so nothing else explains the response. */
   readonly isAlone: boolean;
 }
 

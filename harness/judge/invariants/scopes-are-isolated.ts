@@ -90,7 +90,7 @@ interface Pair {
   readonly allowed: readonly Allowed[];
   /** The contract says nothing about this dimension, so that only harm is a violation. */
   readonly isSilent: boolean;
-  /** The other group's first attempt, when no attempt but the first group's can explain its response. */
+  /** The other group's first attempt, if only the first group's attempts can have affected its response. */
   readonly lone: Recorded | null;
 }
 
@@ -262,7 +262,10 @@ function signOfReplay(
   return null;
 }
 
-/** Without its marker, an effect is certain to be found only by a query that returns the id of the resource. */
+/**
+ * Whether an effect of this request would be found. Without a marker, that needs a query that returns the resource's
+ * id.
+ */
 function wouldShowEffect(history: History, owner: Recorded): boolean {
   if (!hasSharedText(owner.attempt.payload)) return effectCounter(history) !== null;
   return history.effects.known && hasOwnEffect(history, owner);

@@ -38,7 +38,10 @@ export const serviceRecovers = {
   },
 } as const satisfies Invariant;
 
-/** A final refusal can be a business rule, and an error beside other probes a collision with them. Neither is a proof. */
+/**
+ * The failures that prove a missing recovery. Excludes final refusals, which may be business rules, and errors of
+ * concurrent probes, which may have collided.
+ */
 function proofsAmong(history: History, check: RecoveryCheck, failed: readonly Recorded[]): readonly Recorded[] {
   const together = new Set(check.attempts.slice(0, check.together ?? 0));
   const mayHaveCollided = ({ attempt, outcome }: Recorded) => outcome.kind === "responded" && together.has(attempt.id);

@@ -1,4 +1,6 @@
-/** A ledger can have one row while a stock or a balance changes with every delivery. */
+/**
+ * Checks totals, because a stock or a balance can change with every delivery even if the ledger table has only one row.
+ */
 
 import { counted } from "../../core/counted.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
@@ -43,7 +45,7 @@ export const totalsCountOnce = {
   },
 } as const satisfies Invariant;
 
-/** A table that only follows the main effect is reported with that. */
+/** Ignores a table that is wrong only because the main effect is. The violation of the main effect covers it. */
 function isWrong(tally: Tally, entry: Entry): boolean {
   const main = tally.source === "table" ? effectOf(entry) : undefined;
   if (isTwice(tally, entry)) return tally.least > (main?.least ?? 0);

@@ -1,4 +1,4 @@
-/** Says what is wrong with the calls of an operation to one route. Whether they are too many is for the ledger to say. */
+/** Classifies what is wrong with an operation's calls to one route. The ledger decides whether there are too many. */
 
 import type { History } from "../../model/run/history.ts";
 import type { Violation } from "../../model/run/invariant.ts";
@@ -12,9 +12,11 @@ import { type Entry, ledgerOf } from "./ledger.ts";
 
 export interface CallFinding extends RouteCalls {
   /**
-   * `twice`: more effects than a fault-free operation has. `after-fault`: the same without keys, where a fault explains
-   * it. `changed-key`: a retry had another provider key. `changed-payload`: it had that key with other parameters.
-   * `shared-key`: it had the key of another operation.
+   * - `twice`: more effects than a fault-free operation has.
+   * - `after-fault`: extra effects of a call without keys, which a fault excuses.
+   * - `changed-key`: a retry used another provider key.
+   * - `changed-payload`: a retry used the same provider key with other parameters.
+   * - `shared-key`: the call used the provider key of another operation.
    */
   readonly kind: "twice" | "after-fault" | "changed-key" | "changed-payload" | "shared-key";
   /** The operation's first call that a fault hit, on any route. */
@@ -69,12 +71,15 @@ function kindOf(
   return openKeys(history, calls, all) > allowed ? "changed-key" : null;
 }
 
-/** Its capture or refund took effect, each retry was refused under a new key, and it never succeeded. */
+/**
+ * Whether a capture or refund took effect, but the operation never succeeded because each retry used a new key and was
+ * refused.
+ */
 export function isLockedOut(history: History, { use, calls, effects, unit }: RouteCalls): boolean {
   const last = calls.at(-1);
   return (
     last?.result === "refused" &&
-    // Another call may be a further step of the operation, unless all of those have taken effect.
+    // The refused call may instead be a later step of the operation, unless all expected calls have taken effect.
     (last.isGuarded === true || (effects.length >= unit && last.cut === undefined)) &&
     effects.some(({ key }) => key === null || key !== last.key) &&
     use.operations.length === 1 &&
@@ -82,7 +87,10 @@ export function isLockedOut(history: History, { use, calls, effects, unit }: Rou
   );
 }
 
-/** The client repeated one request, its call took effect, and it never succeeded. */
+/**
+ * Whether the provider refused a retry for its changed payload, although the client repeated one request. The first
+ * call took effect, but the operation never succeeded.
+ */
 function hasChangedPayload(history: History, { use: { operations, attempts }, calls, effects }: RouteCalls): boolean {
   const last = calls.at(-1);
   return (
@@ -95,9 +103,9 @@ function hasChangedPayload(history: History, { use: { operations, attempts }, ca
 }
 
 /**
- * Counts the keys under which the call may have taken effect, as far as the target knew. After a refusal or a decline a
- * new key is needed, and after a read the target may know that the earlier call did nothing. A search shows that only
- * if the calls before it are older than its lag.
+ * Counts the provider keys whose outcome the target did not know. A refusal or a decline resolves a key. So does a
+ * read, which may show that the earlier call did nothing. A search counts only if the earlier calls are older than the
+ * search lag.
  */
 function openKeys({ run }: History, calls: RouteCalls["calls"], all: readonly OutboundCall[]): number {
   const isClosed = ({ result }: OutboundCall): boolean => result === "declined" || result === "refused";

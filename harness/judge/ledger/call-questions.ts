@@ -1,4 +1,4 @@
-/** What the calls to dependencies leave undecided. */
+/** Builds the questions for the user about calls to dependencies. */
 
 import { counted } from "../../core/counted.ts";
 import { grouped } from "../../core/grouped.ts";
@@ -53,7 +53,7 @@ export function callQuestions(history: RunHistory): readonly (Question & { reado
   ];
 }
 
-/** Calls without an operation are a question if they are too many or too few, or if nothing limits a flood of them. */
+/** Asks about unattributed calls if there are too many or too few, or very many without a known limit. */
 function unbalanced(history: RunHistory, untied: readonly UntiedCalls[]): readonly Question[] {
   const found = untied.filter(
     ({ count, may, must, outnumbered }) => count > may || count < must || outnumbered !== null,
@@ -71,7 +71,10 @@ function unbalanced(history: RunHistory, untied: readonly UntiedCalls[]): readon
   });
 }
 
-/** Only the owner knows whether a second mail does harm, or whether a call to an API without a preset moves money. */
+/**
+ * Asks about identical calls within one request. Only the user knows whether a second mail does harm, or whether an
+ * unknown API moves money.
+ */
 function identical(facts: Readonly<Record<string, DependencyFacts>>, environments: readonly Outbound[]): Question[] {
   const sites = environments.flatMap(({ footprints }) => Object.values(footprints).flat());
   const open = sites.filter((site) => hasOpenRepeats(site, facts[site.dependency]));
@@ -89,7 +92,10 @@ function identical(facts: Readonly<Record<string, DependencyFacts>>, environment
   }));
 }
 
-/** No scenario judges the samples. A race that only they have met must not end in a pass. */
+/**
+ * Asks about a duplicate payment that occurred only in a sample request. No scenario judges the samples, and such a
+ * race must not pass.
+ */
 function onlyInSamples(scenarios: readonly History[], environments: readonly Outbound[]): readonly Question[] {
   const sites = environments.flatMap(({ footprints }) => Object.values(footprints).flat());
   const repeated = sites.filter((site) => site.repeats && site.isNamed && movesMoney(site));
@@ -108,7 +114,7 @@ function onlyInSamples(scenarios: readonly History[], environments: readonly Out
     }));
 }
 
-/** `sites` has a route once for each operation that lacks its call. */
+/** Asks about missing calls. `sites` lists a route once for each operation that lacks its call. */
 function skipped(
   sites: readonly (Route & { readonly noun: string })[],
   facts: Readonly<Record<string, DependencyFacts>>,
@@ -150,7 +156,10 @@ function crashChoices(
   return [{ when: "if only a fault may lose it", line: dependencyLine(site.dependency, "atMostOnce: true") }];
 }
 
-/** `tied` has a call for each operation that repeated it, and `untied` one for each route with other repeats. */
+/**
+ * Asks about calls that were repeated with an undeclared key. `tied` has one call per operation, and `untied` has one
+ * per route with unattributed repeats.
+ */
 function resent(tied: readonly OutboundCall[], untied: readonly OutboundCall[]): readonly Question[] {
   const whoAt = (call: OutboundCall): string => {
     const count = tied.filter((one) => siteOf(one) === siteOf(call)).length;

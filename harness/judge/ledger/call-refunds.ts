@@ -21,8 +21,9 @@ import { oncePerHistory } from "../evidence/once.ts";
 import { isServerError } from "../evidence/responses/responses.ts";
 
 /**
- * `unavoidable`: a fault hid the outcome of a call without a key, so the service had to guess. `unfinished`: the operation
- * or the wait for it has not ended. `untied`: a refund without a tie may be the missing one.
+ * - `unavoidable`: a fault hid the outcome of a call without a key, so the service had to guess.
+ * - `unfinished`: the operation, or the wait for its refund, has not ended.
+ * - `untied`: an unattributed call may be the missing one.
  */
 export type RefundState = "even" | "never" | "twice" | "unavoidable" | "unfinished" | "untied";
 
@@ -30,7 +31,7 @@ export interface RefundAccount extends Balance {
   readonly operation: OperationRecord;
   readonly undoing: Undoing;
   readonly state: RefundState;
-  /** All its calls, in order. */
+  /** All calls of the operation, in order. */
   readonly calls: readonly OutboundCall[];
 }
 
@@ -88,7 +89,7 @@ function stateOf(history: History, account: Omit<RefundAccount, "state">): Refun
     : "unfinished";
 }
 
-/** Redis may have lost the job of its refund. A loss after the refund was overdue excuses nothing. */
+/** Whether Redis may have lost the refund's job. A data loss after the refund was overdue is no excuse. */
 export function mayBeEvicted(history: History, { operation, calls }: Omit<RefundAccount, "state">): boolean {
   const { attempts, lastAt } = operation;
   if (!mayHaveLostJob(history, attempts)) return false;
@@ -97,7 +98,7 @@ export function mayBeEvicted(history: History, { operation, calls }: Omit<Refund
   return faultsNear(history, attempts).some(({ fault, from }) => STORE_LOSSES.includes(fault) && from <= dueAt);
 }
 
-/** Each call that is too many follows one whose response a fault took away, or repeats a key that may be honoured. */
+/** Whether every extra call follows a response that a fault lost, or reuses a key that the provider may honour. */
 function isRepeatUnavoidable({ run }: History, calls: readonly OutboundCall[], allowed: number): boolean {
   const facts = run.dependencies?.[calls[0]?.dependency ?? ""];
   if (facts === undefined || facts.honoursKeys) return false;
@@ -105,7 +106,7 @@ function isRepeatUnavoidable({ run }: History, calls: readonly OutboundCall[], a
   return !facts.atMostOnce && calls.filter(({ cut }) => cut !== "after").length <= allowed;
 }
 
-/** Its client has learned the outcome, or has got only errors until it gave up. */
+/** Whether the client has learned the outcome, or got only errors until it gave up. */
 function hasEnded(history: History, attempts: readonly Recorded[]): boolean {
   const isLastWord = (one: Recorded): boolean => {
     const job = jobOf(history, one);

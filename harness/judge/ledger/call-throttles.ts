@@ -1,4 +1,4 @@
-/** Finds operations that failed for good, although their provider had only told the service to wait. */
+/** Finds operations that failed permanently, although the provider had only told the service to retry later. */
 import type { History, Recorded } from "../../model/run/history.ts";
 import { type Violation, violation } from "../../model/run/invariant.ts";
 import { type OutboundCall, PROVIDER_RETRY_AFTER_S, siteOf } from "../../model/run/outbound.ts";
@@ -15,7 +15,10 @@ import { hasResponse, isConflict, isSuccess, name, type RecordedResponse } from 
 import { weighed } from "./harm.ts";
 
 export interface FinalThrottle {
-  /** `refusal`: the client got a final refusal. `stored`: each retry got the same error. `job`: its job gave up at once. */
+  /**
+   * `refusal`: the client got a final refusal. `stored`: each retry got the same error. `job`: the job gave up without
+   * a retry.
+   */
   readonly how: "refusal" | "stored" | "job";
   readonly use: ReferenceUse;
   readonly call: OutboundCall;
@@ -80,7 +83,10 @@ function hasStatus(one: Recorded, status: number): boolean {
   return hasResponse(one) && one.outcome.status === status;
 }
 
-/** A conflict lasts as long as a lease, and a contract may promise to store a server error. */
+/**
+ * Whether this error should have ended by now. Excludes conflicts, which last for a lease, and server errors that the
+ * contract stores.
+ */
 function mustNotLast({ contract }: History, last: RecordedResponse): boolean {
   const { status } = last.outcome;
   if (isConflict(contract, last)) return false;
@@ -88,7 +94,10 @@ function mustNotLast({ contract }: History, last: RecordedResponse): boolean {
   return status === 429 || (status >= 400 && !USUAL_CONFLICTS.includes(status));
 }
 
-/** The provider's wait, or the longer one that the service has asked of its client. A date may be far away. */
+/**
+ * The longer of the provider's and the service's `Retry-After`. A date counts as infinite, because it may be far in the
+ * future.
+ */
 function waitOf({ outcome }: RecordedResponse): Micros {
   const seconds = Number(outcome.headers["retry-after"] ?? 0);
   return Math.max(PROVIDER_RETRY_AFTER_S, Number.isNaN(seconds) ? Infinity : seconds) * 1_000_000;

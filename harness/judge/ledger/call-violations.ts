@@ -44,7 +44,7 @@ function wrongAmounts(entry: Entry): readonly Violation[] {
   });
 }
 
-/** If two operations share a marker, the later one is harmed. */
+/** If two operations share a marker, lists the later one first, because it suffers the harm. */
 function witnessesOf({ kind, use }: CallFinding): readonly Recorded[] {
   return kind === "shared-key" ? use.operations.toReversed().flatMap(({ attempts }) => attempts) : use.attempts;
 }

@@ -8,7 +8,7 @@ import { isServerError, name } from "../evidence/responses/responses.ts";
 
 export function claimQuestions({ scenarios, run }: RunHistory): readonly Question[] {
   const all = scenarios.flatMap((history) => [...outlooksIn(history).values()]);
-  // A key became free when its claim got older, so the claims in that table have a lease.
+  // The tables in which backdating a record freed its key, which proves that their records have a lease.
   const leased = scenarios.flatMap((history) =>
     [...(history.blockedKeys?.values() ?? [])].flatMap(({ operation, claim, agedMs }) =>
       agedMs === undefined || outlooksIn(history).has(operation) ? [] : (claim?.table ?? []),
@@ -18,7 +18,7 @@ export function claimQuestions({ scenarios, run }: RunHistory): readonly Questio
     ({ fate, claim, agedMs }) => fate === "open" && (agedMs !== undefined || !leased.includes(claim?.table ?? "")),
   );
   const [example] = open;
-  // Another key has shown the answer.
+  // Asks nothing if the user has answered, or if another key is already proved to be blocked.
   if (example === undefined || run?.hasNoLease || all.some(({ fate }) => fate === "blocked")) return [];
   const unseen = example.claim?.expiry === undefined ? "" : ", but the code may free it earlier";
   return [

@@ -1,6 +1,6 @@
 /**
- * What the processor and the dependencies count of an operation. The main call stands for the operation. Any other route
- * has a tally only where it differs from one fault-free execution, or where it contradicts a refusal.
+ * Counts an operation's executions from its calls to the processor and to dependencies. The main call represents the
+ * operation. Other routes are counted only if they differ from one fault-free execution, or contradict a refusal.
  */
 import { grouped } from "../../core/grouped.ts";
 import type { History } from "../../model/run/history.ts";
@@ -63,7 +63,7 @@ function mainCall(history: History, use: ReferenceUse): readonly Tally[] {
   const askers = acknowledgementsByReference(history).get(reference)?.witnesses ?? attempts;
   const isRequired = askers.every((one) => endpointOf(history, one).isDownstream);
   if (!isCertain(history, use, count) || (!isRequired && count === 0)) return [];
-  // A fault-free operation may make its main call several times, so its route counts the repeats.
+  // A fault-free operation may make its main call several times, so `repeats` counts the extra calls per route.
   const hasMainCall = attempts.some((one) => endpointOf(history, one).mainCall !== undefined);
   const range = { least: hasMainCall ? Math.min(count, requests) : count, most: isRequired ? count : Infinity };
   const other = hasMainCall ? mainWritesOf(history, reference).find((call) => !movesMoney(call)) : undefined;
@@ -79,12 +79,15 @@ function despiteRefusal(history: History, use: ReferenceUse): readonly Tally[] {
   });
 }
 
-/** False if a call without a tie may be its charge or its refund, or if it has no charge and needs none. */
+/**
+ * Whether the count of main calls is reliable. False if an unattributed call may be the charge or its refund, or if an
+ * optional charge is absent.
+ */
 function isCertain(history: History, { reference, attempts }: ReferenceUse, count: number): boolean {
   if (history.outbound === null) return true;
   if (nearUntiedCalls(history).has(reference)) return false;
   const calls = dependencyCallsOf(history, reference);
-  // What an unknown API does is not known: an unusual call may take the main one back, or report a decline.
+  // With an unknown API, an unusual call may undo the main call or report a decline.
   const mayBeUndone = calls.some(
     (call) => call.result === "declined" || (call.result === "executed" && usualSiteOf(history, call) === undefined),
   );
@@ -103,7 +106,7 @@ function repeats(history: History, route: RouteCalls): readonly Tally[] {
   return [{ ...PART, site: siteOf(calls[0]), least: Math.ceil(effects.length / unit), isProof }];
 }
 
-/** The money of one execution, in multiples of what the samples of this caller moved. */
+/** Compares the amount of one execution with this user's sample requests, and counts it as a multiple of theirs. */
 function amount(history: History, { use, site, effects, unit, total: usual }: RouteCalls): readonly Tally[] {
   if (site === undefined || usual === undefined || effects.length !== unit) return [];
   const found = totalOfCalls(effects);
@@ -119,7 +122,7 @@ function shareOf(found: Total, usual: Total): number {
   return found.currency === usual.currency ? found.sum / usual.sum : 0;
 }
 
-/** A success after a replay names the effect of another operation. */
+/** Reports successes that follow a replay under a shared provider key. They refer to another operation's effect. */
 function borrowed(history: History, route: RouteCalls): readonly Tally[] {
   const call = sharedCallOf(history, route);
   if (call?.result !== "replayed") return [];

@@ -1,9 +1,12 @@
-/** What the `effects` query counted while the holder of a key was paused. A second effect may be gone in the end. */
+/**
+ * Counts the effects that the query showed while a key's holder was paused. A duplicate may be gone by the end of the
+ * run.
+ */
 import type { History } from "../../model/run/history.ts";
 import type { Tally } from "../../model/run/tally.ts";
 import { readingOf, takeoversOf } from "../evidence/keys/takeover.ts";
 
-/** With their markers. The last reading shows a single effect as well. */
+/** Returns pairs of marker and count. Lists only duplicates, because the final reading also shows a single effect. */
 export function fromPauses(history: History): readonly (readonly [string, Tally])[] {
   return takeoversOf(history).flatMap((takeover) =>
     [...new Set(takeover.group.kinds.map(({ reference }) => reference))].flatMap((reference) => {

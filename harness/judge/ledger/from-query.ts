@@ -1,4 +1,4 @@
-/** What the `effects` query counts of an operation. */
+/** Counts an operation's executions from the `effects` query. */
 import { parseJson, valueAt } from "../../core/json.ts";
 import type { Effect } from "../../model/run/event.ts";
 import type { History } from "../../model/run/history.ts";
@@ -9,7 +9,7 @@ import { endpointOf, isSuccess } from "../evidence/responses/responses.ts";
 
 export function fromQuery(history: History, use: ReferenceUse): readonly Tally[] {
   if (!history.effects.known) {
-    // A part of a list proves only what is too much. Responses may still show a duplicate that it lacks.
+    // An incomplete list can prove only duplicates. If it shows none, responses may still reveal one.
     const least = history.effects.atLeast?.get(use.reference)?.length ?? 0;
     return least > 1 ? [{ source: "query", site: "effects", least, most: Infinity, isProof: true, isMain: true }] : [];
   }
@@ -25,7 +25,7 @@ export function fromQuery(history: History, use: ReferenceUse): readonly Tally[]
   return [{ source: "query", site: "effects", ...count, ...(unstored.length > 0 && { unstored }) }];
 }
 
-/** Work after the response writes what the queries read. */
+/** Whether the rows that the queries read are written after the response. */
 export function isQueryLate(history: History, { reference, attempts: [first] }: ReferenceUse): boolean {
   const isLate = first !== undefined && endpointOf(history, first).isEffectLate === true;
   return isLate || (history.footprints?.lateQueries?.has(reference) ?? false);

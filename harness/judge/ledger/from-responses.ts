@@ -1,11 +1,14 @@
-/** What the responses count of an operation. They can only accuse, and ground truth decides where there is any. */
+/**
+ * Counts an operation's executions from its responses. They can prove only duplicates, and observed effects take
+ * priority.
+ */
 import type { History } from "../../model/run/history.ts";
 import type { Tally } from "../../model/run/tally.ts";
 import { excerpt } from "../../model/target/operation.ts";
 import { groupsWithOwnKey } from "../evidence/keys/key-group.ts";
 import { severalResults } from "../evidence/responses/result-ids.ts";
 
-/** With their markers. `counted`: what the other sources count of each marker. */
+/** Returns pairs of marker and count. `counted` has the counts of the other sources, by marker. */
 export function fromResponses(
   history: History,
   counted: ReadonlyMap<string, readonly Tally[]>,

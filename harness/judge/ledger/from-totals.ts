@@ -1,4 +1,4 @@
-/** What the `totals` query counts of an operation, by comparison with one plain request. */
+/** Counts an operation's executions from the `totals` query, by comparison with one sample request. */
 
 import type { PlainTotals } from "../../model/run/event.ts";
 import type { History } from "../../model/run/history.ts";
@@ -16,7 +16,8 @@ export function fromTotals(history: History, use: ReferenceUse): readonly Tally[
   const { attempts } = use;
   const { endpoint = "", payload } = attempts[0]?.attempt ?? {};
   const row = payload?.kind === "original" ? payload.row : undefined;
-  // Where even a plain request has no total, it may have come too late to be read.
+  // Skips columns in which even the sample request has no total, because that may have been written too late to be
+  // read.
   return Object.entries(plainTotalsOf(history, use) ?? {})
     .map(([site, expected]) => ({
       site,
@@ -26,13 +27,13 @@ export function fromTotals(history: History, use: ReferenceUse): readonly Tally[
     .map(({ site, expected, isKnown }) => {
       const found = columns[site] ?? "";
       const count = isSameTotal(found, expected) ? 1 : isNothing(found) ? 0 : use.requests + 1;
-      // Without a retry or a fault, another total shows that the query is wrong.
+      // Without a retry or a fault, a different total means that the query is wrong.
       const isTouched = attempts.some((one) => faultReach(history).lastTouching(one) !== null);
       const isProof =
         count === 1 ||
         (attempts.length > 1 && (isKnown || count === 0)) ||
         (count === 0 && (isTouched || attempts.some((one) => isRejected(history, one)))) ||
-        // The service, or a library in it, has repeated the write by itself.
+        // A doubled total after a fault means that the service, or one of its libraries, retried the write internally.
         (isTouched && isKnown && isSameTotal(found, String(2 * Number(expected))));
       const amounts = { what: site, expected, found: found || "none" };
       return {

@@ -1,25 +1,28 @@
-/** The one place that decides harm. Its evidence is what a client was told, with counts, a difference of states, or a finding. */
+/**
+ * The only place that decides harm. It compares what a client was told with effect counts, a state difference, or a
+ * finding.
+ */
 import type { Tally } from "../../model/run/tally.ts";
 import type { ViolationKind } from "../../model/run/violation-kind.ts";
 import type { Harm } from "../../model/target/harm.ts";
 
 /**
- * What a well-behaved client believes in the end. `open`: it never learned the outcome. A `refusal` is final and meets a
- * valid request. After a `rejection`, the request may be at fault.
+ * What a well-behaved client believes at the end. `open`: it never learned the outcome. `refusal`: a valid request was
+ * finally refused. `rejection`: a request that may be invalid was refused.
  */
 export type Told = "success" | "success-and-refusal" | "refusal" | "refusal-after-failure" | "rejection" | "open";
 
 export interface Account {
   readonly told: Told;
-  /** How many executions were acknowledged, and how many distinct requests there were. */
+  /** `must` is the number of acknowledged executions. `may` is the number of distinct requests. */
   readonly must: number;
   readonly may: number;
-  /** Beside a refusal: how many executions other requests with this marker explain. */
+  /** If a request was refused: the number of executions that other requests with this marker explain. */
   readonly accepted: number;
   readonly tallies: readonly Tally[];
 }
 
-/** The worst first. A refusal can be untrue beside a second effect. */
+/** Returns the harms, worst first. A false refusal and a duplicate effect can occur together. */
 export function harmsOf(account: Account): readonly Harm[] {
   const proofs = account.tallies.filter(({ isProof }) => isProof);
   const harms: Harm[] = [];
@@ -52,10 +55,13 @@ export function isLost({ most, unstored }: Tally, { must }: Account): boolean {
   return most < must || (unstored !== undefined && must > 0);
 }
 
-/** How a state compares with that of a clean sequence. `lacking` includes another value. `awaited`: a job may still mend it. */
+/**
+ * How a state compares with its baseline. `lacking` includes a different value. `awaited` means that a job may still
+ * repair it.
+ */
 export type Comparison = "equal" | "surplus" | "lacking" | "awaited";
 
-/** The executions that each comparison proves and allows. The clean sequence is one. */
+/** The minimum and maximum number of executions for each comparison result. The baseline counts as one. */
 export const WEIGHTS: Readonly<Record<Comparison, Pick<Tally, "least" | "most">>> = {
   equal: { least: 1, most: 1 },
   surplus: { least: 2, most: 2 },
@@ -74,8 +80,8 @@ const HARMFUL: readonly (readonly [Harm, readonly ViolationKind[]])[] = [
 ];
 
 /**
- * The kind of a violation with its harm, if it has one. `retriesFail`: they end in an error, and are not told to wait.
- * `lacksEffect`: the ledger misses an effect of the operation.
+ * Adds the harm, if any, to a kind of violation. `retriesFail` means that retries get an error instead of "in
+ * progress". `lacksEffect` means that an effect of the operation is missing.
  */
 export function weighed(kind: ViolationKind, { retriesFail = false, lacksEffect = false } = {}) {
   const [usual] = HARMFUL.find(([, kinds]) => kinds.includes(kind)) ?? [];

@@ -13,7 +13,7 @@ export interface Counted {
   readonly tallies: readonly Tally[];
 }
 
-/** Work that may still come allows any count. `all`: the operations of the scenario. */
+/** Removes the upper bound from the counts of work that may still happen. `all` are the scenario's operations. */
 export function withLateWork(
   history: History,
   counted: Counted,
@@ -22,14 +22,14 @@ export function withLateWork(
   const { use, must, tallies } = counted;
   const [first] = use.attempts;
   if (first === undefined || !tallies.some(({ most }) => most < must)) return { tallies };
-  // A job may have no status until its end. So one that is gone may still wait in its queue.
+  // A job may have no status until it ends, so a job that the service does not know may still be queued.
   const isGone = use.attempts.some((one) => hasVanished(history, one));
   const mayFollow = ({ source }: Tally): boolean => isGone && source === "table";
   const { hasQueue, pending } = endpointOf(history, first);
-  // Only what the request has left somewhere can bring work back.
+  // Work can resume only if the request has stored something, such as a job or a row.
   if (!hasQueue && !tallies.some(({ isLate, source, least }) => !isLate && source !== "call" && least > 0))
     return { tallies };
-  // A job that says it is done cannot come back.
+  // Excludes the main effect of a job that reports itself as done, because that job will not run again.
   const missing = tallies.filter(
     (one) => one.most < must && (mayFollow(one) || (one.isLate && !(pending && one.isMain))),
   );

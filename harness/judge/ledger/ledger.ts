@@ -23,15 +23,18 @@ export interface Entry extends Account {
   readonly use: ReferenceUse;
   /** The first acknowledgement of each execution. */
   readonly witnesses: readonly Recorded[];
-  /** Also if the target may have taken it for another request under its key. */
+  /** Also true if the target may have treated the request as a duplicate of another with its key. */
   readonly isAcknowledged: boolean;
-  /** The final rejection of each of its operations that was rejected, and how many executions the others may have. */
+  /**
+   * The final rejection of each rejected operation with this marker. `allowed` is the maximum number of executions of
+   * the others.
+   */
   readonly rejections: readonly Recorded[];
   readonly allowed: number;
-  /** Null: it is not a valid request that got a final refusal. */
+  /** Set if a valid request got a final refusal. */
   readonly refusal: Refusal | null;
   readonly harms: readonly Harm[];
-  /** Why work after the response is missing, and not called lost. */
+  /** Why missing background work is not reported as lost. */
   readonly awaited: WorkDoubt | undefined;
 }
 
@@ -78,7 +81,7 @@ export const ledgerOf = oncePerHistory((history): readonly Entry[] => {
       tallies,
     } as const;
     const isAcknowledged = acknowledged.has(use.reference);
-    // With a spread, V8 gives each entry a shape of its own, and all that reads them gets slow.
+    // Avoids a spread, with which V8 gives each entry its own hidden class and slows down all readers.
     return Object.assign(account, {
       use,
       witnesses,
@@ -101,7 +104,9 @@ function talliesOf(history: History, use: ReferenceUse, isRemembered: boolean): 
   ];
 }
 
-/** Requests that the target may take for one have their effect under any of their markers. */
+/**
+ * Sums the maximum counts over requests that the target may treat as one. Their effect can have any of their markers.
+ */
 function shared(
   { outbound }: History,
   own: readonly Tally[],
@@ -109,7 +114,7 @@ function shared(
   counted: ReadonlyMap<string, readonly Tally[]>,
 ): readonly Tally[] {
   return own.map((tally) => {
-    // The processor knows the marker of every charge, so a marker without its tally has none.
+    // The processor knows the marker of every charge, so a marker without a count has no charge.
     const otherwise = tally.source === "call" && outbound === null ? 0 : Infinity;
     const mostOf = (reference: string): number =>
       counted.get(reference)?.find(({ source, site }) => source === tally.source && site === tally.site)?.most ??
@@ -124,7 +129,7 @@ export function entryOf(history: History, reference: string): Entry | undefined 
 
 const entriesByMarker = oncePerHistory((history) => new Map(ledgerOf(history).map((one) => [one.use.reference, one])));
 
-/** The proof that counts the operation's effect in the database as a whole. */
+/** The reliable count of the operation's main effect in the database. */
 export function effectOf({ tallies }: Account): Tally | undefined {
   return tallies.find(({ isMain, isProof, source }) => isMain && isProof && source !== "call");
 }

@@ -1,4 +1,7 @@
-/** The lines that put `${operation}` into a request, for calls that name no operation. No other line makes them countable. */
+/**
+ * Suggests lines that put `${operation}` into a request. That is the only way to count calls that do not identify their
+ * operation.
+ */
 import { parseJson, stepsOf } from "../../core/json.ts";
 import { bodyFields, type Fields } from "../../model/client/request-fields.ts";
 import type { Question } from "../../model/run/footprint.ts";
@@ -7,7 +10,10 @@ import { type Route, siteOf } from "../../model/run/outbound.ts";
 import { MARKED_TEXT_CHARACTERS_MAX, MARKER_CHOICES_MAX } from "../../model/run/tolerances.ts";
 import type { Attempt } from "../../model/target/operation.ts";
 
-/** One choice for each free text that is the same in all requests. Only the owner knows which of them the call has. */
+/**
+ * Returns one choice per free-text field that is equal in all requests. Only the user knows which field reaches the
+ * call.
+ */
 export function markerChoices({ run, scenarios }: RunHistory, route: Route): Question["choices"] {
   if (run === null || run.isReceiver || run.isRelated) return [];
   const all = Object.keys(run.endpoints);
@@ -31,7 +37,7 @@ function isFreeText(value: unknown): value is string {
   return typeof value === "string" && /\p{L} /u.test(value) && value.length <= MARKED_TEXT_CHARACTERS_MAX;
 }
 
-/** Of the plain requests of two operations. */
+/** The default request bodies of two operations. */
 function twoBodies(scenarios: readonly History[], endpoint: string): readonly Fields[] {
   const bodies = new Map<string, Fields>();
   const isPlain = (attempt: Attempt): boolean => attempt.endpoint === endpoint && attempt.payload.kind === "original";

@@ -1,4 +1,7 @@
-/** A frozen request keeps its locks. That violates a documented lease. Without a lease, the report gives advice. */
+/**
+ * Detects a paused request that keeps its locks for too long. That violates a documented lease. Without a lease, the
+ * report gives advice.
+ */
 import { isFreeze } from "../../model/run/fault-nature.ts";
 import type { FaultWindow, History, Recorded } from "../../model/run/history.ts";
 import { type Violation, violation } from "../../model/run/invariant.ts";
@@ -38,7 +41,7 @@ export function outlastedLeases(history: History): Violation[] {
 /** The text names no scenario, so that a report shows it once. */
 export function lockAdvice(history: History): readonly string[] {
   if (history.contract.leaseMs !== "undocumented") return [];
-  // Retries are meant to wait for the lock on their own key.
+  // Ignores locks that block only retries of the same key, which are meant to wait.
   const lock = longLocks(history, 0).find((one) => one.holder === null || hasBlockedOthers(history, one.freeze));
   if (lock === undefined) return [];
   const advice =
@@ -51,7 +54,7 @@ export function lockAdvice(history: History): readonly string[] {
   return [`when Idemproof paused a request in the middle of its work, ${advice}${check}`];
 }
 
-/** More operations waited at one moment than sessions held locks. */
+/** Whether unrelated operations were blocked: at some moment, more operations waited than sessions held locks. */
 function hasBlockedOthers({ attempts }: History, { replica, blocks = [] }: FaultWindow): boolean {
   return blocks.some(({ from, until }) => {
     const at = (from + until) / 2;
@@ -65,7 +68,7 @@ function hasBlockedOthers({ attempts }: History, { replica, blocks = [] }: Fault
   });
 }
 
-/** A holder has the name of its database. */
+/** The timeout setting to suggest. `holder` contains the name of the database. */
 function settingFor(holder: string): string {
   if (holder.includes("postgres")) return " (`idle_in_transaction_session_timeout`)";
   return /mysql|mariadb/.test(holder) ? " (`wait_timeout`)" : "";
@@ -78,7 +81,10 @@ function longLocks(history: History, leaseMs: number): readonly LongLock[] {
   });
 }
 
-/** Each holder is measured alone: frozen transactions that queue for one row get it, and lose it, one after another. */
+/**
+ * The locks that a store reported. Each holder is measured separately, because paused transactions that queue for one
+ * row hold it in turn.
+ */
 function reportedLocks(history: History, freeze: FaultWindow): readonly LongLock[] {
   const retries = retriesDuring(history, freeze);
   return (freeze.blocks ?? []).flatMap(({ holder, from, until }) => {
@@ -95,8 +101,8 @@ function reportedLocks(history: History, freeze: FaultWindow): readonly LongLock
 }
 
 /**
- * A retry that still waited after the lease and timed out, if its operation got no final response during the freeze. A paused
- * process cannot renew a lease; a process with one hanging request can.
+ * Infers locks from retries that timed out, if their operation got no final response during the pause. Applies only to
+ * a paused process, because a process with one hanging request can still renew its lease.
  */
 function shownLocks(history: History, freeze: FaultWindow): readonly LongLock[] {
   const retries = freeze.fault === "pause-replica" ? retriesDuring(history, freeze) : [];

@@ -1,4 +1,4 @@
-/** What stays undecided: harm that the ledger would find if a write without proof were an effect. */
+/** Raises questions about unclear writes that would be harm if they were effects. */
 
 import { counted } from "../../core/counted.ts";
 import { grouped } from "../../core/grouped.ts";
@@ -28,7 +28,7 @@ export interface Doubt {
 
 const DEEDS: Readonly<Partial<Record<Harm, string>>> = { twice: "was written again in", lost: "lacks the write of" };
 
-/** With the harm that a table proves, because that needs no question. */
+/** Also returns the harms that a table proves, so that questions about them can be dropped. */
 export function doubtsIn(history: History): readonly Doubt[] {
   if (history.footprints === undefined) return [];
   return ledgerOf(history).flatMap((entry) =>
@@ -53,7 +53,7 @@ function harmsAt(entry: Entry, isProof: boolean): readonly Pick<Doubt, "tally" |
   });
 }
 
-/** Adds the doubts of all scenarios to what the samples leave open, as one question for each table or column. */
+/** Merges the doubts of all scenarios with the questions from the samples, giving one question per table or column. */
 export function withQuestions(history: RunHistory, doubts: readonly Doubt[]): RunHistory {
   const { watchedTables } = history;
   const rules = rulesIn(history);
@@ -116,7 +116,7 @@ export function undecidedReasons(history: RunHistory): readonly string[] {
   const routes = [
     ...new Set(groups.flatMap((group) => journeys?.repeatQuestions(group) ?? []).map(({ name }) => name)),
   ];
-  // These need an answer in every file.
+  // Questions about repeats need an answer, regardless of `tables.undecided`.
   const ofRoutes =
     routes.length > 0 ? [`a repeat runs again on ${routes.join(", ")}: answer \`once\` or \`allowed\``] : [];
   const names = warnings.flatMap(({ name, isAboutProvider }) => (isAboutProvider || routes.includes(name) ? [] : name));
@@ -128,13 +128,13 @@ export function undecidedReasons(history: RunHistory): readonly string[] {
     ofFailures && `Idemproof cannot tell whether what it found on ${ofFailures} is a defect`,
   ].flatMap((text) => (text ? `${text}: answer each question with one of its lines` : []));
   if (run?.undecided === undefined) {
-    // Otherwise the name of a table could turn a failure of a journey into exit code 0.
+    // A journey's questions prevent a pass by default. Otherwise a table's name could turn a failure into exit code 0.
     const isAsked = groups.some(({ facts }) => !facts.acceptsQuestions);
     return [...ofRoutes, ...(isAsked ? ofTables : []), ...unread, ...blindSpots.filter((one) => one === WATCH_LOST)];
   }
   const hasQuery = run.books.effects || run.books.totals;
   const hasCalls = Object.values(run.endpoints).every(({ isDownstream, mainCall }) => isDownstream || mainCall);
-  // A run that ended early may not have read its tables, and has that as its reason.
+  // A run that ended early may not have read its tables. The early end is already reported as the reason.
   const hasEndedEarly = run.groupKinds?.every(isKeyless) ? history.ending !== "done" : history.ending === "interrupted";
   const isBlind = !hasEndedEarly && footprints.length === 0 && blindSpots.length === 0 && !hasQuery && !hasCalls;
   const store = unwatchedStoreReason(gaps);
@@ -144,7 +144,7 @@ export function undecidedReasons(history: RunHistory): readonly string[] {
   return [
     ...ofRoutes,
     ...ofTables,
-    // No line of the target file answers a question about the processor.
+    // Skips questions about the processor, which no line of the target file can answer.
     ...callQuestions(history).flatMap(({ name, message }) => (name.endsWith(PROCESSOR) ? [] : message)),
     ...claimQuestions(history).map(
       () => "Idemproof cannot tell whether blocked keys become free: answer the question with one of its lines",

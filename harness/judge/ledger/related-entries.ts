@@ -20,7 +20,7 @@ export interface RelatedEntry extends Account {
   readonly awaited: "no-limit" | undefined;
 }
 
-/** One execution is what the clean trials leave behind. */
+/** The expected result: exactly the effects of the baseline, which count as one execution. */
 export const ONCE: Account = { told: "success", must: 1, may: 1, accepted: 0, tallies: [] };
 
 export const relatedEntriesOf = oncePerHistory((history: History): readonly RelatedEntry[] => {
@@ -32,7 +32,7 @@ export const relatedEntriesOf = oncePerHistory((history: History): readonly Rela
       if (use === undefined || tallies === undefined) return [];
       const told = journeys && isRouteGroup(group) ? journeys.told(group, trial as RouteTrial) : "success";
       const must = Number(told !== "refusal-after-failure");
-      // Equal timestamps leave the order open, so no state is harm.
+      // With equal timestamps the order is undefined, so no final state counts as harm.
       const account = { ...ONCE, told, must, ...(trial.kind === "equal-times" && { must: 0, may: Infinity }), tallies };
       const awaited = tallies.some(({ most }) => most === Infinity) ? "no-limit" : undefined;
       return { ...account, use, group, trial, awaited, harms: harmsOf(account) };
@@ -41,15 +41,15 @@ export const relatedEntriesOf = oncePerHistory((history: History): readonly Rela
 });
 
 export interface OldState {
-  /** The member that came after a newer one. */
+  /** The event that arrived after a newer one. */
   readonly late: string;
-  /** The clean trial that ends with it. */
+  /** The baseline that ends with the `late` event. */
   readonly older: RelatedTrial;
-  /** The newer members had changed the value. Otherwise they may have been dropped. */
+  /** True if the newer events had changed the value first. Otherwise they may have been dropped. */
   readonly wentBack: boolean;
 }
 
-/** Has this measure the value that a member which came late leaves in the declared order? */
+/** Detects a stale value: the one that a late event produces in the declared order. */
 export function oldStateOf({ group, trial }: RelatedEntry, site: string): OldState | undefined {
   if (group.kind !== "inOrder") return undefined;
   const { members, trials } = storyOf(group, trial.story);
@@ -68,7 +68,9 @@ export function oldStateOf({ group, trial }: RelatedEntry, site: string): OldSta
   return undefined;
 }
 
-/** Does the trial differ from its clean sequence where the violation does, or leave that open? It need not be proved. */
+/**
+ * Whether the trial differs, or may differ, from its baseline at the same place as the violation. No proof is required.
+ */
 export function differsAt({ tallies }: RelatedEntry, violation: Pick<Violation, "expected" | "measure">): boolean {
   const { what } = violation.measure ?? olderMeasure(violation.expected);
   return tallies.some(({ amounts, most }) => most === Infinity || amounts?.what === what);

@@ -13,7 +13,7 @@ import { ONCE, oldStateOf, type RelatedEntry, relatedEntriesOf } from "./related
 const OTHERS_NAMED_MAX = 3;
 const REFUSED_BY_BODY = ". If one of these responses is a refusal, describe it in `refused` of its operation";
 
-/** `hasEqualTimes`: it judges only the trials with equal timestamps, and otherwise all others. */
+/** With `hasEqualTimes`, judges only the trials with equal timestamps. Without it, judges all other trials. */
 export function relatedVerdict(history: History, kind: GroupKind, hasEqualTimes = false): Verdict {
   if (!history.related?.some((group) => group.kind === kind))
     return { result: "skip", excused: true, kind: "no-such-group", reason: `no group with \`${kind}\` was run` };
@@ -39,7 +39,7 @@ function accuse(history: History, entry: RelatedEntry): Violation | null {
     return proof ? { ...violation(use.attempts, proof), key: null } : null;
   }
   const isWrong = (tally: Tally): boolean => tally.isProof && (harm === "twice" ? isTwice : isLost)(tally, ONCE);
-  // A state says more than a count, unless something was made twice. The user's own sources come first.
+  // Ranks what to report: a state before a count, except for duplicates, and then the user's own sources before tables.
   const rankOf = ({ site, source }: Tally): number => {
     const isTelling =
       harm === "twice"
@@ -58,7 +58,7 @@ function accuse(history: History, entry: RelatedEntry): Violation | null {
     ? `. related.${group.name}.winners allows ${group.winners}${trial.kind === "clean" ? REFUSED_BY_BODY : ""}`
     : "";
   const refused = Object.entries(trial.refused).map(([member, last]) => `. ${member} got only ${last}`);
-  // To ignore a whole table would hide the rows that the group is about.
+  // Does not suggest ignoring a whole table, which would hide the rows that the group tests.
   const hidesTable = group.measures[worst.site]?.kind === "count" && worst.permit?.startsWith("tables.ignore");
   return {
     ...violation(use.attempts, {

@@ -22,7 +22,7 @@ export function severalPayloads(history: History): readonly SeveralPayloads[] {
   return subjectsOf(history).flatMap(({ group, references }) => {
     if (references.length < 2 || !isRemembered(contract, group)) return [];
     const executed = references.filter((reference) => countOf(reference) > 0);
-    // The entry of each marker shows several effects of a single payload.
+    // Counts each payload once. The marker's own ledger entry reports several effects of one payload.
     const count = { least: executed.length, most: executed.length, isProof: true, isMain: true };
     const tallies = [{ source: "query", site: "effects", ...count }] as const;
     return {

@@ -1,4 +1,4 @@
-/** Finds the final refusals of valid operations. Whether they are true is for the ledger to say. */
+/** Finds the final refusals of valid operations. The ledger decides whether they are correct. */
 import type { History, Recorded } from "../../model/run/history.ts";
 import { isFinal } from "../../model/run/retry-policy.ts";
 import { jobOf } from "../evidence/effects/jobs.ts";
@@ -26,8 +26,8 @@ const FORBIDDEN = 403;
 const USED_UP = /quota|limit|funds|balance|credits?\b|stock|too.many/i;
 
 /**
- * `use` is valid. A sender of messages delivers again after any refusal, so none is final for a receiver. A repeat without
- * a key may be refused.
+ * `use` must be a valid operation. Skips receivers, because a sender delivers again after any refusal. Also skips
+ * keyless operations, whose repeat may be refused.
  */
 export function finalRefusalOf(history: History, use: ReferenceUse): Refusal | null {
   if (history.run.isReceiver || use.attempts.some((one) => ownContractOf(history, one))) return null;
@@ -35,7 +35,10 @@ export function finalRefusalOf(history: History, use: ReferenceUse): Refusal | n
   return success === null ? refusedInTheEnd(history, use) : refusedBeside(history, use, success);
 }
 
-/** A refusal that came before the successful attempt was sent may have been true at its time. */
+/**
+ * Finds a refusal that contradicts a success. Ignores refusals before the successful attempt was sent, which may have
+ * been correct then.
+ */
 function refusedBeside(history: History, use: ReferenceUse, success: RecordedResponse): Refusal | null {
   const refusal = use.attempts.find(
     (one): one is RecordedResponse =>

@@ -1,6 +1,7 @@
 /**
- * What a total should be when a load varies the amounts. A plain request has shown it for the first row. For other rows it
- * stays the same, or moves with one number of the row. The operations that were sent once show which.
+ * Computes the expected total when a load test varies the amounts. A sample request gives the total for the first data
+ * row. For other rows, the total is constant or linear in one of the row's numbers. The operations that were sent once
+ * show which.
  */
 
 import { grouped } from "../../core/grouped.ts";
@@ -16,7 +17,7 @@ export interface VariedTotal {
   readonly isKnown: boolean;
 }
 
-/** The total moves by `slope` for each unit of this number of the row. */
+/** The total changes by `slope` per unit of the row's amount at the index `number`. */
 interface Rule {
   readonly number: number;
   readonly slope: number;
@@ -41,7 +42,7 @@ export function isSameTotal(one: string, other: string): boolean {
   return one !== "" && other !== "" && Math.abs(first - second) <= Math.abs(first) * TOTAL_TOLERANCE;
 }
 
-/** By endpoint and by column. */
+/** The rule for each endpoint and column. */
 const rulesOf = oncePerHistory((history): ReadonlyMap<string, ReadonlyMap<string, Rule | null>> => {
   const acknowledged = history.operations.filter(({ attempts }) => attempts.some((one) => isSuccess(history, one)));
   const byEndpoint = grouped(acknowledged, ({ attempts }) => attempts[0]?.attempt.endpoint ?? "");
@@ -62,7 +63,7 @@ function pointsOf({ totals }: History, operations: readonly OperationRecord[], c
   });
 }
 
-/** Of the rules that explain every operation that was sent once, the one that explains most of all. */
+/** Among the rules that fit every operation that was sent once, picks the one that fits the most operations overall. */
 function ruleOf(plain: string, points: readonly Point[]): Rule | null {
   const rules = (points[0]?.row.first ?? []).flatMap((first, number): Rule[] => {
     const other = points.find(({ row, isSentOnce }) => isSentOnce && row.amounts[number] !== first);

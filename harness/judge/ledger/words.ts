@@ -1,9 +1,9 @@
-/** The tallies of the ledger in words. */
+/** Describes the ledger's counts for messages. */
 
 import { counted } from "../../core/counted.ts";
 import type { Tally } from "../../model/run/tally.ts";
 
-/** The site of the tally of an operation's main call. */
+/** The `site` under which an operation's main call is counted. */
 export const CHARGES = "charges";
 
 export function nounOf({ source, site }: Tally): string {
@@ -22,7 +22,7 @@ export function foundText(tally: Tally): string {
   return amounts === undefined || isMain ? counted(least, nounOf(tally)) : `${amounts.what}: ${amounts.found}`;
 }
 
-/** Where an operation that lacks its main write has written as a clean request does. */
+/** For an operation that lacks its main write: the other tables and columns that it wrote correctly. */
 export function otherWritesOf(tallies: readonly Tally[]): readonly string[] {
   if (!tallies.some(({ source, isMain, most }) => source === "table" && isMain && most === 0)) return [];
   return tallies.flatMap(({ source, site, least, isLate }) =>
@@ -30,7 +30,7 @@ export function otherWritesOf(tallies: readonly Tally[]): readonly string[] {
   );
 }
 
-/** Empty if the change names its operation. */
+/** Explains that a change was attributed by time. Empty if the change identifies its operation. */
 export function windowText({ window, site, source }: Tally): string {
   if (window === undefined) return "";
   const among =

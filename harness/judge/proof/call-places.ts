@@ -18,7 +18,7 @@ import { type CallVictim, withPlantedCalls } from "./planted-calls.ts";
 interface Candidate extends CallVictim {
   readonly operation: string;
   readonly calls: readonly OutboundCall[];
-  /** The routes at which a call without a tie may be its own. */
+  /** The routes at which an unattributed call may belong to this operation. */
   readonly untied: readonly string[];
 }
 
@@ -36,7 +36,7 @@ export function callPlaces(recorded: RunHistory): readonly Place[] {
       sites.filter(({ count }) => count > 0),
       siteOf,
     );
-    // The record does not tell a route in `safe` from one that the preset knows to be safe.
+    // The history does not distinguish a route listed in `safe` from one that the preset knows to be safe.
     const safe = calls.filter(({ result, route }) => result === "read" && !/^(GET|HEAD|OPTIONS) /.test(route));
     return [
       ...[...written.values()].map(([site]) => placeOf(recorded, operation, site, own)),
@@ -56,7 +56,7 @@ function placeOf(recorded: RunHistory, operation: string, site: CallSite, candid
   const victims = hasNoTies ? [...tied, ...untied] : tied;
   const isOptional = site.isRequired === false;
   const markers = hasNoTies ? markerChoices(recorded, site) : [];
-  // A call that is due is required already. If its loss would pass, only a marker helps.
+  // Does not suggest `required` for a call that is already required. Only a marker can make its loss visible.
   const needed = markers.length > 0 && site.due !== undefined ? [] : neededChoices(site);
   return {
     operation,

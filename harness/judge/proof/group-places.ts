@@ -25,7 +25,7 @@ export function groupPlaces(recorded: RunHistory): readonly Place[] {
       const sites = evidenceOf(group).flatMap((evidence) => evidence.changed.map((measure) => ({ evidence, measure })));
       const places = sites.flatMap(({ evidence, measure }): Place | [] => {
         const unit = unitOf(evidence, measure);
-        // A response is no write.
+        // A response is not a write, so no defect is planted there.
         if (unit === 0 || measure.source === "response") return [];
         const trials = (isKeyless(group.kind) ? keylessVictims : victimsOf)(evidence, measure);
         const items = itemsOf(evidence, measure);
@@ -55,7 +55,7 @@ export function groupPlaces(recorded: RunHistory): readonly Place[] {
           },
         };
       });
-      // The first story that writes at a place proves it.
+      // If several flows write to a place, the first one is used.
       return [...grouped(places, ({ name }) => name).values()].map(([first]) => first);
     }),
   );
@@ -65,7 +65,10 @@ function gainOf(measure: Measure, trial: RelatedTrial): number {
   return minus(measure.valueIn(trial), measure.inOrder[0]);
 }
 
-/** What one message adds. 0: it is no place, such as a state, or a column that is only written with its row. */
+/**
+ * What one message adds. Returns 0 if no defect can be planted, as for a state, or a column that is only written with
+ * its row.
+ */
 function unitOf(evidence: GroupEvidence, measure: Measure): number {
   if (measure.isDoneBySetup && measure.kind !== "value") return minus(measure.inOrder[0], 0);
   const { group, members } = evidence;
@@ -76,7 +79,10 @@ function unitOf(evidence: GroupEvidence, measure: Measure): number {
   return measure.has("envelope") && rows ? 0 : (steps.at(-1) ?? 0);
 }
 
-/** The trials that got all members, and ended like the declared order. In some, another order may explain a defect. */
+/**
+ * The trials that received all messages and ended like the declared order. Excludes those in which another order could
+ * explain a defect.
+ */
 function victimsOf(evidence: GroupEvidence, measure: Measure): readonly RelatedTrial[] {
   const { group, members } = evidence;
   const due = evidence.clean(members);
@@ -110,7 +116,7 @@ function excusesOf(evidence: GroupEvidence, measure: Measure, [trial]: readonly 
   return isOptional ? { missing: "only some members write it, and another may come first" } : {};
 }
 
-/** A wrong amount of rows is in their column with an amount. */
+/** Copies the group with the defect. For a row count, a wrong amount is planted in the rows' amount column. */
 function planted(
   group: RelatedGroup,
   evidence: GroupEvidence,

@@ -1,4 +1,4 @@
-/** Joins the proofs of shards. A place is only as proved as in the weakest shard that tried it. */
+/** Merges the self-checks of shards. Each place gets the weakest result among the shards that tried it. */
 import { grouped } from "../../core/grouped.ts";
 import type { ControlResult, PlaceProof } from "../../model/run/proof.ts";
 

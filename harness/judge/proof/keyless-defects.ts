@@ -1,4 +1,7 @@
-/** What a planted defect is for an action without a key: one click, one item of a run, or one winner, twice or not at all. */
+/**
+ * Defines the planted defects for actions without a key: one click, one item of a scheduled run, or one race winner
+ * takes effect twice or not at all.
+ */
 
 import { type RelatedTrial, winnersOf } from "../../model/run/related.ts";
 import { ITEMS_MIN } from "../../model/run/tolerances.ts";
@@ -8,8 +11,8 @@ import { rightEnds } from "../trials/related/related-sequences.ts";
 import type { Place } from "./place.ts";
 
 /**
- * The trials that wrote here, and ended right. If every repeat differs, the run asks about the place. Then any trial will
- * do but the plain repeat, which a missing write would make right.
+ * The trials that wrote here and ended correctly. If every repeat differs, the run asks about this place. Then all
+ * trials qualify except the sequential repeat, which a missing write would make correct.
  */
 export function keylessVictims(evidence: GroupEvidence, measure: Measure): readonly RelatedTrial[] {
   const writers = evidence.trials.filter(
@@ -21,13 +24,16 @@ export function keylessVictims(evidence: GroupEvidence, measure: Measure): reado
   return right.some(({ fault }) => fault === undefined) ? right : writers.filter(({ kind }) => kind !== "repeat");
 }
 
-/** What the click, one item, or one winner of a trial adds. `writer`: the winner is one that writes there. */
+/** The amount that one click, item, or race winner of a trial adds. The winner must be one that writes to `writer`. */
 export function shareIn(evidence: GroupEvidence, measure: Measure, trial: RelatedTrial, writer = measure): number {
   const alone = actorOf(evidence, writer, trial);
   return alone === undefined ? 0 : minus(measure.valueIn(alone), measure.inOrder[0]) / itemsOf(evidence, writer);
 }
 
-/** How many items share what a run writes here. 1: it is no scheduled run, or it writes that once for all items. */
+/**
+ * The number of items that contribute to a scheduled run's write. 1 for other groups, or if the run writes once for all
+ * items.
+ */
 export function itemsOf(evidence: GroupEvidence, measure: Measure): number {
   const { kind, measures } = evidence.group;
   if (kind !== "scheduled") return 1;
@@ -39,7 +45,9 @@ export function itemsOf(evidence: GroupEvidence, measure: Measure): number {
   return Number.isInteger(step) && step % items !== 0 && (measure.kind === "count" || !measure.hasAmount) ? 1 : items;
 }
 
-/** The columns of a trial that has `copies` more of its rows or calls. A second row says what the first one says. */
+/**
+ * The column values after adding `copies` copies of a trial's rows or calls. Each copy has the values of the original.
+ */
 export function copiedColumns(evidence: GroupEvidence, rows: Measure, trial: RelatedTrial, copies: number) {
   const alone = actorOf(evidence, rows, trial);
   const added = copies * shareIn(evidence, rows, trial);
@@ -54,7 +62,10 @@ export function copiedColumns(evidence: GroupEvidence, rows: Measure, trial: Rel
   });
 }
 
-/** What a fault may do to a correct service. It never repeats an amount, and only the file can let it lose one. */
+/**
+ * The defects that a fault can cause in a correct service. An amount is never repeated, and may be lost only if the
+ * target file allows it.
+ */
 export function excusesAfter({ fault }: RelatedTrial, measure: Measure): Place["excuses"] {
   const excuse = "a call without a key cannot commit with a write";
   if (fault === undefined || measure.has("keyed")) return {};
@@ -64,7 +75,7 @@ export function excusesAfter({ fault }: RelatedTrial, measure: Measure): Place["
   return fault.besideCall === undefined ? {} : { missing: excuse };
 }
 
-/** The clean trial of the action, or of a winner that writes here. */
+/** The baseline of the action, or of a race winner that writes here. */
 function actorOf(evidence: GroupEvidence, measure: Measure, trial: RelatedTrial): RelatedTrial | undefined {
   const actors = evidence.alone(evidence.kind === "race" ? winnersOf(trial) : evidence.members);
   return actors.findLast((one) => measure.sizeIn(one) !== 0);

@@ -1,4 +1,4 @@
-/** A place of a run's record into which defects can be planted. */
+/** A table, column, query, or route in a run's history at which the self-check can plant defects. */
 import type { Question } from "../../model/run/footprint.ts";
 import type { RunHistory } from "../../model/run/history.ts";
 import type { PlaceProof } from "../../model/run/proof.ts";
@@ -6,38 +6,40 @@ import { WRONG_AMOUNT_FACTOR } from "../../model/run/tolerances.ts";
 
 export type Defect = "second" | "missing" | "wrong-amount";
 
-/** An acknowledged operation, or a trial of a group, that has the usual write. */
+/** An acknowledged operation, or a group's trial, that has the normal write and can receive a defect. */
 export interface Victim {
-  /** Its index in the scenarios of the run. */
+  /** The index of the victim's scenario in the run. */
   readonly scenario: number;
   readonly reference: string;
-  /** It had several attempts or messages. */
+  /** The victim had several attempts or messages. */
   readonly isRetried: boolean;
-  /** A fault or a failure may have interrupted it. */
+  /** A fault or a failure may have interrupted the victim. */
   readonly isDisturbed: boolean;
-  /** Only for a trial with a fault: its words, and the defects that this fault may cause in a correct service. */
+  /** For a trial with a fault: its description, and the defects that the fault may cause in a correct service. */
   readonly fault?: { readonly words: string; readonly excuses: Place["excuses"] };
 }
 
 export interface Place extends Pick<PlaceProof, "operation" | "name" | "amount"> {
-  /** Why the target file or the evidence allows a defect here. A name is never a reason. */
+  /** Why the target file or the evidence allows a defect here. A table's name alone never does. */
   readonly excuses: Readonly<Partial<Record<Defect, string>>>;
-  /** The lines that answer the question if a defect passes here. */
+  /** The lines of the target file to suggest if a defect goes unnoticed here. */
   readonly choices: Question["choices"];
   /** What else would let a run notice a defect here. */
   readonly advice?: string;
   readonly victims: readonly Victim[];
-  /** Its writes name no operation, so a defect may show in any scenario of the victim's environment. */
+  /** The writes do not identify their operation, so a defect may show in any scenario of the victim's environment. */
   readonly isShared?: boolean;
-  /** Its writes are booked by their time. A defect mostly shows in the victim's scenario, and else in a later one. */
+  /**
+   * The writes are attributed by time. A defect usually shows in the victim's scenario, and otherwise in a later one.
+   */
   readonly isBookedByTime?: boolean;
-  /** What the policy of its route alone makes of the defect. That saves judging all other routes again. */
+  /** Predicts the verdict from this route's policy alone, which avoids judging all other routes again. */
   foresee?(defect: Defect, victims: readonly Victim[]): "fails" | "asks" | undefined;
-  /** A copy of the record in which each victim has the defect. Null: there is no such defect here. */
+  /** Returns a copy of the history in which each victim has the defect, or null if the defect does not apply here. */
   plant(defect: Defect, victims: readonly Victim[]): RunHistory | null;
 }
 
-/** Finds the places of one source. `recorded` is the run as it was read, and `tallied` has its footprints too. */
+/** Finds the places of one source. `recorded` is the raw history, and `tallied` is the result of `withFootprints`. */
 export type PlaceFinder = (recorded: RunHistory, tallied: RunHistory) => readonly Place[];
 
 /** What each defect multiplies an effect by. */

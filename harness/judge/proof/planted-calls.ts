@@ -1,4 +1,4 @@
-/** Copies the record of a run with a call too many, a call too few, or a call of another amount. */
+/** Copies the history of a run with an extra call, a missing call, or a call with a wrong amount. */
 
 import type { History, RunHistory } from "../../model/run/history.ts";
 import { type OutboundCall, siteOf } from "../../model/run/outbound.ts";
@@ -12,7 +12,7 @@ export interface CallVictim extends Victim {
   readonly beganAt: Micros;
 }
 
-/** What stands in the place of each changed call. */
+/** Maps each changed call to its replacements. */
 type Changes = Map<OutboundCall, readonly OutboundCall[]>;
 
 /** Null: no victim has a call to `site` that can take the defect. */
@@ -36,7 +36,7 @@ export function withPlantedCalls(
     if (!planted) continue;
     changes.set(call, planted);
     stages.add(history.scenario.stage);
-    // A call that never came has no replays.
+    // Removes the replays of a removed call too.
     const isReplay = (one: OutboundCall): boolean =>
       one.result === "replayed" && siteOf(one) === site && one.key === call.key;
     if (defect === "missing") for (const one of own.filter(isReplay)) changes.set(one, []);

@@ -50,7 +50,10 @@ function doubled(write: Write): Write {
   };
 }
 
-/** The first transaction at this place after the operation began stands for its own. That of a timer has another amount. */
+/**
+ * Plants the defect in the first unattributed transaction after the operation began. Prefers the usual amount, to skip
+ * a timer's transactions.
+ */
 function withUntiedDefect(all: readonly Untied[], site: Measure, defect: Defect, use: WrittenUse): readonly Untied[] {
   const from = use.due[0]?.from ?? Infinity;
   const here = all.flatMap((entry) => {
@@ -65,7 +68,7 @@ function withUntiedDefect(all: readonly Untied[], site: Measure, defect: Defect,
   }
   if (first === undefined) return all;
   const { entry, write, span } = first;
-  // A merged change of a sum can hold the steps of several operations, and the defect is that of one.
+  // A merged change of a sum can cover several operations, so the defect changes only one operation's amount.
   const step = entry.isMerged && write.kind === "sum" ? site.unit : null;
   if (defect === "second") return [...all, { writes: [{ ...write, net: step ?? write.net }], spans: [span] }];
   const writes =

@@ -1,4 +1,4 @@
-/** Plants a defect into the record of a judged run, and judges the scenarios of its victims again. */
+/** Plants a defect into the history of a judged run, and judges the affected scenarios again. */
 
 import type { RunHistory } from "../../model/run/history.ts";
 import type { Reaction } from "../../model/run/proof.ts";
@@ -15,17 +15,17 @@ import type { ScenarioVerdict } from "../scenario-verdict.ts";
 import type { Defect, Place, Victim } from "./place.ts";
 import { placesOf } from "./places.ts";
 
-/** `allowed`: the judge found it, and the target file lets it pass. */
+/** `allowed`: the judge found the defect, but the target file permits it. */
 export type Outcome = Reaction | "allowed";
 
-/** That of a run, or that of a load. */
+/** The interface that the planters of runs and of load tests share. */
 export type AnyPlanter = Pick<Planter, "places" | "outcomeOf">;
 
 export class Planter {
   readonly places: readonly Place[];
   readonly #judgement: Judgement;
   readonly #memory = new Memory();
-  /** The foreseen outcomes that the whole judge has confirmed once, with their defects. */
+  /** The pairs of defect and predicted outcome that the full judge has confirmed once. */
   readonly #confirmed = new Set<string>();
 
   constructor(recorded: RunHistory, judgement: Judgement) {
@@ -45,7 +45,7 @@ export class Planter {
     return outcome === "passes" && place.isBookedByTime ? this.#outcomeIn(tallied, place, victims, true) : outcome;
   }
 
-  /** `isWide`: it judges all scenarios of the victims' environments. */
+  /** With `isWide`, judges all scenarios of the victims' environments. */
   #outcomeIn(tallied: RunHistory, place: Place, victims: readonly Victim[], isWide: boolean): Outcome {
     const stageAt = (index: number) => tallied.scenarios[index]?.scenario.stage;
     const isHit = (_: unknown, index: number): boolean =>
@@ -75,7 +75,7 @@ export class Planter {
   }
 }
 
-/** The report names each of these, with the line that would make it fail. */
+/** Counts the warnings about calls. The report lists each with the setting that would make it a failure. */
 function callWarningsIn({ history }: ScenarioVerdict): number {
   const missing = [...missingCalls(history), ...missingLateCalls(history)].filter(({ absence }) => absence !== "lost");
   return missing.length + callFindings(history).findings.filter(({ kind }) => kind === "after-fault").length;

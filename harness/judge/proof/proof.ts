@@ -1,4 +1,7 @@
-/** A tick needs a control: before a run passes, it plants a second and a missing write at each place, and judges again. */
+/**
+ * The self-check: before a run passes, it plants a duplicate and a missing write at each place in its history, and
+ * verifies that the judge notices them.
+ */
 
 import type { Question } from "../../model/run/footprint.ts";
 import type { RunHistory } from "../../model/run/history.ts";
@@ -10,7 +13,7 @@ import { type AnyPlanter, Planter } from "./planter.ts";
 
 type Control = "second" | "missing";
 
-/** `recorded`: what `judgement` was made from. A failure needs no proof. */
+/** `recorded` is the history behind `judgement`. A failed run needs no self-check. */
 export function withProof(recorded: RunHistory, judgement: Judgement): Judgement {
   const { result, history } = judgement;
   if (result === "fail" || history.ending !== "done") return judgement;
@@ -55,13 +58,13 @@ function rowOf(planter: AnyPlanter, place: Place, recorded: RunHistory): PlacePr
 }
 
 /**
- * A second write comes with a retry. A missing one is hardest to tell from the service's own choice if nothing else went
- * wrong. A small scenario is judged sooner.
+ * Chooses the operation that gets the defect. A duplicate goes into a retried one. A missing write goes into an
+ * undisturbed one, where it is hardest to detect. Small scenarios are preferred for speed.
  */
 function victimFor(control: Control, victims: readonly Victim[], { scenarios }: RunHistory): Victim | undefined {
   const costOf = ({ isDisturbed, isRetried, scenario }: Victim): number => {
     const { attemptCount = 0, otherFaults = [] } = scenarios[scenario] ?? {};
-    // The fault of another scenario can meet its job.
+    // A fault of another scenario can hit the operation's background job.
     const risk = 4 * Number(isDisturbed) + 2 * Number(control === "missing" && otherFaults.length > 0);
     return (risk + Number(isRetried !== (control === "second"))) * PROOF_ATTEMPTS_MAX + attemptCount;
   };

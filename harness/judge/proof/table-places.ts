@@ -44,7 +44,10 @@ function isOrdinary(use: WrittenUse): boolean {
   return isComparable && hasOwnKey && !hasLostRedis && !isAcceptedAfterDecline && due.length === 1 && allowed === 1;
 }
 
-/** A query stands for its tables, and a table that is no effect for its columns. A rare write has its question. */
+/**
+ * Whether the self-check lists this write. It omits tables that a query covers, columns of tables that are not effects,
+ * and rare writes, which raise a question.
+ */
 function isShown(part: Part, { parts, main }: Footprint, hasQuery: boolean): boolean {
   if (part.role === "query") return part === main && !hasQuery;
   if (part.isOptional) return part.isCounted;
@@ -79,7 +82,10 @@ function placeOf(recorded: RunHistory, rules: TableRules, operation: string, par
   };
 }
 
-/** A fault has left its row in another state, as that of a retried job. A copy of such a row may record a failed try. */
+/**
+ * Excuses a duplicate if a fault left the row in an unusual state, as for a retried job. A copy of such a row may
+ * record a failed try.
+ */
 function victimAt(part: Part, { victim, use }: Sent): Victim {
   if (!use.isDisturbed || unusualRowsOf(part, writeOf(part, use.writes)) === 0) return victim;
   return { ...victim, fault: { words: "a row in another state", excuses: { second: "it may record a failed try" } } };

@@ -2,9 +2,12 @@
 import type { History, RunHistory } from "../../model/run/history.ts";
 import { withFootprints } from "../footprints/footprints.ts";
 
-/** Gives the trials their tallies. They are too few to show what an operation writes, so the run's scenarios help. */
+/**
+ * Adds the write counts to the trials. The expected writes are also learned from the run's scenarios, because the
+ * trials are too few.
+ */
 export function withTrialFootprints(run: RunHistory, trials: RunHistory): RunHistory {
-  // A group has its own clean trials.
+  // A group of related messages has its own baselines.
   if (run.run?.isRelated) return withFootprints(trials);
   if (trials.tables === undefined) return trials;
   const tables = new Map([...(run.tables ?? []), ...trials.tables]);

@@ -1,6 +1,7 @@
 /**
- * Analyses the waits of a client. With jitter, a single chain of retries says nothing. So the runner repeats chains
- * until these functions have a result, and the judge calls them again.
+ * Analyses how long a client waits between retries. A chain is the sequence of attempts of one operation. With jitter,
+ * one chain proves nothing, so the runner repeats chains until these functions have a result. The judge calls the same
+ * functions.
  */
 
 import { grouped } from "../../core/grouped.ts";
@@ -9,24 +10,27 @@ import type { ResponseFault } from "./response-fault.ts";
 
 /** The waits between the attempts of one operation, in milliseconds. */
 export type Waits = readonly number[];
-/** `open`: more chains are needed. `unseen`: the client retries too rarely to show it. */
+/**
+ * Whether the waits show a property, such as jitter. `open`: more chains are needed. `unseen`: the client retries too
+ * rarely to show the property.
+ */
 export type Sign = "present" | "absent" | "open" | "unseen";
 
 export const CHAINS_MIN = 5;
 export const CHAINS_MAX = 60;
-/** After this many chains, the best guess about jitter counts. */
+/** After this many retry chains, the jitter test accepts its best estimate. */
 const JITTER_CHAINS_MAX = 12;
-/** The smallest growth over a chain that the test must not overlook, as a share of the early wait. */
+/** The smallest growth of the waits that the test must detect, as a fraction of the early wait. */
 const GROWTH_MIN = 0.2;
 /** A machine is busy if work takes this many times as long as on a free core. */
 const BUSY_SLOWDOWN = 2;
 /** On a busy machine, a program may need this long to load code. */
 const BUSY_LOADING_MS = 300;
-/** Equal waits are measured this far apart. */
+/** Measurements of two equal waits can differ by this much. */
 const NOISE_MS = 2.5;
-/** A busy machine rarely moves most waits this far apart. */
+/** Even on a busy machine, measurements of equal waits rarely differ by more than this. */
 const BUSY_NOISE_MS = 10;
-/** A new connection and a request take less than this, without any wait. */
+/** A retry within this time counts as immediate. The time covers a new connection and a request. */
 const AT_ONCE_MS = 25;
 
 /** For each round and route: the requests that got the fault, and the retry after the last of them. */
@@ -37,7 +41,7 @@ export function chainsOf(rounds: readonly Round[], fault: ResponseFault): readon
       const last = failed.at(-1);
       if (last === undefined) return [];
       const later = sent.slice(sent.indexOf(last) + 1);
-      // Under another key it may be the next operation, after the client gave up.
+      // Requires the same key. A request with another key may be the next operation, after the client gave up.
       return [[...failed, ...later.filter(({ key }) => key && key === last.key).slice(0, 1)]];
     }),
   );
@@ -47,7 +51,7 @@ export function waitsOf(chain: readonly ClientRequest[]): Waits {
   return chain.slice(1).map(({ arrivedAt }, index) => (arrivedAt - (chain[index]?.answeredAt ?? 0)) / 1000);
 }
 
-/** On a busy machine, the work of a client around its wait takes tens of milliseconds, and never the same time. */
+/** Whether the machine lacked CPU. The client's own work then adds tens of milliseconds of noise to each wait. */
 export function wasBusy(rounds: readonly Round[]): boolean {
   return mean(rounds.map(({ end }) => end?.slowdown ?? 1)) > BUSY_SLOWDOWN;
 }
@@ -57,7 +61,7 @@ export function growthIn(all: readonly Waits[], isBusy = false): Sign {
   const chains = all.filter(({ length }) => length >= 2);
   if (chains.length === 0) return "unseen";
   if (chains.length < CHAINS_MIN) return "open";
-  // The first wait also contains the time in which a program loads its code for errors.
+  // Also compares with the second wait, because the first includes the time to load the client's error handling code.
   const hasThree = chains.every(({ length }) => length >= 3);
   const signs = (hasThree ? [0, 1] : [0]).map((early) => growthFrom(early, chains));
   if (signs.includes("present")) return "present";
@@ -74,7 +78,7 @@ function growthFrom(early: number, chains: readonly Waits[]): Sign {
   const margin = (3 + 16 / (chains.length - 1)) * error;
   const isLast = chains.length >= CHAINS_MAX;
   if (gain > wait / 10 + NOISE_MS && gain > (isLast ? 3 * error : margin)) return "present";
-  // Waits that scatter widely can only rule out that they double.
+  // If the waits vary widely, the test can only rule out that they double.
   if (isLast) return gain < 2 * error + NOISE_MS && gain + margin < wait + NOISE_MS ? "absent" : "open";
   return gain + margin < wait * GROWTH_MIN + NOISE_MS ? "absent" : "open";
 }
@@ -85,7 +89,7 @@ export function jitterIn(all: readonly Waits[], isBusy = false): Sign {
   if (chains.length === 0) return "unseen";
   if (chains.length < CHAINS_MIN) return "open";
   const columns = columnsOf(chains).filter(({ length }) => 2 * length > chains.length);
-  // The first wait is the least exact.
+  // Ignores the first wait if possible, because its measurement is the least exact.
   const spreads = (columns.length > 1 ? columns.slice(1) : columns).map(spreadOf);
   if (
     spreads.some(
@@ -99,7 +103,10 @@ export function jitterIn(all: readonly Waits[], isBusy = false): Sign {
   return isBusy ? "open" : "present";
 }
 
-/** Does the client wait after a cut connection? One repeat at once is ignored: HTTP libraries do that themselves. */
+/**
+ * Whether the client waits after a lost connection. Ignores the first retry, which HTTP libraries send immediately by
+ * themselves.
+ */
 export function pauseIn(all: readonly Waits[]): Sign {
   const chains = all.map((waits) => waits.slice(1)).filter(({ length }) => length > 0);
   if (chains.length === 0) return "unseen";
@@ -118,13 +125,13 @@ function columnsOf(chains: readonly Waits[]): readonly Waits[] {
   return Array.from({ length }, (_, index) => chains.flatMap((waits) => waits[index] ?? []));
 }
 
-/** Quartiles of the distances between any two waits. A few late timers do not move the lower one. */
+/** The quartiles of the differences between all pairs of waits. A few late timers do not affect the lower quartile. */
 function spreadOf(waits: Waits): { low: number; high: number; noise: number } {
   const distances = waits.flatMap((one, index) => waits.slice(0, index).map((other) => Math.abs(one - other)));
   distances.sort((one, other) => one - other);
   const at = (share: number): number => distances[Math.floor(share * distances.length)] ?? 0;
   const wait = mean(waits);
-  // Short waits have a small jitter, and Linux may end a long wait a thousandth late.
+  // The noise limit grows with the wait: short waits have little jitter, and Linux timers may fire 0.1 % late.
   return { low: at(0.25), high: at(0.75), noise: Math.min(NOISE_MS, 0.5 + wait / 100) + wait / 1000 };
 }
 

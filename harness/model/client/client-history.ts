@@ -16,7 +16,7 @@ export interface ClientScenarioFacts {
   readonly id: string;
   readonly title: string;
   readonly requirement: string;
-  /** Why it is not run. */
+  /** Why the scenario was skipped. */
   readonly skipped?: string;
 }
 
@@ -24,7 +24,7 @@ export interface ClientFacts {
   /** The command of Idemproof that made the history. */
   readonly mode: "client" | "stutter";
   readonly name: string;
-  /** Since 1970. All other times count from here. */
+  /** The start of the run as a Unix time. All other times are relative to it. */
   readonly startedAtMs: number;
   readonly version: string;
   /** The command line that repeats this run. Further options go between its two parts. */
@@ -39,7 +39,7 @@ export interface ClientFacts {
 
 /** The response of the real API behind `stutter`. */
 export interface ApiResponse {
-  /** Null: no response. */
+  /** Null if the API did not respond. */
   readonly status: number | null;
   readonly kind: ResponseKind;
   readonly digest: string;
@@ -49,7 +49,7 @@ export interface ApiResponse {
 
 export interface ClientRequest {
   readonly id: string;
-  /** 0, or 1 after the client was killed and started again. */
+  /** Which start of the client sent the request: 0, or 1 after a kill and a restart. */
   readonly life: number;
   readonly arrivedAt: Micros;
   /** Taken before the response is written, so that a wait is never measured too short. */
@@ -62,7 +62,7 @@ export interface ClientRequest {
   /** For a request without a key: the place of a value that looks like a key. */
   readonly keyElsewhere?: Place;
   readonly reference: string | null;
-  /** Equal for requests that ask for the same thing. */
+  /** A digest that is equal for requests with the same meaning. */
   readonly fingerprint: string;
   /** Digests of the first fields of the body, by their pointers. */
   readonly fields: Readonly<Record<string, string>>;
@@ -76,17 +76,20 @@ export interface ClientRequest {
 }
 
 export interface RoundEnd {
-  /** `hung`: it sent nothing more. `endless`: it kept sending. `flooded`: it sent too much. Idemproof ended these. */
+  /**
+   * How the client ended. Idemproof stops a client that sends nothing more (`hung`), keeps sending (`endless`), or
+   * sends too much (`flooded`).
+   */
   readonly how: "exited" | "hung" | "endless" | "flooded" | "interrupted";
-  /** Such as `ended with exit code 1`. */
+  /** Describes the end for messages, such as `ended with exit code 1`. */
   readonly words: string;
-  /** `error`: no success, and no claim about the effect. Null: it reported nothing. */
+  /** The result that the client reported, or null. `error` is a failure that says nothing about the effect. */
   readonly told: Told | "error" | null;
-  /** The file with its output, from the folder of the history. */
+  /** The file with the client's output, relative to the folder of the history. */
   readonly log: string;
-  /** What its last GET got, of those that followed an effect without a final response. */
+  /** The result of the client's last GET after a request that took effect without a final response. */
   readonly lookUp?: "found" | "not-found";
-  /** How many times as long work took just then, compared with an idle machine. */
+  /** The factor by which the machine was slower than an idle one at that time. */
   readonly slowdown?: number;
 }
 
@@ -97,7 +100,7 @@ export interface Round {
   readonly endedAt: Micros;
   /** In order of arrival. */
   readonly requests: readonly ClientRequest[];
-  /** Null: the history ends before the round does. */
+  /** Null if the history ends before the round does. */
   readonly end: RoundEnd | null;
 }
 
@@ -114,22 +117,22 @@ export interface ClientHistory {
   readonly run: ClientFacts;
   readonly rounds: readonly Round[];
   readonly durationMs: number;
-  /** Why the history is not that of a whole run. */
+  /** The reasons why the history is incomplete. */
   readonly reasons: readonly string[];
-  /** Something is missing before the end, and it could have explained a violation. */
+  /** Events are missing in the middle of the history. They might have explained a violation. */
   readonly hasGaps: boolean;
 }
 
-/** Equal for requests with one key and one body. A request without a key is equal to no other. */
+/** An id that is equal for requests with the same key and body. Each request without a key gets a unique id. */
 export function identityOf({ id, key, fingerprint }: ClientRequest): string {
   return `${key || id} ${fingerprint}`;
 }
 
-/** How many operations a fault-free start makes on each route, at most. */
+/** The maximum number of operations per route in one fault-free run of the client. */
 export function usualCounts(rounds: readonly Round[]): ReadonlyMap<string, number> {
   const faultFree = rounds.filter(({ scenario }) => scenario === UNDISTURBED);
   const counts = new Map<string, number>();
-  // The first start may also finish what an earlier run has left.
+  // Skips the first round, in which the client may also finish work from an earlier run.
   for (const { requests } of faultFree.length > 1 ? faultFree.slice(1) : faultFree) {
     for (const [route, sent] of grouped(requests, (request) => request.route)) {
       const different = new Set(sent.map(identityOf));

@@ -6,7 +6,7 @@ import { z } from "zod";
 import { type Contract, contractOverridesSchema, LEVELS, status } from "../target/contract.ts";
 import { headers, json, pointer, route, text } from "../target/schema-text.ts";
 
-/** In the order of the report. Each has a file of that name in `client/judge/invariants/`. */
+/** The client invariants in report order. Each has a file of that name in `client/judge/invariants/`. */
 export const CLIENT_INVARIANT_IDS = [
   "key-is-sent",
   "one-key-per-operation",
@@ -19,7 +19,7 @@ export const CLIENT_INVARIANT_IDS = [
   "retries-back-off",
 ] as const;
 
-/** What a program can say about its operation. */
+/** The results that a client program can report for its operation. */
 export const TOLD = ["succeeded", "failed", "unknown"] as const;
 export type Told = (typeof TOLD)[number];
 
@@ -151,7 +151,7 @@ export const clientSchema = z.strictObject({
 
 export type ClientFile = z.output<typeof clientSchema>;
 
-/** A client file, with what follows from it. */
+/** A client file with its resolved contract and key location. */
 export interface DescribedClient {
   readonly file: ClientFile;
   readonly directory: string;

@@ -1,4 +1,6 @@
-/** The values in a body by their JSON pointers. Two spellings of one request have the same fields. */
+/**
+ * Flattens a request body into values by JSON pointer. Different formatting of the same request gives the same fields.
+ */
 import { visit } from "jsonc-parser";
 import { parseJson, pointerTo } from "../../core/json.ts";
 
@@ -9,7 +11,7 @@ export function bodyFields(body: string, contentType: string): Fields {
   const fields = parseJson(body) === undefined ? null : jsonFields(body);
   if (fields !== null) return fields;
   if (/x-www-form-urlencoded/i.test(contentType)) return formFields(body);
-  // Libraries choose another boundary for each attempt.
+  // Removes the multipart boundary, because libraries choose a new one for each attempt.
   const boundary = /boundary="?([^";]+)/i.exec(contentType)?.[1];
   return new Map([["", JSON.stringify(boundary === undefined ? body : body.replaceAll(boundary, ""))]]);
 }
@@ -25,13 +27,13 @@ export function formFields(form: string): Fields {
   return fields;
 }
 
-/** Null: the body is nested too deep for the reader. */
+/** Returns null if the body is nested too deeply for the parser. */
 function jsonFields(body: string): Fields | null {
   const fields = new Map<string, string>();
   try {
     visit(body, {
       onLiteralValue(value: unknown, offset, length, _line, _column, path) {
-        // Two large numbers can be rounded to the same value.
+        // Keeps the source text of large numbers, because parsing can round two of them to the same value.
         const isLarge = typeof value === "number" && Math.abs(value) > Number.MAX_SAFE_INTEGER;
         const pointer = path().map(String).map(pointerTo).join("");
         fields.set(pointer, isLarge ? body.slice(offset, offset + length) : JSON.stringify(value));

@@ -30,7 +30,7 @@ export type CallResult =
 export interface Call {
   readonly kind: "charge" | "query";
   readonly key: string | null;
-  /** Null: a query for a key without a charge. */
+  /** Null for a status query about a key that has no charge. */
   readonly reference: string | null;
   readonly result: CallResult;
   /** The id of the charge that the call made, repeated, or found. */

@@ -3,20 +3,23 @@ import type { Micros } from "../target/operation.ts";
 
 export interface BlockedKey {
   readonly operation: string;
-  /** When its client gave up. Later attempts are the last retries of the run. */
+  /** When the client gave up. Later attempts are the final retries at the end of the run. */
   readonly gaveUpAt: Micros;
   /** Left out if no watched row holds the key. */
   readonly claim?: Claim;
-  /** The times in its claim were moved back by this much before the last retries. Left out: they were not. */
+  /** How far the timestamps in the key's rows were backdated before the final retries. Absent if they were not. */
   readonly agedMs?: number;
 }
 
 /** The rows that hold a key. */
 export interface Claim {
-  /** That of the expiry, if there is one. */
+  /** The table of the rows. If one row has an expiry, this is the table of that row. */
   readonly table: string;
-  /** The first time in them that had not passed at the last retry: how far ahead it was when the service wrote it. */
+  /**
+   * The earliest timestamp in the rows that was still in the future at the last retry. `lastsMs` is how far ahead it
+   * was when the service wrote it.
+   */
   readonly expiry?: { readonly lastsMs: number; readonly at: Micros };
-  /** They hold a time that has passed. The code may count a lease from it, which no row shows. */
+  /** The rows contain a past timestamp. The service may compute a lease from it, although no row shows an expiry. */
   readonly hasStart: boolean;
 }

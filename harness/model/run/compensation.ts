@@ -1,23 +1,26 @@
-/** A request that fails by design after a charge must take that charge back. This says which call does so, and counts. */
+/**
+ * A request that fails by design after a charge must undo that charge. This file identifies and counts the calls that
+ * undo it.
+ */
 import type { ResponsePattern } from "../target/contract.ts";
 import { type OutboundCall, siteOf, type Undoing } from "./outbound.ts";
 
 export interface Compensation {
   readonly undoings: readonly Undoing[];
-  /** The plain request is that request, so no other scenario can use the operation. */
+  /** The operation's default request is the one that fails by design, so no other scenario can use the operation. */
   readonly isPlain?: true;
-  /** Its refusal, if that has a status that can also mean "wait", such as 409. */
+  /** The response that refuses the request. Set if its status, such as 409, can also mean "retry later". */
   readonly refusal?: ResponsePattern;
 }
 
 export interface Balance {
   readonly charges: readonly OutboundCall[];
   readonly undos: readonly OutboundCall[];
-  /** How many of `undos` there must be. */
+  /** The expected number of `undos`. */
   readonly due: number;
 }
 
-/** `calls`: those of one operation. */
+/** Collects the charges of one operation and the calls that undo them. `calls` are the calls of that operation. */
 export function balanceOf({ charge, undo, perCharge }: Undoing, calls: readonly OutboundCall[]): Balance {
   const effects = calls.filter(({ result, dependency }) => result === "executed" && dependency === charge.dependency);
   const charges = effects.filter((call) => siteOf(call) === siteOf(charge));

@@ -14,17 +14,17 @@ export interface Controls {
   readonly killCommand?: (replica: number) => Promise<boolean>;
   /** Asks a replica to end (SIGTERM), and kills it if that takes too long. Resolves when it has ended. */
   readonly stop?: (replica: number) => Promise<void>;
-  /** Starts a replica with these variables beside its own. Resolves when it is ready. */
+  /** Starts a replica with these additional environment variables. Resolves when it is ready. */
   readonly restart?: (replica: number, env?: Variables) => Promise<void>;
   /** The variables that make a replica another version of the target (`start.redeploy`). */
   readonly redeployed?: Variables;
   /** Missing where the machine has no libfaketime. */
   readonly skewedClock?: SkewedClock;
-  /** Null: the link does not go through Toxiproxy. */
+  /** Returns null if the link does not go through Toxiproxy. */
   readonly link?: (name: LinkName, replica: number) => FaultyLink | null;
   /**
-   * Tells the processor or a dependency what to do with the next calls for a marker. The cure says whether there was
-   * such a call.
+   * Sets how the mock processor or a dependency handles the next calls of the operation with this marker. The returned
+   * function heals the fault and reports whether such a call arrived.
    */
   readonly instruct?: (
     reference: string,
@@ -38,15 +38,21 @@ export interface Controls {
   readonly sqlite?: SqliteControls;
   /** The store in which a target keeps its keys, where that is not PostgreSQL. */
   readonly store?: StoreControls;
-  /** `database` and `store` reach all databases at once. These reach one, by its name in the target file. */
+  /**
+   * Controls for a single database, by its name in the target file. `database` and `store` affect all databases at
+   * once.
+   */
   readonly alone?: Readonly<Record<string, Pick<Controls, "database" | "store">>>;
-  /** The next request gets the fault at this one of its operation's statements, from 1. The cure says what it hit. */
+  /**
+   * Injects the fault at the given statement (counted from 1) of the next request. The returned function heals the
+   * fault and reports what it hit.
+   */
   readonly atStatement?: (fault: StatementFault, statement: number) => () => Promise<Injection>;
 }
 
-/** For the processes beside the replicas, by their names. */
+/** Controls worker processes, which are identified by name. */
 export interface WorkerControls {
-  /** Its supervisor starts it again. */
+  /** Kills the worker. Its supervisor then restarts it. */
   kill(name: string): Promise<void>;
   untilBack(name: string): Promise<void>;
   pause(name: string): Promise<void>;
@@ -59,8 +65,8 @@ export interface StoreControls {
   /** Removes every key that has an expiry. Missing for stores that evict nothing. */
   evict?(): Promise<Injection>;
   /**
-   * Starts a replica, which knows nothing of what is written from now on. The cure kills the primary, and the replica
-   * takes over its address. Missing for stores that the environment cannot replicate.
+   * Starts a store replica that receives no further writes. The returned function kills the primary, and the replica
+   * takes over its address. Absent for stores that the environment cannot replicate.
    */
   fallBehind?(): Promise<Cure>;
 }
@@ -72,7 +78,7 @@ export type Cure = () => Promise<void>;
 export interface Injection {
   readonly hasFired: boolean;
   readonly place?: string;
-  /** Why it cannot fire at this target, as a sentence. */
+  /** A sentence that explains why the fault cannot fire on this target. */
   readonly impossible?: string;
 }
 
@@ -82,26 +88,29 @@ export type Variables = Readonly<Record<string, string>>;
 export interface SkewedClock {
   /** The variables that move the clock of a replica. */
   readonly env: Variables;
-  /** Compares the time in the replica's responses. Null: they have none. */
+  /** Checks the time in the replica's responses for the skew. Returns null if the responses contain no time. */
   isWrong(replica: number): Promise<boolean | null>;
 }
 
 export interface DatabaseControls {
   endSessions(): Promise<void>;
-  /** Only a server that the environment started can crash. The cure resolves when it has recovered. */
+  /**
+   * Crashes the server. The returned function resolves when it has recovered. Only for a server that the environment
+   * started.
+   */
   crash?(): Promise<Cure>;
-  /** Prepares `failOnce`. Until the cure, every write and commit in the database checks whether it must fail. */
+  /** Prepares `failOnce`. Until the returned function is called, every write and commit checks whether it must fail. */
   readyToFail(error: DatabaseError, own?: OwnWrites): Promise<Cure>;
   /** One write or commit fails: the next one, or the n-th from now on (`moment`, from 1). */
   failOnce(moment?: number, own?: OwnWrites): Promise<() => Promise<Injection>>;
-  /** Every statement that uses a table of the target waits until the cure. */
+  /** Blocks every statement on the target's tables until the returned function is called. */
   lockTables(): Promise<() => Promise<Injection>>;
 }
 
 export interface SqliteControls extends Pick<DatabaseControls, "failOnce"> {
   /** Prepares `failOnce`. It calls `send` twice, for one plain request each time. */
   learnWrites(send: () => Promise<unknown>): Promise<void>;
-  /** Instead of `learnWrites`: `failOnce` refuses this write, if the file has its table. */
+  /** An alternative to `learnWrites`: makes `failOnce` refuse this write, if the SQLite file has its table. */
   chooseWrite(write: SqliteWrite): Promise<void>;
 }
 
@@ -112,31 +121,33 @@ export interface SqliteWrite {
 
 /** Where the requests of an operation write. Names of tables are in lower case and have no schema. */
 export interface WrittenTables {
-  /** Null: any table, since they call a function of the database. */
+  /** Null if the requests call a database function, which may write to any table. */
   readonly all: readonly string[] | null;
-  /** Those that they write without a key, marker, or id. */
+  /** The tables that the requests write without a key, marker, or id. */
   readonly unnamed: readonly string[];
-  /** Those that background jobs write. */
+  /** The tables that background jobs write. */
   readonly ofJobs: readonly string[];
 }
 
-/** Distinguishes the writes of one request from those of background jobs, which must not absorb its fault. */
+/** Distinguishes the writes of one request from those of background jobs, so that the fault hits the request. */
 export interface OwnWrites extends WrittenTables {
-  /** In lower case. A row with one of these texts is the request's, in any table. */
+  /**
+   * Lower-case texts that identify the request. A row in any table that contains one of them belongs to the request.
+   */
   readonly names: readonly string[];
-  /** For a load, whose requests overlap: the writes of this kind count, and no others. */
+  /** Restricts the fault to writes of this kind. Used in a load test, where requests overlap. */
   readonly kind?: WriteKind;
 }
 
 export interface WriteKind {
   readonly table: string;
-  /** An update changes at least these. Null: it is an insert. */
+  /** The columns that a matching update must change. Null for an insert. */
   readonly columns: readonly string[] | null;
-  /** It stands for the commit of a transaction with such a write. */
+  /** Matches the commit of a transaction with such a write, instead of the write itself. */
   readonly isCommit: boolean;
 }
 
-/** As PostgreSQL reports it. */
+/** An error in the format of PostgreSQL. */
 export interface DatabaseError {
   readonly sqlState: string;
   readonly message: string;

@@ -1,4 +1,4 @@
-/** What a store counts for one request. */
+/** The costs that are measured at a store for one request. */
 
 export const COSTS = [
   "statements",

@@ -41,7 +41,7 @@ export interface RunFacts {
   readonly recipe?: ReplaySettings;
   /** Only with `--shard`. */
   readonly shard?: ShardStart;
-  /** The run is that of `explore`, which passes only with interleavings. Left out by older releases. */
+  /** The run comes from `explore`, which passes only if it ran interleavings. Absent in older histories. */
   readonly explores?: true;
   readonly urls: readonly string[];
   /** Idemproof did not start the target, so `urls` still lead to it after the run. Left out by older releases. */
@@ -58,35 +58,35 @@ export interface RunFacts {
     readonly downstream?: boolean;
     readonly totals?: boolean;
   };
-  /** The names of the owner's rules. Left out if the target file has none. */
+  /** The names of the user-defined `rules`. Absent if the target file has none. */
   readonly rules?: readonly string[];
   /** Left out if the target file names none. */
   readonly dependencies?: Readonly<Record<string, DependencyFacts>>;
-  /** What the plain requests before the first scenario showed. Left out if there is nothing to say. */
+  /** Notes from the fault-free requests before the first scenario. Absent if there are none. */
   readonly notes?: readonly string[];
   /** The operations are deliveries of messages. Left out for requests of clients. */
   readonly isReceiver?: true;
-  /** The run has only the groups of related messages. */
+  /** The run tests only groups of related messages. */
   readonly isRelated?: true;
-  /** Of those groups. Left out by older releases. */
+  /** The kinds of the run's groups of related messages. Absent in older histories. */
   readonly groupKinds?: readonly GroupKind[];
   /** Only for journeys: the target file names the contract, so their keyed routes get its checks. */
   readonly checksContract?: true;
-  /** For a receiver: no group of its file has `inOrder`. Left out by older releases. */
+  /** Set for a message receiver if no group in its target file has `inOrder`. Absent in older histories. */
   readonly lacksOrder?: true;
-  /** For a receiver with several deliveries that are in no group: their names. */
+  /** The names of a receiver's deliveries that belong to no group, if there are several. */
   readonly unrelated?: readonly string[];
   /** The routes of `untested` that no part of the target file tests. Left out if there are none. */
   readonly untested?: readonly string[];
-  /** Harms that the publisher documents. Left out if there are none. */
+  /** Harms that the publisher of the target documents as known limits. Absent if there are none. */
   readonly limits?: readonly Limit[];
   /** How long a key may stay in progress if no lease is documented. Left out if the target file does not say it. */
   readonly patienceMs?: number;
-  /** `contract.leaseMs: never`. */
+  /** The target file sets `contract.leaseMs: never`. */
   readonly hasNoLease?: true;
-  /** `work.comesBackMs`. The last reading came at least this long after the last fault. */
+  /** The setting `work.comesBackMs`. The effects were last read at least this long after the last fault. */
   readonly comesBackMs?: number;
-  /** `tables.undecided`. Left out if an open question leaves the verdict as it is. */
+  /** The setting `tables.undecided`. Absent if open questions do not affect the verdict. */
   readonly undecided?: "inconclusive";
   /** The states of a key record that mean completed. */
   readonly completedStates: readonly string[];
@@ -99,35 +99,42 @@ export interface EndpointFacts {
   readonly refused?: readonly ResponsePattern[];
   /** Left out if the operation is done when its response is sent. */
   readonly pending?: Pending;
-  /** It has a request that fails by design after its charge. */
+  /** The operation has a request that fails by design after its charge. */
   readonly isCompensated?: true;
-  /** Its effect was seen to come after its response. */
+  /** The operation's effect was observed after its response. */
   readonly isEffectLate?: true;
-  /** It may leave a job somewhere before it responds, so that work which a fault interrupts can come back. */
+  /** The operation may enqueue a job before it responds, so work that a fault interrupts can resume later. */
   readonly hasQueue?: true;
-  /** A request writes its effect itself, and responds before it commits that. */
+  /** The request writes its own effect, but responds before it commits. */
   readonly isCommitLate?: true;
-  /** Columns of the effects that share only their name with a value of the response. */
+  /** Effect columns that have the same name as a response field, but are unrelated to it. */
   readonly foreignColumns?: readonly string[];
-  /** Columns of the effects, and where a response has the same value. Null: under the same name, at the top. */
+  /**
+   * Maps each effect column to the response field with the same value. Null means the top-level field of the same name.
+   */
   readonly answer: Readonly<Record<string, string>> | null;
   /** What one plain request adds to the totals. Left out if nothing, or if this is unknown. */
   readonly totals?: PlainTotals;
   /** What one plain request writes before it responds. Empty or left out if this is unknown. */
   readonly writes?: readonly PlainWrite[];
-  /** How long the handler takes if it is asked to be slow. Null: it cannot be asked. */
+  /** How long the handler takes when a request asks it to be slow. Null if the handler does not support that. */
   readonly slowMs: number | null;
   /** Each operation acts on a resource of its own, so their requests differ in more than marker and key. */
   readonly hasSetup?: true;
-  /** For how long the receiver must accept a signature. Left out if that names no time, and by older releases. */
+  /**
+   * How long the receiver must accept a signature. Absent if the signature has no timestamp, and in older histories.
+   */
   readonly signatureValidMs?: number;
-  /** Only for a delivery in a load that mixes it with operations: the contract that it keeps. */
+  /** The contract of a message delivery. Set only in a load test that mixes deliveries with operations. */
   readonly deliveryContract?: Contract;
-  /** Only for an operation with `once` in a load. The `key` of its attempts was never sent: it stands for their object. */
+  /**
+   * The contract of an operation with `once` in a load test. The `key` of its attempts identifies their object, and was
+   * never sent.
+   */
   readonly keylessContract?: Contract;
   /** The operation calls the processor. */
   readonly isDownstream?: boolean;
-  /** Its call to a dependency that counts as the call to the processor. */
+  /** The dependency call that counts as this operation's call to the payment processor. */
   readonly mainCall?: MainCall;
   /** The operation without its key layer, for comparison in a bench. */
   readonly isBaseline?: boolean;
@@ -135,7 +142,7 @@ export interface EndpointFacts {
 
 /** The totals after a plain request that was sent once. */
 export interface PlainTotals {
-  /** The request without its names (`requestWithoutNames`). A request with another body may add up to something else. */
+  /** The result of `requestWithoutNames` for that request. A request with another body may give different totals. */
   readonly request: string;
   readonly columns: Readonly<Record<string, string>>;
 }
@@ -149,7 +156,7 @@ export interface Effect {
 export interface KeyRecord {
   readonly key: string;
   readonly state: string;
-  /** The target shows that this record never frees its key by itself. Left out if it does, or if this is unknown. */
+  /** The record never expires, so it blocks its key forever. Absent if it expires, or if this is unknown. */
   readonly isEndless?: true;
 }
 
@@ -160,9 +167,9 @@ export interface RaceReceipt {
   readonly scenario: string;
   readonly attempts: readonly string[];
   readonly gate: Barrier;
-  /** From the first to the last write that released a request. */
+  /** The time between the first and the last socket write that released a request. */
   readonly releaseSpreadMicros: number;
-  /** From the first to the last arrival. Null: the target does not say when requests arrived. */
+  /** The time between the first and the last arrival. Null if the target does not report arrival times. */
   readonly arrivalSpreadMicros: number | null;
   /** The shortest time between two arrivals or, if these are unknown, between two releases. */
   readonly closestMicros: number;
@@ -174,10 +181,10 @@ export interface RaceReceipt {
 
 /** What one reading of the ground truth showed. */
 export interface GroundTruthReading {
-  /** Null: the target has no such source. */
+  /** Null if the target has no source for its effects. */
   readonly effects: readonly Effect[] | null;
   readonly records: readonly KeyRecord[] | null;
-  /** What each operation adds up to, in columns. Left out if the target file names no totals. */
+  /** The totals of each operation, by column. Absent if the target file has no `totals`. */
   readonly totals?: readonly Effect[];
   /** What the environment's processor did during this run. Left out if the target does not use it. */
   readonly account?: Account;
@@ -185,22 +192,25 @@ export interface GroundTruthReading {
   readonly quiet: boolean;
   /** Why the ground truth could not be read, or null. */
   readonly failure: string | null;
-  /** Why `effects` may lack rows. Then it proves duplicates, and no loss. */
+  /** Why `effects` may be incomplete. An incomplete list can prove a duplicate, but not a loss. */
   readonly partial?: string;
   /** The key of the target file whose query has failed. */
   readonly failedSource?: "effects" | "records" | "totals";
 }
 
 /**
- * The `setup` of one operation of a load. It ended at the time of its event, and the first attempt comes at least 3 ms
- * later. What names the operation and was committed before that attempt belongs to the setup.
+ * The `setup` of one operation in a load test. The setup ended at the time of its event, and the first attempt starts
+ * at least 3 ms later. Writes of the operation that were committed before that attempt belong to the setup.
  */
 export interface LoadSetup {
   /** The marker of the operation. */
   readonly reference: string;
   readonly endpoint: string;
   readonly from: Micros;
-  /** By step. Null: a step failed, and the operation was not sent. Some steps may have taken effect. */
+  /**
+   * The value from each setup step. Null if a step failed: the operation was then not sent, but some steps may have
+   * taken effect.
+   */
   readonly values: Readonly<Record<string, string>> | null;
 }
 
@@ -210,12 +220,12 @@ export interface SentFollowUp {
   readonly reference: string;
   /** The type of the event, or the name of the member. */
   readonly name: string;
-  /** Rows and calls with one of these belong to the operation. */
+  /** Rows and calls that contain one of these ids belong to the operation. */
   readonly ids: readonly string[];
   readonly from: Micros;
-  /** Null: it got no response. */
+  /** Null if the message got no response. */
   readonly status: number | null;
-  /** It was sent before, and was not acknowledged then. */
+  /** The message was sent before, but not acknowledged. */
   readonly isResent?: true;
 }
 
@@ -246,9 +256,11 @@ export type Event =
       readonly type: "scenario";
       readonly at: Micros;
       readonly id: string;
-      /** `repeated`: the run takes the scenario up again, even after an `ended` event. Earlier attempts still count. */
+      /**
+       * `repeated` means that the scenario runs again, possibly after an `ended` event. Earlier attempts still count.
+       */
       readonly state: "finished" | "repeated";
-      /** For `repeated`: why, and what the run does. Left out by older releases. */
+      /** Why the scenario is `repeated`, and what the run does about it. Absent in older histories. */
       readonly reason?: string;
       readonly remedy?: Remedy;
     }
@@ -263,7 +275,7 @@ export type Event =
       readonly kind?: SkipKind;
       /** The environment lacks something that the scenario needs. Left out if the scenario was skipped on purpose. */
       readonly isLacking?: boolean;
-      /** It had begun, and the budget ended it. */
+      /** The time budget ran out after the scenario had started. */
       readonly isCutShort?: true;
     }
   | { readonly type: "invoked"; readonly at: Micros; readonly attempt: Attempt }
@@ -272,7 +284,7 @@ export type Event =
       readonly at: Micros;
       readonly attemptId: string;
       readonly outcome: Outcome;
-      /** How often the request was sent again with a new token after a 401. Left out: never. */
+      /** How often the request was sent again with a new token after a 401. Default: 0. */
       readonly renewals?: number;
     }
   | TemplateEvent
@@ -297,38 +309,46 @@ export type Event =
       readonly id?: string;
       /** The kind of fault, such as `latency`. It decides what the fault can explain. */
       readonly fault: string;
-      /** Its name in reports. Default: `fault`. */
+      /** The name of the fault in reports. Default: `fault`. */
       readonly label?: string;
-      /** A control for comparison: nothing was injected. Such a fault explains nothing. */
+      /** Marks a control run, in which nothing was injected. It excuses no failure. */
       readonly isControl?: boolean;
       readonly replica: number | null;
       /** For a fault of the network: the link that it affects. */
       readonly link?: string;
-      /** The operation at which it fires, and at which phase. Left out if the fault does not wait for these. */
+      /** The operation and the phase that trigger the fault. Absent if the fault has no trigger. */
       readonly operation?: string;
       readonly phase?: string;
       /**
-       * `armed`: it waits for its phase. `injected`: it is active from now on. `missed`: it never fired. `forestalled`:
-       * it could not fire, because the target's own reconciler took the operation first. `impossible`: the target had
-       * nothing that it could act on, as `struck` says.
+       * - `armed`: the fault waits for its phase.
+       * - `injected`: the fault is active from now on.
+       * - `missed`: the fault never fired.
+       * - `forestalled`: the target's own reconciler took the operation before the fault could fire.
+       * - `impossible`: the target had nothing for the fault to act on. `struck` has the details.
        */
       readonly state: "armed" | "injected" | "healed" | "missed" | "forestalled" | "impossible";
-      /** Why it did not fire, if the run saw that. */
+      /** Why the fault did not fire, if known. */
       readonly reason?: string;
-      /** It cannot fire: in two tries the service did its work without the step at which it waits. */
+      /** The fault cannot fire: in two tries, the service finished without the step that triggers the fault. */
       readonly isAbsent?: true;
-      /** For writes that are refused one after the other: which write this is, from 1, and whether it is the last tried. */
+      /**
+       * For scenarios that refuse each write in turn: the number of this write, from 1. `isLastTried` marks the last
+       * one.
+       */
       readonly moment?: number;
       readonly isLastTried?: boolean;
       /** When the injection began. The fault became active between then and `at`. Default: `at`. */
       readonly from?: Micros;
-      /** When healed: a description of what it hit, if it fires once and that is known. */
+      /** Describes what a one-time fault hit, if known. Set in the `healed` event. */
       readonly struck?: string;
-      /** When healed: for each replica, at most how many store connections it cut. Left out: none, or not counted. */
+      /**
+       * The maximum number of store connections that the fault cut, per replica. Set in the `healed` event if any were
+       * counted.
+       */
       readonly connections?: readonly number[];
     }
   | {
-      /** Repeated while the block lasts, with the same `holder` and `from`. */
+      /** This event repeats while a lock blocks other requests, with the same `holder` and `from`. */
       readonly type: "blocked";
       readonly at: Micros;
       readonly scenario: string;
@@ -351,11 +371,11 @@ export type Event =
       readonly at: Micros;
       readonly attemptId: string;
       readonly replica: number;
-      /** Its text without values, or `commit`. */
+      /** The statement without its values, or `commit`. */
       readonly text: string;
       /** Such as `INSERT 0 1`, or the error. */
       readonly result: string;
-      /** It had to wait for a lock of the other request. */
+      /** The statement waited for a lock that the other request held. */
       readonly hasWaited?: true;
     }
   | {
@@ -368,7 +388,7 @@ export type Event =
       /** From 1, among the interleavings with this endpoint and this start. */
       readonly number: number;
       readonly switches: number;
-      /** The choices that make this interleaving. */
+      /** Which request continued at each point where both could. */
       readonly sides: readonly Side[];
       /** Every step, for `replay`. Earlier releases have only `sides`. */
       readonly moves?: readonly string[];
@@ -387,11 +407,11 @@ export type Event =
       readonly left: number;
       /** Every interleaving with at most this many switches was run. Null: every interleaving. */
       readonly switches: number | null;
-      /** Why there was no interleaving to run, or why some of them prove less. */
+      /** Why no interleaving could run, or why some of them are weaker evidence. */
       readonly reason?: string;
       /** What the interleavings do not cover. */
       readonly gaps?: readonly string[];
-      /** Why they are too few for a pass of `explore`. */
+      /** Why the interleavings are too few for `explore` to pass. */
       readonly belowFloor?: string;
     }
   | {
@@ -399,7 +419,7 @@ export type Event =
       readonly at: Micros;
       /** When the reading began. It ended at `at`. Default: `at`. */
       readonly from?: Micros;
-      /** Null: the last reading of `stage`, which is `calm` by default. */
+      /** Null for the final reading of the environment `stage`, which is `calm` by default. */
       readonly scenario: string | null;
       readonly stage?: StageName;
       readonly books: GroundTruthReading;
@@ -408,14 +428,17 @@ export type Event =
       readonly type: "rules";
       readonly at: Micros;
       readonly stage: StageName;
-      /** The scenario that has just ended. Null: the work of `stage` has settled. */
+      /** The scenario that ended before this reading. Null for the reading after all work in `stage` has finished. */
       readonly scenario: string | null;
       readonly reading: RuleReading;
     }
   | { readonly type: "written"; readonly at: Micros; readonly stage: StageName; readonly reading: TableReading }
-  /** The last one counts, also after the end of the run. */
+  /** The latest `spent` event is the valid one, even if it follows the end of the run. */
   | { readonly type: "spent"; readonly at: Micros; readonly spending: Spending }
-  /** An event of a trial. Trials come after the end of the run, and have no part in its verdict. */
+  /**
+   * Wraps an event of a trial that minimises a failure. These trials follow the end of the run and do not affect its
+   * verdict.
+   */
   | { readonly type: "trial"; readonly at: Micros; readonly event: Event }
   | { readonly type: "minimised"; readonly at: Micros; readonly result: Minimised }
   | {
@@ -427,9 +450,7 @@ export type Event =
       readonly keepsFailures?: true;
       /** By how much the machine's wall clock was changed during the run, in milliseconds. Left out: unknown. */
       readonly clockSetMs?: number;
-      /**
-       * Since when a part of the environment was missing, such as its database. Left out: none was, or this is unknown.
-       */
+      /** When a part of the environment, such as its database, became unavailable. Absent if no loss is known. */
       readonly lostAt?: Micros;
       /** The environments in which a replica did not start again after a fault. Left out: none. */
       readonly failedRestarts?: readonly StageName[];

@@ -1,4 +1,4 @@
-/** Messages name a fault with these words, because its id needs the manual. */
+/** Readable fault names for messages. A reader would have to look up the ids in the manual. */
 
 const FAULTS: Readonly<Record<string, string>> = {
   delay: "a delay",
@@ -39,7 +39,7 @@ const FAULTS: Readonly<Record<string, string>> = {
   "link-down": "a connection that is down",
 };
 
-/** The name of what they hit follows. */
+/** Prefixes for faults in a worker. The name of the worker is appended. */
 const WORKER_FAULTS: Readonly<Record<string, string>> = {
   "slow-worker": "a delay of",
   "kill-worker": "a kill of",

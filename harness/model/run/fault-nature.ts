@@ -1,6 +1,6 @@
 /**
- * What each fault can explain. The judge excuses an attempt only by this table. A new fault does not compile without
- * its entry, and a fault of an unknown name excuses nothing.
+ * Lists the symptoms that each fault can cause. The judge uses only this table to excuse an attempt. A new fault does
+ * not compile without its entry, and an unknown fault excuses nothing.
  */
 import type { Aftermath, FaultStep, InterleavingFault } from "./fault.ts";
 import type { FaultWindow } from "./history.ts";
@@ -10,22 +10,27 @@ export type FaultName = FaultStep["fault"] | InterleavingFault | Aftermath;
 
 export interface FaultNature {
   /**
-   * Which requests it can affect. `operation`: only the operation at which it is placed. `replica`: requests that go
-   * through its replica, and keys that were in use there when it fired, because the replica may hold locks that others
-   * wait for. `everybody`: any request while it is active.
+   * Which requests the fault can affect:
+   * - `operation`: only the operation that triggers the fault.
+   * - `replica`: requests to the fault's replica, and keys that were in use there when the fault fired. The replica may
+   *   hold locks that other requests wait for.
+   * - `everybody`: any request while the fault is active.
    */
   readonly reach: "operation" | "replica" | "everybody";
-  /** It fires at one moment. It affects later requests only through the keys that it left behind. */
+  /** The fault is instantaneous. It affects later requests only through the keys that it leaves behind. */
   readonly firesOnce: boolean;
   /** The client can be left without a response, although the request was executed. */
   readonly losesResponses: boolean;
   /** The request that holds a key is gone or paused, so the key stays claimed until its lease ends. */
   readonly removesHolder: boolean;
-  /** Connections to the database end. A pool may hand out a dead one later, which costs that request a server error. */
+  /**
+   * The fault closes database connections. A later request may get a dead one from the pool and fail with a server
+   * error.
+   */
   readonly cutsConnections: boolean;
-  /** It can pause a request inside a transaction, so that requests beyond its reach wait for that request's locks. */
+  /** The fault can pause a request inside a transaction, so requests outside `reach` may wait for its locks. */
   readonly keepsLocks: boolean;
-  /** Concurrent requests bring it about too, so its harm can appear in a scenario that injects nothing. */
+  /** Concurrent requests can also cause this fault, so its harm can appear in a scenario that injects nothing. */
   readonly occursByItself?: true;
 }
 
@@ -110,18 +115,18 @@ export function cutsConnections({
   return nature !== null && (link === null ? nature.cutsConnections : link === "database" && nature.losesResponses);
 }
 
-/** It stops a replica or a request until it is healed. */
+/** Whether the fault pauses a replica or a request until it is healed. */
 export function isFreeze({ fault }: { readonly fault: string }): boolean {
   return fault === "pause-replica" || fault === "hang";
 }
 
-/** How many connections of the replica such a fault has cut, at most. */
+/** The maximum number of the replica's connections that the fault has cut. */
 export function connectionsOf(cut: FaultWindow, replica: number): number {
   if (cut.connections !== undefined) return cut.connections[replica] ?? 0;
-  // Only the connection of that request was cut.
+  // This fault cuts only the connection of one request.
   if (cut.fault === "lost-holder") return cut.replica === replica ? 1 : 0;
   return cut.link === null || cut.replica === null || cut.replica === replica ? UNCOUNTED_CONNECTIONS : 0;
 }
 
-/** After these faults, a store may lack what it had acknowledged. */
+/** The faults that can make a store lose acknowledged writes. */
 export const STORE_LOSSES: readonly string[] = ["store-evicts", "store-restarts", "store-fails-over"];

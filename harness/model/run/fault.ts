@@ -15,8 +15,8 @@ export type ProcessorBehaviour =
   /** Only for dependencies: closes the connection before or after the effect, or in the middle of the response. */
   | { readonly do: "close-before" | "close-after" | "truncate" }
   /**
-   * Only for dependencies: a 500 before the effect, or a 504 after it. The SDK's own retries fail too. After the 504, so
-   * does the operation's next read there.
+   * Only for dependencies: a 500 before the effect, or a 504 after it. The SDK's own retries fail too. After the 504,
+   * the operation's next read from the dependency also fails.
    */
   | { readonly do: "outage-before" | "outage-after" }
   /** Only for dependencies: a 429 or a 503 with `Retry-After`. The call has no effect, and its key stays free. */
@@ -28,14 +28,14 @@ export type ProcessorBehaviour =
 
 /** The moment at which an operation passes a phase for the n-th time, in any of its attempts and in any process. */
 export interface Placement {
-  /** Its name in the plan. */
+  /** The name of the operation in the plan. */
   readonly operation: string;
-  /** The operation whose key it sends. Default: its own. */
+  /** The operation whose key this operation sends. Default: itself. */
   readonly keyOwner?: string;
   /** Only for a fault in the work after the response. */
   readonly endpoint?: string;
   readonly phase: string;
-  /** From 1. */
+  /** Which pass through the phase triggers the fault, counted from 1. */
   readonly pass: number;
 }
 
@@ -61,7 +61,7 @@ export const NETWORK_FAULTS = [
 ] as const;
 export type NetworkFault = (typeof NETWORK_FAULTS)[number];
 
-/** The client gets no whole response. */
+/** The faults that leave the client without a complete response. */
 export const LOSSY_FAULTS: readonly NetworkFault[] = [
   "reset-before-arrival",
   "reset-after-execution",
@@ -98,10 +98,10 @@ export type FaultStep = (
   | { readonly fault: "delay"; readonly ms: number }
   | { readonly fault: "throw" }
   | { readonly fault: "hang" }
-  /** The same at a commit of a request, or at a statement of the work that follows its response. */
+  /** A delay or an error at a request's commit, or at a statement of the background work after its response. */
   | { readonly fault: "slow-commit" | "slow-worker"; readonly ms: number }
   | { readonly fault: "commit-refused" | "worker-error" }
-  /** The process that does this work is killed or paused, be it a replica or another one. */
+  /** Kills or pauses the process that does the background work, which may be a replica or a worker. */
   | { readonly fault: "kill-worker" | "pause-worker" }
   /** The processor or a dependency misbehaves in the next calls for an operation. */
   | {
@@ -119,22 +119,28 @@ export type FaultStep = (
    */
   | { readonly fault: "write-refused"; readonly moment?: number; readonly isLastTried?: boolean }
   | { readonly fault: DatabaseFault }
-  /** A store executes a write, and the connection closes before its reply. Without `statement`, the caller closes it. */
+  /**
+   * A store executes a write, and the connection closes before the reply. Without `statement`, the calling code must
+   * close the connection.
+   */
   | { readonly fault: "reply-lost" }
-  /** The store of the keys, such as Redis, removes them early, or is killed and started again. */
+  /** The key store, such as Redis, evicts keys early, or is killed and restarted. */
   | { readonly fault: "store-evicts" }
   | { readonly fault: "store-restarts" }
-  /** The store has a replica, which is behind from now on. When healed, the primary is killed and the replica takes over. */
+  /** A replica of the store stops receiving writes. Healing kills the primary, and the stale replica takes over. */
   | { readonly fault: "store-fails-over" }
   | { readonly fault: NetworkFault; readonly link: LinkName }
 ) & {
-  /** The replica that it affects. Default: the one that passes the phase, or the first. */
+  /** The replica that the fault affects. Default: the one that reaches the phase, or the first. */
   readonly replica?: number;
   /** Without a placement the fault fires at once. */
   readonly at?: Placement;
-  /** Only for `STATEMENT_FAULTS`: the store proxy injects it at this one of `Endpoint.statements`, from 1. */
+  /**
+   * Only for `STATEMENT_FAULTS`: the position in `Endpoint.statements`, from 1, at which the store proxy injects the
+   * fault.
+   */
   readonly statement?: number;
-  /** Only for a crash, a restart, an eviction, or a failover: the one database that it hits. Default: all. */
+  /** Limits a crash, a restart, an eviction, or a failover to this database. Default: all databases. */
   readonly database?: string;
 };
 

@@ -1,4 +1,7 @@
-/** A call that comes before a request looks at its data cannot depend on that data. It is often a verification. */
+/**
+ * Finds the calls that a request makes before it reads its data. Such a call cannot depend on that data, and is often a
+ * verification.
+ */
 import type { StateChange } from "./state-changes.ts";
 import { baseNameOf } from "./writes.ts";
 

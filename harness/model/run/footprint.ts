@@ -5,36 +5,39 @@ import { type Attempt, requestWithoutNames, withoutIds } from "../target/operati
 import type { Tally } from "./tally.ts";
 import type { Site, WatchGaps } from "./writes.ts";
 
-/** Equal for requests that should leave the same footprint. */
+/** A text that is equal for requests that should make the same writes. */
 export function requestShape(attempt: Attempt): string {
   return withoutIds(requestWithoutNames(attempt));
 }
 
 /** What the watched tables add to the ground truth of a scenario. */
 export interface Footprints {
-  /** The markers of operations whose job writes what the queries read. */
+  /** The markers of operations whose background job writes the rows that the effect queries read. */
   readonly lateQueries?: ReadonlySet<string>;
-  /** The markers of operations whose job has written all that it writes for a clean one. */
+  /** The markers of operations whose background job has made all the writes of a fault-free operation. */
   readonly finished?: ReadonlySet<string>;
-  /** The tables whose rows are no effects, without their schemas. */
+  /** The log tables, whose rows do not count as effects. The names have no schema. */
   readonly logs?: ReadonlySet<string>;
-  /** By marker. */
+  /** The write counts of each operation, by its marker. */
   readonly tallies: ReadonlyMap<string, readonly Tally[]>;
-  /** By marker: how often each operation made its main write. Null: a query decides, or some operation has none. */
+  /**
+   * How often each operation made its main write, by marker. Null if a query counts the effects, or if some operation
+   * has no main write.
+   */
   readonly executions: ReadonlyMap<string, number> | null;
-  /** Every main write names its operation, so that `executions` needs no window. */
+  /** Every main write identifies its operation, so `executions` does not depend on time windows. */
   readonly isNamed: boolean;
-  /** For related messages: why their trials cannot show a pass. */
+  /** The reasons why the trials of related messages cannot pass. */
   readonly obstacles?: readonly string[];
 }
 
-/** A write that was repeated or missing, and that may not be an effect. */
+/** A question for the user about a repeated or missing write that may be harmless. */
 export interface Question {
   /** The table or column. */
   readonly name: string;
-  /** If `name` is a route: the column that its repeat changes again. */
+  /** If `name` is a route: the column that a repeated request changes again. */
   readonly column?: string;
-  /** It asks what a provider does. The cell that needs the answer keeps the run from passing. */
+  /** The question is about a provider's behaviour. The run cannot pass while a scorecard cell needs the answer. */
   readonly isAboutProvider?: true;
   /** What the run would have found if the write is an effect. */
   readonly harms: readonly Harm[];
@@ -53,7 +56,7 @@ export interface WatchedTables {
     readonly role: string;
     readonly seen: string;
   }[];
-  /** The names of the footprints that every attempt writes, also a retry. */
+  /** The names of the `footprints` that every attempt writes, including retries. */
   readonly perAttempt?: readonly string[];
   readonly warnings: readonly Question[];
   /** Where an effect may have gone unseen, in sentences. They are part of `omitted`. */
@@ -62,36 +65,45 @@ export interface WatchedTables {
   readonly shares?: readonly Share[];
 }
 
-/** What the operations of one window add to the bounds for a place's changes or calls that name no operation. */
+/**
+ * The expected number of anonymous changes or calls at one table or route, for one time window of a load test. A change
+ * is anonymous if it does not identify its operation.
+ */
 export interface Share {
-  /** Distinguishes the places. */
+  /** A unique id of the table, column, or route. */
   readonly id: string;
   readonly name: string;
-  /** Null: it is a route of a dependency. */
+  /** Null for a route of a dependency. */
   readonly site: Site | null;
-  /** `tables.count` names it. */
+  /** The setting `tables.count` lists this place. */
   readonly isCounted: boolean;
-  /** How many they must and may still make, beside those that name them. */
+  /** The minimum (`must`) and maximum (`may`) number of changes, excluding those that identify their operation. */
   readonly must: number;
   readonly may: number;
-  /** So many of `must` may rightly be missing: the target file says so, or their row of `data` has an amount of zero. */
+  /**
+   * How many of the `must` changes may be missing, because the target file allows it or the row of `data` has an amount
+   * of zero.
+   */
   readonly mayLack?: number;
-  /** Only some operations make one. */
+  /** Only some operations make this change. */
   readonly isOptional?: boolean;
-  /** How many one execution makes. */
+  /** The number of changes per execution. */
   readonly unit: number;
-  /** It shows the operation's effect as a whole. */
+  /** This change is the operation's main effect. */
   readonly isMain: boolean;
-  /** Work after the response makes it. */
+  /** Background work makes this change after the response. */
   readonly isLate?: boolean;
-  /** Each change of an operation has its marker. Any other change there is a job's. */
+  /** Each change by an operation contains its marker. Any other change here comes from a background job. */
   readonly isTied: boolean;
-  /** Operations without a retry or a fault make none that lacks their name. */
+  /** Without a retry or a fault, every change here identifies its operation. */
   readonly isNamed: boolean;
-  /** A surplus, or a loss, proves harm. Otherwise it raises a question. */
+  /** Whether an extra change (`twice`) or a missing one (`lost`) proves harm. If not, the report asks the user. */
   readonly proves: Readonly<Record<"twice" | "lost", boolean>>;
 }
 
-/** The one blind spot that no line of the target file can accept: the tables were watched, and the evidence is gone. */
+/**
+ * The message for tables that were watched, but whose evidence was lost. It is the only blind spot that the target file
+ * cannot accept.
+ */
 export const WATCH_LOST =
   "the tables of an environment could not be watched to the end, so a second effect may be hidden: remove the cause, or set `tables.watch: false`";

@@ -22,14 +22,14 @@ import type { Spending } from "./spending.ts";
 import type { Trace } from "./trace.ts";
 import type { TableReading } from "./writes.ts";
 
-/** An attempt with its outcome. To copy it, name each value: some are getters, which `{ ...recorded }` leaves out. */
+/** An attempt with its outcome. Copy it field by field: some fields are getters, which `{ ...recorded }` omits. */
 export interface Recorded {
   readonly attempt: Attempt;
   readonly invokedAt: Micros;
   /** Infinity if the history does not say how the attempt ended. */
   readonly completedAt: Micros;
   readonly outcome: Outcome;
-  /** Calls `work` once for each history, and keeps its result. Nearly every invariant asks whether an attempt succeeded. */
+  /** Caches the result of `work` per history, because nearly every invariant checks whether an attempt succeeded. */
   succeededIn?(history: History, work: (history: History, recorded: Recorded) => boolean): boolean;
 }
 
@@ -43,7 +43,7 @@ interface AttemptGroup {
   readonly lastAt: Micros;
 }
 
-/** All attempts that share a key, for a target that keeps scopes apart. */
+/** All attempts with the same key and the same scope: user, endpoint, and query. */
 export interface KeyGroup extends AttemptGroup {
   readonly key: string;
   readonly caller: string;
@@ -65,7 +65,7 @@ export interface FaultWindow {
   readonly replica: number | null;
   /** For a fault of the network: the link that it affected. */
   readonly link: string | null;
-  /** For a fault that was placed: the operation at which it fired, and at which phase. */
+  /** The operation and the phase that triggered the fault. Null if the fault had no trigger. */
   readonly operation: string | null;
   readonly phase: string | null;
   /** Before this time the fault was not active. */
@@ -73,13 +73,16 @@ export interface FaultWindow {
   /** From this time on the fault was certainly active. */
   readonly firedAt: Micros;
   readonly until: Micros;
-  /** A description of what it hit, if it fires once and that is known. */
+  /** Describes what a one-time fault hit, if known. */
   readonly struck?: string;
-  /** For each replica, at most how many store connections it cut. Left out: none, or not counted. */
+  /** The maximum number of store connections that the fault cut, per replica. Absent if none were counted. */
   readonly connections?: readonly number[];
-  /** Locks that others waited for while it paused a request. Left out if the stores reported none. */
+  /** The locks that blocked other requests while the fault paused a request. Absent if the stores reported none. */
   readonly blocks?: readonly Block[];
-  /** Of writes that are refused one after the other, this is the last that is tried. The operation may make more. */
+  /**
+   * The scenario refuses each write in turn, and this is the last one that it tries. The operation may make more
+   * writes.
+   */
   readonly isLastTried?: boolean;
 }
 
@@ -103,7 +106,7 @@ export type GroundTruth<Value> =
       readonly absent: boolean;
       readonly reason: string;
       readonly kind?: SkipKind;
-      /** Only for effects: the part of a list that was read. */
+      /** The effects that were read, if the list is incomplete. */
       readonly atLeast?: ReadonlyMap<string, readonly Effect[]>;
     };
 
@@ -125,27 +128,27 @@ export interface ScenarioFacts {
   readonly exercises: readonly string[];
   /** Only for `fuzz`: its generated sequences. */
   readonly batch?: Batch;
-  /** The environment in which it ran. */
+  /** The environment in which the scenario ran. */
   readonly stage: StageName;
-  /** Why it was skipped, or null. */
+  /** Why the scenario was skipped, or null. */
   readonly skipped: string | null;
   readonly skipKind?: SkipKind;
-  /** It was skipped because the environment lacks something. */
+  /** The scenario was skipped because the environment lacks something that it needs. */
   readonly isLacking: boolean;
-  /** It had begun, and the budget ended it. */
+  /** The time budget ran out after the scenario had started. */
   readonly isCutShort?: true;
   readonly finished: boolean;
   /** The number of bursts that never overlapped, however often they were repeated. */
   readonly unraced: number;
-  /** Null: it was not run, or not to its end. */
+  /** The start and end times are null if the scenario did not start or did not finish. */
   readonly startedAt: Micros | null;
   readonly finishedAt: Micros | null;
-  /** In order. Left out if it ran once. */
+  /** The repeats of the scenario, in order. Absent if it ran once. */
   readonly repeats?: readonly RecordedRepeat[];
 }
 
 export interface RecordedRepeat {
-  /** When the try before it ended. */
+  /** When the previous try ended. */
   readonly after: Micros;
   readonly at: Micros;
   readonly reason: string;
@@ -163,14 +166,14 @@ export interface History {
   readonly groups: readonly KeyGroup[];
   readonly operations: readonly OperationRecord[];
   readonly receipts: readonly RaceReceipt[];
-  /** What the service did meanwhile. Only the trials of a failure have it. */
+  /** What the service did during the scenario. Recorded only in the trials that minimise a failure. */
   readonly trace?: Trace | undefined;
-  /** What became of the operations that finish after their response. */
+  /** The results of operations that finish after their response. */
   readonly jobs: readonly Job[];
   /** The interleavings that were run, and how many there are. */
   readonly interleavings: readonly RunInterleaving[];
   readonly explored: readonly Explored[];
-  /** The groups of related messages that it ran. Left out if there are none. */
+  /** The groups of related messages that the scenario ran. Absent if there are none. */
   readonly related?: readonly RelatedGroup[];
   /** In a load: the markers of the operations with a follow-up that failed and was sent again. */
   readonly resent?: ReadonlySet<string>;
@@ -181,7 +184,7 @@ export interface History {
   readonly otherFaults: readonly FaultWindow[];
   /** All scenarios in the same environment, including this one. They share the array. */
   readonly environment: readonly History[];
-  /** The fresh operations after the last fault. */
+  /** The checks that new operations succeed after the last fault. */
   readonly recoveries: readonly RecoveryCheck[];
   /** The times of the run in which the machine lacked CPU, in order. */
   readonly busy: Extract<Event, { type: "busy" }>["spans"];
@@ -189,7 +192,7 @@ export interface History {
   readonly missedFaults: readonly string[];
   /** Faults that could not fire, because the target's own reconciler came first, in words. */
   readonly forestalledFaults: readonly { readonly fault: string; readonly words: string }[];
-  /** Faults whose step the service does not take, in words. */
+  /** Descriptions of the faults whose triggering step the service never executes. */
   readonly absentFaults?: readonly string[];
   /** A fault that found nothing to act on, and why. Left out if there is none. */
   readonly impossibleFault?: { readonly at: Micros; readonly reason: string } | undefined;
@@ -197,7 +200,7 @@ export interface History {
   readonly observations: readonly Observation[];
   /** Effects by marker, from the last reading of the environment. */
   readonly effects: GroundTruth<ReadonlyMap<string, readonly Effect[]>>;
-  /** What each operation adds up to, by marker, from the same reading. */
+  /** The totals of each operation by marker, from the same reading as `effects`. */
   readonly totals: GroundTruth<ReadonlyMap<string, Effect>>;
   /** Set by `withFootprints`, where a change stream showed what the operations wrote. */
   readonly footprints?: Footprints;
@@ -209,9 +212,9 @@ export interface History {
   readonly calls: GroundTruth<ReadonlyMap<string, readonly OutboundCall[]>>;
   /** The calls of this environment to dependencies. Null: none were recorded. */
   readonly outbound: Outbound | null;
-  /** The readings of the owner's rules in this environment, in order. Left out if there are none. */
+  /** The results of the user-defined `rules` in this environment, in order. Absent if there are none. */
   readonly ruleReadings?: readonly RecordedRuleReading[] | undefined;
-  /** When the last reading was made. Null: never. */
+  /** When the ground truth was last read, or null. */
   readonly lastReadAt: Micros | null;
   /**
    * Frees the memory of `attempts`, `groups`, and `operations`. Later uses make these objects again, so call it when the
@@ -230,24 +233,24 @@ export interface RunHistory {
   readonly watchedTables?: WatchedTables;
   /** Only for a service that Idemproof did not start. */
   readonly spending?: Spending;
-  /** What minimised its failures. Left out if nothing did. */
+  /** The trials that minimised the run's failures, and their results. Absent if there were none. */
   readonly experiments?: { readonly trials: RunHistory; readonly results: readonly Minimised[] };
   readonly durationMs: number;
   readonly attempts: number;
   /** `cut`: the history ends before the run does. */
   readonly ending: Ending | "cut";
   readonly endingMessage: string | null;
-  /** The run has failed for a reason that cannot have caused its violations. */
+  /** The run stopped with an error that cannot have caused its violations, so they still count. */
   readonly keepsFailures?: true;
   /** By how much the machine's wall clock was changed during the run. */
   readonly clockSetMs: number;
-  /** Since when a part of the environment was missing. Null: none was, or this is unknown. */
+  /** When a part of the environment became unavailable. Null if no loss is known. */
   readonly lostAt: Micros | null;
   /** The environments in which a replica did not start again after a fault. Left out: none. */
   readonly failedRestarts?: readonly StageName[];
-  /** What could not be read and may have been evidence. */
+  /** Describes the unreadable parts of the history, which may have held evidence. */
   readonly damage: readonly string[];
-  /** Something is missing before the end, and it could have explained a violation. */
+  /** Events are missing in the middle of the history. They might have explained a violation. */
   readonly hasGaps: boolean;
   /** What the sandbox blocked, and what was ignored without loss, such as events of an unknown type. */
   readonly notes: readonly string[];

@@ -13,19 +13,22 @@ export interface Fault<Step extends FaultStep = FaultStep> {
 export interface Surroundings {
   readonly controls: Controls;
   readonly replica: number;
-  /** The process beside the replicas that has passed the phase. Left out if it was a replica. */
+  /** The worker process that reached the fault's phase. Absent if a replica reached it. */
   readonly worker?: string | undefined;
-  /** Of the request that the fault is for. Default: every write counts. */
+  /** Identifies the writes of the request that the fault must hit. By default, it can hit any write. */
   readonly ownWrites?: OwnWrites | undefined;
-  /** The text by which the run names an operation of the plan. */
+  /** Returns the marker of an operation, given its name in the plan. */
   readonly referenceOf: (operation: string) => string;
 }
 
 export interface Injected {
-  /** For the process that passes the phase. Default: it continues. */
+  /** The instruction for the process that reached the fault's phase. By default, the process continues. */
   readonly directive?: Directive;
   readonly heal: () => Promise<Injection>;
-  /** The fault is over, though healing changes the target once more. What is left must not affect a correct target. */
+  /**
+   * The fault has already ended, although healing changes the target once more. The remaining state must not affect a
+   * correct target.
+   */
   readonly isOver?: true;
 }
 
@@ -36,7 +39,7 @@ export type Directive =
   | { readonly do: "throw" }
   | { readonly do: "hang" };
 
-/** For a fault that fires as soon as it is injected. */
+/** Builds the `heal` function of a fault that fires as soon as it is injected. */
 export function healedBy(cure: Cure = async () => undefined): Injected["heal"] {
   return async () => {
     await cure();

@@ -4,31 +4,41 @@
 export type Side = 0 | 1;
 
 /**
- * What the two requests find. `fresh`: a key that was never used. `finished`: one with a stored response. `orphaned`: one
- * whose first request was lost after its claim, and whose lease has expired.
+ * The state of the key before the two requests:
+ * - `fresh`: it was never used.
+ * - `finished`: it has a stored response.
+ * - `orphaned`: its first request was lost after claiming it, and the lease has expired.
  */
 export const INTERLEAVING_STARTS = ["fresh", "finished", "orphaned"] as const;
 export type InterleavingStart = (typeof INTERLEAVING_STARTS)[number];
 
-/** The floor: every interleaving of two equal requests on a fresh key with at most this many switches. */
+/**
+ * Defines the floor, which is the minimum coverage: all interleavings of two equal requests on a fresh key with at most
+ * this many context switches.
+ */
 export const FLOOR_SWITCHES = 1;
-/** Without `--budget`, the floor of all operations together may take this long. */
+/** The time limit for the minimum coverage of all operations together, unless `--budget` is given. */
 export const FLOOR_MS_MAX = 180_000;
 
 /** How many interleavings are run. */
 export interface InterleavingLimits {
-  /** A switch leaves a request that could have continued. Null: no limit. */
+  /** The maximum number of switches away from a request that could have continued. Null means no limit. */
   readonly switchesMax: number | null;
-  /** A run has these limits instead of a time limit, so that it covers the same on every machine. */
+  /**
+   * The maximum numbers of interleavings. `run` uses them instead of a time limit, so that coverage is equal on every
+   * machine.
+   */
   readonly counts?: Readonly<Record<InterleavingStart, number>>;
   /** No further interleaving begins after this time. */
   readonly ms: number;
   /** No further interleaving begins after this moment, on the clock of `performance.now()`. */
   readonly endsAt?: number;
-  /** The floor is run for each operation. Only `floorMs` and `floorEndsAt` limit it. Default: there is no floor. */
+  /**
+   * Enables the minimum coverage (see `FLOOR_SWITCHES`) for each operation. Only `floorMs` and `floorEndsAt` limit it.
+   */
   readonly floorMs?: number;
   readonly floorEndsAt?: number;
-  /** As `explore` does: every operation gets all its interleavings, and a pass needs the floor. */
+  /** The mode of `explore`: every operation gets all its interleavings, and a pass needs the minimum coverage. */
   readonly isWhole: boolean;
   readonly earlyStop?: EarlyStop;
   /** Run only this interleaving, `times` times. */
@@ -47,10 +57,10 @@ interface ChosenInterleaving {
   readonly start: InterleavingStart;
   /** Every step. Earlier releases stored only `sides`. */
   readonly moves?: readonly string[] | undefined;
-  /** Wherever both requests could continue, the one that did. */
+  /** Which request continued at each point where both could. */
   readonly sides: readonly Side[];
   readonly times: number;
 }
 
-/** A gap of the interleavings. Histories have it, so it must not change. */
+/** The message for a gap in the coverage of interleavings. Histories store this text, so it must not change. */
 export const VARYING_STATEMENTS = "some could not be run, because the statements differ from one request to the next";

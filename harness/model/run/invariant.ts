@@ -66,25 +66,25 @@ export type InvariantId = (typeof INVARIANT_IDS)[number];
 export interface Invariant<Evidence = History> {
   readonly id: string;
   readonly level: Level;
-  /** The sentence, as the requirement that a failure prints. */
+  /** The requirement as one sentence. The report prints it with each failure. */
   readonly statement: string;
   /** No clock, no randomness, no I/O: the same history always gets the same verdict. */
   check(history: Evidence): Verdict;
 }
 
 export interface Violation {
-  /** What was found. Code decides by this and by the other fields, never by the sentences. */
+  /** The kind of violation. Code must branch on this and the other structured fields, never on message text. */
   readonly kind: ViolationKind;
-  /** One proof sentence that names the attempts. */
+  /** One sentence that states the evidence and names the attempts. */
   readonly message: string;
   readonly expected: string;
   readonly actual: string;
   readonly key: string | null;
-  /** Ids of the attempts that prove it, as few as possible. */
+  /** The ids of the fewest attempts that prove the violation. */
   readonly attempts: readonly string[];
   /** What the client suffers. Left out for a broken promise that causes no harm by itself. */
   readonly harm?: Harm;
-  /** For a kind that counts: how many there are of `noun`, such as `effect` or `charge`, and how many are right. */
+  /** For a wrong count: the actual (`found`) and expected (`due`) number of `noun`, such as `effect` or `charge`. */
   readonly count?: { readonly noun: string; readonly found: number; readonly due: number };
   /** For a total or a state: the words for what was measured, and its table or column if it has one. */
   readonly measure?:
@@ -97,17 +97,19 @@ export interface Violation {
     | undefined;
   /** The markers of the operations that suffer the harm. Default: that of the last attempt. */
   readonly markers?: readonly string[];
-  /** For a kind about a header: its name. */
+  /** The name of the header, if the violation is about one. */
   readonly header?: string;
-  /** For a rule of the owner. `otherScenarios` may have made its rows too. */
+  /** The user-defined rule that was violated. The violating rows may also come from `otherScenarios`. */
   readonly rule?: { readonly name: string; readonly otherScenarios?: string[] };
-  /** For a kind about time: how long the client waited, or how long the lock was held. */
+  /** For a violation about time: how long the client waited, or how long the lock was held. */
   readonly durationMs?: number;
   /** The line of the target file that permits this behaviour, if it is intended. */
   readonly permit?: string;
-  /** A state is wrong, such as a status. That tells a reader more than a wrong number with the same cause. */
+  /**
+   * The violation is a wrong state, such as a status. It is more informative than a wrong number with the same cause.
+   */
   readonly isOfState?: true;
-  /** The route of a dependency that it is about. */
+  /** The dependency route that the violation is about. */
   readonly call?: Route;
   /** For a client: what to change in the program. */
   readonly repair?: string;
@@ -128,14 +130,14 @@ export type Verdict =
       readonly result: "skip";
       readonly reason: string;
       readonly excused: boolean;
-      /** A repeat would get the same responses. */
+      /** Repeating the scenario would give the same responses. */
       readonly isLasting?: true;
       readonly kind?: SkipKind;
     };
 
 export type Result = Verdict["result"];
 
-/** The fixed table: fail > inconclusive > pass > skip. No results at all are a skip. */
+/** Combines results by priority: fail > inconclusive > pass > skip. An empty list gives a skip. */
 export function combine(results: readonly Result[]): Result {
   for (const result of ["fail", "inconclusive", "pass"] as const) if (results.includes(result)) return result;
   return "skip";
@@ -184,7 +186,7 @@ export function checkSafely<Evidence>(invariant: Invariant<Evidence>, history: E
   }
 }
 
-/** What a violation says, beside the attempts that prove it. */
+/** The description of a violation, without the attempts that prove it. */
 export type Proof = Omit<Violation, "key" | "attempts" | "call" | "repair">;
 
 /** Builds a violation from the attempts that prove it. */

@@ -4,8 +4,8 @@ import type { KeySituation, Seen } from "./key-checks.ts";
 export interface KeyLife {
   readonly checks?: Readonly<Partial<Record<KeySituation, Seen>>>;
   /**
-   * The key was still known after `keptMs`, and forgotten after `withinMs`.
-   * `isAsked`: that is early and no setting allows it, so the report asks.
+   * The service still knew the key after `keptMs`, and had forgotten it after `withinMs`. `isAsked` means that this is
+   * early and no setting allows it, so the report asks the user.
    */
   readonly forgotten?: { readonly keptMs: number; readonly withinMs: number; readonly isAsked: boolean };
   /** A declined call that a retry sent again with a new idempotency key, while no setting says whether that is allowed. */

@@ -1,6 +1,6 @@
 /**
- * The versions of a large table share their rows. Each is the first version and the edits since then, so an edit and a
- * comparison cost as much as the rows that differ.
+ * Lets the versions of a large table share their rows. Each version is the original rows plus its edits, so the cost of
+ * an edit or a comparison depends only on the rows that differ.
  */
 import type { Row } from "./store-state.ts";
 

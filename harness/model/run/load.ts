@@ -7,7 +7,7 @@ export const loadLimitsSchema = z.strictObject({
   inFlightMax: z.int().optional(),
   /** Scenarios use this share of their usual keys and repetitions. Default: 1. */
   share: z.number().optional(),
-  /** Up to this many simultaneous operations get their responses in time. Default: as many as a scenario has. */
+  /** The number of simultaneous operations that the target can serve in time. Default: no limit. */
   crowdMax: z.int().optional(),
 });
 
@@ -16,11 +16,13 @@ export type LoadLimits = Readonly<z.output<typeof loadLimitsSchema>>;
 export const speedSchema = z.strictObject({
   /** The response time of a single request. */
   latencyMs: z.number(),
-  /** What each further request to one replica adds to it. A handler that only waits adds almost nothing. */
+  /**
+   * The latency that each additional concurrent request to one replica adds. Near zero for a handler that only waits.
+   */
   costMs: z.number(),
   /** The time for the `setup` of one operation. */
   setupMs: z.number(),
-  /** Other processes made work on this machine take this many times as long. */
+  /** The factor by which other processes slowed down this machine. */
   slowdown: z.number(),
   /** The CPU time of a request, or its share of a `setup` if that is more. Left out if it is not known. */
   cpuMs: z.number().optional(),
@@ -28,13 +30,13 @@ export const speedSchema = z.strictObject({
 
 export type Speed = Readonly<z.output<typeof speedSchema>>;
 
-/** The size of a run, and why it has it. */
+/** The chosen size of a run, and the basis for that choice. */
 export const sizingSchema = z.strictObject({
   name: z.enum(SIZE_NAMES),
-  /** The figure that the rule uses: the work of a request on an idle machine. */
+  /** The work time of one request on an idle machine, which determines the size. */
   workMs: z.number(),
   by: z.enum(["measurement", "earlier-run", "target-file"]),
-  /** Another machine may measure another size. */
+  /** The measurement is close to a threshold, so another machine may choose another size. */
   isNearLimit: z.boolean(),
 });
 
@@ -42,10 +44,10 @@ export type Sizing = Readonly<z.output<typeof sizingSchema>>;
 
 /** How long a request to a fast target waits for its response. */
 export const TIMEOUT_MS = 10_000;
-/** A very long `--timeout` must not make every other wait as long. */
+/** Limits how much a very long `--timeout` extends the other waits. */
 const STRETCH_MAX = 6;
 
-/** A wait that suits a fast target, made longer in proportion to the timeout. */
+/** Scales a wait that suits a fast target in proportion to the request timeout. */
 export function stretchedMs(ms: number, timeoutMs: number): number {
   return ms * Math.min(Math.max(1, timeoutMs / TIMEOUT_MS), STRETCH_MAX);
 }

@@ -4,15 +4,18 @@ import type { Micros } from "../target/operation.ts";
 /** Stands for a blocker that the store does not name. */
 export const UNNAMED_SESSION = -1;
 
-/** Sessions have the numbers that the store gives them. */
+/** One session waits for a lock of another. Both are identified by the store's session ids. */
 export interface LockWait {
   readonly waiter: number;
   readonly blocker: number;
-  /** Stays the same while the blocker waits for its client. Null: the blocker runs a statement, or waits for a lock. */
+  /**
+   * A value that stays constant while the blocking session is idle. Null if that session runs a statement or waits for
+   * a lock.
+   */
   readonly idleMark: string | null;
 }
 
-/** During a fault, sessions waited for a lock of a session that did nothing, directly or behind other waiters. */
+/** A period during a fault in which sessions waited, directly or indirectly, for a lock of an idle session. */
 export interface Block {
   /** The idle session, such as `postgres session 4711`. */
   readonly holder: string;

@@ -1,15 +1,18 @@
-/** The experiment on one violation of a run, as its history stores it. */
+/** The result of minimising one violation, as the history stores it. */
 export interface Minimised<Recipe = object> {
   readonly invariant: string;
   readonly key: string | null;
   /** The first attempt that the violation names. */
   readonly attempt: string | undefined;
-  /** The rule of the owner that the violation breaks. */
+  /** The user-defined rule that the violation breaks. */
   readonly rule?: string | undefined;
-  /** Left out if no trial failed. `recipe.ts` has its type, which is built on that of a history. */
+  /**
+   * The steps that reproduce the violation. Absent if no trial failed. The type is a parameter, because `recipe.ts`
+   * depends on the history's types.
+   */
   readonly recipe?: Recipe;
-  /** Then: why, in a sentence. */
+  /** A sentence that explains why there is no `recipe`. */
   readonly reason?: string;
-  /** Then: how many trials its own requests had. */
+  /** If there is no `recipe`: the number of trials with the violation's original requests. */
   readonly tries?: number;
 }

@@ -1,13 +1,14 @@
 /**
- * Finds operations by their names: the marker, the key in each of its forms, and the ids of setups and responses. Rows,
- * calls, and statements use it. Each of them says what a word is, and how it ranks the owners that it gets.
+ * Finds operations by their identifiers, called names here: the marker, each form of the key, and the ids from setups
+ * and responses. The index is used to attribute rows, calls, and statements. Each caller defines how to split a text
+ * into words, and how to rank the matches.
  */
 import { meantStatus } from "../target/inner-error.ts";
 import { formsOfKey } from "../target/key-forms.ts";
 import type { Attempt, Outcome } from "../target/operation.ts";
 
 export interface NameOwner extends Pick<Attempt, "reference" | "key"> {
-  /** The name was in a response that was no success. */
+  /** The identifier came from an error response. */
   readonly isRefused?: boolean;
 }
 
@@ -27,13 +28,13 @@ export class NameIndex {
   /** Hashing and indexing wait for the next lookup, so that they do not slow down a burst. */
   #waiting: (readonly [Kind, NameOwner, text: string])[] = [];
 
-  /** `wordsIn` splits a text that is searched, and `wordsOfName` one that is noted. */
+  /** `wordsIn` splits a searched text into words. `wordsOfName` splits an indexed text. */
   constructor(wordsIn: Words, wordsOfName: Words = wordsIn) {
     this.#wordsIn = wordsIn;
     this.#wordsOfName = wordsOfName;
   }
 
-  /** Call it when an attempt begins, and again with its outcome. */
+  /** Indexes an attempt. Call it when the attempt begins, and again with its outcome. */
   note({ reference, key }: NameOwner, outcome: Outcome | null): void {
     const owner = { reference, key };
     if (outcome !== null) {
@@ -45,17 +46,17 @@ export class NameIndex {
     }
   }
 
-  /** For a text with ids of this operation, such as a value of its `setup`. */
+  /** Indexes a text that contains ids of this operation, such as a value from its `setup`. */
   noteIds({ reference, key, isRefused }: NameOwner, text: string): void {
     if (text !== "") this.#waiting.push(["byId", { reference, key, ...(isRefused && { isRefused }) }, text]);
   }
 
-  /** For a text that stands for its key in this service, such as a hash of the user and the key. */
+  /** Indexes a service-specific form of the operation's key, such as a hash of the user and the key. */
   noteKeyForm({ reference, key }: NameOwner, word: string): void {
     this.#add(word, "byKey", { reference, key });
   }
 
-  /** For each word of the text, in their order. */
+  /** Returns the matching operations for each word of the text, in order. */
   ownersOf(text: string): readonly NameOwners[] {
     return this.#wordsIn(text).map((word) => this.ownersOfWord(word));
   }
@@ -65,7 +66,7 @@ export class NameIndex {
     return this.#owners.get(word) ?? NO_OWNERS;
   }
 
-  /** Frees the names of these operations. A name that several have keeps two of them, so that it stays ambiguous. */
+  /** Removes old operations from the index. A shared identifier keeps two of its owners, so that it stays ambiguous. */
   forget(isOld: (reference: string) => boolean): void {
     this.#catchUp();
     const isGone = ({ reference }: NameOwner): boolean => isOld(reference);
@@ -77,7 +78,7 @@ export class NameIndex {
   }
 
   #catchUp(): void {
-    // The duplicates of a request have the same texts.
+    // Caches the words of each text, because duplicate requests have the same texts.
     const known = new Map<string, readonly string[]>();
     for (const [kind, owner, text] of this.#waiting) {
       const words =
@@ -98,7 +99,7 @@ export class NameIndex {
   }
 }
 
-/** The parts of a response that can have the id of what it made. */
+/** The parts of a response that may contain the id of a created object. */
 export function textWithIds(outcome: Outcome): string {
   return outcome.kind === "responded" ? `${outcome.headers["location"] ?? ""} ${outcome.body.text}` : "";
 }

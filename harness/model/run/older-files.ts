@@ -1,6 +1,6 @@
 /**
- * Histories and reports of earlier releases have sentences and ids where today's have fields. This file matches what
- * those releases wrote, so its patterns never change. No other code should read our own sentences.
+ * Derives structured fields from the sentences and ids in histories and reports of earlier releases. The patterns match
+ * what those releases wrote, so they never change. No other code should parse our own messages.
  */
 
 import type { Attempt } from "../target/operation.ts";
@@ -10,7 +10,7 @@ import type { SkipKind } from "./skip-kind.ts";
 import type { ViolationKind } from "./violation-kind.ts";
 import type { WatchGaps } from "./writes.ts";
 
-/** The first match counts. */
+/** Maps the reason for a skip to its kind. The first match wins. */
 const SKIPS: readonly (readonly [pattern: RegExp, kind: SkipKind])[] = [
   [/names no (?:books|ground truth)( \(effects\))?$/, "no-effects"],
   [/only a target that .* starts/, "not-started"],
@@ -56,7 +56,10 @@ export function olderSkipKind(reason: string): SkipKind {
   return SKIPS.find(([pattern]) => pattern.test(reason))?.[1] ?? "other";
 }
 
-/** The kinds that a headline or a repair depends on. The first match with the message and `actual` counts. */
+/**
+ * Recognises the violation kinds that headlines and repairs depend on. `text` is tested against the message and
+ * `actual`, and the first match wins.
+ */
 const KINDS: readonly (readonly [invariant: RegExp, text: RegExp, kind: ViolationKind])[] = [
   [/^acknowledged-/, /(processor|provider)[^\n]*$/, "missing-charge"],
   [/^acknowledged-/, /./, "missing-effect"],
@@ -99,7 +102,7 @@ export function olderEnding(reasons: readonly string[]): (typeof ENDINGS)[number
   return ENDINGS.find(([pattern]) => reasons.some((reason) => pattern.test(reason)))?.[1] ?? "done";
 }
 
-/** Releases word these reasons differently, and `--known` compares reasons. */
+/** Normalises reasons whose wording differs between releases, so that `--known` can compare them. */
 export function reasonIdentity(reason: string): string {
   const [, undecided] =
     /^(?:it is undecided|Idemproof cannot tell) whether writes to (.+) are effects:/.exec(reason) ?? [];
@@ -107,7 +110,10 @@ export function reasonIdentity(reason: string): string {
   return /^every operation (was answered alike|got the same response)/.test(reason) ? "equal responses" : reason;
 }
 
-/** Their scenario `other-credential` changed the credential with every attempt, and `#2` in an id is the second one. */
+/**
+ * In older histories, the scenario `other-credential` changes the credential with every attempt. An attempt's id ends
+ * in its number, such as `#2`.
+ */
 export function olderCredentialsDiffer(one: Attempt, other: Attempt): boolean {
   const numberOf = ({ id }: Attempt): number => Number(/\d+$/.exec(id)?.[0]);
   return one.scenario === "other-credential" && Math.abs(numberOf(other) - numberOf(one)) === 1;
@@ -120,18 +126,18 @@ export function olderMeasure(expected: string): { readonly what: string; readonl
   return { what: expected.replace(/: .*/s, ""), site: MEASURE.exec(expected)?.[1] };
 }
 
-/** Both texts of a wrong total are its name, a colon, and its value. */
+/** Parses a wrong total. `expected` and `actual` both have the form `name: value`. */
 export function olderAmounts({ expected, actual }: Readonly<Record<"expected" | "actual", string>>) {
   const at = expected.lastIndexOf(": ");
   return at < 0 ? {} : { what: expected.slice(0, at), found: actual.slice(at + 2), due: expected.slice(at + 2) };
 }
 
-/** Older histories show only by this reason of a skip that they come from `explore`. */
+/** Whether an older history comes from `explore`. This skip reason is the only sign of that. */
 export function olderSkipExplores(reason: string | null): boolean {
   return reason === "no time was left (--budget)";
 }
 
-/** A member is named like `admin: POST /orders #2 with a new key`. */
+/** Parses a request name such as `admin: POST /orders #2 with a new key`. */
 export function olderMemberFacts(member: string): MemberFacts {
   return {
     route: member.replace(/^.*?(?=\b[A-Z]+ \/)/, "").replace(/ (#\d|with |as the user |for the same ).*/, ""),
@@ -161,7 +167,7 @@ export function olderPhrases(wordsOfTrial: string): readonly string[] {
   return wordsOfTrial.split(", then ");
 }
 
-/** Older histories have only the words of a trial that was not reached. */
+/** Derives the scorecard column of a missed trial from its description, which is all that older histories store. */
 export function olderMissedSituation(words: string): SituationId {
   if (/\bkill/.test(words)) return "crash";
   if (/\bpaused for\b/.test(words)) return "lease";

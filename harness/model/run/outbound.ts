@@ -21,8 +21,11 @@ export type OutboundResult =
   | "undeclared";
 
 /**
- * What shows the operation of a call. `name`: its marker or key. `id`: another value that only this operation has.
- * `provider-key`: an earlier call with that key. `flight`: no other operation was in flight, or had work left.
+ * The evidence that links a call to an operation:
+ * - `name`: the operation's marker or key.
+ * - `id`: another value that only this operation has.
+ * - `provider-key`: an earlier call with the same idempotency key.
+ * - `flight`: no other operation was in flight, or had work left.
  */
 export type TiedBy = "name" | "id" | "provider-key" | "flight";
 
@@ -34,40 +37,43 @@ export const PROVIDER_RETRY_AFTER_S = 1;
 
 export interface Route {
   readonly dependency: string;
-  /** Without ids, such as `POST /v1/payment_intents/{id}/capture`. */
+  /** The method and the path without ids, such as `POST /v1/payment_intents/{id}/capture`. */
   readonly route: string;
 }
 
 export interface OutboundCall extends Route {
   readonly at: Micros;
-  /** What it makes, such as `charge` or `mail`. */
+  /** What the call creates, such as `charge` or `mail`. */
   readonly noun: string;
   readonly key: string | null;
   readonly result: OutboundResult;
-  /** What a status query at the processor was told. */
+  /** The result of a status query to the processor. */
   readonly status?: CallResult;
-  /** Of what it made or repeated. */
+  /** The id of the object that the call created or replayed. */
   readonly id?: string;
   readonly amount?: string;
-  /** The state of the object lets it take effect only once, as with a capture. */
+  /** The object's state allows the call to take effect only once, as with a capture. */
   readonly isGuarded?: true;
-  /** The id of an earlier effect that it reverses. */
+  /** The id of an earlier effect that this call reverses. */
   readonly undoes?: string;
-  /** An `undeclared` call has a known route, and this parameter that the preset does not model. */
+  /** For an `undeclared` call to a known route: the parameter that the mock's preset does not model. */
   readonly parameter?: string;
-  /** Left out if the call could not be tied to an operation. */
+  /** The operation that made the call. Absent if unknown. */
   readonly tie?: { readonly reference: string; readonly endpoint: string; readonly by: TiedBy };
-  /** It has a tie, but not the marker. So it may belong to any payload that was sent with the operation's key. */
+  /**
+   * The call is linked to an operation but lacks its marker, so it may belong to any payload sent with that operation's
+   * key.
+   */
   readonly isUnmarked?: true;
   /** The marker of another operation that used this key first. */
   readonly sharedWith?: string;
-  /** A fault hit it before its effect, or after it. */
+  /** Whether a fault hit the call before or after its effect. */
   readonly cut?: CallPosition;
   /** The fault was a temporary refusal with this status, and with `Retry-After`. */
   readonly throttled?: number;
-  /** The fault declined it with a 400 that the dependency did not store, so the same call can succeed later. */
+  /** The fault declined the call with a 400 that the dependency did not store, so the same call can succeed later. */
   readonly isUnstored?: true;
-  /** Only for a write without a key. Equal for payloads that differ only in ids, numbers, and times. */
+  /** A fingerprint of the payload that ignores ids, numbers, and times. Set only for a write without a key. */
   readonly likeness?: string;
   /** The digest of its `Idempotency-Key`, if the target file does not say whether the dependency honours it. */
   readonly undeclaredKey?: string;
@@ -76,23 +82,29 @@ export interface OutboundCall extends Route {
 /** A route that a fault-free operation calls. */
 export interface CallSite extends Route {
   readonly noun: string;
-  /** Its effects for one operation. 0: the dependency replayed the call of another operation. */
+  /** The number of effects per operation. 0 if the dependency replayed the call of another operation. */
   readonly count: number;
-  /** How many of them are identical to an earlier one, apart from the provider key. Left out: none, or not recorded. */
+  /** How many of the effects equal an earlier one, apart from the provider key. Absent if none were recorded. */
   readonly repeats?: number;
   /** The response to the client waits for the call. */
   readonly isAwaited: boolean;
-  /** The call shows its operation, so that several operations may be in flight. */
+  /** The call identifies its operation, so it can be attributed while several operations are in flight. */
   readonly isNamed: boolean;
-  /** True: the target file lists it as `required`. False: as `optional`. */
+  /** True if the target file lists the route as `required`, and false if it lists it as `optional`. */
   readonly isRequired?: boolean;
-  /** Only after the response: the effects of the samples, with repeats (see `dueOf`). Left out if they did not agree. */
+  /**
+   * For calls after the response: the effects per sample request, including repeats (see `dueOf`). Absent if the
+   * samples differ.
+   */
   readonly due?: number;
-  /** The money that each sample moved here, and whose samples they were. Left out if they did not agree. */
+  /**
+   * The amount that each sample request moved on this route, and the user who sent the samples. Absent if the samples
+   * differ.
+   */
   readonly total?: Total & { readonly caller: string };
-  /** The target file lists it in `varyingAmounts`. */
+  /** The target file lists the route in `varyingAmounts`. */
   readonly hasVaryingAmounts?: true;
-  /** Only without keys: the effects of one operation, by their `likeness`. */
+  /** For calls without keys: the number of effects of one operation, by payload fingerprint (`likeness`). */
   readonly payloads?: Readonly<Record<string, number>>;
 }
 
@@ -103,7 +115,7 @@ export interface Total {
 
 /** One call of a fault-free operation, at which a fault can be placed. It may be a read. */
 export interface CallPoint extends Route, Pick<CallSite, "noun" | "isAwaited" | "isNamed"> {
-  /** Its place among the operation's calls to this route, from 1, and how many there are. */
+  /** The call's position, from 1, among the operation's calls to this route. `of` is the number of those calls. */
   readonly nth: number;
   readonly of: number;
 }
@@ -111,11 +123,11 @@ export interface CallPoint extends Route, Pick<CallSite, "noun" | "isAwaited" | 
 export interface Outbound {
   /** In order of arrival. */
   readonly calls: readonly OutboundCall[];
-  /** The markers of operations that may have made a call without a tie. */
+  /** The markers of operations that may have made an unattributed call. */
   readonly uncertain: readonly string[];
   /** How many markers were sent to each endpoint, also outside the scenarios. Left out by older releases. */
   readonly markers?: Readonly<Record<string, number>>;
-  /** By endpoint. */
+  /** The dependency routes that a fault-free operation calls, by endpoint. */
   readonly footprints: Readonly<Record<string, readonly CallSite[]>>;
   /** The dependencies that got any call. */
   readonly called: readonly string[];
@@ -127,44 +139,50 @@ export interface Outbound {
   readonly compensation?: CompensationReading;
 }
 
-/** A call that a request must take back if it fails by design, such as a charge or a hold. */
+/** A call, such as a charge or a hold, that a request must undo if it fails by design. */
 export interface Undoing {
   readonly charge: CallPoint;
-  /** Left out: no sample took the charge back. */
+  /** The call that undoes the charge. Absent if no sample request undid it. */
   readonly undo?: CallPoint;
-  /** How many such calls one charge needs. */
+  /** The number of `undo` calls that one charge needs. */
   readonly perCharge: number;
 }
 
-/** What the last reading of an environment knows. */
+/** The state of the refunds at the last reading of an environment. */
 export interface CompensationReading {
-  /** By endpoint. */
+  /** The calls that must be undone, by endpoint. */
   readonly undoings: Readonly<Record<string, readonly Undoing[]>>;
-  /** A missing refund has had this long since its operation's last request or call. Left out: the wait is not over. */
+  /**
+   * How long the run waited for missing refunds after their operation's last request or call. Absent while it still
+   * waits.
+   */
   readonly waitedMs?: number;
 }
 
-/** What a reading knows of the calls that follow a response. */
+/** The state of the background calls that follow responses, at one reading. */
 export interface LateReading {
-  /** They had ended. */
+  /** The background calls had ended. */
   readonly isSettled: boolean;
 }
 
 export interface DependencyFacts {
   readonly honoursKeys: boolean;
   readonly atMostOnce: boolean;
-  /** The target file has no `atMostOnce` for it. Left out by older releases. */
+  /** The target file does not set `atMostOnce` for this dependency. Absent in older histories. */
   readonly isRepeatOpen?: true;
-  /** How long a search does not see a write. Left out: it sees each at once. */
+  /** How long a write stays invisible to searches. Absent if searches see it immediately. */
   readonly searchLagMs?: number;
 }
 
-/** The call that decides an operation, such as its charge. `isRequired`: a success without it is a lost operation. */
+/**
+ * The main call of an operation, such as its charge. With `isRequired`, a success without this call is a lost
+ * operation.
+ */
 export interface MainCall extends Route {
   readonly isRequired: boolean;
 }
 
-/** The id of a route among the places that a service writes to. Histories and target files have it. */
+/** The id of a dependency route as a place that the service writes to. Histories and target files store this text. */
 export function siteOf({ dependency, route }: Route): string {
   return `${route} at ${dependency}`;
 }
@@ -194,12 +212,14 @@ export function movesMoney({ noun }: { readonly noun: string }): boolean {
   return OF_MONEY.has(noun);
 }
 
-/** A second call replaces the first, as with a PUT or a DELETE. So it can be missing, and cannot be duplicated. */
+/**
+ * Whether a second call replaces the first, as with a PUT or a DELETE. Such a call can be missing, but not duplicated.
+ */
 export function overwrites({ noun, isGuarded }: { readonly noun: string; readonly isGuarded?: boolean }): boolean {
   return noun === NEW_TERMS || (noun === "call" && isGuarded === true);
 }
 
-/** Null: there are no calls, one has no amount, or their currencies differ. */
+/** Sums the amounts. Returns null if there are no calls, a call has no amount, or the currencies differ. */
 export function totalOfCalls(calls: readonly { readonly amount?: string | undefined }[]): Total | null {
   const amounts = calls.map(({ amount = "?" }) => amount.toLowerCase().split(" "));
   const sum = Number(amounts.reduce((sum, [number]) => sum + Number(number), 0).toPrecision(TOTAL_DIGITS));
@@ -211,23 +231,29 @@ export function totalText({ sum, currency }: Total): string {
   return `${sum} ${currency}`;
 }
 
-/** A success without this call is lost, or may be. */
+/** Whether a success without this call may mean a lost effect. */
 export function mayBeRequired(site: CallSite): boolean {
   return site.isRequired ?? (site.isAwaited && movesMoney(site));
 }
 
-/** The effects of one execution at a route. An identical second charge is a defect, even if every operation makes it. */
+/**
+ * The expected number of effects per execution at a route. An identical second charge is a defect, even if every
+ * operation makes it.
+ */
 export function unitOf(site: CallSite, facts: DependencyFacts | undefined): number {
   return site.count - (movesMoney(site) || facts?.atMostOnce ? (site.repeats ?? 0) : 0);
 }
 
-/** The effects that every operation must have after its response. The repeats of a sample are not among them. */
+/**
+ * The number of effects that every operation must have after its response. Excludes the repeated calls of sample
+ * requests.
+ */
 export function dueOf(site: CallSite, facts: DependencyFacts | undefined): number | undefined {
   const most = hasOpenRepeats(site, facts) ? site.count - (site.repeats ?? 0) : unitOf(site, facts);
   return site.due === undefined ? undefined : Math.min(site.due, most);
 }
 
-/** A sample made an identical call twice, and only the owner knows whether it may. */
+/** Whether a sample request made the same call twice, and only the user can say whether that is allowed. */
 export function hasOpenRepeats(site: CallSite, facts: DependencyFacts | undefined): boolean {
   if (!site.repeats || facts?.atMostOnce) return false;
   return mayBeSafe(site) || (site.noun === "mail" && facts?.isRepeatOpen === true);
@@ -253,7 +279,9 @@ export function dependencyLine(dependency: string, setting: string): string {
   return `dependencies: { ${dependency}: { ${setting} } }`;
 }
 
-/** The two answers to whether a dependency honours the `Idempotency-Key` of its calls. `atMostOnce` alone is neither. */
+/**
+ * The two settings that say whether a dependency honours `Idempotency-Key`. `atMostOnce` alone does not answer that.
+ */
 export function keyLines(dependency: string): { readonly honoured: string; readonly ignored: string } {
   return {
     honoured: dependencyLine(dependency, "key: { header: Idempotency-Key }"),
@@ -261,14 +289,14 @@ export function keyLines(dependency: string): { readonly honoured: string; reado
   };
 }
 
-/** The line that lets an undeclared call through. */
+/** The line of the target file that makes the mock accept an undeclared call. */
 export function routeLine({ dependency, route, parameter }: Route & Pick<OutboundCall, "parameter">): string {
   if (parameter !== undefined)
     return `dependencies.${dependency}.ignoredParameters: ${JSON.stringify(parameter.split(", "))}`;
   return responseLine({ dependency, route }, { status: 200, headers: {}, body: {} });
 }
 
-/** It may be pasted at the end of the target file. */
+/** The line that defines a mock response. The user can paste it at the end of the target file. */
 export function responseLine({ dependency, route }: Route, response: FixedResponse): string {
   const key = `dependencies.${dependency}.respond.${route.replaceAll("[redacted]", "*")}`;
   return `${/[^\w ./*-]/.test(key) ? JSON.stringify(key) : key}: ${flowOf(withoutDefaults(response))}`;
@@ -280,7 +308,7 @@ export function unmodelledText(call: Route & { readonly result?: string }, param
   return `Idemproof does not model the parameter ${parameter} of ${siteOf(call)}, so the mock refused the call. The service is not to blame for errors that follow`;
 }
 
-/** Only the user knows what a call to an API without a preset does. */
+/** Whether the call goes to an API without a preset. Only the user knows whether such a call is safe to repeat. */
 export function mayBeSafe({ noun }: { readonly noun: string }): boolean {
   return noun === "call";
 }

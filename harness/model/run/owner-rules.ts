@@ -2,42 +2,44 @@
 import { counted } from "../../core/counted.ts";
 import type { Micros } from "../target/operation.ts";
 
-/** Without secrets. Null is that of SQL. */
+/** A row that a rule's query returned, without secrets. Null stands for SQL NULL. */
 export type RuleRow = Readonly<Record<string, string | null>>;
 
-/** Rows of one rule that turned up between the same two readings. */
+/** The rows of one rule that first appeared between the same two readings. */
 export interface RuleRows {
   readonly rule: string;
   /** The table whose rows the column `id` names. Left out if the query reads several. */
   readonly table?: string | undefined;
-  /** When the last reading without them began. */
+  /** The start of the last reading without these rows. */
   readonly absentAt: Micros;
-  /** When the first reading with them ended. */
+  /** The end of the first reading with these rows. */
   readonly seenAt: Micros;
   readonly count: number;
-  /** The first of them. */
+  /** The first few of the rows. */
   readonly rows: readonly RuleRow[];
 }
 
 export interface RuleReading {
   /** Why a rule could not be read, or null. */
   readonly failure: string | null;
-  /** Only when the work has settled: the rows that count. Each is in one reading only. */
+  /** The rows that violate their rule. Set only after all work has finished. Each row is listed in only one reading. */
   readonly standing?: readonly RuleRows[];
-  /** Only when the work has settled: for each rule, one of the rows that went away again. */
+  /** For each rule, one example of a row that disappeared again. Set only after all work has finished. */
   readonly gone?: readonly GoneRow[];
 }
 
 export interface GoneRow {
   readonly rule: string;
   readonly row: RuleRow;
-  /** From the first to the last reading that had it. */
+  /** The time between the first and the last reading that returned the row. */
   readonly lastedMs: number;
 }
 
 export interface RecordedRuleReading extends RuleReading {
   readonly at: Micros;
-  /** The scenario that had just ended. Null: the work of the environment had settled. */
+  /**
+   * The scenario that ended before this reading. Null for the reading after all work in the environment has finished.
+   */
   readonly scenario: string | null;
 }
 

@@ -1,10 +1,13 @@
 /**
- * The short form of an attempt in a load. Its requests differ only in their names, so a history has each kind of request
- * once. A `plain` event then stands for an `invoked` and a `completed` event, and loses nothing of them.
+ * The compact form of an attempt in a load test. The requests differ only in their identifiers, so the history stores
+ * one template per kind of request. A `plain` event replaces an `invoked` and a `completed` event without loss.
  */
 import type { Body, Headers, Micros } from "../target/operation.ts";
 
-/** JSON escapes these characters, so no attempt holds them. The code of each is its place in `PlainEvent.names`. */
+/**
+ * The placeholders of a template. JSON escapes these characters, so no serialised attempt contains them. Each character
+ * code is an index into `PlainEvent.names`.
+ */
 export const GAPS = {
   id: "\u0000",
   operation: "\u0001",
@@ -17,22 +20,22 @@ export interface TemplateEvent {
   readonly type: "template";
   readonly at: Micros;
   readonly template: number;
-  /** In JSON, with `GAPS` in place of its names. */
+  /** The attempt as JSON, with `GAPS` in place of its identifiers. */
   readonly attempt: string;
-  /** Of the first response. */
+  /** The headers of the first response. */
   readonly headers: Headers;
 }
 
 /** The first attempt of an operation, which got a success. */
 export interface PlainEvent {
   readonly type: "plain";
-  /** When it ended, and when it was sent. */
+  /** When the attempt ended. `from` is when it was sent. */
   readonly at: Micros;
   readonly from: Micros;
   readonly template: number;
   readonly names: readonly [id: string, operation: string, reference: string, key: string, number?: string];
   readonly status: number;
-  /** Left out: those of the template. */
+  /** The response headers. Default: those of the template. */
   readonly headers?: Headers;
   readonly body: Body;
 }

@@ -1,6 +1,6 @@
 /**
- * Rewords the places in a message for its reader. Histories and known failures keep the stored names, such as
- * `DATA at smtp`, so those cannot change.
+ * Makes the names of tables and routes in a message readable. The stored names, such as `DATA at smtp`, cannot change,
+ * because histories and known failures contain them.
  */
 import { routeAt } from "./outbound.ts";
 

@@ -4,10 +4,13 @@ export interface PlainWrite {
   readonly text: string;
   /** Writes with the same number commit together. Numbers rise in the order of the commits, from 1. */
   readonly commit: number;
-  /** The client's key, or a hash of it, is among its values. */
+  /** The statement's values include the client's key or its hash. */
   readonly hasKey: boolean;
-  /** It writes a table that the `effects` query reads. */
+  /** The statement writes a table that the `effects` query reads. */
   readonly isEffect: boolean;
-  /** Its name in the target file, with its own name if one server has several. Left out if the request uses only one. */
+  /**
+   * The store's name in the target file, plus the database name if the server has several. Absent if the request uses
+   * only one database.
+   */
   readonly database?: string;
 }

@@ -1,16 +1,19 @@
-/** What a run shows about itself: would a defect at each place have failed it? */
+/** The self-check of a run: would a defect at each table or route have made the run fail? */
 
-/** What the judge makes of a planted defect. `asks`: it raises a question, or the run is inconclusive. */
+/** How the judge reacts to a planted defect. `asks` means a question to the user, or an inconclusive run. */
 export const REACTIONS = ["fails", "asks", "passes"] as const;
 
 export type Reaction = (typeof REACTIONS)[number];
 
-/** `excused`: the target file or the evidence allows it. `untried`: no operation of the run could take the defect. */
+/**
+ * `excused`: the target file or the evidence allows the defect. `untried`: the defect could not be planted in any
+ * operation.
+ */
 export const CONTROL_RESULTS = [...REACTIONS, "excused", "untried"] as const;
 
 export type ControlResult = (typeof CONTROL_RESULTS)[number];
 
-/** One line of the proof: a table, a column, a query, or a route that one operation or group writes to. */
+/** One row of the self-check: a table, a column, a query, or a route that one operation or group writes to. */
 export interface PlaceProof {
   readonly operation: string;
   /** Such as `payments`, `wallets.balance`, or `POST /charges at stripe`. */
@@ -19,6 +22,6 @@ export interface PlaceProof {
   readonly amount?: string | undefined;
   readonly second: ControlResult;
   readonly missing: ControlResult;
-  /** For `excused`, such as `ignored by the file`. */
+  /** The reason for an `excused` result, such as `ignored by the file`. */
   readonly excuse?: string | undefined;
 }

@@ -1,6 +1,6 @@
 /**
- * A recipe is the part of a plan that a failure needs. A trial runs a recipe once, alone. Trials come after the end of a
- * run, and never change its verdict.
+ * A recipe is the part of a plan that is needed to reproduce a failure. A trial runs a recipe once, in isolation. These
+ * trials follow the end of a run, and never change its verdict.
  */
 
 import type { RunHistory } from "./history.ts";
@@ -13,8 +13,8 @@ import type { Trace } from "./trace.ts";
 import { isOverlap, type TrialPlan } from "./trial-plan.ts";
 
 /**
- * What a recipe has beyond a single plain request, or the clean sequence of a group. `other-request`: another payload,
- * caller, header, or form of key. `order`: the members of a group come in another order.
+ * The conditions that a failure may need, beyond a single request or a group's fault-free sequence. `other-request` is
+ * another payload, user, header, or form of key. `order` is another order of the group's requests.
  */
 export const INGREDIENTS = [
   "fault",
@@ -29,17 +29,17 @@ export const INGREDIENTS = [
 
 export type Ingredient = (typeof INGREDIENTS)[number];
 
-/** What the trials of some steps showed. */
+/** The results of running the same steps several times. */
 export interface Tried {
   readonly steps: readonly Step[];
   readonly tries: number;
-  /** The trials with the failure in question. */
+  /** The number of trials that reproduced the failure. */
   readonly failed: number;
-  /** The trials that passed. The others failed in another way, or were inconclusive. */
+  /** The number of trials that passed. The remaining ones failed in another way, or were inconclusive. */
   readonly fine: number;
 }
 
-/** The recipe without one of its ingredients. */
+/** A control experiment: the recipe without one of its conditions. */
 export interface Control extends Tried {
   readonly without: Ingredient;
 }
@@ -50,7 +50,7 @@ export interface BrokenInvariant {
 }
 
 export interface Recipe extends Tried {
-  /** It ran in a faulty environment. */
+  /** The recipe ran in an environment for fault injection. */
   readonly isFaulty: boolean;
   readonly controls: readonly Control[];
   /** The id of the trial that shows the failure. */
@@ -59,7 +59,7 @@ export interface Recipe extends Tried {
   readonly violations: readonly [BrokenInvariant, ...BrokenInvariant[]];
 }
 
-/** The second play of a trial on a checkpoint. It has one disturbance, so it is its own recipe. */
+/** The confirmation run of a journey's trial. It has only one disturbance, so it needs no minimising. */
 export interface ConfirmedTrial extends RouteTrial {
   readonly plan?: TrialPlan;
   readonly trace?: Trace;
@@ -95,7 +95,7 @@ export function allSteps(steps: readonly Step[]): readonly Step[] {
   });
 }
 
-/** In the order of the plan. */
+/** All planned attempts, in the order of the plan. */
 export function requestsIn(steps: readonly Step[]): readonly AttemptPlan[] {
   return allSteps(steps).flatMap((step) => {
     if (step.do === "interleavings") return step.cases.flatMap(({ pair }) => pair);
@@ -111,23 +111,23 @@ export function plannedKey({ key, operation }: AttemptPlan): string | null {
 /** Fields that make an attempt differ from a plain one. */
 export const VARIANT_FIELDS = ["payload", "withQuery", "forged", "credential", "signedMsAgo", "large"] as const;
 
-/** Fields that make an attempt fail without a step that injects a fault. */
+/** Whether the attempt is planned to fail by itself, without a step that injects a fault. */
 export function isFaulted({ condition, abortAfterMs }: AttemptPlan): boolean {
   return condition === "fails" || abortAfterMs !== undefined;
 }
 
-/** Without the lost request that some interleavings start from. */
+/** Whether the steps inject a fault. The lost request at the start of some interleavings does not count. */
 export function hasFault(steps: readonly Step[]): boolean {
   return allSteps(steps).some((step) => step.do === "during") || requestsIn(steps).some(isFaulted);
 }
 
-/** For the recipe of a group: what happens to its object. */
+/** Returns the trial plan if the steps are the recipe of a group of related requests. */
 export function trialIn(steps: readonly unknown[]): TrialPlan | undefined {
   const [step] = steps as readonly Step[];
   return step?.do === "related" ? step.only?.trials[0] : undefined;
 }
 
-/** In the order of `INGREDIENTS`. */
+/** The conditions that the steps contain, in the order of `INGREDIENTS`. */
 export function ingredientsOf(steps: readonly Step[]): readonly Ingredient[] {
   const trial = trialIn(steps);
   if (trial !== undefined) return ingredientsOfTrial(trial);
@@ -157,7 +157,7 @@ function ingredientsOfTrial({ kind, steps }: TrialPlan): readonly Ingredient[] {
     fault: kind === "fault",
     overlap: races.length > 0,
     order: kind === "order" || kind === "late-setup",
-    // Other deliveries go to the replicas in turn.
+    // Deliveries that do not race alternate between the replicas.
     "second-replica": races.length === 0 || races.some((step) => step.do !== "deliver" || !step.isOneReplica),
     retry: kind === "repeat" || new Set(members).size < members.length,
   };

@@ -11,11 +11,13 @@ export interface RecoveryCheck {
   readonly replica: number;
   /** Ids of the attempts, in order. */
   readonly attempts: readonly string[];
-  /** Enough of them succeeded in a row. */
+  /** Enough consecutive attempts succeeded. */
   readonly hasRecovered: boolean;
   /** The replica's pools can hold at most this many connections that the scenario cut. */
   readonly deadConnections: number;
-  /** How many of the first attempts were sent beside others. The rest came alone. Older histories do not say. */
+  /**
+   * How many of the first attempts were sent concurrently. The rest were sent one at a time. Absent in older histories.
+   */
   readonly together?: number;
 }
 
@@ -42,7 +44,9 @@ export function lateFailures<Failed extends Probe>(
   });
 }
 
-/** A rate limit and a login say nothing about the health of a replica. */
+/**
+ * Whether the response is an authentication error or a rate limit. Neither says anything about the replica's health.
+ */
 export function isAboutTheCaller({ outcome }: Probe): boolean {
   return outcome.kind === "responded" && [401, 403, 429].includes(meantStatus(outcome));
 }

@@ -1,4 +1,4 @@
-/** What the trials of a group of related messages left behind. Each trial has an object of its own, or restores a checkpoint. */
+/** The results of the trials of a group of related messages. Each trial uses a new object, or restores a checkpoint. */
 
 import type { GroupKind } from "../target/related.ts";
 import type { FaultForm } from "./fault-form.ts";
@@ -20,7 +20,7 @@ export const KEYLESS_KINDS = ["once", "scheduled", "race"] as const satisfies re
 
 export type KeylessKind = (typeof KEYLESS_KINDS)[number];
 
-/** `scenario`: its id, which in a joined report begins with the folder of its part. */
+/** `scenario` is a scenario id. In a merged report, the id has the folder of its part as a prefix. */
 export function keylessKindOf(scenario: string): KeylessKind | undefined {
   return KEYLESS_KINDS.find((kind) => GROUP_SCENARIOS[kind] === scenario.split("/").at(-1));
 }
@@ -42,21 +42,21 @@ export interface RelatedMeasure {
 export type RelatedTrait =
   /** A row holds the id of a message, or has its type in the primary key. */
   | "message-id"
-  /** Beside that id, a row holds something about the object, such as its customer or an amount. */
+  /** In addition to the message id, a row holds data about the object, such as its customer or an amount. */
   | "substance"
-  /** It repeats the type, the time, or the whole of a message. */
+  /** The value is a copy of a message, its type, or its time. */
   | "envelope"
-  /** It changed while no request about its object was in flight. */
+  /** The value changed while no request about its object was in flight. */
   | "late"
-  /** A request wrote a row that later work changed or deleted, as a job is. */
+  /** A request wrote a row that later work changed or deleted, as happens to a queued job. */
   | "consumed"
-  /** A change names its object. Others are booked by their time. */
+  /** A change identifies its object. Without this trait, changes are attributed by their time. */
   | "named"
-  /** Its numbers are hours from now. */
+  /** The values are hours from now. */
   | "hours"
-  /** It lists the number of each row, where the measure with the plain name adds them up. */
+  /** The measure lists the value of each row. The measure with the same name and no suffix has their sum. */
   | "by-row"
-  /** It counts the rows that repeat the value of another row, in the column of the measure with the plain name. */
+  /** The measure counts the rows that have the same value in this column as another row. */
   | "shared"
   /** The call goes to a dependency with `atMostOnce`, or to one that honours keys. */
   | "at-most-once"
@@ -96,15 +96,18 @@ export type TrialKind =
   | "fault";
 
 export interface RelatedTrial {
-  /** The marker of its object. */
+  /** The marker of the trial's object. */
   readonly reference: string;
   readonly kind: TrialKind;
-  /** Such as `renewal`. A trial is compared only with clean trials of its story. Without it: the main story. */
+  /**
+   * The flow that the trial belongs to, such as `renewal`. A trial is compared only with baselines of the same flow.
+   * Default: the main flow.
+   */
   readonly story?: string;
-  /** For the kind `fault`: the handler of `member` got it once. `place` is the table or the route. */
+  /** The fault that was injected once into the handler of `member`. `place` is the table or the route. */
   readonly fault?: {
     readonly id: "write-refused" | "call-failed" | "kill" | "reply-lost" | "response-lost";
-    /** Only on a checkpoint. */
+    /** Set only in trials of journeys. */
     readonly form?: FaultForm;
     readonly member: string;
     readonly place: string;
@@ -117,18 +120,21 @@ export interface RelatedTrial {
   readonly words: string;
   /** The members that were never accepted, each with its last response. */
   readonly refused: Readonly<Record<string, string>>;
-  /** A sender would go on delivering one of these. */
+  /** A real sender would keep retrying one of the `refused` messages. */
   readonly isUnfinished: boolean;
-  /** By the name of the measure, with what the setup wrote. Ids are masked, and long texts are hashed. */
+  /** The measured values by measure name, including what the setup wrote. Ids are masked, and long texts are hashed. */
   readonly values: Readonly<Record<string, number | string>>;
-  /** Only if it began at a checkpoint. Then `values` is empty. */
+  /** Set only if the trial started from a checkpoint. `values` is then empty. */
   readonly end?: TrialEnd;
 }
 
 export interface RelatedGroup {
   readonly name: string;
   readonly kind: GroupKind;
-  /** The members of all stories. The longest clean trial of a story shows its declared order. */
+  /**
+   * The names of the requests and messages of all flows (`story`). The longest baseline of a flow gives its declared
+   * order.
+   */
   readonly members: readonly string[];
   /** Only for an operation and Stripe's messages after it: the pairs of members that announce one fact. */
   readonly sameFacts?: readonly (readonly [earlier: string, later: string])[];
@@ -138,32 +144,38 @@ export interface RelatedGroup {
   readonly refusesRepeats?: true;
   /** After a fault, the last try came when `work.comesBackMs` had passed. */
   readonly hasWaited?: true;
-  /** Every `setup` gave the same values, and no member sent the marker. So only new rows can make a new object. */
+  /**
+   * Every `setup` returned the same values, and no request sent the marker. So only new rows can show that an object is
+   * new.
+   */
   readonly hasEqualSetups?: true;
   readonly measures: Readonly<Record<string, RelatedMeasure>>;
   readonly trials: readonly RelatedTrial[];
   readonly rules: TableRules;
-  /** What was watched. */
+  /** The tables and dependencies that were watched. */
   readonly tables: readonly string[];
   readonly dependencies: readonly string[];
-  /** A trial repeated such a call with the same Idempotency-Key, which the file does not declare. The repeat is not counted. */
+  /**
+   * The routes at which a trial repeated a call with the same Idempotency-Key, which the target file does not declare.
+   * These repeats are not counted.
+   */
   readonly resentCalls?: readonly Route[];
   readonly queries: readonly ("effects" | "totals")[];
-  /** The fields of the read request that are left out. Null: the group has no such request. */
+  /** The ignored fields in the response to the group's read request. Null if the group has no such request. */
   readonly ignoredFields: readonly string[] | null;
-  /** Those that the file calls a state. */
+  /** The fields of that response that the target file declares as state. */
   readonly countedFields?: readonly string[];
   /** What was not watched or not sent, in sentences. */
   readonly omitted: readonly string[];
-  /** As in a `TableReading`. */
+  /** The writes that the watch may have missed, as in `TableReading`. */
   readonly gaps?: WatchGaps;
   /** Why the trials cannot show a pass, in sentences. */
   readonly obstacles: readonly string[];
   /** Work after the responses had stopped. */
   readonly isQuiet: boolean;
-  /** Workers, polls, or late work were seen, and no `work.comesBackMs` limits their retries of what was acknowledged. */
+  /** Background work was observed, and no `work.comesBackMs` limits how late it may retry an acknowledged message. */
   readonly hasBackgroundWork?: boolean;
-  /** `fuzz` has run it. */
+  /** `fuzz` added random trials to this group. */
   readonly hasRandomTrials?: true;
 }
 
@@ -175,7 +187,7 @@ export interface StoredGroup extends RelatedGroup {
   readonly facts?: never;
 }
 
-/** The longest clean trial of a story shows its declared order. */
+/** The members and trials of one flow (`story`). Its longest baseline gives the declared order of the members. */
 export function storyOf(group: RelatedGroup, story: string | undefined): Pick<RelatedGroup, "members" | "trials"> {
   const trials = group.trials.filter((trial) => trial.story === story);
   const [longest] = trials
@@ -184,12 +196,12 @@ export function storyOf(group: RelatedGroup, story: string | undefined): Pick<Re
   return { members: trials.length === group.trials.length ? group.members : (longest?.sent ?? []), trials };
 }
 
-/** Its only member is a delivery, which announces what the `setup` has done. */
+/** Whether the group consists of one delivery, which announces what the `setup` has done. */
 export function echoesSetup({ kind, members }: Pick<RelatedGroup, "kind" | "members">): boolean {
   return kind === "same" && members.length === 1;
 }
 
-/** Two scheduled operations with one `setup`, which overlap with each other. Each also has a group of its own. */
+/** Whether the group overlaps two scheduled operations that share a `setup`. Each of the two also has its own group. */
 export function isScheduledPair({ kind, members }: { kind: GroupKind; members: readonly unknown[] }): boolean {
   return kind === "scheduled" && members.length > 1;
 }

@@ -1,11 +1,12 @@
-/** What a run does itself about an inconclusive scenario. The judge asks for a repeat, and the runner makes it. */
+/** Automatic repeats of an inconclusive scenario. The judge requests a repeat, and the runner executes it. */
 
 /**
- * - `run-again`: the run failed to arrange the situation, or its own load caused timeouts. Only the last try counts for
- *   such a reason.
+ * How a repeat can resolve an inconclusive result:
+ * - `run-again`: the run did not produce the situation, or its own load caused timeouts. For these reasons, only the
+ *   last try counts.
  * - `retry-keys`: clients stopped without a final response. They retry when nothing else runs.
  *
- * A reason without a remedy stays: harm may be hidden, and only the user can change that.
+ * Without a remedy, the result stays inconclusive: harm may be hidden, and only the user can change that.
  */
 export type Remedy = "run-again" | "retry-keys";
 

@@ -13,7 +13,7 @@ import { loadLimitsSchema, sizingSchema, speedSchema } from "./load.ts";
 const source = z.discriminatedUnion("kind", [
   z.strictObject({
     kind: z.literal("file"),
-    /** As given, so relative to the folder of the run. Null: the reference service that comes with the package. */
+    /** The path as the user typed it, relative to the folder of the run. Null for the bundled reference service. */
     path: z.string().nullable(),
     rateLimit: z.string().optional(),
   }),
@@ -21,7 +21,7 @@ const source = z.discriminatedUnion("kind", [
     kind: z.literal("direct"),
     urls: z.array(z.string()),
     request: z.string(),
-    /** As given: text, or @file. */
+    /** The body as the user typed it: text, or @file. */
     body: z.string().nullable(),
     success: z.array(z.string()).nullable(),
     outcome: z.array(z.string()),
@@ -32,9 +32,9 @@ const source = z.discriminatedUnion("kind", [
     volatile: z.array(z.string()).optional(),
     /** The options of `--curl` for TLS, proxies, and redirects, without their passwords. */
     connection: z.array(z.strictObject({ name: z.string(), value: z.string() })).optional(),
-    /** The request has its key in another place than the contract. */
+    /** The request carries its key somewhere other than where the contract says. */
     placesKey: z.literal(true).optional(),
-    /** If that place is a header: its line for `--header`. */
+    /** The `--header` value that carries the key, if the key is in a custom header. */
     keyHeader: z.string().optional(),
     /** Names of the caller's headers. Their values are secrets. */
     headers: z.array(z.string()),
@@ -91,19 +91,19 @@ export function isDescribedAsIn({ digest, digestCovers }: ReplaySettings, target
   return digest === digestOf(target) || digest === digestOf(withoutLevels(target));
 }
 
-/** Levels change no plan, so a file may gain them after the run. */
+/** Removes `contract.levels`. Levels do not affect plans, so the user may add them after the run. */
 function withoutLevels(target: DescribedTarget): DescribedTarget {
   const { contract } = target.written;
   if (typeof contract !== "object") return target;
   return { ...target, written: { ...target.written, contract: { ...contract, levels: undefined } } };
 }
 
-/** As in the first release. Any key with a default that was added since then changes it. */
+/** The digest of the first release, which includes defaults. Any key with a default that was added later changes it. */
 function digestWithDefaults({ file, contract }: Target): string {
   return hashOf({ ...file, name: "", urls: amountOf(file.urls) ?? 0, contract }, file);
 }
 
-/** Plans depend on how many replicas there are, not on where they listen. */
+/** Replaces a list of URLs by its length. Plans depend on the number of replicas, not on their addresses. */
 function amountOf(urls: unknown): unknown {
   return Array.isArray(urls) ? urls.length : urls;
 }

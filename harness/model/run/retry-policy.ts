@@ -38,7 +38,7 @@ export function resolvesWithinMs(leaseMs: number, slowMs: number | null): number
   return Math.max(leaseMs, slowMs ?? 0) + RESOLVE_MARGIN_MS;
 }
 
-/** Does a claim that lasts this long end while its client still retries? */
+/** Whether a key that is locked for this long becomes free while its client still retries. */
 export function endsInTime(lastsMs: number): boolean {
   return lastsMs <= CLAIM_MS_MAX + LEASE_MARGIN_MS;
 }
@@ -50,7 +50,9 @@ export function hasLongLease({ leaseMs }: Contract): boolean {
   return leaseMs !== "undocumented" && leaseMs > LEASE_MS_MAX;
 }
 
-/** Without a documented lease, holders are away for this long. The retries show whether their keys are free by then. */
+/**
+ * How long a key's holder stays unavailable if no lease is documented. The retries then show whether the key is free.
+ */
 const ASSUMED_LEASE_MS = 1_000;
 
 export function assumedLeaseMs({ leaseMs }: Contract): number {
@@ -58,8 +60,8 @@ export function assumedLeaseMs({ leaseMs }: Contract): number {
 }
 
 /**
- * Did the attempt hold the key itself, and fail to finish within its lease? Then the waiting starts again. Such an
- * attempt ends with a server error or a timeout.
+ * Whether the attempt held the key itself and outlasted its lease, ending in a server error or a timeout. The client
+ * then restarts its wait.
  */
 export function wasItsOwnTurn(
   contract: Contract,
@@ -70,7 +72,7 @@ export function wasItsOwnTurn(
   return hasOutlivedLease(contract, tried) && isResponse && !isFinal(contract, outcome);
 }
 
-/** Does the response end the waiting? */
+/** Whether the response is final, so that the client stops retrying. */
 export function isFinal(contract: Contract, outcome: Outcome): boolean {
   const isResponse = outcome.kind === "responded" && meantStatus(outcome) < 500;
   return isResponse && !isToldToWait(contract, outcome) && !isThrottled(outcome);
@@ -79,7 +81,7 @@ export function isFinal(contract: Contract, outcome: Outcome): boolean {
 /** A client sent too much (RFC 6585 section 4), or the service limits its load (RFC 9110 section 15.6.4). */
 const THROTTLING: readonly number[] = [429, 503];
 
-/** With `Retry-After` these say "wait". That is not a final response. */
+/** Whether the response is a 429 or a 503 with `Retry-After`, which tells the client to retry later. */
 export function isThrottled(outcome: Outcome): boolean {
   return (
     outcome.kind === "responded" &&
@@ -89,8 +91,8 @@ export function isThrottled(outcome: Outcome): boolean {
 }
 
 /**
- * Does the key still belong to the operation that began at that time? When its retention is over, a retry is rightly
- * executed as a new operation, and proves nothing.
+ * Whether a retry is still within the retention of its key. A later retry correctly runs as a new operation, so it
+ * proves nothing.
  */
 export function isRetryInTime({ retentionMs }: Contract, begunAt: Micros, now: Micros): boolean {
   return retentionMs === "undocumented" || now < begunAt + (retentionMs - LOOK_UP_MS) * 1000;
@@ -102,7 +104,7 @@ export function isToldToWait(contract: Contract, outcome: Outcome): boolean {
   if (isStillProcessing(contract, outcome)) return true;
   if (matchesAny(contract.failuresByDesign ?? [], outcome) && !saysInProgress(outcome)) return false;
   if (inFlight.answers !== "undocumented") return matchesPromise(contract, inFlight.answers, outcome);
-  // Some publishers use such a status for a replay or a mismatch.
+  // Some APIs use a conflict status for a replay or a payload mismatch, so those cases are ruled out.
   const status = meantStatus(outcome);
   const isReplay = matchesAny(replay.statuses, { ...outcome, status }) || matchesByCode(replay.statuses, outcome);
   if (status < 400 || status >= 500 || isReplay) return false;
@@ -111,8 +113,8 @@ export function isToldToWait(contract: Contract, outcome: Outcome): boolean {
 }
 
 /**
- * Did the attempt take at least as long as a lease? Then it may have had the key and lost it. Others may have finished
- * its operation, for example a background process of the target that no attempt shows, and it gets their response.
+ * Whether the attempt took at least as long as a lease, so that it may have lost its key. Another process, such as an
+ * unseen background job, may then have finished the operation, and the attempt returns that result.
  */
 export function hasOutlivedLease(
   { leaseMs }: Contract,

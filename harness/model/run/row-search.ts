@@ -6,7 +6,7 @@ import type { Row } from "./store-state.ts";
 /** The rows of one page are searched as one text. */
 const PAGE_ROWS = 256;
 const BLOCK_CHARACTERS = 8;
-/** A shorter text may lie across two blocks, and fill neither. */
+/** The filter needs a text of this length. A shorter one may span two blocks without covering either. */
 const FILTERED_CHARACTERS_MIN = 2 * BLOCK_CHARACTERS - 1;
 const REMEMBERED_MAX = 10_000;
 
@@ -18,7 +18,10 @@ interface Page {
 const indexes = new WeakMap<Rows, TextIndex>();
 const leafTexts = new WeakMap<Leaf, string>();
 
-/** In a row's id or in a value, as JSON writes them. So a text in quotes finds only whole values. */
+/**
+ * Whether the text occurs in the JSON form of a row's id or values. A text in quotes therefore matches only whole
+ * values.
+ */
 export function hasText(rows: Rows, text: string): boolean {
   if (rows.size === 0) return false;
   const first = firstOf(rows);
@@ -31,7 +34,9 @@ export function hasText(rows: Rows, text: string): boolean {
 
 class TextIndex {
   readonly #pages: Page[] = [];
-  /** A bit for the hash of each block of each page. Most texts are new ids, and it shows at once that no page has them. */
+  /**
+   * A Bloom filter over the blocks of all pages. Most searched texts are new ids, which the filter rules out quickly.
+   */
   readonly #blocks: Uint8Array;
   readonly #found = new Map<string, readonly Page[]>();
 
@@ -42,7 +47,7 @@ class TextIndex {
       this.#pages.push({ ids, text: ids.map((id) => textOf(id, rows.get(id))).join() });
     }
     const filtered = this.#pages.length > 1 ? this.#pages : [];
-    // With 32 bits for each block.
+    // Allocates 32 bits per block.
     this.#blocks = new Uint8Array(filtered.reduce((sum, { text }) => sum + text.length, 0) >>> 1);
     for (const { text } of filtered)
       for (let at = 0; at + BLOCK_CHARACTERS <= text.length; at += BLOCK_CHARACTERS) {
@@ -58,7 +63,7 @@ class TextIndex {
     return pages;
   }
 
-  /** Wherever the text begins in a page, its whole blocks begin at one of these offsets. */
+  /** Checks the Bloom filter. Tries every offset, because the text may start anywhere within a block. */
   #mayHave(text: string): boolean {
     if (this.#blocks.length === 0 || text.length < FILTERED_CHARACTERS_MIN) return true;
     return Array.from({ length: BLOCK_CHARACTERS }).some((_, offset) => {

@@ -36,29 +36,34 @@ export interface Scenario {
   readonly requirement: string;
   /** If none of these invariants found anything to check, the scenario is inconclusive. */
   readonly exercises: readonly InvariantId[];
-  /** It needs little of the machine and affects no other scenario, so it runs at the same time as others. */
+  /** The scenario runs concurrently with others, because it needs few resources and does not affect them. */
   readonly isBackground?: boolean;
-  /** Its faults would affect other scenarios, so it runs in a faulty environment, which runs one scenario at a time. */
+  /** The scenario's faults would affect others, so it runs in a separate environment with one scenario at a time. */
   readonly faulty?: boolean;
-  /** A quick run of all scenarios leaves it out, unless it is part of the core. */
+  /** A quick run of all scenarios skips this one, unless `isCore` returns true. */
   readonly isLong?: boolean;
-  /** For long scenarios: is it part of the core that every quick run of this target includes? Default: no. */
+  /** Whether every quick run of this target includes the scenario, despite `isLong`. Default: false. */
   readonly isCore?: (context: PlanContext) => boolean;
-  /** Jobs that other faults have left behind would disturb it, so it runs before them. Only if it is `faulty`. */
+  /** Runs this `faulty` scenario before the others, because jobs left over from their faults would disturb it. */
   readonly runsFirst?: boolean;
-  /** Some of its faults act on a link. Only for scenarios that are `faulty`. */
+  /** The scenario injects network faults. Requires `faulty`. */
   readonly usesLinks?: boolean;
-  /** It holds statements at the store proxy. Only for scenarios that are `faulty`. */
+  /** The scenario pauses statements at the store proxy. Requires `faulty`. */
   readonly usesStoreProxy?: boolean;
-  /** Its plan needs to know the work that follows a response. Only for scenarios that use the store proxy. */
+  /** The plan depends on the background work that follows a response. Requires `usesStoreProxy`. */
   readonly usesWork?: boolean;
-  /** It sends only requests that fail by design, so it also gets the operations whose plain request does. */
+  /** The scenario sends only requests that fail by design, so it also gets operations whose default request fails. */
   readonly sendsFailures?: boolean;
   /** It sends one body twice to each operation, so the run first learns which operations accept that. */
   readonly repeatsBodies?: boolean;
-  /** The defects of the zoo and the generator that it adds to the scenarios before it, per ten seconds. Higher runs first. */
+  /**
+   * The priority: higher runs first. It counts the known defects (zoo and generator) that only this scenario adds to
+   * the earlier ones, per ten seconds.
+   */
   readonly yield?: number;
-  /** The first unmet need skips the scenario, and the reference page lists all of them. Default: it needs nothing. */
+  /**
+   * The preconditions. The first unmet one skips the scenario, and the reference page lists them all. Default: none.
+   */
   readonly needs?: readonly Need[];
   /** Only for `fuzz`: the generated sequences that the plan is made of. */
   readonly batch?: Batch;
@@ -69,26 +74,26 @@ export interface Scenario {
 export interface Need {
   /** Markdown for the reference page. */
   readonly text: string;
-  /** Null if the target has it. */
+  /** Returns null if the target meets this precondition. */
   unmet(context: PlanContext): NoPlan | null;
 }
 
 /**
- * `skip`: why this target cannot be put into the situation. Or `lacking`: what the environment would need for it, which
- * makes the scenario inconclusive.
+ * Why a scenario has no plan. With `skip`, the situation is impossible for this target. With `lacking`, the environment
+ * lacks something, and the scenario is inconclusive.
  */
 export type NoPlan = Skip | { readonly lacking: string };
 
 export type Plan = readonly Step[] | NoPlan;
 
 export interface PlanContext extends LoadLimits {
-  /** For values and timing only. It never chooses a fault, a phase, an operation, or a field. */
+  /** Use this only for values and timing, never to choose a fault, a phase, an operation, or a field. */
   readonly random: Random;
-  /** A quick run of all scenarios, which injects only the faults of the core. */
+  /** True for a quick run of all scenarios, which injects only the core set of faults. */
   readonly isCoreOnly: boolean;
   /** The target accepts a second request with a marker that it already has. Some targets keep markers unique. */
   readonly repeatsReference: boolean;
-  /** The target was seen to hold a duplicate of a request in flight, instead of telling it to wait. */
+  /** The target was seen to block a concurrent duplicate, instead of telling it to retry later. */
   readonly holdsDuplicates?: boolean;
   /** How often a race is repeated. */
   readonly rounds: number;
@@ -108,20 +113,20 @@ export interface PlanContext extends LoadLimits {
   readonly canRedeploy: boolean;
   /** The target uses the environment's database. */
   readonly hasDatabase: boolean;
-  /** Instead of that, a SQLite file can refuse writes. */
+  /** The target uses a SQLite file instead, which can be made to refuse writes. */
   readonly hasSqlite?: boolean;
   readonly canCrashDatabase: boolean;
-  /** The names of its databases in the target file, such as `postgres.eu`. */
+  /** The names of the databases in the target file, such as `postgres.eu`. */
   readonly databases?: readonly string[];
-  /** The databases that each of these faults can hit alone. */
+  /** For each fault, the databases that it can hit individually. */
   readonly canHit?: Readonly<Partial<Record<FaultStep["fault"], readonly string[]>>>;
   /** The target keeps its keys in a store that the environment started, such as Redis or MySQL. */
   readonly canRestartStore: boolean;
-  /** That store removes keys when its memory is full. */
+  /** The key store evicts keys when its memory is full. */
   readonly canEvict: boolean;
-  /** That store can have a replica, which takes over. */
+  /** The key store can fail over to a replica. */
   readonly canFailOver: boolean;
-  /** That store is Redis, and it holds all effects too. */
+  /** The key store is Redis, and it also holds all effects. */
   readonly isRedisDatabase?: boolean;
   /** The target uses the environment's processor. */
   readonly hasProcessor: boolean;
@@ -129,9 +134,7 @@ export interface PlanContext extends LoadLimits {
   readonly hasDependencies?: boolean;
   /** Whether faults can be injected on each link. */
   readonly links: Readonly<Record<LinkName, LinkState>>;
-  /**
-   * Phases come from what the target sends to its stores, so a missing phase means that the target does not have it.
-   */
+  /** Phases are derived from observed statements, so a missing phase really does not exist in the target. */
   readonly seesStatements: boolean;
   /** A write that cannot be matched to its request, in words. It may hide a phase. */
   readonly unrecognisedWrite?: string | undefined;
@@ -144,7 +147,7 @@ export interface PlanContext extends LoadLimits {
   readonly credentials: Readonly<Record<string, number>>;
   readonly endpoints: readonly [Endpoint, ...Endpoint[]];
   readonly contract: Contract;
-  /** Only in the part of a file that runs related messages: the kinds of its groups. */
+  /** The kinds of the groups of related messages. Set only in the part of a run that tests them. */
   readonly groups?: readonly GroupKind[];
 }
 
@@ -159,52 +162,51 @@ export interface Endpoint {
   readonly name: string;
   /** JSON pointers of the fields that must be fingerprinted and that have another valid value. */
   readonly fields: readonly string[];
-  /** Of these fields, those with values that look like the plain one and are not. */
+  /** The `fields` that have look-alike values: similar to the default value, but different. */
   readonly variations: readonly FieldVariations[];
-  /** JSON pointers of the texts in the body that may be of any length, as far as one can tell. */
+  /** JSON pointers of the body's text fields that appear to have no length limit. */
   readonly texts: readonly string[];
-  /** Spellings that mean the same request. */
+  /** Other ways to format the request without changing its meaning. */
   readonly spellings: readonly Spelling[];
   /** The number of pairs of similar but different requests in the target file. */
   readonly pairs: number;
   readonly hasInvalid: boolean;
-  /** Its body has a list whose last item can be made invalid. */
+  /** The body has a list whose last item can be made invalid. */
   readonly hasList?: boolean;
-  /** How its messages come, if it is a delivery and not a client's request. */
+  /** How the messages of a delivery arrive. Null for a client's request. */
   readonly delivery: "webhook" | "queue" | null;
   /** Only for a delivery: the other endpoints that may get its events. */
   readonly subscribers?: readonly Subscriber[];
   readonly hasBody: boolean;
   /** Each operation acts on a resource of its own, which `setup` makes. */
   readonly hasSetup?: boolean;
-  /** Two of its requests can have equal bodies on two resources, but only if they share the text of `${operation}`. */
+  /** Requests to two resources can have equal bodies, but only if they share the value of `${operation}`. */
   readonly canShareText?: boolean;
   readonly query: string | null;
   readonly slowMs: number | null;
   readonly canFail: boolean;
-  /** Its plain requests were seen to write nothing to the database, so no write of it can be refused. */
+  /** Fault-free requests wrote nothing to the database, so there is no write to refuse. */
   readonly writesNothing?: boolean;
   /** It was seen to accept a used marker. The context says this for the first endpoint. */
   readonly repeatsReference?: boolean;
-  /** Its requests are signed. */
   readonly isSigned: boolean;
   /** The target file names a request with a large response. */
   readonly hasLarge: boolean;
   /** Phases at which faults can be placed, in order. */
   readonly phases: readonly string[];
-  /** The statements of its plain requests at which the store proxy can inject a fault, in order. */
+  /** The statements of a fault-free request at which the store proxy can inject a fault, in order. */
   readonly statements?: readonly StatementPlace[] | undefined;
-  /** It calls the processor or a dependency. */
+  /** The operation calls the processor or a dependency. */
   readonly isDownstream: boolean;
-  /** Its calls to dependencies at which faults can be placed. Left out if there are none. */
+  /** The dependency routes at which faults can be injected. Absent if there are none. */
   readonly calls?: readonly CallSite[];
-  /** Each of its calls, also reads and those after the response, in order. Left out if there are none. */
+  /** All calls of the operation in order, including reads and calls after the response. Absent if there are none. */
   readonly callPoints?: readonly CallPoint[];
   /** The route that stands for the call to the processor. */
   readonly usualCall?: string;
-  /** What follows its response. Left out if nothing does, and until a scenario needs to know it. */
+  /** The background work after the response. Absent if there is none, or if no scenario has needed it yet. */
   readonly work?: Work | undefined;
-  /** What the request that fails by design must take back. Left out if the target file names none. */
+  /** The calls that a request must undo when it fails by design. Absent if the target file has no such request. */
   readonly compensation?: Compensation;
   /** With this payload, a second operation on one resource makes a call of its own. */
   readonly secondOperation?: Payload;
@@ -215,24 +217,27 @@ interface During {
   readonly do: "during";
   readonly fault: FaultStep;
   readonly steps: readonly Step[];
-  /** The steps may never reach the fault. Nothing waits for it then, and the scenario is still complete. */
+  /**
+   * The steps may never trigger the fault. The run then does not wait for it, and the scenario still counts as
+   * complete.
+   */
   readonly mayMiss?: true;
   /** These steps begin when the fault has fired or missed, and do not delay its end. */
   readonly meanwhile?: readonly Step[];
-  /** The fault and its steps are left out unless this operation has a success. */
+  /** Skips the fault and its steps unless this operation has succeeded. */
   readonly afterSuccessOf?: string;
 }
 
 /**
- * No operation is attempted again when its retention may be over: a target that has forgotten its key rightly executes it
- * once more.
+ * One step of a plan. No step retries an operation whose retention may have ended, because the target may then
+ * correctly execute it again.
  */
 export type Step =
   /** One attempt after another. `only` is explained at `while-fired`. */
   | { readonly do: "send"; readonly attempts: readonly AttemptPlan[]; readonly only?: "begun" | "unanswered" }
   /**
-   * All attempts are released in one tick. If none overlapped, the burst is repeated under new names, unless one was
-   * sent before.
+   * Releases all attempts in one tick. If none overlap, the burst is repeated with new operations, unless one of its
+   * operations was sent before.
    */
   | {
       readonly do: "burst";
@@ -244,8 +249,8 @@ export type Step =
        */
       readonly mayMiss?: true;
       /**
-       * Other attempts should hold the keys of this burst. If all of them have their responses already, the fault
-       * around the burst has missed them.
+       * Other attempts should still hold the keys of this burst. If they have all finished, the enclosing fault counts
+       * as missed.
        */
       readonly meetsHolders?: true;
     }
@@ -256,15 +261,18 @@ export type Step =
   | { readonly do: "together"; readonly lanes: readonly (readonly Step[])[] }
   /** Runs the interleavings of the statements of two requests, those with the fewest switches first. */
   | { readonly do: "interleavings"; readonly cases: readonly InterleavingPair[]; readonly limits: InterleavingLimits }
-  /** Runs the trials of each group of this kind. `rounds`: how often a race is repeated. `withoutInterleavings`: why none can be run. */
+  /**
+   * Runs the trials of each group of this kind. `rounds` is how often a race is repeated. `withoutInterleavings` says
+   * why no interleavings can run.
+   */
   | {
       readonly do: "related";
       readonly kind: GroupKind;
       readonly rounds: number;
       readonly withoutInterleavings: string | null;
-      /** It limits the search of a slow group, and ends one that has failed. */
+      /** Limits the search in a slow group, and stops a group that has failed. */
       readonly isQuick?: true;
-      /** Only this group runs, with its clean trials and these. */
+      /** Runs only this group, with its baselines and the given trials. */
       readonly only?: { readonly group: string; readonly trials: readonly TrialPlan[] };
       readonly search?: GroupSearch;
       /** Only for journeys. Default: all routes. */
@@ -274,20 +282,25 @@ export type Step =
   | { readonly do: "persist"; readonly attempts: readonly AttemptPlan[]; readonly only?: "begun" | "unanswered" }
   | During
   /**
-   * Injects faults of one kind, one after another, until one does not fire. The first one must fire. The target decides
-   * how many faults that takes, so later steps leave out the rest with `only`. `begun`: operations that were attempted.
-   * `unanswered`: those of them without a final response. `inTime`: these steps also run between two faults when the
-   * first operations would soon outlive their retention, after which a retry proves nothing. Faults with a `statement`
-   * are known in advance, so all of them are injected, and each must fire unless it has `mayMiss`.
+   * Injects faults of one kind in turn, until one does not fire. The first must fire.
+   *
+   * The number of faults depends on the target, so later steps filter their operations with `only`. `begun` selects the
+   * operations that were attempted, and `unanswered` selects those of them without a final response.
+   *
+   * The steps of `inTime` also run between two faults if the retention of the first operations is about to end, because
+   * a later retry proves nothing.
+   *
+   * Faults with a `statement` are known in advance. All of them are injected, and each must fire unless it has
+   * `mayMiss`.
    */
   | { readonly do: "while-fired"; readonly injections: readonly During[]; readonly inTime?: readonly Step[] }
-  /** `sinceFault`: the time counts from the last injection, so that the steps since then are a part of it. */
+  /** With `sinceFault`, the wait is measured from the last fault injection, so it includes the steps since then. */
   | { readonly do: "wait"; readonly ms: number; readonly sinceFault?: true }
   /** Waits until every fault around this step has fired. A fault that never fires ends the wait after a time limit. */
   | { readonly do: "until-fired" }
   /**
-   * Waits until the work of the last operation has taken its last step, or none for `quietMs`. `untilBack`: its job first
-   * gets the time to come back.
+   * Waits until the last operation's background work has finished, or has been idle for `quietMs`. With `untilBack`,
+   * first allows time for its job to be retried.
    */
   | { readonly do: "settle"; readonly quietMs: number; readonly untilBack?: true }
   /** Reads the ground truth now. */
@@ -297,8 +310,8 @@ export type Step =
 export interface InterleavingPair {
   readonly start: InterleavingStart;
   /**
-   * Sent to the first and to the second replica. Their names are those of the first interleaving; each interleaving
-   * gets new ones.
+   * The requests for the first and the second replica. The operation names apply to the first interleaving, and each
+   * later one gets new names.
    */
   readonly pair: readonly [AttemptPlan, AttemptPlan];
   /** Both requests are equal, so it does not matter which of them begins. */
@@ -316,36 +329,36 @@ export interface AttemptPlan {
   readonly caller: string;
   /** Default: a UUID made from the operation's name. Null: the request has no key. */
   readonly key?: string | null;
-  /** The operation whose marker is sent. Default: its own. */
+  /** The operation whose marker this attempt sends. Default: `operation`. */
   readonly reference?: string;
-  /** The operation whose `setup` it acts on, with the same marker. Default: its own. */
+  /** The operation whose `setup` resource and marker this attempt uses. Default: `operation`. */
   readonly resourceOf?: string;
   readonly payload?: Payload;
   readonly withQuery?: boolean;
-  /** Its key belongs to an operation on another resource. */
+  /** The attempt's key belongs to an operation on another resource. */
   readonly onOtherResource?: true;
   /** Default: replicas take turns. */
   readonly replica?: number;
   readonly condition?: Condition;
-  /** Why the target may refuse the key. With `contract.key.malformed`, it must. */
+  /** What is wrong with the key. The target may refuse it, and must do so if `contract.key.malformed` is set. */
   readonly malformed?: "empty" | "too-long" | "charset";
-  /** The client also sends these of `contract.internalHeaders`, with the values given there. */
+  /** The names of the `contract.internalHeaders` that the client forges, with the values given there. */
   readonly forged?: readonly string[];
-  /** The client uses this one of its further credentials, counted from 0. */
+  /** The index of the additional credential that the client uses, from 0. */
   readonly credential?: number;
   /** If the operation finishes after its response, the client first waits until its job has ended. */
   readonly afterJob?: boolean;
-  /** The age of the signature, or of the message by its `timestamp`. Default: it is new. */
+  /** The age of the signature, or of the message's `timestamp`. Default: 0. */
   readonly signedMsAgo?: number;
-  /** The request for a large response. */
+  /** Sends the request that gives a large response. */
   readonly large?: boolean;
   /** The client hangs up this many milliseconds after its request was released. */
   readonly abortAfterMs?: number;
   /** `abortAfterMs` counts from the moment when the fault at this operation fires. */
   readonly waitsUntilFired?: boolean;
   /**
-   * The attempt is left out if its operation has a success, unless a fault was placed at the operation since then. In a
-   * scenario with a fault, `plan/stopping-clients.ts` decides by default.
+   * Skips the attempt if its operation has succeeded, unless a fault has targeted the operation since then. In a
+   * scenario with a fault, `plan/stopping-clients.ts` sets the default.
    */
   readonly stopsAtSuccess?: boolean;
   /** The request goes through the link on which faults of the client's network are injected. */

@@ -23,7 +23,7 @@ const fault = z.discriminatedUnion("kind", [
     kind: z.enum(["fail", "die", "die-late", "slow", "stall", "disconnect", "kill"]),
     phase: z.string(),
   }),
-  /** These need no phase, so they work on any target. */
+  /** These faults need no phase, so they work on any target. */
   z.strictObject({ kind: z.enum(["abort-after", "kill-after"]), ms }),
   z.strictObject({ kind: z.enum(["handler-fails", "lose-response"]) }),
   z.strictObject({ kind: z.literal("refuse-write"), number: z.int().min(1) }),
@@ -45,7 +45,7 @@ export const sequenceSchema = z.strictObject({
   steps: z.array(step).min(1),
   /** After its final response each client sends once more. That shows a wrong replay, but can repair a lost effect. */
   sendsAgain: z.boolean(),
-  /** A client that has a success leaves out its later requests. */
+  /** A client skips its remaining requests after a success. */
   stopsAtSuccess: z.literal(true).optional(),
 });
 

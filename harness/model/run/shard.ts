@@ -31,7 +31,7 @@ export const shardMarkSchema = z.object({
    * It holds no secrets, and nothing that differs between machines.
    */
   settings: z.record(z.string(), z.string()),
-  /** What else the command tells `merge`, such as the scenarios of each shard. */
+  /** Further data for `merge`, such as the scenarios of each shard. */
   plan: z.unknown().optional(),
 });
 

@@ -1,4 +1,7 @@
-/** A service may turn requests away when it has too many. Where Idemproof sends load, that is a figure and no violation. */
+/**
+ * Load shedding: a service may reject requests when it is overloaded. Load tests and benchmarks report that as a
+ * statistic, not as a violation.
+ */
 
 import { meantStatus } from "../target/inner-error.ts";
 import type { Outcome } from "../target/operation.ts";
@@ -8,7 +11,7 @@ export function isUnderLoad({ id }: { readonly id: string }): boolean {
   return id === BENCH_SCENARIO || id === LOAD_SCENARIO;
 }
 
-/** Histories have only this text for it, so it must stay as it is. */
+/** Histories identify a connect timeout only by this text, so it must not change. */
 const CONNECT_TIMEOUT = "no connection within";
 
 /** The `reason` of a request that was refused because its connection was not accepted in time. */

@@ -1,4 +1,7 @@
-/** Why a scenario or an invariant was skipped. Reports decide by this, and print the sentence only for `other`. */
+/**
+ * Why a scenario or an invariant was skipped. Reports branch on the kind, and print the stored sentence only for
+ * `other`.
+ */
 
 /** The gaps that can hide the worst harm come first. */
 export const SKIP_KINDS = [

@@ -2,11 +2,14 @@
 import { z } from "zod";
 
 export const spendingSchema = z.strictObject({
-  /** Requests of the operations, also the first ones, repeats after a 429, and those that minimise a failure. */
+  /**
+   * The number of requests to the operations. Includes the initial requests, retries after a 429, and those that
+   * minimise a failure.
+   */
   writes: z.int(),
   /** All other requests, such as those for the pages of a list. */
   reads: z.int(),
-  /** How many of both a rate limit refused. */
+  /** How many of the writes and reads a rate limit refused. */
   throttled: z.int(),
   /** Only with `--url`: the ids of the created objects, as far as responses and the list showed them. */
   created: z.array(z.string()).optional(),
@@ -18,7 +21,7 @@ export const spendingSchema = z.strictObject({
   throttlesWith: z.array(z.int()).optional(),
   /** An experiment showed that the service responds with 429 to a duplicate in flight. */
   conflictsWith429: z.literal(true).optional(),
-  /** A key got 429 again and again, while new keys right after it were served. */
+  /** The service seems to store 429 responses: one key kept getting 429, while new keys were served. */
   stores429: z.literal(true).optional(),
 });
 

@@ -8,19 +8,22 @@ export type Refusal = Exclude<StatementFault, "reply-lost">;
 
 /** A statement or command that every plain request of an operation sends. */
 export interface StatementPlace {
-  /** Its name in the target file, such as `postgres.eu`. */
+  /** The database's name in the target file, such as `postgres.eu`. */
   readonly database: string;
-  /** What the real server can do there. */
+  /** The faults that a real server could produce at this statement. */
   readonly faults: readonly StatementFault[];
   /** Equal for the statements of one transaction. */
   readonly transaction: number;
-  /** It or its transaction names the request. Otherwise it may be a statement of a job. */
+  /** The statement or its transaction identifies the request. If false, it may come from a background job. */
   readonly isOwn: boolean;
 }
 
 export interface LearnedPlace extends StatementPlace {
-  /** What other requests send there too. It does not name the database, because the key may decide which one gets the statement. */
+  /**
+   * Identifies the statement across requests. It omits the database, because the key may decide which database gets the
+   * statement.
+   */
   readonly name: string;
-  /** Which of the request's statements of this name, from 1. */
+  /** The position, from 1, among the request's statements with this name. */
   readonly pass: number;
 }

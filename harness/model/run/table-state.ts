@@ -2,7 +2,10 @@
 import { isSameRow, type Rows, withEdits } from "./layered-rows.ts";
 import type { Row, TableState } from "./store-state.ts";
 
-/** Keeps the order of the rows. Returns `before` itself if it has the same rows, and else shares those that it has. */
+/**
+ * Builds a table and keeps the order of the rows. Returns `before` if nothing changed, and otherwise reuses its
+ * unchanged rows.
+ */
 export function tableOf(
   rows: readonly Row[],
   key: readonly string[],
@@ -24,7 +27,10 @@ export function tableOf(
   return { rows: byId, key, ...(types && { types }), ...(unique.length > 0 && { unique }) };
 }
 
-/** Returns `table` itself if it then has the same rows. The work grows with the change, and not with the table. */
+/**
+ * Removes and adds rows. Returns `table` itself if nothing changed. The cost depends on the change, not on the table's
+ * size.
+ */
 export function withRows(table: TableState, removed: readonly Row[], added: readonly Row[]): TableState {
   const { key } = table;
   const edits = new Map<string, Row | undefined>();
@@ -35,7 +41,7 @@ export function withRows(table: TableState, removed: readonly Row[], added: read
     const last = countOf(text);
     let own = last;
     while (own > 1 && !isSameRow(row, rowAt(idOf(text, own, key)))) own -= 1;
-    // The numbers of the others must have no gap.
+    // Moves the last duplicate into the freed id, so that the numbering has no gap.
     edits.set(idOf(text, own, key), rowAt(idOf(text, last, key)));
     edits.set(idOf(text, last, key), undefined);
   }
@@ -46,7 +52,7 @@ export function withRows(table: TableState, removed: readonly Row[], added: read
   return withRowMap(table, withEdits(table.rows, edits));
 }
 
-/** `cells` has at least the columns of its key. */
+/** Finds a row by primary key. `cells` must contain all key columns. */
 export function rowWithKey({ rows, key }: TableState, cells: Row): Row | undefined {
   for (let count = 1; ; count += 1) {
     const row = rows.get(idOf(textOf(cells, key), count, key));
@@ -66,7 +72,7 @@ export function areSameRows(some: readonly Row[], others: readonly Row[]): boole
   return some.length === others.length && some.every((row, at) => isSameRow(row, others[at]));
 }
 
-/** Bytes that are no text are in hexadecimal. */
+/** Decodes the bytes as UTF-8, or as hexadecimal if they are not valid text. */
 export function cellOf(bytes: Buffer): string {
   const text = bytes.toString();
   return text.includes("\ufffd") ? `\\x${bytes.toString("hex")}` : text;
@@ -76,12 +82,15 @@ function textOf(row: Row, key: readonly string[]): string {
   return key.length > 0 ? key.map((column) => row[column]).join() : JSON.stringify(Object.values(row));
 }
 
-/** `count`: its number among the rows with this text. Two keys have the same text if their values contain commas. */
+/**
+ * `count` is the row's number among the rows with this text. Different keys can have the same text if their values
+ * contain commas.
+ */
 function idOf(text: string, count: number, key: readonly string[]): string {
   return key.length > 0 && count === 1 ? text : `${text}#${count}`;
 }
 
-/** The last number from 1 on for which the test holds, or 0. It must hold for all before that one. */
+/** Finds the largest number from 1 for which `holds` is true, or 0. `holds` must be true for all smaller numbers. */
 function lastWhere(holds: (count: number) => boolean): number {
   let [last, step] = [0, 1];
   for (; holds(last + step); step *= 2) last += step;

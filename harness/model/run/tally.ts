@@ -1,25 +1,28 @@
-/** What one source of ground truth saw of one operation at one place. A source only counts; the ledger decides. */
+/**
+ * The effects of one operation at one table, column, or route, as one source counted them. Sources only count, and the
+ * judge's ledger decides.
+ */
 export interface Tally {
   /** `pause`: the query, read while the holder of a key was paused. `response`: results that differ under one key. */
   readonly source: "query" | "total" | "table" | "call" | "pause" | "response";
   /** Such as `orders`, `accounts.balance`, or `POST /charges at stripe`. */
   readonly site: string;
-  /** How many executions of the operation it proves, and how many it allows. */
+  /** The minimum and maximum number of executions that fit the evidence. */
   readonly least: number;
   readonly most: number;
-  /** Only if it counts by a measure that no retention changes: how many executions are right by that measure. */
+  /** The allowed number of executions. Set only if the source counts in a way that key retention does not affect. */
   readonly may?: number;
   /** The ids of the attempts that show this count, if only some do. */
   readonly attempts?: readonly string[];
-  /** False: it can only raise a question. */
+  /** If false, a wrong count only raises a question for the user. */
   readonly isProof: boolean;
-  /** It stands for the whole operation, as its order or its charge does. */
+  /** This is the operation's main effect, such as its order or its charge. */
   readonly isMain: boolean;
   /** The write is there, but it is larger or smaller than that of an equal request. */
   readonly isOtherAmount?: boolean;
-  /** Work after the response makes it, so it may still come. */
+  /** Background work makes this effect after the response, so it may still appear. */
   readonly isLate?: boolean;
-  /** For people: what was measured, its value after one clean request, and its value here. */
+  /** Text for reports: what was measured, its value after one fault-free request, and its actual value. */
   readonly amounts?: {
     readonly what: string;
     readonly expected: string;
@@ -30,12 +33,12 @@ export interface Tally {
   };
   /** Only for missing calls after the response: how many came, and how many one execution makes. */
   readonly calls?: { readonly noun: string; readonly found: number; readonly due: number };
-  /** Only time ties the change to the operation. This many operations share its window. */
+  /** Set if the change is attributed only by time: the number of operations in the same time window. */
   readonly window?: number;
-  /** The ids of attempts whose response names a row or a call that it does not have. */
+  /** The ids of attempts whose response refers to a row or a call that this source does not have. */
   readonly unstored?: readonly string[];
-  /** The line of the target file that says that this is no effect. */
+  /** The line of the target file that would declare this write harmless. */
   readonly permit?: string;
-  /** For related messages: the lines that answer a question about it. */
+  /** For related messages: the lines of the target file that answer a question about this count. */
   readonly choices?: readonly { readonly when: string; readonly line: string }[];
 }

@@ -28,7 +28,10 @@ export const RECOVERED_STREAK_MAX = 60;
 export const LATE_FAILURES_MIN = 4;
 /** A pool may keep a cut connection for this long. Ten minutes is a long idle timeout for a pool. */
 export const DEAD_CONNECTION_MS = 600_000;
-/** The assumed connections of a replica if no store proxy counted them, as in old histories. Default pools are smaller. */
+/**
+ * The assumed number of connections per replica if no store proxy counted them, as in old histories. Default pools are
+ * smaller.
+ */
 export const UNCOUNTED_CONNECTIONS = 20;
 
 // Limits of injected faults
@@ -46,30 +49,41 @@ export const REFUSED_RETRIES_MAX = 5;
 
 /** The machine lacks CPU while this many threads for each core are ready to run. Only Linux reports that. */
 export const BUSY_THREADS_PER_CORE = 3;
-/** It also lacks CPU while a timer of Idemproof is this late. */
+/** The machine also lacks CPU while a timer of Idemproof is this late. */
 export const BUSY_LAG_MS = 100;
-/** If the timer is this late, the machine has stalled. That explains a timeout if it took `SLOW_SHARE` of the request's time. */
+/**
+ * A timer that is this late means that the machine stalled. A stall explains a timeout if it took `SLOW_SHARE` of the
+ * request's time.
+ */
 export const STALL_MS = 1_000;
 /** A busy machine explains an error only if it lacked CPU for this share of the request's time. */
 export const BUSY_SHARE = 0.5;
-/** Services rarely set a shorter timeout for a pool or a statement, so a busy machine explains no faster error. */
+/**
+ * A busy machine explains no error that came faster than this. Services rarely set a shorter pool or statement timeout.
+ */
 export const OWN_TIMEOUT_MS = 500;
 /** A scenario is inconclusive if slowness has to explain more errors than this, and more than `SLOW_ERRORS_SHARE_MAX`. */
 export const SLOW_ERRORS_MAX = 10;
-/** The same limit as a share of the scenario's requests, for large scenarios. */
+/** The limit of `SLOW_ERRORS_MAX` as a share of the scenario's requests, for large scenarios. */
 export const SLOW_ERRORS_SHARE_MAX = 0.1;
 /** No target gives a provider less time than this, so a faster error is not a timeout of that call. */
 export const PROCESSOR_PATIENCE_MS = 250;
 /** A timeout proves nothing if a request with another key needed at least this long for its response. */
 export const SLOW_MS = 1_000;
-/** That other request must also have taken this share of the time of the request that timed out. */
+/** To excuse a timeout, the slow request with another key must also take this share of the timed-out request's time. */
 export const SLOW_SHARE = 0.25;
-/** It must have begun at most one period of this length before the timeout, or after the timeouts that overlap it. */
+/**
+ * The slow request must start at most one period of this length before the timeout, or after the timeouts that overlap
+ * it.
+ */
 export const SLOW_PERIOD_MS = 10_000;
 
 // Repeats
 
-/** A scenario is repeated at most this often. After the first repeat, only if the machine lacked CPU during the last one. */
+/**
+ * A scenario is repeated at most this often. A second or later repeat happens only if the machine lacked CPU during the
+ * previous one.
+ */
 export const REPEATS_MAX = 3;
 /** The first repeat multiplies the timeout and the wait for a fault by this, the second by twice this, and so on. */
 export const REPEAT_STRETCH = 2;
@@ -88,7 +102,10 @@ export const RESOLVE_MARGIN_MS = 3_000;
 export const LOOK_UP_MS = 100;
 /** A key may outlive its retention by this much, because the service has its own clock and cleans up at intervals. */
 export const AFTER_RETENTION_MS = 250;
-/** A request without a response may have reached its key after the retention if it ended in this last share of it, or in its last `UNANSWERED_WORK_MS`, whichever is shorter. */
+/**
+ * The final share of the retention, limited to `UNANSWERED_WORK_MS`. A request that ends there without a response may
+ * have reached its key after the key expired.
+ */
 export const RETENTION_END_SHARE = 0.25;
 /** The libraries of Stripe and Standard Webhooks accept a signature for five minutes. */
 export const SIGNATURE_VALID_MS = 300_000;
@@ -103,7 +120,10 @@ export const RETRY_MS = 100;
 export const RETRY_AFTER_MAX_MS = 5_000;
 /** A client retries for this long if no lease is documented and the target file has no `patienceMs`. */
 export const PATIENCE_MS = 30_000;
-/** A claim that lasts longer blocks its key: no client retries for so long. `contract.leaseMs` or `patienceMs` replaces it. */
+/**
+ * A key that is locked for longer counts as blocked, because no client retries that long. `contract.leaseMs` or
+ * `patienceMs` overrides this limit.
+ */
 export const CLAIM_MS_MAX = 600_000;
 /** A key fails permanently only after this many server errors in a row, while a new key succeeded. */
 export const FAILED_TRIES_MIN = 4;
@@ -116,11 +136,13 @@ export const THROTTLED_TRIES_MIN = 3;
 
 // Late effects
 
-/** So many calls to one route may be a heartbeat, even if they match no operation and outnumber the operations. */
+/**
+ * Up to this many calls to one route may be a heartbeat, even if they match no operation and outnumber the operations.
+ */
 export const BACKGROUND_CALLS_MAX = 100;
-/** A question about such calls offers a marker in at most so many texts of the request. */
+/** A question about unattributed calls suggests at most this many request fields to put a marker in. */
 export const MARKER_CHOICES_MAX = 3;
-/** A longer text would not fit the line of that answer. */
+/** The longest text to suggest for a marker. A longer one would not fit in the suggested line. */
 export const MARKED_TEXT_CHARACTERS_MAX = 80;
 /** An effect may be written this long after its response. */
 export const EFFECT_WITHIN_MS = 3_000;
@@ -134,9 +156,12 @@ export const RULE_QUERY_MS = 10_000;
 export const WORKER_BACKLOG_MS = 60_000;
 /** A handler may continue for this long after its scenario, and another process may finish the work of one that failed. */
 export const AFTER_SCENARIO_MICROS = 2_000_000;
-/** A call that follows a failed one so closely is no retry. */
+/** A call within this time after a failed call does not count as a retry. */
 export const SAME_TRY_MICROS = 200_000;
-/** A run waits for a late update that changes one row at most this often. More may never stop, as in a row that all operations share. */
+/**
+ * A run waits for background updates only if they change a row at most this often. More frequent ones may never stop,
+ * as in a row that all operations share.
+ */
 export const LATE_UPDATES_MAX = 2;
 /** Updates have ended when none has come for this many times their longest pause. */
 export const PAUSES_TO_END = 3;
@@ -147,57 +172,69 @@ export const PAUSES_TO_END = 3;
 export const CLOCK_MARGIN_MS = 50;
 /** A run needs this many clean samples to know what an operation writes. One could be the exception. */
 export const CLEAN_SAMPLES_MIN = 2;
-/** This many changes during the samples are the work of requests. A timer hardly fires so often. */
+/** This many changes during the sample requests are attributed to the requests. A timer rarely fires that often. */
 export const STRAY_CHANGES_MIN = 4;
-/** A column with more values in a run holds no state. */
+/** A column with more distinct values in a run is not a status column. */
 export const STATE_VALUES_MAX = 8;
-/** A column that changes more often in one row holds no state. */
+/** A column that changes more often in one row is not a status column. */
 export const STATE_CHANGES_MAX = 3;
-/** A time that moves by less follows the clock. One that moves by more was extended, such as a subscription. */
+/**
+ * A timestamp that moves by more was extended, such as the end of a subscription. A smaller move only tracks the
+ * current time.
+ */
 export const EXTENSION_MS_MIN = 3_600_000;
 /** A number in a cell or a key is a time only if it is this close to now. */
 export const TIMESTAMP_WITHIN_MS = 86_400_000;
 /** A shorter stored text is not taken for a part of a key, because it can match by chance. */
 export const KEY_PART_MIN = 8;
-/** This many keys of each scenario show which field of a response names a result. A load has millions. */
+/**
+ * The number of keys per scenario that are sampled to find the response field with the result's id. A load test has
+ * millions of keys.
+ */
 export const RESULT_SAMPLES_MAX = 200;
-/** A field without an id's name shows a second result only with this many values. A state may move on once during a burst. */
+/**
+ * A field that is not named like an id proves a second result only with this many values. A status may change once
+ * during a burst.
+ */
 export const UNNAMED_ID_VALUES_MIN = 3;
 
 // Floating-point numbers
 
 /** Two sums of writes are equal if they differ by at most this share. Such sums depend on their order. */
 export const SUM_TOLERANCE = 1e-6;
-/** A write grows with a number of the request if their factors differ by less than this share. */
+/** A write is proportional to a number in the request if their scale factors differ by less than this share. */
 export const SCALE_TOLERANCE = 1e-7;
-/** A sum that grows by a number of the request has its amount from this size on. A counter may do so by chance. */
+/**
+ * If a sum grows by a number from the request, that number counts as an amount from this value on. A counter may match
+ * a smaller one by chance.
+ */
 export const AMOUNT_MIN = 10;
 /** Two values of `totals` are equal if they differ by at most this share. */
 export const TOTAL_TOLERANCE = 1e-9;
 /** A computed total is rounded to this many digits. A double has 15, and the arithmetic adds noise. */
 export const TOTAL_DIGITS = 12;
-/** The sum of the steps of a column is rounded to this many digits, which removes the noise of floating-point columns. */
+/** The sum of a column's increments is rounded to this many digits, which removes floating-point noise. */
 export const STEP_DIGITS = 10;
 
 // Loads
 
-/** During a load, a window stays at least this long for its late effects. */
+/** A load test keeps each time window for at least this long, to wait for its late effects. */
 export const WINDOW_KEPT_MICROS = 30_000_000;
-/** Late changes and calls are booked to a window for this long. */
+/** Late changes and calls are attributed to a time window for this long. */
 export const WATCHED_MICROS = 15_000_000;
-/** The same limit if the service may still work on the window, or if the window lacks a write. */
+/** Replaces `WATCHED_MICROS` if the service may still work on the window's operations, or if a write is missing. */
 export const WATCHED_UNFINISHED_MICROS = 120_000_000;
-/** A change is booked this long after its commit, so that the response that names its row has arrived. */
+/** A change is attributed this long after its commit, so that the response with its row's id has arrived. */
 export const BOOKING_LAG_MICROS = 3_000_000;
-/** What names no operation and goes on for longer than this after the load is the work of a job. */
+/** Unattributed activity that continues for longer than this after the load counts as a background job. */
 export const RESTLESS_MS = 15_000;
-/** After a load, the service must be quiet for this many times the delay of the samples' late work. */
+/** After a load, the service must be idle for this many times the delay of the sample requests' background work. */
 export const LATE_QUIET_FACTOR = 1.5;
-/** That quiet lasts at most this long. */
+/** The upper limit for the required idle time after a load. */
 export const LATE_QUIET_MS_MAX = 6_000;
-/** The times of two threads agree within this. */
+/** The clocks of two threads differ by at most this much. */
 export const THREAD_CLOCK_MICROS = 3_000;
-/** `Date.now()` cuts off a part of a millisecond, once for the start of the load and once for a commit. */
+/** `Date.now()` truncates to milliseconds, both for the start of the load and for a commit. */
 export const COMMIT_CLOCK_MS = 1;
 
 // Generated sequences
@@ -226,38 +263,47 @@ export const JUDGED_KEYS_MAX = 2_000;
 
 // Groups of related messages
 
-/** One message may save a row this often, and raise its version each time. A larger step is an amount. */
+/**
+ * The largest increase of a row's version by one message, which may save the row several times. A larger increase is an
+ * amount.
+ */
 export const VERSION_STEP_MAX = 3;
-/** A number that this many trials of a group share is no id. */
+/** A number that occurs in this many trials of a group is not an id. */
 export const USUAL_TRIALS_MIN = 3;
 /** A text that takes this many values in the trials of a group, and never returns to an earlier one, holds a time. */
 export const CLOCK_VALUES_MIN = 4;
-/** The setup of a scheduled run makes at least so many items due. */
+/** The setup of a scheduled run must make at least this many items due. */
 export const ITEMS_MIN = 2;
 /** A larger number in a column may be a time: the seconds from 1970 to 2001. */
 export const EPOCH_SECONDS_MIN = 1e9;
 
 // Journeys
 
-/** A trial on a checkpoint has one fault or one duplicate, so no request can rightly run more often. */
+/** A journey's trial has one fault or one duplicate, so no request can correctly run more often than this. */
 export const RUNS_MAX = 2;
-/** Codes, flags, and first ids are at most this large, so such a number may be no quantity. */
+/** A number up to this size may be a code, a flag, or an early id, instead of a quantity. */
 export const SMALL_NUMBER_MAX = 9;
-/** A longer number is a generated id, and no quantity. */
+/** A longer number is a generated id, not a quantity. */
 export const QUANTITY_DIGITS_MAX = 15;
 
 // Planted defects
 
-/** A planted wrong amount is this many times the right one. It is no whole number, so it cannot look like a second write. */
+/**
+ * A planted wrong amount is this many times the correct one. The factor is not an integer, so it cannot look like a
+ * second write.
+ */
 export const WRONG_AMOUNT_FACTOR = 1.5;
 /** No defects are planted into a history with more requests. Each one judges a scenario again, and a benchmark may have millions. */
 export const PROOF_ATTEMPTS_MAX = 100_000;
 
 // The best fitting contract
 
-/** A contract fits only if so many of its checks hold. One is no evidence: a service that ignores keys also gives each duplicate a success. */
+/**
+ * A contract fits only if this many of its checks pass. One is not enough: a service that ignores keys also gives each
+ * duplicate a success.
+ */
 export const FIT_CHECKS_MIN = 2;
-/** One promise that differs weighs as much as so many that hold. */
+/** One broken promise of a contract weighs as much as this many kept ones. */
 export const FIT_DIFFERENCE_WEIGHT = 2;
 /** Without `key.maxLength`, no scenario expects a service to accept a longer key. */
 export const USUAL_KEY_CHARACTERS_MAX = 64;

@@ -1,4 +1,4 @@
-/** A change to the bytes of a link, as Toxiproxy makes it. It applies to every connection of the link. */
+/** A network fault in Toxiproxy, which calls it a toxic. It applies to every connection of the link. */
 export type Toxic = {
   /** `upstream` is what the client sends. `downstream` is what it receives. */
   readonly direction: "upstream" | "downstream";

@@ -9,13 +9,15 @@ export interface Trace {
   readonly steps: readonly TracedStep[];
   /** There were more steps than a trace keeps. */
   readonly isCut: boolean;
-  /** False: neither a store proxy nor the line hook heard the replicas, so the trace has none of their statements. */
+  /**
+   * False if neither a store proxy nor the source line hook observed the replicas, so the trace lacks their statements.
+   */
   readonly hasStatements: boolean;
-  /** No other scenario ran since the work of earlier ones had settled, so all steps of workers are for this one. */
+  /** All worker steps belong to this scenario, because earlier work had finished and no other scenario ran. */
   readonly isAlone?: true;
-  /** The stores of the service whose statements were not heard, such as `MongoDB`. Left out: none. */
+  /** The stores whose statements were not observed, such as `MongoDB`. Absent if there are none. */
   readonly unseen?: readonly string[];
-  /** Its statements are those of SQLite, which has no `for update`. */
+  /** The statements went to SQLite, which has no `for update`. */
   readonly isOfSqlite?: true;
   /** The service has more than one SQL database, so a transaction may be unable to hold two of its writes. */
   readonly hasSeveralDatabases?: true;
@@ -24,20 +26,20 @@ export interface Trace {
 
 export type TracedStep = TracedStatement | TracedCall | TracedDisconnect;
 
-/** Which process of the service made a step. With neither member, the process is not known. */
+/** The process that executed a step. If both fields are absent, the process is unknown. */
 export interface StepSource {
   readonly replica?: number;
-  /** Its name in `start.beside`. */
+  /** The worker's name in `start.beside`. */
   readonly worker?: string;
 }
 
 interface Step extends StepSource {
   readonly at: Micros;
-  /** When its result came. Null: never. */
+  /** When the step's result arrived, or null if it never did. */
   readonly endedAt: Micros | null;
-  /** The ids of the requests whose key, marker, or resource is among its values. */
+  /** The ids of the requests whose key, marker, or resource occurs in the step's values. */
   readonly names: readonly string[];
-  /** The lines of the project that sent it, the innermost first. Left out: not known. */
+  /** The project's source lines that executed the step, innermost first. Absent if unknown. */
   readonly source?: Source;
   /** `source` comes from a search for the text of the step, and not from a stack. */
   readonly isSearched?: true;
@@ -49,7 +51,7 @@ export interface TracedStatement extends Step {
   readonly connection: number;
   /** Equal for the statements of one transaction. A statement outside of any has a number of its own. */
   readonly transaction: number;
-  /** Without values. */
+  /** The statement without its values. */
   readonly text: string;
   /** Equal for the statements of one run that have the same text and values. Left out: not recorded. */
   readonly digest?: string;
@@ -60,15 +62,15 @@ export interface TracedStatement extends Step {
   /** Such as `INSERT 0 1`, or the error. */
   readonly result: string;
   readonly hasFailed?: true;
-  /** The idempotency key of a request is among its values. */
+  /** The statement's values include the idempotency key of a request. */
   readonly hasKey?: true;
-  /** The scheduler saw it wait for a lock. */
+  /** The scheduler saw the statement wait for a lock. */
   readonly hasWaited?: true;
-  /** Its transaction was still open after it. */
+  /** The transaction was still open after this statement. */
   readonly staysOpen?: true;
   /** The commit of a write outside of a transaction. The service did not send it as a statement. */
   readonly isAutocommit?: true;
-  /** The process also sends it while it is idle. */
+  /** The process also sends this statement while it has no requests. */
   readonly isBackground?: true;
 }
 
@@ -82,17 +84,17 @@ export interface TracedDisconnect extends Step {
 
 export interface TracedCall extends Step, Route {
   readonly type: "call";
-  /** What it makes, such as `charge`. Null: it is a read, or safe to repeat. */
+  /** What the call creates, such as `charge`. Null if the call is a read, or is safe to repeat. */
   readonly noun: string | null;
   readonly key: string | null;
   /** The digest of its `Idempotency-Key`, if the target file does not say that the dependency has keys. */
   readonly undeclaredKey?: string;
-  /** It has an `Idempotency-Key`, and the target file says that the dependency ignores it. */
+  /** The call has an `Idempotency-Key`, but the target file says that the dependency ignores keys. */
   readonly hasIgnoredKey?: true;
   readonly result: OutboundResult;
-  /** Of what it made or repeated. */
+  /** The id of the object that the call created or replayed. */
   readonly id?: string;
-  /** Its path, query, and body by field. A secret or personal value is a hash. Left out: not recorded. */
+  /** The call's path, query, and body by field, if recorded. Secret and personal values are hashed. */
   readonly payload?: Readonly<Record<string, string>>;
   /** Equal for calls of one run that differ only in their key. Left out: not recorded. */
   readonly digest?: string;
@@ -106,8 +108,8 @@ export interface TracedLog {
   /** Such as `replica 0`. */
   readonly process: string;
   readonly lines: readonly string[];
-  /** Lines that are only in the log file. */
+  /** The number of further lines that are only in the log file. */
   readonly omitted: number;
-  /** From the folder of the run. */
+  /** The log file, relative to the folder of the run. */
   readonly file: string;
 }

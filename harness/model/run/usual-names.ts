@@ -1,4 +1,7 @@
-/** Classifies tables and columns by their usual names. The judges of operations, of journeys, and of loads each say what a name may decide. */
+/**
+ * Classifies tables and columns by common naming conventions. The judges of operations, journeys, and loads each decide
+ * how far to rely on a name.
+ */
 import { baseNameOf, FILE_TABLE, isFile } from "./writes.ts";
 
 const words = (alternatives: string): RegExp => new RegExp(`(^|_)(${alternatives})(s|es)?($|_)`);

@@ -85,7 +85,7 @@ export const VIOLATION_KINDS = [
 
 export type ViolationKind = (typeof VIOLATION_KINDS)[number];
 
-/** They say that the ground truth lacks something, or has something that the target may still take back. */
+/** The violations in which the observed effects lack something, or contain something that the target may still undo. */
 export const OF_GROUND_TRUTH: readonly ViolationKind[] = [
   "missing-effect",
   "wrong-total",

@@ -1,9 +1,9 @@
-/** What a watch of the stores has missed, as far as a verdict depends on it. `omitted` has the same in sentences. */
+/** The gaps in watching the stores that can affect a verdict. `omitted` describes the same gaps in sentences. */
 
 import { olderWatchGaps } from "./older-files.ts";
 import { isListed, listItem, type UnreadWrite, type WatchGaps } from "./writes.ts";
 
-/** A reading of the tables, or a group. */
+/** The fields that a table reading and a group of related messages share. */
 interface Watch {
   readonly omitted: readonly string[];
   readonly gaps?: WatchGaps;
@@ -23,7 +23,7 @@ export function unreadWriteText({ table, command }: UnreadWrite): string {
   return `what ${command} wrote to ${table} could not be read. If it is no effect, or if \`effects\` reads it, add ${listItem(table)} to tables.ignore`;
 }
 
-/** Such a write prevents a pass, unless its table is ignored. */
+/** Describes the writes that could not be read. Each prevents a pass, unless its table is ignored. */
 export function unreadWriteReasons({ unread = [] }: WatchGaps, ignored: readonly string[]): readonly string[] {
   return [...new Set(unread.filter((one) => !isListed(ignored, one)).map(unreadWriteText))];
 }
@@ -32,7 +32,7 @@ export function unwatchedStoreText(store: string): string {
   return `writes to ${store} are not watched`;
 }
 
-/** Why a run may have seen no effect. Null: it knows no store that it does not watch. */
+/** Explains that effects may be in an unwatched store. Returns null if all known stores are watched. */
 export function unwatchedStoreReason({ stores = [] }: WatchGaps): string | null {
   if (stores.length === 0) return null;
   return `${stores.map(unwatchedStoreText).join(", and ")}: read the effects there with \`effects: { command: … }\``;

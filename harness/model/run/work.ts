@@ -2,9 +2,9 @@
 
 /** A statement of the work, or a commit of the request. */
 export interface WorkStep {
-  /** Others see a change from here on. */
+  /** This step makes a change visible to other sessions. */
   readonly isPublished: boolean;
-  /** A poll that found the job. Only its result shows that, so no fault can come before it. */
+  /** The step is the poll that found the job. Only its result reveals that, so no fault can be injected before it. */
   readonly isPoll: boolean;
   readonly isCommit: boolean;
   readonly isRead: boolean;
@@ -16,15 +16,15 @@ export interface Work {
   /** From the response to the last statement or call, in the slower of two clean operations. */
   readonly delayMs: number;
   readonly steps: readonly WorkStep[];
-  /** The steps with which the request itself publishes something. */
+  /** The steps at which the request itself commits a change. */
   readonly commits: readonly WorkStep[];
-  /** The processes beside the replicas that take part, and of which only one runs. */
+  /** The worker processes that take part and have only one instance. */
   readonly single: readonly string[];
 }
 
 export type WorkPosition = "before" | "after";
 
-/** `index`: among `steps`, or among `commits`. */
+/** Names the phase before or after a step. `index` refers to `Work.steps` or `Work.commits`, depending on `list`. */
 export function phaseOfWork(position: WorkPosition, list: "work" | "commit", index: number): string {
   return `${position}-${list}-${index + 1}`;
 }
@@ -33,7 +33,7 @@ export function isPhaseOfWork(phase: string): boolean {
   return /^(before|after)-(work|commit)-\d+$/.test(phase);
 }
 
-/** Each of these is placed at one step of the work, or at one commit of its request. */
+/** The faults that are injected at one step of background work, or at one commit of its request. */
 export const WORK_FAULTS = [
   "slow-commit",
   "commit-refused",
@@ -47,7 +47,7 @@ export function isWorkFault(fault: string): boolean {
   return WORK_FAULTS.some((one) => one === fault);
 }
 
-/** The time in which clean work certainly begins, or takes its next step. */
+/** The time within which fault-free background work is sure to start, or to take its next step. */
 export function quietMsOf({ delayMs }: Pick<Work, "delayMs">): number {
   return Math.round(1.5 * delayMs + 250);
 }

@@ -4,16 +4,19 @@ import type { Micros } from "../target/operation.ts";
 /** What one operation did to one table, or to one column of it. */
 export interface Write {
   readonly table: string;
-  /** Left out for `rows` and `deleted`. A place within JSON follows the column, as in `payload/credit`. */
+  /** Absent for the kinds `rows` and `deleted`. A path inside a JSON column is appended, as in `payload/credit`. */
   readonly column?: string;
   /**
-   * `rows`: it inserted rows. `deleted`: it deleted rows that it had not inserted. `sum`: it added to a number, a list, or
-   * a text. `state`: it gave a row that it had not inserted another value.
+   * What the operation did:
+   * - `rows`: inserted rows.
+   * - `deleted`: deleted rows that it had not inserted.
+   * - `sum`: added to a number, a list, or a text.
+   * - `state`: changed a value in a row that it had not inserted.
    */
   readonly kind: "rows" | "deleted" | "sum" | "state";
-  /** What is left of it: inserts minus deletes, the change of the sum, or the rows that are gone or differ. */
+  /** The net result: inserts minus deletes, the change of the sum, or the number of deleted or changed rows. */
   readonly net: number;
-  /** How many transactions made it. */
+  /** The number of transactions that contributed to this write. */
   readonly commits: number;
   /** Inserted rows that were deleted again. Left out: none. */
   readonly deleted?: number;
@@ -21,54 +24,60 @@ export interface Write {
   readonly amount?: number;
   /** How many later transactions updated the inserted rows. Left out: none, or an older release. */
   readonly updates?: number;
-  /** Its rows expire, as keys of Redis with a TTL do. */
+  /** The rows expire, like Redis keys with a TTL. */
   readonly isTemporary?: true;
   /** How many of the rows ended in each state, by a hash of the values on which the samples agree. Only for `rows` and `state`. */
   readonly states?: Readonly<Record<string, number>>;
 }
 
-/** What the rows of a sample show about their purpose. */
+/** Evidence on the purpose of the rows that a sample request wrote. */
 export type Trait =
-  /** They hold the operation's marker, or an id of the operation. Other rows are tied by their key or their transaction. */
+  /**
+   * The rows contain the operation's marker or one of its ids. Other rows are attributed by their key or their
+   * transaction.
+   */
   | "named"
   /** A column holds the marker alone. */
   | "marker"
-  /** They hold the key, or the whole response. */
+  /** The rows contain the idempotency key, or the whole response. */
   | "key"
-  /** Their transaction also writes such a row. */
+  /** The same transaction also writes a row with the trait `key`. */
   | "with-key"
   /** A number changed in proportion when the request had another amount. */
   | "amount"
-  /** Only a window shows that they belong to the sample. */
+  /** Only their commit time links the rows to the sample request. */
   | "untied"
-  /** They have columns such as `fingerprint` or `response_body`. */
+  /** The rows have columns such as `fingerprint` or `response_body`. */
   | "key-columns"
   /** The response names a row by its primary key. */
   | "in-response"
-  /** They hold the path of the request, or its method and route. */
+  /** The rows contain the request's path, or its method and route. */
   | "request"
-  /** They refer to another row of the operation. */
+  /** The rows refer to another row of the operation. */
   | "link"
-  /** They hold a number that is not an id, time, or size. */
+  /** The rows contain a number that is not an id, a time, or a size. */
   | "quantity"
   /** The column was set to the time of the write. */
   | "stamp"
-  /** They were committed after the response. */
+  /** The rows were committed after the response. */
   | "late"
-  /** They were inserted, and updated after the response. */
+  /** The rows were inserted, and then updated after the response. */
   | "late-update"
-  /** They are in files of a folder that other environments write to. */
+  /** The rows are file entries in a folder that other environments also write to. */
   | "shared-folder"
-  /** Another environment may overwrite those very files. */
+  /** Another environment may overwrite the same files. */
   | "shared-file"
-  /** In a load: messages followed the request, and its rows were updated by the time of their acknowledgements. */
+  /**
+   * In a load test: follow-up messages were sent, and the request's rows were updated before those messages were
+   * acknowledged.
+   */
   | "followed";
 
 export interface SampleWrite extends Write {
   readonly traits: readonly Trait[];
-  /** Several transactions inserted the same rows, apart from their ids and times. Left out: one. */
+  /** How many transactions inserted the same rows, ignoring ids and times. Default: 1. */
   readonly copies?: number;
-  /** Equal numbers are one transaction. */
+  /** Numbers that identify the transactions of this write. */
   readonly transactions: readonly number[];
 }
 
@@ -76,8 +85,11 @@ export interface SampleWrite extends Write {
 export interface Sample {
   readonly endpoint: string;
   /**
-   * `once`: the plain request. `retried`: it was sent again with its key. `again`: it was sent again with a new key.
-   * `varied`: it had another amount. `other`: a GET of the same path, which is no operation.
+   * - `once`: the default request.
+   * - `retried`: the request was sent again with the same key.
+   * - `again`: the request was sent again with a new key.
+   * - `varied`: the request had another amount.
+   * - `other`: a GET of the same path, which is not an operation.
    */
   readonly kind: "once" | "retried" | "again" | "varied" | "other";
   /** The request without its names and ids (`requestShape`). */
@@ -90,12 +102,12 @@ export interface Span {
   readonly until: Micros;
 }
 
-/** Transactions that name no operation, and that wrote the same. */
+/** A group of transactions that made equal writes and cannot be attributed to an operation. */
 export interface Untied {
   readonly writes: readonly Write[];
-  /** When each was committed. */
+  /** The commit time of each transaction. */
   readonly spans: readonly Span[];
-  /** Each can stand for several transactions, because the store has no log. */
+  /** Each span may cover several transactions, because the store has no transaction log. */
   readonly isMerged?: true;
 }
 
@@ -113,30 +125,39 @@ export interface TableRules {
 
 /** All that the change streams of one environment showed, up to its last reading. */
 export interface TableReading {
-  /** Operations that wrote the same share an entry. Null: the stream could not be read. */
+  /**
+   * The writes by operation. Operations with equal writes share an entry. Null if the change stream could not be read.
+   */
   readonly written: readonly { readonly writes: readonly Write[]; readonly references: readonly string[] }[] | null;
-  /** All other changes. Left out by releases that dropped them. */
+  /** The changes that are attributed to no operation. Absent in older histories. */
   readonly untied?: readonly Untied[];
   /**
-   * It is a window of a load. The changes that name no operation are left out, and the load adds them up as a whole.
+   * Set if the reading covers one time window of a load test. It then omits unattributed changes, which are summed over
+   * the whole load.
    */
   readonly ofLoad?: {
     /** The operations whose requests have varying values. */
     readonly varied: readonly string[];
-    /** The tables whose changes have the marker or the key in their transaction, and so need no response for their tie. */
+    /**
+     * The tables whose changes can be attributed without a response, because their transaction contains the marker or
+     * the key.
+     */
     readonly traced: readonly string[];
   };
   /** When setups and unrecorded requests ran. What they write belongs to no operation. */
   readonly setups?: readonly Span[];
-  /** Attempts whose response has an id that no row has, where the responses of the samples name a row of `tables`. */
+  /**
+   * The attempts whose response has an id that matches no row, although the sample responses refer to a row of
+   * `tables`.
+   */
   readonly unstored?: readonly { readonly attempt: string; readonly tables: readonly string[] }[];
   /** Writes that come after the response had stopped. */
   readonly quiet: boolean;
-  /** If not: the tables in which they went on. Left out: they may have gone on in any. */
+  /** The tables with continuing writes if `quiet` is false. If absent, writes may have continued in any table. */
   readonly busy?: readonly string[];
   /** What was not watched, and why, in sentences. */
   readonly omitted: readonly string[];
-  /** Older histories lack it, so read it with `gapsIn`. */
+  /** Read this field with `gapsIn`, because older histories lack it. */
   readonly gaps?: WatchGaps;
   /** The files whose changes are not complete, as `tables.ignore` would name them. */
   readonly lost?: readonly string[];
@@ -148,7 +169,7 @@ export interface TableReading {
 export interface WatchGaps {
   /** The stores of a kind that no run can watch. */
   readonly stores?: readonly string[];
-  /** It has such a store, or a store or file that it failed to watch. */
+  /** Some store or file was not watched, because its kind is unsupported or the watch failed. */
   readonly missesWrites?: boolean;
   readonly unread?: readonly UnreadWrite[];
   readonly isStreamLost?: boolean;
@@ -199,8 +220,8 @@ export function listItem(name: string): string {
 }
 
 /**
- * The lines that answer a question about writes, except those that the file has already. `mayLack`: the question is also
- * about a missing write.
+ * The lines of the target file that answer a question about writes, except those that it already has. `mayLack` means
+ * that the question is also about a missing write.
  */
 export function choicesFor(
   names: readonly string[],
@@ -218,7 +239,9 @@ export function choicesFor(
   ];
 }
 
-/** Keys of Redis that have one pattern are one table, such as `redis:balance:*`. So are files: `file:uploads/*.csv`. */
+/**
+ * Redis keys with a common pattern count as one table, such as `redis:balance:*`. So do files: `file:uploads/*.csv`.
+ */
 export const REDIS_TABLE = "redis:";
 export const FILE_TABLE = "file:";
 
@@ -230,17 +253,17 @@ export function isFile(table: string): boolean {
   return table.startsWith(FILE_TABLE);
 }
 
-/** For messages. A file has entries where a table has rows. */
+/** The singular and plural noun for messages: a file has entries, and a table has rows. */
 export function rowWordsOf(table: string): readonly [one: string, several: string] {
   return isFile(table) ? ["entry", "entries"] : ["row", "rows"];
 }
 
-/** Such a name has no schema, and may hold any character. */
+/** Whether the name is a pattern of Redis keys or files. It then has no schema, and may contain any character. */
 export function isPattern(table: string): boolean {
   return table.startsWith(REDIS_TABLE) || table.startsWith(FILE_TABLE);
 }
 
-/** Without its schema, as the tables of a query are known. */
+/** The lower-case table name without its schema, which is how the tables of a query are recorded. */
 export function baseNameOf(table: string): string {
   return (isPattern(table) ? table : table.slice(table.lastIndexOf(".") + 1)).toLowerCase();
 }
@@ -251,7 +274,7 @@ export function writeOf<One extends Site>({ table, column, kind }: Site, writes:
   return writes.find((one) => one.table === table && one.column === column && one.kind === kind);
 }
 
-/** Did every retry after a success write it again? `samples`: those of one operation. */
+/** Whether every retry after a success repeated this write. `samples` belong to one operation. */
 export function isRepeatedByRetries(site: Site, samples: readonly Sample[]): boolean {
   const timesIn = (kind: Sample["kind"]): number[] =>
     samples.flatMap((one) => {
@@ -260,7 +283,7 @@ export function isRepeatedByRetries(site: Site, samples: readonly Sample[]): boo
       return one.kind === kind ? Math.max(commits, site.kind === "rows" ? net + deleted : 0) : [];
     });
   const retried = timesIn("retried");
-  // A background job can add to any sample, but hardly to most.
+  // Compares with the median, because a background job may add writes to a few samples.
   const once = timesIn("once").sort((one, other) => one - other);
   return retried.length > 0 && Math.min(...retried) > (once[once.length >> 1] ?? 0);
 }

@@ -16,7 +16,7 @@ const undocumented = z.literal("undocumented");
 
 export const status = z.int().min(100).max(599).meta({ title: "a status from 100 to 599" });
 
-/** For publishers that use one status for several things: the status, and an error code in the body. */
+/** A status together with an error code in the body, for APIs that give one status several meanings. */
 const coded = z.strictObject({
   status,
   pointer: field.optional().describe("JSON pointer or pattern of the value that tells this response from others"),
@@ -28,7 +28,7 @@ const coded = z.strictObject({
 
 /** One allowed response. */
 const response = z.union([status.transform((status) => ({ status })), coded]);
-/** The same where histories store a status as a number. */
+/** A list of allowed responses in which a bare status stays a number, because histories store it that way. */
 export const statuses = z
   .array(z.union([status, coded]).meta({ title: "a status from 100 to 599" }))
   .meta({ title: "a list of statuses" });
@@ -197,9 +197,12 @@ export const contractSchema = z.strictObject({
   source: z.string(),
   asOf: z.string(),
   ...promises,
-  /** No promise: the run has seen that a duplicate in flight gets this response, with the status of a success. */
+  /** Observed, not promised: a concurrent duplicate gets this response, which has a success status. */
   stillProcessing: response.optional(),
-  /** No promise: the requests in `compensated` get these refusals. They are final, although their status can mean "wait". */
+  /**
+   * Observed, not promised: the `compensated` requests get these refusals. They are final, although their status can
+   * mean "retry later".
+   */
   failuresByDesign: z.array(response).optional(),
 });
 
@@ -210,10 +213,10 @@ export type Treatment = z.output<typeof treatment>;
 export type Storage = z.output<typeof storage>;
 
 /**
- * What a target file may say of its contract: a profile, and the promises that differ from it.
+ * The `contract` of a target file: a profile, and the promises that differ from it.
  *
- * Since the first release a file that names any part of `stored` leaves `declined` open unless it names that too. This
- * has to stay: the same file must get the same verdicts.
+ * If a file sets any part of `stored`, `declined` defaults to `undocumented`. Keep this behaviour, so that existing
+ * files get the same verdicts.
  */
 export const contractOverridesSchema = z.strictObject({
   extends: z.string().optional().describe("The profile that it starts from (`idemproof list contracts`)"),
@@ -245,7 +248,7 @@ export type ContractOverrides = z.output<typeof contractOverridesSchema>;
 /** Reports and histories keep the id of a contract, so its form never changes. */
 const OWN_KEYS = " with its own ";
 
-/** `own`: the keys that the target file sets. */
+/** Splits a contract id into its profile and the keys that the target file overrides (`own`). */
 export function partsOfContractId(id: string): { readonly profile: string; readonly own: readonly string[] } {
   const [profile = id, ...lists] = id.split(OWN_KEYS);
   return { profile, own: lists.flatMap((list) => list.split(", ")) };
@@ -262,7 +265,7 @@ export function extendContract(profile: Contract, overrides: ContractOverrides):
     const inherited = merged[name];
     merged[name] = isMap(value) && isMap(inherited) ? { ...inherited, ...value } : value;
   }
-  // It promises nothing. The run keeps it as the owner's answer.
+  // `never` is not a promise. The run stores it separately, as the user's answer.
   if (rest.leaseMs === "never") merged["leaseMs"] = "undocumented";
   return contractSchema.parse(merged);
 }
@@ -273,7 +276,7 @@ export function headersJudged({ replay: { headers, marker } }: Contract): readon
   return [...new Set(named.map((name) => name.toLowerCase()))];
 }
 
-/** Some publishers take no more characters than a UUID has without its dashes. */
+/** Shortens a UUID to the contract's maximum key length. Some APIs accept only a UUID without dashes. */
 export function fittedKey(uuid: string, { key: { maxLength } }: Contract): string {
   return maxLength === "undocumented" || uuid.length <= maxLength ? uuid : uuid.replaceAll("-", "").slice(0, maxLength);
 }
@@ -296,7 +299,10 @@ export function matchesByCode(patterns: Statuses | string, outcome: Responded): 
   );
 }
 
-/** A promise that names only the status does not cover a response whose error code another promise names. */
+/**
+ * Whether the response matches a promise. A match by status alone does not count if another promise names the
+ * response's error code.
+ */
 export function matchesPromise(contract: Contract, promised: Statuses | "undocumented", outcome: Responded): boolean {
   if (promised === "undocumented" || !matchesAny(promised, outcome)) return false;
   const all = [contract.replay.statuses, contract.inFlight.answers, contract.mismatch];

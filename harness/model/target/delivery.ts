@@ -7,12 +7,12 @@ import type { Attempt } from "./operation.ts";
 /** Any 2xx acknowledges a webhook. */
 export const ACKNOWLEDGED: readonly number[] = [200, 201, 202, 203, 204, 205, 206, 207, 208, 226];
 
-/** Is it a message that no receiver can ever process? */
+/** Whether the attempt is a poison message, which no receiver can ever process. */
 export function isPoison({ attempt: { payload, condition } }: { readonly attempt: Attempt }): boolean {
   return payload.kind === "invalid" && condition === "fails";
 }
 
-/** Does it deliver an event that the target file lists only for another endpoint? */
+/** Whether the attempt delivers an event that the target file lists only for another endpoint. */
 export function isForOtherEndpoint({ payload }: Attempt): boolean {
   return payload.kind === "invalid" && payload.eventOf !== undefined;
 }

@@ -17,17 +17,19 @@ export const ALREADY_DONE = /already.?(exists|paid|captured|charged|completed|pr
 /** A body or a redirect refuses, whatever its status: `"ok": false`, `"error": "full"`, `?error=full`. */
 export const SAYS_NO = /"(ok|success|accepted)"\s*:\s*false|"errors?"\s*:\s*("[^"]|\[\s*[^\]\s]|\{\s*")|[?&]error\b/i;
 
-/** What is already there may be the key or the request itself: "request already exists". Then a retry can still succeed. */
+/**
+ * "Already exists" may refer to the key or the request, as in "request already exists". A retry can then still succeed.
+ */
 export const KEY_OR_REQUEST = /key|request/i;
 
 /** The JSON pointer of a field that names what an operation made: `/id`, `/order_number`, `/data/transactionId`. */
 export const OF_A_RESULT =
   /[/_-](id|sid|uuid|guid|number|no|ref|reference|ID)$|[a-z](Id|ID|Sid|Uuid|Number|No|Ref|Reference)$|\/Id$/;
 
-/** The field names one attempt, and not its operation: `/request_id`, `/meta/traceId`. */
+/** Matches a field that identifies one attempt, not its operation: `/request_id`, `/meta/traceId`. */
 export const OF_AN_ATTEMPT = /(request|req.?id|trace|correlation|span|debug)[^/]*$/i;
 
-/** The field names a state that may move on: `/latest_event_id`, `/versionNumber`. */
+/** Matches a field whose value may change over time: `/latest_event_id`, `/versionNumber`. */
 export const OF_A_STATE = /last|latest|current|next|event|version|revision|attempt/i;
 
 /** A conflict allows that the work is done, even if it also speaks of progress: "duplicate request", "key in use". */

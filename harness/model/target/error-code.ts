@@ -3,7 +3,7 @@ import { fieldText } from "../../core/field.ts";
 import type { ResponsePattern } from "./contract.ts";
 import type { Responded } from "./operation.ts";
 
-/** The most specific place comes first. */
+/** JSON pointers at which APIs put their error code, most specific first. */
 const PLACES = [
   "/code",
   "/error/code",

@@ -7,7 +7,7 @@ import type { Delivery } from "./target.ts";
 /** Another endpoint that gets the events of a delivery. */
 export interface Subscriber {
   readonly endpoint: string;
-  /** The target file lists this very event for it, so it must handle the event too. Otherwise it may ignore it. */
+  /** True if the target file lists the same event for this endpoint. Otherwise the endpoint may ignore the event. */
   readonly mustHandle: boolean;
 }
 
@@ -38,7 +38,7 @@ function destinationOf({ webhook, queue }: Delivery): string | undefined {
   return webhook?.split("?")[0] ?? queue;
 }
 
-/** The secrets may differ: senders make one for each endpoint. */
+/** Ignores the signing secrets, because senders create one per endpoint. */
 function mayShareSender(one: Delivery, other: Delivery): boolean {
   return (one.queue === undefined) === (other.queue === undefined) && signerOf(one) === signerOf(other);
 }
@@ -47,12 +47,14 @@ function signerOf({ sign }: Delivery): string | undefined {
   return sign && hmacOf(sign).header.toLowerCase();
 }
 
-/** Some senders name the type of an event in a header. */
+/** A comparable form of the event. Includes the headers, because some senders put the event type there. */
 function eventText({ body, headers = {} }: Delivery): string {
   return JSON.stringify(leavesOf({ body, headers }).toSorted(([one], [other]) => (one < other ? -1 : 1)));
 }
 
-/** Events of one stream have a text beside their id at the same place, such as their type. */
+/**
+ * Whether two events look like they come from one stream: apart from the id, they share a text field, such as the type.
+ */
 function shareEnvelope(one: Delivery, other: Delivery): boolean {
   const theirs = new Map(leavesOf(other.body));
   return leavesOf(one.body).some(([at, value]) => at !== one.id && typeof value === "string" && theirs.has(at));

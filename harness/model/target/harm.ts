@@ -1,6 +1,6 @@
 /**
- * Harm is what a client suffers, whatever the contract says. A promise can be left open by a contract; harm cannot,
- * unless the contract names the behaviour or the target file lists it as a documented limit.
+ * Harm is damage to a client, regardless of the contract. An undocumented promise is not checked, but harm always is,
+ * unless the contract allows the behaviour or the target file lists it as a documented limit.
  */
 
 /** Each harm as the end of a sentence about an operation or a key, the worst first. */
@@ -29,11 +29,11 @@ export const SITUATIONS = [
 
 export type Situation = (typeof SITUATIONS)[number];
 
-/** A harm that the publisher documents. It covers its own situation alone. */
+/** A harm that the publisher documents. It is excused only in the situation `when`. */
 export interface Limit {
   readonly harm: Harm;
   readonly when: Situation;
-  /** The publisher's own words, and where they stand. */
+  /** A quotation from the publisher. `source` says where to find it. */
   readonly says: string;
   readonly source: string;
 }

@@ -1,6 +1,6 @@
 /**
- * GraphQL and JSON-RPC send an error with status 200. Its code says what a status would say, so every rule about
- * statuses asks `meantStatus`.
+ * GraphQL and JSON-RPC send errors with status 200. `meantStatus` maps their error code to the equivalent HTTP status,
+ * and every rule about statuses uses it.
  */
 import { isMap, parseJson } from "../../core/json.ts";
 
@@ -13,9 +13,9 @@ interface Response {
 }
 
 export interface InnerError {
-  /** The status that says the same. */
+  /** The equivalent HTTP status. */
   readonly status: number;
-  /** As the body has it. Null: no code is known, so the error is a plain refusal. */
+  /** The error code from the body. Null if no known code was found, so the error counts as an ordinary refusal. */
   readonly code: string | null;
 }
 
@@ -36,7 +36,10 @@ const CODES: readonly (readonly [status: number, code: RegExp])[] = [
   [403, /^(forbidden|permissiondenied)$/],
 ];
 
-/** A status comes first, because NestJS calls every status that it has no code for an internal error. */
+/**
+ * The fields that may hold the error code. Statuses come first, because NestJS reports any status without a code of its
+ * own as an internal error.
+ */
 const PLACES = [
   "extensions.status",
   "extensions.statusCode",
@@ -54,14 +57,14 @@ const PLACES = [
   "message",
 ].map((place) => place.split("."));
 
-/** Saves parsing the body of a success. */
+/** A quick test that avoids parsing the body of a success. */
 const MAY_HAVE_ERROR = /rrors"\s*:\s*\[\s*[^\s\]]|"error(Code)?"\s*:\s*["{]/;
 
 export function meantStatus(response: Response): number {
   return innerErrorOf(response)?.status ?? response.status;
 }
 
-/** Null: the status is not that of a success, or the body has a result. */
+/** The error inside a 2xx response. Returns null for other statuses, or if the body has a result. */
 export function innerErrorOf({ status, body, isThrottled }: Response): InnerError | null {
   if (isThrottled) return THROTTLING;
   if (status < 200 || status > 299 || !MAY_HAVE_ERROR.test(body.text)) return null;

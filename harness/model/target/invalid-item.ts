@@ -8,9 +8,9 @@ const MARKER = "${operation}";
 type Entry = readonly [pointer: string, value: unknown];
 
 /**
- * `invalid` is the invalid body of the target file, or null. If it spoils an item, the last item is spoiled in the same
- * way. Otherwise that item gets a negative number or a null, which the target may accept. Returns null for a body without
- * a list of objects.
+ * `invalid` is the invalid body from the target file, or null. If it changes a list item, the same change is applied to
+ * the last item. Otherwise the last item gets a negative number or a null, which the target may accept. Returns null
+ * for a body without a list of objects.
  */
 export function withInvalidLastItem(plain: string, invalid: string | null): string | null {
   const lists = entriesOf(parseJson(plain)).filter(([, value]) => isListOfObjects(value));
@@ -19,7 +19,8 @@ export function withInvalidLastItem(plain: string, invalid: string | null): stri
   const known = knownChanges(items, valueAt(parseJson(invalid ?? ""), pointer));
   const changes = known.length > 0 ? known : guessedChanges(items.at(-1));
   if (changes.length === 0) return null;
-  // A stored item shows in the ground truth only by its marker. So the marked item stays valid, and a copy is added.
+  // Stored items are found only by their marker. So the item with the marker stays valid, and an invalid copy is
+  // appended.
   const index = items.length === 1 || hasMarker(items.at(-1)) ? items.length : items.length - 1;
   const last = JSON.parse(JSON.stringify(items.at(-1)).replaceAll(MARKER, "last-item")) as object;
   return withValue(plain, `${pointer}/${index}`, { ...last, ...Object.fromEntries(changes) });
@@ -35,7 +36,7 @@ function entriesOf(value: unknown, pointer = ""): readonly Entry[] {
   return [[pointer, value], ...inner.flatMap(([name, one]) => entriesOf(one, pointer + pointerTo(name)))];
 }
 
-/** The fields in which the first spoiled item differs from its valid form. A missing field is undefined. */
+/** The fields in which the last changed item differs from its valid form. A removed field is undefined. */
 function knownChanges(items: readonly Item[], spoiled: unknown): readonly Entry[] {
   if (!isListOfObjects(spoiled)) return [];
   const changes = spoiled.map((item, index) => {

@@ -42,20 +42,23 @@ export const pending = z.strictObject({
 
 export type Pending = z.output<typeof pending>;
 
-/** What Idemproof saw of a job when it last asked. */
+/** The state of a job at the last poll. */
 export interface JobSight {
-  /** `open`: it had not ended in time. `gone`: the target does not know it. `unknown`: no response showed its state. */
+  /**
+   * `open`: the job did not end in time. `gone`: the target does not know the job. `unknown`: no response showed its
+   * state.
+   */
   readonly ending: "done" | "failed" | "open" | "gone" | "unknown";
-  /** The response, for people: `200 {"state":"queued"}`. */
+  /** The response as reports show it: `200 {"state":"queued"}`. */
   readonly got: string;
 }
 
 export interface Job extends JobSight {
-  /** Path and query. Null: the responses named none. */
+  /** The path and query at which the job is polled. Null if no response gave one. */
   readonly path: string | null;
-  /** The attempts whose responses led to it. */
+  /** The attempts whose responses referred to this job. */
   readonly attempts: readonly string[];
-  /** When the run had asked for the last time, in microseconds. Left out by a load, and by older releases. */
+  /** The time of the last poll, in microseconds. Absent in load tests and older histories. */
   readonly askedUntil?: number;
 }
 

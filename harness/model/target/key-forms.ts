@@ -10,7 +10,7 @@ export function formsOfKey(key: string): readonly string[] {
   return [key, ...bytes, ...HASHES.map((name) => hash(name, key, "hex"))];
 }
 
-/** The same in lower case, for searches that ignore case. */
+/** The result of `formsOfKey` in lower case, for searches that ignore case. */
 export function namesOfKey(key: string): readonly string[] {
   return formsOfKey(key).map((form) => form.toLowerCase());
 }

@@ -1,6 +1,6 @@
 /**
- * What a response means under a contract, by its status and its body. Publishers use one status for several things (409
- * is "still at work" at one and "another payload" at the next), so a response can have several meanings.
+ * Interprets a response under a contract, by its status and body. A response can have several meanings, because APIs
+ * reuse statuses: 409 means "in progress" in one API and "payload mismatch" in another.
  */
 
 import {
@@ -18,9 +18,9 @@ import type { Responded } from "./operation.ts";
 export interface Meaning {
   /** The operation is done, now or before. */
   readonly success: boolean;
-  /** A duplicate is in flight, in the words of the contract. */
+  /** The response is the one that the contract defines for a concurrent duplicate. */
   readonly conflict: boolean;
-  /** The key belongs to another request, in the words of the contract. */
+  /** The response is the one that the contract defines for a key that belongs to another request. */
   readonly mismatch: boolean;
   /** The request itself is invalid. */
   readonly refused: boolean;
@@ -46,7 +46,7 @@ interface Known {
   readonly meaning: Meaning;
 }
 
-/** Equal responses of a long history are one object, so each is read once. */
+/** Caches the meaning of each response. Equal responses in a long history share one object. */
 const known = new WeakMap<Responded, Known>();
 
 export function meaningOf(contract: Contract, rules: ResponseRules, response: Responded): Meaning {
@@ -57,7 +57,7 @@ export function meaningOf(contract: Contract, rules: ResponseRules, response: Re
   return meaning;
 }
 
-/** For a response that is read only once, as under load. Remembering it would cost more than reading it. */
+/** The uncached form of `meaningOf`. It is faster for responses that are read only once, as in a load test. */
 export function readMeaning(contract: Contract, rules: ResponseRules, response: Responded): Meaning {
   const inner = innerErrorOf(response);
   const { status } = inner ?? response;
@@ -85,7 +85,7 @@ function namesByBody({ inFlight, mismatch, key }: Contract, response: Responded)
   return [inFlight.answers, mismatch, key.missing, key.malformed].some((patterns) => matchesByCode(patterns, response));
 }
 
-/** The others say nothing against the request itself. */
+/** Whether the status can mean that the request itself is invalid. */
 function isAboutContent(status: number): boolean {
   return status < 500 && ![401, 409, 429].includes(status);
 }

@@ -20,7 +20,7 @@ import { BETWEEN_COOKIES, isLongEnough, SECRET_COOKIE_MIN } from "./secrets.ts";
 import { SHORT_NUMBER, type ShortSecret } from "./short-secrets.ts";
 
 export interface HttpMessage {
-  /** With names in any case. */
+  /** The header names may be in upper or lower case. */
   readonly headers?: Readonly<Record<string, string | readonly string[] | undefined>> | undefined;
   /** A whole URL, or a path with its query. */
   readonly url?: string | undefined;
@@ -33,10 +33,10 @@ export interface HttpMessage {
 
 interface Search {
   readonly layer: number;
-  /** A plain `code` is a secret here. */
+  /** The message is part of a login, so a field named `code` is a secret. */
   readonly isLogin: boolean;
   readonly isResponse: boolean;
-  /** Gets the numbers that are too short to be replaced everywhere. */
+  /** Collects the numeric secrets that are too short to be replaced everywhere. */
   readonly short: ShortSecret[];
 }
 
@@ -51,7 +51,7 @@ const IN_CONTEXT = [
   /(?:hooks\.slack\.com\/services|discord(?:app)?\.com\/api\/webhooks)\/([\w/-]+)/g,
 ];
 const PRIVATE_KEY = /-----BEGIN [A-Z ]*PRIVATE KEY[A-Z ]*-----((?:[^-]|-(?!----))*)(?:-----END [A-Z ]+-----)?/g;
-/** In a query, a form, or a connection string. */
+/** Matches `name=value` in a query, a form, or a connection string. */
 const PARAMETER = /(^|[?&;#\s])([\w%.[\]-]+)=([^&;#?\s"'<>]+)/g;
 /** A name and its value: in XML, in GraphQL or broken JSON, in a multipart form, and in a tag of a page. */
 const NAMED_VALUES = [
@@ -61,15 +61,15 @@ const NAMED_VALUES = [
   /; name="([^"]+)"(?:\r?\n.+)*\r?\n\r?\n(.+)/g,
   /<(?:input|meta)(?=[^<>]*\bname=["']([^"']+))[^<>]*\b(?:value|content)=["']([^"']+)/g,
 ];
-/** Inside `credentials`, these fields say whose they are. */
+/** Fields that only describe a credential, such as `user` inside `credentials`. They are not secrets. */
 const LABEL = /(^|_)(user|username|login|e?mail|name|id|type|kind|method|provider|scopes?|role|host|region|status|at)$/;
 const SESSION_ID = /(session|sess)(_?id)?$|^sid$/;
-/** A one-time code, or one that is too long to type. */
+/** Matches a one-time code, or a long generated code. */
 const LOGIN_CODE = /^\d{4,}$|^(?![a-z]+([_ .-][a-z]+)+$|[A-Z]+(_[A-Z]+)+$)\S{12,}$|^(?=.*\d)\S{6,}$/;
 const COUPON = /^[A-Z]{4,}-?\d{1,4}$/;
-/** Some APIs report each result with the status 200 and such a number. */
+/** Matches the numeric result code that some APIs send with status 200. */
 const RESULT_CODE = /^\d{1,5}$/;
-/** A coupon or a country is shorter, or in capital letters. */
+/** Matches a random code. Coupon and country codes are shorter, or in capital letters. */
 const RANDOM_CODE = /^(?=.*[a-z])(?=.*\d).*[a-zA-Z\d]{16}/;
 /** The parameters that OAuth sends with its `code`. A `state` may also be a region or a filter. */
 const BESIDE_OAUTH_CODE =
@@ -77,28 +77,28 @@ const BESIDE_OAUTH_CODE =
 const LINK = /(?:https?:\/\/[^\s/"'<>]{1,255}|(?<![^\s"'(=>]))\/[^\s"'<>]*/g;
 const GRAPHQL_FIELD = /^\s*(?:mutation|query)\b[^{]*\{\s*(\w+)/;
 const GRAPHQL_VARIABLE = /(?<!\w)(\w+)\s*:\s*\$(\w+)/g;
-/** Long, not only words, and no id of an object at Stripe. */
+/** Matches a long value that is neither plain words nor the id of a Stripe object. */
 const OPAQUE = /^(?!(tok|pm|cs)_)(?=.*(\d|[a-z][A-Z]))\S{16,}$/;
 const UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i;
-/** Texts inside texts, such as a URL in JSON in a form. */
+/** The maximum nesting depth of encoded texts, such as a URL in JSON in a form. */
 const LAYERS_MAX = 5;
 
 /**
- * The secrets, the longest first, each decoded and as the message spells it. An idempotency key is no secret. Values that
- * are too short to be replaced everywhere are left out, such as a PIN.
+ * Returns the secrets, longest first, in both decoded and original form. Omits idempotency keys, which are not secret,
+ * and values that are too short to be replaced everywhere, such as a PIN.
  */
 export function secretsInMessage(message: HttpMessage): readonly string[] {
   return allSecretsIn(message).long;
 }
 
-/** `short`: the numbers that `secretsInMessage` leaves out. */
+/** Like `secretsInMessage`, but also returns the `short` numeric secrets. */
 export function allSecretsIn(message: HttpMessage): { long: readonly string[]; short: readonly ShortSecret[] } {
   const { headers = {}, url = "", body = "", status = 0, requested = url } = message;
   const search: Search = { layer: 0, isLogin: false, isResponse: status > 0, short: [] };
   const ofHeaders = Object.entries(headers).flatMap(([name, values = []]) =>
     [values].flat().flatMap((value) => [...inHeader(name.toLowerCase(), value, search), ...inText(value, search)]),
   );
-  // The `code` of a refusal is that of its error.
+  // In an error response, `code` is an error code and not a login code.
   const isLogin = status < 400 && isAboutLogin(requested.replace(/\?.*/s, ""));
   const all = new Set([...ofHeaders, ...inText(url, search), ...inText(body, { ...search, isLogin })]);
   const long = [...all].filter(isLongEnough).sort((one, other) => other.length - one.length);
@@ -131,7 +131,7 @@ function inText(text: string, outer: Search): readonly string[] {
   return [
     ...(text.match(SECRET_SHAPE) ?? []),
     ...IN_CONTEXT.flatMap(matches).flatMap(([, value = ""]) => [value, decoded(value)]),
-    // A log is redacted line by line.
+    // Also lists each line of the key, because logs are redacted line by line.
     ...matches(PRIVATE_KEY).flatMap(([whole, lines = ""]) => [whole, ...lines.split(/\s+|\\[nr]/)]),
     ...NAMED_VALUES.flatMap(matches).flatMap(([, name = "", value = ""]) =>
       holdsSecret(name, value, search) ? noted(name, value, search) : [],
@@ -155,7 +155,10 @@ function isLoginOperation(text: string): boolean {
   return isAboutLogin(GRAPHQL_FIELD.exec(text)?.[1] ?? "");
 }
 
-/** A variable of GraphQL may have any name. The argument that takes it shows what it holds. */
+/**
+ * Finds secrets in GraphQL variables. A variable may have any name, so this checks the name of the argument that uses
+ * it.
+ */
 function inVariables(
   { query, variables }: { query?: unknown; variables?: unknown },
   search: Search,
@@ -171,7 +174,7 @@ function inVariables(
   return [...byArgument, ...(isDeeper ? inJson(variables, own) : [])];
 }
 
-/** Without recursion, since a body may have any depth. */
+/** Walks the document without recursion, because a body may have any depth. */
 function inJson(document: unknown, search: Search): readonly string[] {
   const found: (readonly string[])[] = [];
   const fields = [{ name: "", key: "", value: document, isEnclosed: false }];
@@ -180,7 +183,7 @@ function inJson(document: unknown, search: Search): readonly string[] {
     else if (typeof value === "object" && value !== null) {
       const entries = Object.entries(value);
       found.push(inVariables(value, search));
-      // As in `{ "name": "api_key", "value": "…" }`.
+      // Handles name-value pairs such as `{ "name": "api_key", "value": "…" }`.
       const [, label = name] = entries.find(([key, one]) => /^(name|key)$/i.test(key) && typeof one === "string") ?? [];
       const encloses = isEnclosed || isSecretField(name) || name === "auth";
       for (const [key, one] of entries)
@@ -208,7 +211,10 @@ function inParameters(text: string, search: Search): readonly string[] {
   });
 }
 
-/** A session with a UUID is usually a thing that the API manages, such as a lecture or a checkout. */
+/**
+ * A session id that is a UUID does not count as a secret. It usually names a business object, such as a lecture or a
+ * checkout.
+ */
 function holdsSecret(name: string, value: string, { isLogin, isResponse }: Search): boolean {
   const words = snakeCased(name);
   if (isSecretOrCardField(name)) return !LABEL.test(words);
@@ -218,7 +224,7 @@ function holdsSecret(name: string, value: string, { isLogin, isResponse }: Searc
   return /(token|^auth)$/.test(words) && !DATA_TOKEN.test(words) && OPAQUE.test(value);
 }
 
-/** Returns the secret in a list, and notes it with its name if it is a short number. */
+/** Returns the secret as a list of one. Also adds it to `short` if it is a short number. */
 function noted(name: string, secret: string, { short }: Search): readonly string[] {
   if (SHORT_NUMBER.test(secret) && !isPlainNumberName(name)) short.push({ digits: secret, name });
   return [secret];
@@ -228,7 +234,7 @@ function decoded(text: string): string {
   try {
     return decodeURIComponent(text);
   } catch {
-    // A single percent sign cannot be decoded, and means itself.
+    // A lone percent sign cannot be decoded, so the text is taken literally.
     return text;
   }
 }

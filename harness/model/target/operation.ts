@@ -1,6 +1,6 @@
 /**
- * An operation is what a client wants once. An attempt is one HTTP request for it. Neither is the key: Idemproof looks
- * for the defects by which a key stops meaning one operation.
+ * An operation is an action that a client wants to happen once. An attempt is one HTTP request for it. Both are
+ * modelled separately from the key, because Idemproof looks for defects in which one key no longer means one operation.
  */
 
 import { innerErrorOf } from "./inner-error.ts";
@@ -26,8 +26,8 @@ export type Payload =
   /** Every field of `outcome` has another value. */
   | { readonly kind: "other" }
   /**
-   * The payload that the target must refuse. It may accept two variants: the event of another endpoint (`eventOf`), and
-   * a list whose last item we spoiled (`item`).
+   * The payload that the target must refuse. The target may accept two variants: the event of another endpoint
+   * (`eventOf`), and a list whose last item Idemproof made invalid (`item`).
    */
   | { readonly kind: "invalid"; readonly eventOf?: string; readonly item?: "last" }
   /** The request that fails by design after its charge. */
@@ -35,23 +35,23 @@ export type Payload =
   /** One of two requests that the target file lists as different. */
   | { readonly kind: "pair"; readonly index: number; readonly side: "first" | "second" };
 
-/** Only in a load, for an operation that has the values of a row of `data`. */
+/** The amounts of an operation that uses a row of `data` in a load test. */
 export interface RowAmounts {
-  /** The numbers that it takes from its row, also for its setup. */
+  /** The numbers that the operation and its setup take from the row. */
   readonly amounts: readonly number[];
-  /** The same for the first row, which the plain requests had. */
+  /** The corresponding numbers of the first row, which the sample requests used. */
   readonly first: readonly number[];
 }
 
 /** Another way to write the same request. */
 export interface Spelling {
-  /** For people: `reordered`, `spaced`, or `equal-2` for the second one that the target file lists. */
+  /** The name in reports: `reordered`, `spaced`, or `equal-2` for the second one that the target file lists. */
   readonly name: string;
   /** The place in the target file's list, from 0. Left out for spellings that Idemproof makes itself. */
   readonly listed?: number;
 }
 
-/** What an attempt asks of the target beside its payload. The target file says how. */
+/** A test behaviour that an attempt requests from the target. The target file says how to request it. */
 export type Condition = "slow" | "fails";
 
 export interface HttpRequest {
@@ -60,16 +60,19 @@ export interface HttpRequest {
   readonly path: string;
   readonly headers: Headers;
   readonly body: string;
-  /** Only for a recorded request: what is sent in place of `headers` and `body`. Names and values take turns. */
+  /**
+   * The raw data of a recorded request, which is sent instead of `headers` and `body`. Header names and values
+   * alternate.
+   */
   readonly exact?: { readonly headers: readonly string[]; readonly body: Uint8Array };
 }
 
-/** In place of a query: the request uses a key on another resource. No real query contains `#`. */
+/** A special value of `query`: the request reuses a key on another resource. No real query contains `#`. */
 export const OTHER_RESOURCE = "#other-resource";
 
 /**
- * The body has the same text in place of `${operation}` as that of another operation, so that only the path differs. No
- * operation has that text as its marker.
+ * A payload that shares the value of `${operation}` with another operation, so that only the paths differ. That value
+ * is not the marker of any operation.
  */
 export const SHARED_TEXT = { kind: "changed", field: "${operation}" } as const satisfies Payload;
 
@@ -80,9 +83,9 @@ export function hasSharedText(payload: Payload | undefined): boolean {
 export interface Attempt {
   readonly id: string;
   readonly scenario: string;
-  /** What the client wants once. Attempts of one operation share their key, caller, endpoint, and query. */
+  /** The name of the operation. Attempts of one operation share their key, caller, endpoint, and query. */
   readonly operation: string;
-  /** The text by which the ground truth names the effect. Operations share one only on purpose. */
+  /** The marker: a unique text that identifies the operation's effects. Operations share one only on purpose. */
   readonly reference: string;
   readonly endpoint: string;
   /** Null: sent without a key. */
@@ -101,9 +104,12 @@ export interface Attempt {
   readonly forged: boolean;
   /** The client repeats the request until it gets a final response. */
   readonly persistent: boolean;
-  /** Which further credential of its caller it used, from 0. Left out for the usual one, and by older releases. */
+  /**
+   * The index of the additional credential that the attempt used. Absent for the default credential, and in older
+   * histories.
+   */
   readonly credential?: number | undefined;
-  /** How old its signature was when it was sent. Left out for a new one, and by older releases. */
+  /** The age of the signature when the attempt was sent. Absent for a fresh signature, and in older histories. */
   readonly signedMsAgo?: number | undefined;
   readonly request: HttpRequest;
 }
@@ -115,7 +121,7 @@ export function requestWithoutNames({ request, reference, key }: Attempt): strin
   return spelling === undefined ? text : text.replaceAll(spelling, "");
 }
 
-/** As it is, and as a form and JSON write it. */
+/** The key in three encodings: raw, form, and JSON. */
 function spellingsOf(key: string): readonly string[] {
   return [key, new URLSearchParams({ key }).toString().slice("key=".length), JSON.stringify(key).slice(1, -1)];
 }
@@ -136,7 +142,7 @@ export type IndeterminateReason =
   | "truncated"
   /** The client closed the connection on purpose. */
   | "aborted"
-  /** What came is not an HTTP response. */
+  /** The received bytes are not an HTTP response. */
   | "malformed"
   /** The response is longer than Idemproof reads. */
   | "oversized"

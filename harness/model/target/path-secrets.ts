@@ -1,26 +1,26 @@
 /** The parts of a path that look like a credential, by their form and by the word before them. */
 import { snakeCased } from "./secret-names.ts";
 
-/** What follows such a word is no object, so a UUID is a token too. */
+/** Path words that are followed by a token and never by an object id, so even a UUID after them is a secret. */
 const TAKES_TOKEN = /(^|_)(reset|magic|token|password|otp|unsubscribe|secret)(_|$)|^(verify|confirm)_?e?mail/;
-/** What follows such a word is a token or the id of an object. */
+/** Path words that are followed by either a token or an object id. */
 export const MAY_TAKE_TOKEN =
   /(^|_)(verif|confirm|activat|invit|recover|unlock|magic|reset|token|share|sign_?in|log_?in|auth$|(web)?hook$|join$)/;
 const TAKES_DIGITS = /(^|_)(otp|totp|pin|passcode|2fa|mfa)$/;
-/** The number of the bot, and its secret. A custom method, as in `/jobs/7:cancel`, is a word. */
+/** Matches a bot token: a number, a colon, and a secret. Excludes custom methods such as `/jobs/7:cancel`. */
 const BOT_TOKEN = /^bot\d+(:|%3A)[\w-]+$|^\d+(:|%3A)(?![a-z]+([A-Z][a-z]+){0,3}$)[\w-]{16,}$/;
 const UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i;
 /** Such as `ord_8Fk2`, a ULID, and an id of MongoDB. */
 const OBJECT_ID = /^[a-z]{2,10}_|^0[\dA-HJKMNP-TV-Z]{25}$|^[\da-f]{24}$/;
 const FILE_NAME = /\.[a-z]{1,5}(:\d+)*$/;
-/** Longer than usual ids, and with all three kinds of characters. */
+/** Matches a text that is longer than usual ids, and mixes lower case, upper case, and digits. */
 const RANDOM = /^(?=.*[a-z])(?=.*[A-Z])(?=.*\d)(?=.*[a-zA-Z\d]{12})[\w-]{32,}$/;
-/** Parts of the words that routes join, as in `/auth/resendverification`. */
+/** Word fragments that mark a segment as joined words and not a token, as in `/auth/resendverification`. */
 const WORDS = /passw|verif|mail|phone|account|request|confirm|subscri|auth|regist|check|token|code|user|tion|ment/;
 
 export interface PathSecret {
   readonly value: string;
-  /** The part before it. */
+  /** The path segment before the secret. */
   readonly after: string;
 }
 
@@ -44,13 +44,13 @@ function isCredential(part: string, word: string): boolean {
   return RANDOM.test(part) || isRandomLetters(part) || (MAY_TAKE_TOKEN.test(word) && isOpaque(part));
 }
 
-/** Words have more vowels. */
+/** Detects random letters by their low share of vowels. */
 function isRandomLetters(part: string): boolean {
   if (!/^[a-z]{16,}$/.test(part) || WORDS.test(part) || !/[^aeiou]{5}/.test(part)) return false;
   return 4 * part.replace(/[^aeiou]/g, "").length < part.length;
 }
 
-/** It is no word, and no words that a dash or a capital letter joins. */
+/** Whether the segment looks random, as opposed to a word or to words in kebab-case or camelCase. */
 function isOpaque(part: string): boolean {
   if (!/^[\w.~%=-]{8,}$/.test(part)) return false;
   return part.split(/[-_.~]/).some((run) => {

@@ -1,7 +1,7 @@
 /** Writes JSON as the fields of a form (application/x-www-form-urlencoded). */
 import { parseJson, stepsOf } from "../../core/json.ts";
 
-/** A map has each name once. So `extra#2` beside `extra` stands for the second field with the name `extra`. */
+/** Marks a repeated form field, because JSON keys must be unique: `extra#2` is the second field named `extra`. */
 export const REPEAT = /#(\d+)$/;
 
 /** The JSON from which `formText` writes exactly these fields. */
@@ -27,7 +27,7 @@ export function formText(json: string): string {
   return new URLSearchParams(fieldsOf(document, "")).toString();
 }
 
-/** What a form has for a pointer into the JSON that it was written from. */
+/** Reads a form field by its JSON pointer. */
 export function formValue(form: string, pointer: string): string | undefined {
   const name = stepsOf(pointer).reduce(nameWithin, "");
   const fields = new URLSearchParams(form);

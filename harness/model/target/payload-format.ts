@@ -2,16 +2,19 @@
 import { hash } from "node:crypto";
 import { filledIn } from "../../core/placeholder.ts";
 
-/** What the `${name}` in a request stand for. */
+/** The values for the `${name}` placeholders in a request. */
 export type Values = Readonly<Record<string, string | number>>;
 
-/** Unless the target file names a content type. */
+/** The default content type, used if the target file sets none. */
 export function contentTypeOf({ body, form }: { readonly body?: unknown; readonly form?: unknown }): string {
   if (form !== undefined) return "application/x-www-form-urlencoded";
   return typeof body === "string" && isXml(body) ? "application/xml" : "application/json";
 }
 
-/** A number stays a number where its name is a whole value of JSON, since YAML has to put the name in quotes. */
+/**
+ * Fills the placeholders of a body. A number that replaces a whole JSON value loses the quotes that YAML requires
+ * around a placeholder.
+ */
 export function filledBody(body: string, values: Values): string {
   let text = body;
   const texts: Record<string, string> = {};
@@ -27,10 +30,10 @@ export function filledPath(path: string, values: Values): string {
   return filledIn(path, Object.fromEntries(encoded));
 }
 
-/** Above the ids of seeded rows, and within a signed column of 32 bits. */
+/** The range of `${number}`: above the ids of seeded rows, and within a signed 32-bit column. */
 const NUMBERS = { from: 1_000_000, count: 2_000_000_000 };
 
-/** `${number}` is the marker for a field that takes no text. A step of `setup` with that name goes first. */
+/** Adds `${number}`, the marker for numeric fields. A `setup` step with that name takes precedence. */
 function withNumber(text: string, values: Values): Values {
   const source = values["operation"] ?? values["key"];
   if (source === undefined || !text.includes("${number}")) return values;
@@ -42,7 +45,10 @@ function withNumber(text: string, values: Values): Values {
 
 const ENTITIES: Readonly<Record<string, string>> = { "&": "amp", "<": "lt", ">": "gt", '"': "quot", "'": "apos" };
 
-/** The value as it has to stand in this body. One that a pattern found in XML has its entities already. */
+/**
+ * Escapes a value for the format of this body. Keeps existing entities, because a value taken from XML already has
+ * them.
+ */
 export function escapedFor(body: string, value: string): string {
   if (isXml(body)) return value.replace(/[<>"']|&(?!(amp|lt|gt|quot|apos|#\w+);)/g, (one) => `&${ENTITIES[one]};`);
   return isJson(body) ? JSON.stringify(value).slice(1, -1) : value;

@@ -1,6 +1,6 @@
 /**
- * Another value of a field that a target probably accepts. Targets often check text against a list or a form, so the other
- * value keeps the form of the plain one.
+ * Generates another value for a field that the target will probably accept. The value keeps the format of the original,
+ * because targets often validate text.
  */
 
 /** Undefined if no other value can be made, so that the target file has to name one. */
@@ -26,7 +26,7 @@ function otherText(field: string, value: string): string {
   const isUuid = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i.test(value);
   if (isUuid) return value.replace(/.$/, (digit) => (digit === "0" ? "1" : "0"));
   const isDate = /^\d{4}-\d\d-\d\d/.test(value);
-  // Four years later, 29 February exists too.
+  // Adds four years, so that 29 February stays valid.
   if (isDate) return value.replace(/^\d{4}/, (year) => String(Number(year) + 4).padStart(4, "0"));
   const isNumber = /^-?\d+(\.\d+)?$/.test(value);
   if (isNumber) return value.replace(/\d$/, (digit) => (digit === "9" ? "8" : String(Number(digit) + 1)));

@@ -1,12 +1,14 @@
 /**
- * Other values of a field that a careless comparison takes for the plain one: it rounds numbers, drops a sign, keeps 32
- * bits, ignores case, accents, or spaces, or looks only at the beginning of a text. A target may refuse any of them as
- * invalid.
+ * Generates values that a careless comparison treats as equal to the original. Such a comparison may round numbers,
+ * drop a sign, keep only 32 bits, ignore case, accents, or spaces, or read only a prefix. A target may refuse any of
+ * these values as invalid.
  */
 
-/** Enough for a column, a fingerprint, or a stored request that is cut after a few hundred characters. */
+/**
+ * Long enough to expose a column, a fingerprint, or a stored request that is truncated after a few hundred characters.
+ */
 const LONG_CHARACTERS = 300;
-/** More than a few hundred bytes of a response that repeats the text. */
+/** Makes a response that echoes the text much longer than a few hundred bytes. */
 const VERY_LONG_CHARACTERS = 4_000;
 
 const OF_NUMBERS = {
@@ -31,7 +33,7 @@ const OF_TEXTS = {
 /** How a value differs from the plain one. */
 export type VariationName = keyof typeof OF_NUMBERS | keyof typeof OF_TEXTS;
 
-/** The variations of a field that differ from its value. None if the text has a form, such as a date or a code. */
+/** The variations that really change the field's value. Empty for formatted text, such as a date or a code. */
 export function variationsOf(field: string, value: unknown): readonly VariationName[] {
   const names =
     typeof value === "number" ? Object.keys(OF_NUMBERS) : isFreeText(field, value) ? Object.keys(OF_TEXTS) : [];
@@ -49,7 +51,8 @@ export function variedValue(value: unknown, name: VariationName): unknown {
 }
 
 /**
- * Text that people write. Codes, dates, numbers, addresses, and the reference have a form that a change would break.
+ * Whether the value is free text. Codes, dates, numbers, addresses, and the marker have a format that a change would
+ * break.
  */
 export function isFreeText(field: string, value: unknown): value is string {
   if (typeof value !== "string" || !/[a-z]{2}/i.test(value)) return false;

@@ -18,14 +18,14 @@ import type { TargetOperation, Variation } from "./target.ts";
 
 type JsonObject = Readonly<Record<string, unknown>>;
 
-/** The spellings of an operation's body that its target takes for the same request. */
+/** The other ways to format an operation's body that the target should treat as the same request. */
 export function spellingsOf(operation: TargetOperation, contract: Contract): readonly Spelling[] {
   const own = operation.equal.map((_, listed) => ({ name: `equal-${listed + 1}`, listed }));
   const body = plainBody(operation);
   // With an unknown fingerprint the target may refuse another spelling, but it must not execute it again.
   if (body === null || (contract.fingerprint !== "canonical" && contract.fingerprint !== "undocumented")) return own;
   const spaced = { name: "spaced" };
-  // Repeated fields are a list, which is another list in another order.
+  // Does not reorder a form with repeated fields, because they form a list whose order matters.
   const canReorder = Object.keys(body).length > 1 && !repeatsField(operation.request.form);
   return canReorder ? [{ name: "reordered" }, spaced, ...own] : [spaced, ...own];
 }
@@ -52,14 +52,14 @@ export interface FieldVariations {
   readonly names: readonly VariationName[];
 }
 
-/** The fields that must be fingerprinted and have values that look like the plain one. */
+/** The fields that must be fingerprinted and have look-alike values. */
 export function variedFields(operation: TargetOperation): readonly FieldVariations[] {
   return outcomePointers(operation)
     .map((field) => ({ field, names: variationsOf(field, valueToVary(operation, field)) }))
     .filter(({ names }) => names.length > 0);
 }
 
-/** JSON pointers of the texts at the top of the body that people write, such as a description. */
+/** JSON pointers of the top-level free-text fields, such as a description. */
 export function freeTexts(operation: TargetOperation): readonly string[] {
   return Object.entries(plainBody(operation) ?? {}).flatMap(([name, value]) => {
     const field = pointerTo(name);
@@ -71,7 +71,9 @@ function outcomePointers({ outcome }: TargetOperation): readonly string[] {
   return Array.isArray(outcome) ? outcome : Object.keys(outcome);
 }
 
-/** The body to send. `reference` replaces every `${operation}`, and `values` the names that a caller has made. */
+/**
+ * The body to send. `reference` replaces every `${operation}`, and `values` fill the placeholders from a user's setup.
+ */
 export function renderBody(
   operation: TargetOperation,
   payload: Payload,
@@ -114,20 +116,20 @@ export function canShareText(operation: TargetOperation): boolean {
   return isOnlyIn(path, body, names) && isOnlyIn(body, path, ["${operation}"]);
 }
 
-/** The body with an invalid last item in its list. Null: it has no list. */
+/** The body with an invalid last item in its list. Null if the body has no list. */
 export function invalidListText(operation: TargetOperation): string | null {
   const { invalid } = operation;
   return withInvalidLastItem(plainText(operation), invalid === undefined ? null : listedText(operation, invalid));
 }
 
-/** With another reference, the effect would not be found in the ground truth. */
+/** The changeable fields without those that hold the marker. With a changed marker, the effect could not be found. */
 function fieldsWithoutReference(operation: TargetOperation): readonly string[] {
   return changeableFields(operation).filter(
     (field) => !String(fieldIn(plainText(operation), field)).includes("${operation}"),
   );
 }
 
-/** Written once for each operation, because a bench sends thousands of requests a second. */
+/** Caches the serialised body of each operation, because a benchmark sends thousands of requests per second. */
 const plainTexts = new WeakMap<TargetOperation, string>();
 
 /** The body as the target file has it. */
@@ -168,7 +170,10 @@ function withVariation(operation: TargetOperation, field: string, name: Variatio
   return withField(plainText(operation), field, value);
 }
 
-/** Text has no types, so digits count as a number. A change within markup or an entity would break the body. */
+/**
+ * Reads a field's value. In a non-JSON body, digits count as a number, and markup or entities are skipped because a
+ * change would break them.
+ */
 function valueToVary(operation: TargetOperation, field: string): unknown {
   const value = fieldIn(plainText(operation), field);
   if (!isPattern(field) || typeof value !== "string") return value;
@@ -180,7 +185,7 @@ function withOtherValues(operation: TargetOperation, fields: readonly string[]):
   return fields.reduce((text, field) => withField(text, field, otherValue(operation, field)), plainText(operation));
 }
 
-/** The other value that the target file names, or one that is made from the plain value. Undefined: there is none. */
+/** The field's alternative value: from the target file, or else generated. Undefined if there is none. */
 function otherValue(operation: TargetOperation, field: string): unknown {
   const { outcome } = operation;
   if (!Array.isArray(outcome)) return (outcome as JsonObject)[field];

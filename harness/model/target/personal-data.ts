@@ -1,7 +1,7 @@
 /**
- * Keeps the values at `redact` in a target file out of histories and reports. A hash takes their place, so that equal
- * values stay equal and others stay different. Its salt is never written, because a card number has so few digits that
- * a plain hash could be turned back.
+ * Keeps the values listed under `redact` out of histories and reports. Each is replaced by a hash, so that values can
+ * still be compared. The salt is never stored, because a short value such as a card number could be recovered from an
+ * unsalted hash.
  */
 
 import { createHmac, randomBytes } from "node:crypto";
@@ -13,7 +13,7 @@ import { withValue } from "../../core/payload-text.ts";
 const SALT = randomBytes(32);
 /** Shorter texts also occur by chance. They are replaced only at their pointers. */
 const CHARACTERS_MIN = 4;
-/** More than the values that a target file has. Responses may bring new ones with each request. */
+/** Limits the remembered values, because each response may add new ones. A target file has far fewer. */
 const REMEMBERED_MAX = 1_000;
 
 /** Values that were seen at a pointer. Logs and the ground truth may repeat them elsewhere. */
@@ -42,7 +42,7 @@ export function withoutSeen(text: string): string {
   return clean;
 }
 
-/** A number stays a number of as many digits, because it may stand in JSON without quotes. */
+/** Hashes a number to another number of the same length, because it may appear in JSON without quotes. */
 function hashOf(value: unknown): unknown {
   const text = typeof value === "string" ? value : JSON.stringify(value);
   const hex = hexOf(text);
@@ -51,7 +51,7 @@ function hashOf(value: unknown): unknown {
   return typeof value === "number" && Number.isSafeInteger(Number(hash)) ? Number(hash) : hash;
 }
 
-/** What stands for the text in this one place. */
+/** The hash that replaces a text. The text is not remembered, so other occurrences stay unchanged. */
 export const hashed = onceForText((text: string): string => `[hash ${hexOf(text).slice(0, 12)}]`);
 
 function hexOf(text: string): string {

@@ -7,10 +7,13 @@ import { webhooksOf } from "./target-dependencies.ts";
 
 /** The keys of a group that list its members. */
 export const GROUP_LISTS = ["same", "inOrder", "race"] as const;
-/** `once` and `scheduled`: `same` with one operation, which meets only itself. `journey`: a recorded route. */
+/**
+ * `once` and `scheduled` are like `same`, but with one operation that is tested against its own duplicates. `journey`
+ * is a recorded route.
+ */
 export type GroupKind = (typeof GROUP_LISTS)[number] | "once" | "scheduled" | "journey";
 
-/** The target file describes no key and no id of a message for its members. */
+/** Whether the members of such a group have neither an idempotency key nor a message id in the target file. */
 export function isKeyless(kind: GroupKind): boolean {
   return kind !== "same" && kind !== "inOrder";
 }
@@ -98,7 +101,7 @@ export function kindOfGroup({ operations, deliveries }: FileWithGroups, { same, 
 
 /** The groups of a file, as far as they are known before a run. */
 export function groupOutlinesOf(file: Parameters<typeof webhooksOf>[0] & FileWithGroups): readonly GroupOutline[] {
-  // Only the part of a file that runs its journeys has them.
+  // `journeys` is set only in the part of a run that tests them.
   if (file.journeys) return Object.keys(file.journeys).map((name) => ({ name, kind: "journey" }));
   return [
     ...Object.entries(groupsIn(file)).map(([name, one]) => ({ name, kind: kindOfGroup(file, one) })),

@@ -1,4 +1,4 @@
-/** What flags say about a service that Idemproof did not start, such as the sandbox of a provider. */
+/** The command-line options for a service that Idemproof did not start, such as a provider's sandbox. */
 
 export interface Rate {
   readonly requests: number;
@@ -6,16 +6,18 @@ export interface Rate {
 }
 
 export interface Remote {
-  /** `--rate-limit`. */
+  /** The value of `--rate-limit`. */
   readonly rate?: Rate;
-  /** `--max-objects`. Any request that writes may create an object, so it limits those requests. */
+  /** The value of `--max-objects`. It limits the writing requests, because each may create an object. */
   readonly objectsMax?: number;
-  /** Flags describe the service, and no target file does. */
+  /** The service is described by command-line options, without a target file. */
   readonly isDirect?: true;
-  /** `--effects`, such as `GET /v1/charges`. The first requests turn it into `effects`. */
+  /**
+   * The value of `--effects`, such as `GET /v1/charges`. The run derives `effects` from it during the first requests.
+   */
   readonly list?: string;
   /** The curl command has `-L`. */
   readonly followsRedirects?: true;
-  /** `--outcome` was left out, so the first requests find it. */
+  /** `--outcome` was not given, so the run detects those fields during the first requests. */
   readonly findsOutcome?: true;
 }

@@ -12,7 +12,7 @@ import type { Responded } from "./operation.ts";
 export const USUAL_CONFLICTS: readonly number[] = [409, 423, 425, 429];
 const REQUEST_TIMEOUT = 408;
 
-/** `unclear`: a client may retry, but must take the response for a refusal if it never gets another one. */
+/** With `unclear`, a client may retry, but must treat the response as a refusal if it never changes. */
 export type RetrySignal = "retry" | "unclear" | "final";
 
 export function retrySignalOf(contract: Contract, refusal: Responded): RetrySignal {
@@ -21,7 +21,7 @@ export function retrySignalOf(contract: Contract, refusal: Responded): RetrySign
   const { status, body } = refusal;
   if (saysInProgress(refusal) || matchesByCode(promised, refusal)) return "retry";
   const isListed = matchesPromise(contract, promised, refusal);
-  // The contract names the code that means "wait" under this status, and this is another one.
+  // The contract defines a "retry" code for this status, but the response has another code.
   if (!isListed && promised.some((one) => one.status === status)) return "final";
   if (USUAL_CONFLICTS.includes(meantStatus(refusal))) {
     if (!isListed && matchesPromise(contract, contract.mismatch, refusal)) return "unclear";

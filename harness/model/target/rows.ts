@@ -1,6 +1,6 @@
 /**
- * `data` in a target file: rows whose values fill `${row.name}` in requests. The file of a target always has the first row
- * filled in, and a load takes all rows in turn.
+ * `data` in a target file: rows whose values fill `${row.name}` in requests. A loaded target file has the first row
+ * filled in. A load test uses all rows in turn.
  */
 import { z } from "zod";
 import { escapedFor } from "./payload-format.ts";
@@ -19,9 +19,9 @@ export const data = z
   .meta({ title: "the path of a CSV or JSON Lines file, or a map with `file`" });
 
 export interface Column {
-  /** For each row: what stands in a path, a header, a form, or another text. */
+  /** The cell of each row as text, for use in a path, a header, a form, or a longer text. */
   readonly texts: readonly string[];
-  /** For each row: what stands for a whole value of JSON. */
+  /** The cell of each row as a typed value, for use as a whole JSON value. */
   readonly values: readonly unknown[];
   readonly isSecret: boolean;
 }
@@ -36,12 +36,12 @@ export interface Slot {
 
 export interface Rows {
   readonly count: number;
-  /** By the name as the target file writes it. */
+  /** The columns, by their names as written in the target file. */
   readonly columns: ReadonlyMap<string, Column>;
   readonly slots: readonly Slot[];
   /** For each row, the caller that sends it. Null: the first caller sends all. */
   readonly callers: readonly string[] | null;
-  /** Shards must have the same rows. */
+  /** A hash of the rows, used to check that all shards have the same data. */
   readonly digest: string;
 }
 
@@ -53,12 +53,12 @@ export function columnNamesIn(text: string): readonly string[] {
   return [...text.matchAll(ROW_NAME)].map(([, name = ""]) => name);
 }
 
-/** The column that is the whole text, if there is one. */
+/** Returns the column name if the text is exactly one `${row.name}`. */
 export function onlyColumnIn(text: string): string | undefined {
   return ONLY_ROW_NAME.exec(text)?.[1];
 }
 
-/** A copy with the values of this row, from 0, in these slots. It shares all other parts with `file`. */
+/** A copy of `file` with the slots filled from row number `row` (from 0). Unchanged parts are shared. */
 export function withRow<File>(file: File, { columns, slots }: Pick<Rows, "columns" | "slots">, row: number): File {
   return slots.reduce((whole, slot) => withValueAt(whole, slot.path, filled(slot, columns, row)) as File, file);
 }
@@ -71,7 +71,7 @@ function filled({ text, place }: Slot, columns: Rows["columns"], row: number): u
   const whole = place === "value" ? columns.get(onlyColumnIn(text) ?? "")?.values[row] : undefined;
   if (whole !== undefined && typeof whole !== "string") return whole;
   return text.replace(ROW_NAME, (_, name: string) =>
-    // The names of a request are filled in later, and a cell must not be taken for one.
+    // Escapes `${` in the cell, so that it is not treated as a placeholder later.
     escapedAt(place, text, columns.get(name)?.texts[row] ?? "").replaceAll("${", () => "$${"),
   );
 }

@@ -11,13 +11,13 @@ const QUERY = /^[\s(]*(select|with|values|table)\b/i;
 export interface RuleStatement {
   /** The first statement, without its semicolon. */
   readonly sql: string;
-  /** The same without comments. */
+  /** `sql` without comments. */
   readonly code: string;
   readonly isQuery: boolean;
   readonly isAlone: boolean;
 }
 
-/** The reading of the first dialect in which the text is one query. */
+/** Parses the text with the first SQL dialect in which it is a single query. */
 export function statementOf(text: string): RuleStatement {
   const [standard, mysql] = [statementBy(SKIPPED[0], text), statementBy(SKIPPED[1], text)];
   return [standard, mysql].find(({ isQuery, isAlone }) => isQuery && isAlone) ?? standard;

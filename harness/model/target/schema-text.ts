@@ -9,7 +9,7 @@ export const json: z.ZodType<Json> = z
   .meta({ id: "json", title: "a JSON value" });
 export const jsonObject = z.record(z.string(), json);
 
-/** Text that matches a pattern, and words for that pattern in messages. */
+/** A schema for text that matches a pattern. `title` describes the pattern in error messages. */
 export function text(pattern: RegExp, title: string): z.ZodString {
   return z.string().regex(pattern).meta({ title });
 }

@@ -14,7 +14,7 @@ const SECRET_FIELDS = [
   /(api|access|auth|private|refresh|session|id|bearer|security|[cx]srf|authenticity|reset|middleware)_?token/,
   /(^|_)(jwt|pwd|psk|passcode|assertion|code_verifier|saml_?response|(recovery|backup)_codes?|(db|smtp|mail|user)_pass)$/,
 ];
-/** `token_type` and `password_changed_at` say something about a secret, and hold none. */
+/** Matches metadata about a secret, such as `token_type` or `password_changed_at`, which is not secret itself. */
 const ABOUT_A_SECRET = /idempot|_(type|name|at|in|ttl|length|url|uri|header|prefix|enabled|required|status|version)$/;
 const OF_A_CARD = [
   /(^|_)(m?pin|[th]?otp|cv[cvn]2?|csc)(_?(code|number|value|token|confirm(ation)?))?$|card_?number/,
@@ -26,7 +26,7 @@ const CODE_OF_A_LOGIN = /(^|[.[])(code|token|ticket|confirm(ation)?_?code)\]?$/i
 const LOGIN_PATH =
   /(^|_)(o?auth|oidc|sso|log_?in|sign_?in|session|callback|token|verif|confirm|activat|reset|recover|magic|challenge|t?otp|2fa|mfa|(two_?)?factor|passw|unlock|pair)/;
 const OF_A_SHOP = /coupon|promo|discount|voucher|referral|product|countr|currenc/;
-/** These tokens name a card, a page, or one request. */
+/** Tokens that identify a card, a page, or a request, and are not credentials. */
 export const DATA_TOKEN = /card|pay|source|client|request|idempot|dedup|page|next/;
 const PLAIN_NUMBER =
   /(^|_)((uu)?id|amount|price|total|sum|balance|cost|fee|tax|cent|credit|point|quantity|qty|stock|count|limit|attempt|size|length|order|invoice|sku|year|zip|port|status|version|expire|timeout|second|ms)s?(_minor)?$|(error|status|coupon|promo|country|zip|postal|product)_?code$/;
@@ -46,7 +46,7 @@ export function isSecretOrCardField(name: string): boolean {
   return isSecretField(name) || isCardField(name);
 }
 
-/** Such as `invite_token`. */
+/** Whether the field holds a secret token, such as `invite_token`. */
 export const isTokenField = onceForText((name: string): boolean => {
   const words = snakeCased(name.replace(/.*\//, ""));
   return /(token|secret)$/.test(words) && !DATA_TOKEN.test(words);
@@ -61,13 +61,13 @@ export function isCodeField(name: string): boolean {
   return CODE_OF_A_LOGIN.test(name);
 }
 
-/** `name`: a path, or an operation of GraphQL. */
+/** `name` is a path, or the name of a GraphQL operation. */
 export function isAboutLogin(name: string): boolean {
   const words = snakeCased(name);
   return LOGIN_PATH.test(words) && !OF_A_SHOP.test(words);
 }
 
-/** In the query of a URL. */
+/** Whether a URL query parameter with this name holds a secret. */
 export function isSecretParameter(name: string): boolean {
   return isSecretField(name) || (SECRET_PARAMETER.test(snakeCased(name)) && !/idempot/i.test(name));
 }

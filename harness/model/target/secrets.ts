@@ -22,22 +22,24 @@ export const SECRET_CHARACTERS_MIN = 4;
 const SECRET_DIGITS_MIN = 8;
 const SECRET_HEADER = /auth|token|secret|cookie|key|password|session|signature|credential/i;
 const SECRET_FIELD = /(token|secret|password|assertion|key)$/i;
-/** Stricter than for a login, since the key of a product is no secret. */
+/** Narrower than `SECRET_FIELD`, because a column such as a product key is not secret. */
 const SECRET_COLUMN =
   /token(?!s)|secret|passw(or)?d|(api|access|private)[\W_]?key|jwt|bearer|cookie(?!s)|credential|^auth(orization)?$/i;
-/** Headers that any client sends, with values that are no secrets. */
+/** Standard headers whose values are not secret. */
 const PUBLIC_HEADER = /^(accept.*|content-.*|user-agent|idempotency-.*|prefer|cache-control|expect)$/i;
 const JSON_WORDS = new Set(["true", "false", "null"]);
 export const REDACTED = "[redacted]";
-/** Shorter cookies beside the session are settings, such as a language. */
+/** The minimum length of a secret cookie. Shorter ones hold settings, such as a language. */
 export const SECRET_COOKIE_MIN = 16;
-/** Repeated headers are joined with commas. A comma in a date is not followed by `name=`. */
+/**
+ * Splits `Set-Cookie` headers that were joined with commas. Requires `name=` after the comma, to skip commas in dates.
+ */
 export const BETWEEN_COOKIES = /,\s+(?=[^\s;,=]+=)/;
 
-/** The environment belongs to the whole process, and so do the values that target files take from it. */
+/** The secrets from environment variables. The set is global, because the whole process shares the environment. */
 const fromEnvironment = new Set<string>();
 
-/** Those of every run of this process. */
+/** The secrets of all runs in this process. */
 const ofRuns = new Set<string>();
 
 hideInBugs((text) => redacted(text, longestFirst([...ofRuns, ...environmentSecrets()])));
@@ -54,13 +56,16 @@ export function forgetSecrets(): void {
   forgetSeen();
 }
 
-/** Messages name the host of a URL alone. Everybody knows this machine. */
+/** The host of a secret URL, which messages may show without the rest. Loopback hosts are not secret. */
 function hostsIn(value: string): readonly string[] {
   const { host = "", hostname = "" } = URL.canParse(value) ? new URL(value) : {};
   return /^(|localhost|127\.[\d.]+|\[::1\])$/.test(hostname) ? [] : [host, hostname];
 }
 
-/** `answer`: that of the login, which may have further secrets, such as a refresh token. */
+/**
+ * Registers a token as a secret. `response` is the login response, which may hold more secrets, such as a refresh
+ * token.
+ */
 export function keepToken(token: string, response = ""): void {
   const found = [token, ...secretFields(parseJson(response))].filter(isLongEnough);
   for (const one of new Set(found.flatMap(spellings))) noteTokenNews({ token: one });
@@ -70,7 +75,10 @@ export function keepShortSecret(secret: ShortSecret): void {
   noteTokenNews(secret);
 }
 
-/** Other cookies may name an order, which must stay readable in bodies and rows. Headers show the value of no cookie. */
+/**
+ * Registers only session cookies as secrets. Other cookies may hold an order id that must stay readable in bodies and
+ * rows. In headers, all cookie values are hidden.
+ */
 export function keepCookie(name: string, value: string): void {
   if (value.length >= SECRET_COOKIE_MIN && /sess|sid$|auth|token|jwt|[cx]srf/i.test(name)) keepToken(value);
 }
@@ -108,7 +116,7 @@ function secretsOfLogin({ request: { headers, form, body, url = "" } }: Login): 
   ];
 }
 
-/** For messages that are printed outside a run. */
+/** Redacts the secrets from environment variables, for messages that are printed outside a run. */
 export function withoutEnvironment(text: string): string {
   return fromEnvironment.size === 0 ? text : redacted(text, environmentSecrets());
 }
@@ -198,7 +206,7 @@ export function passwordIn(url: string): string[] {
   try {
     return [password, decodeURIComponent(password)];
   } catch {
-    // A single percent sign cannot be decoded, and means itself.
+    // A lone percent sign cannot be decoded, so the password is taken literally.
     return [password];
   }
 }
@@ -232,7 +240,10 @@ function standIn(secret: string): string {
   return /^\d+$/.test(secret) ? "9".repeat(secret.length) : REDACTED;
 }
 
-/** Request headers for the history. Those of a caller show the caller's name instead of their value. */
+/**
+ * Redacts request headers for the history. The headers that identify a user show the user's name instead of their
+ * value.
+ */
 export function redactedHeaders(
   headers: Headers,
   callerHeaders: Headers,
@@ -269,7 +280,7 @@ export function redactedOutcome(
   if (outcome.kind !== "responded") return outcome;
   const outline = outcome.body.outline && redacted(withHashesAt(outcome.body.outline, pointers), secrets);
   const text = redacted(withHashesAt(outcome.body.text, pointers), secrets);
-  // A load checks every response. One search in all its values costs less than one in each.
+  // Searches all header values at once for speed, because a load test checks every response.
   const values = Object.values(outcome.headers).join("\n");
   const isClean = !outline && text === outcome.body.text && redacted(values, secrets) === values;
   if (isClean && !("set-cookie" in outcome.headers)) return outcome;

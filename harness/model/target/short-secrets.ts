@@ -6,25 +6,28 @@ import { isPlainNumberName, isSecretOrCardField, snakeCased } from "./secret-nam
 
 export interface ShortSecret {
   readonly digits: string;
-  /** Of its field, or the part of the path before it with a slash. */
+  /** The name of the secret's field, or the preceding path segment with its slash. */
   readonly name: string;
 }
 
 /** Longer numbers are replaced everywhere. */
 export const SHORT_NUMBER = /^\d{3,7}$/;
-/** Below this, only a name shows a secret. Three digits are also a status. */
+/** A shorter number is hidden only next to a field name, because three digits may be an HTTP status. */
 const ECHO_DIGITS_MIN = 4;
-/** From here on, a number is hardly equal to another by chance. */
+/** A number with this many digits rarely equals another one by chance. */
 export const UNIQUE_DIGITS_MIN = 6;
-/** No part of a word, a decimal number, a time, or an address. An escape such as `\n` or `%3D` may come before it. */
+/**
+ * Matches a number that is not part of a word, a decimal, a time, or an address. It may follow a backslash escape or a
+ * URL escape such as `%3D`.
+ */
 const NUMBER = /(?<=^|[^a-zA-Z\d]|\\[nrt]|%[\dA-F]{2})(?<!\d[.:]|%\d?)\d{3,7}(?![a-zA-Z\d]|[.:]\d)/g;
 const BEFORE_CHARACTERS = 60;
 const NEAR_WORDS = 3;
 const UNIT = /^ ?(cents?|eur|usd|gbp|ms|bytes|rows|items|points)\b/i;
 
-/** The names under which each one was seen. */
+/** Maps each secret to the field names under which it was seen. */
 const known = new Map<string, Set<string>>();
-/** Each name with a number of digits, such as `code 6`. */
+/** The known pairs of field name and digit count, such as `code 6`. */
 const forms = new Set<string>();
 
 export function addShortSecret({ digits, name }: ShortSecret): void {
@@ -37,7 +40,10 @@ export function forgetShortSecrets(): void {
   forms.clear();
 }
 
-/** For the whole value of a field, a header, or a cell. The service makes a new code in each play, of the same form. */
+/**
+ * Tests the whole value of a field, a header, or a cell. Also matches by name and length, because the service generates
+ * a new code in each trial.
+ */
 export function isShortSecret(name: string, value: string): boolean {
   if (name === "" || !SHORT_NUMBER.test(value) || isPlainNumberName(name)) return false;
   const isOfCode = /(code|token)$/i.test(name);
@@ -45,7 +51,7 @@ export function isShortSecret(name: string, value: string): boolean {
   return known.has(value) && (isOfCode || isSecretOrCardField(name) || value.length >= UNIQUE_DIGITS_MIN);
 }
 
-/** A text that is only a number has no name, and stays. */
+/** Hides the known short secrets in a text. A bare number stays, because no name marks it as a secret. */
 export function withoutShortSecrets(text: string, standIn: string): string {
   if (known.size === 0 || SHORT_NUMBER.test(text)) return text;
   return withNumbersHidden(text, standIn, (place) => known.has(place.digits) && isSecretAt(place));
@@ -53,14 +59,16 @@ export function withoutShortSecrets(text: string, standIn: string): string {
 
 export interface NumberPlace {
   readonly digits: string;
-  /** The texts next to it. */
+  /** The text before the number. `after` is the text after it. */
   readonly before: string;
   readonly after: string;
-  /** The words before it, the nearest first. */
+  /** The words before the number, nearest first. */
   words(): readonly string[];
 }
 
-/** A number in JSON without quotes becomes another number. */
+/**
+ * Replaces the selected numbers with `standIn`. An unquoted JSON number becomes nines, so that the JSON stays valid.
+ */
 export function withNumbersHidden(text: string, standIn: string, isHidden: (place: NumberPlace) => boolean): string {
   return text.replace(NUMBER, (digits, at: number) => {
     const before = text.slice(Math.max(0, at - BEFORE_CHARACTERS), at);

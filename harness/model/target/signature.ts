@@ -35,7 +35,7 @@ const hmacSchema = z.strictObject({
 
 type Hmac = z.output<typeof hmacSchema>;
 
-/** docs/reference/tested.md names the verifier against which each was checked. */
+/** The known signature schemes. docs/reference/tested.md names the verifier that each was tested against. */
 export const SCHEMES = {
   "standard-webhooks": {
     header: "webhook-signature",
@@ -118,10 +118,13 @@ export function signatureOf(sign: Sign, id: string, body: string, at: number): H
   return Object.fromEntries(all.map(([name, one]) => [name.toLowerCase(), filledIn(one, { ...values, digest })]));
 }
 
-/** For how long a receiver must accept a new signature, if that names a time. `usualMs`: unless the scheme says less. */
+/**
+ * How long a receiver must accept a fresh signature that has a timestamp. `usualMs` applies unless the scheme sets a
+ * shorter time.
+ */
 export function lifetimeOf(sign: Sign, usualMs: number): { readonly signatureValidMs?: number } {
   const { value, text, headers, validMs = usualMs } = hmacOf(sign);
   const isTimed = namesIn([value, text, ...Object.values(headers)].join(" ")).some((name) => /^timestamp/.test(name));
-  // A timestamp in whole seconds is up to one second old at once.
+  // Subtracts one second, because a timestamp is rounded down to whole seconds.
   return isTimed ? { signatureValidMs: validMs - 1000 } : {};
 }

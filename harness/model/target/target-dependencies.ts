@@ -1,4 +1,4 @@
-/** `dependencies` in a target file: the services that the target calls, and how Idemproof stands in for each. */
+/** `dependencies` in a target file: the services that the target calls, and how Idemproof mocks each. */
 import { z } from "zod";
 import { status } from "./contract.ts";
 import { calledRoute, headers, json, jsonObject, path, pointer, route, text } from "./schema-text.ts";
@@ -7,7 +7,7 @@ export const PRESET_IDS = ["stripe", "smtp", "processor"] as const;
 /** Stripe's "under 1 minute" (https://docs.stripe.com/search). */
 export const SEARCH_LAG_MS = 60_000;
 
-/** Only the port can be a name, so the host of `forward` is known before the start. */
+/** Only the port of `forward` may be a placeholder, so that the host is known before the run starts. */
 const SHARED_PORT = /(?<=^https?:\/\/[^/?#]+:)\$\{(sharedPort\.\w+)\}(?=\/|$)/;
 const FORWARD = "a URL such as http://127.0.0.1:4010 or http://127.0.0.1:${sharedPort.mock}";
 
@@ -162,7 +162,7 @@ export function sharedPortIn(forward: string): string | undefined {
   return SHARED_PORT.exec(forward)?.[1];
 }
 
-/** Without the ports, it shows only the host. */
+/** Fills in the port placeholder. Without `ports`, the port is 0 and only the host is meaningful. */
 export function forwardUrl(forward: string, ports: Readonly<Record<string, string>> = {}): string {
   return forward.replace(SHARED_PORT, (_, name: string) => ports[name] ?? "0");
 }
@@ -171,7 +171,7 @@ function isHttpUrl(url: string): boolean {
   return URL.canParse(url) && /^https?:$/.test(new URL(url).protocol) && !url.includes("${sharedPort");
 }
 
-/** Its certificate is from the test authority, which the target's processes must trust. */
+/** Whether the mock uses TLS. The target's processes must then trust the test certificate authority. */
 export function usesTls({ host, starttls }: DependencyFile): boolean {
   return host !== undefined || starttls === true;
 }
@@ -182,9 +182,9 @@ export function webhooksOf(file: { readonly dependencies?: Dependencies | undefi
 
 export interface DocumentedRoute {
   readonly method: string;
-  /** With `{name}` for parameters. */
+  /** The path, with `{name}` for parameters. */
   readonly path: string;
-  /** The path of the document's server. A call may leave it out. */
+  /** The base path of the OpenAPI document's server. A call may omit it. */
   readonly base: string;
   readonly status: number;
   readonly type: string;
@@ -207,12 +207,15 @@ export interface FixedResponse extends FixedReply {
   readonly notFound?: FixedReply | undefined;
 }
 
-/** Where the file says that its calls have a key which counts. */
+/**
+ * Where the dependency's calls carry their idempotency key. Undefined if none is declared, or if the dependency ignores
+ * keys.
+ */
 export function declaredKeyOf({ key, ignoresKeys, preset }: DependencyFile): KeyPlace | undefined {
   return ignoresKeys && preset === undefined ? undefined : key;
 }
 
-/** As a user would write it. */
+/** Removes default values from a response, so that it looks as a user would write it. */
 export function withoutDefaults({ finds, status, headers, body, notFound }: FixedResponse): object {
   return {
     finds,

@@ -35,7 +35,10 @@ const states = {
 
 const tableNames = z.array(z.string().min(1)).optional();
 
-/** `on` is the schema of the databases that a query can run on, and `watched` that of the stores that can be watched. */
+/**
+ * Builds the schemas. `on` validates the databases that a query can run on, and `watched` validates the stores that can
+ * be watched.
+ */
 export function groundTruthOn(on: z.ZodType<string | string[], string | string[]>, watched = on) {
   const sql = z.strictObject({
     sql: z.string().describe("The query that returns the rows"),
@@ -118,5 +121,5 @@ export function groundTruthOn(on: z.ZodType<string | string[], string | string[]
   };
 }
 
-/** With any database. The reader of target files narrows this to the known stores. */
+/** These schemas accept any database. The reader of target files restricts them to the known stores. */
 export const groundTruthKeys = groundTruthOn(z.union([z.string(), z.array(z.string())]));

@@ -24,7 +24,7 @@ export const slow = condition.extend({
   ms: z.int().min(20).max(5_000).describe("How long the handler takes then, in milliseconds"),
 });
 
-/** A rule checks these names, not zod: zod would skip the values under a wrong name. */
+/** A separate rule checks operation names, because zod would not validate the values under a wrong name. */
 export const operationName = { pattern: "^[a-z0-9-]+$", title: "a name of lower-case letters, digits and dashes" };
 
 const operationKeys = z.strictObject({
@@ -156,7 +156,7 @@ const operationKeys = z.strictObject({
     ),
 });
 
-/** The reader of a file gives a command a request, so only the published schema has the choice. */
+/** Only the published JSON schema needs this `oneOf`. The reader converts a `command` into a `request`. */
 export const operation = operationKeys.meta({
   title: "a map with request",
   required: [],

@@ -27,7 +27,7 @@ interface Described {
 
 const ACCEPTED = 202;
 
-/** Does the target file say that work follows a response? `endpoint`: that of one operation. Default: of any. */
+/** Whether the target file declares background work for `endpoint`, or for any operation if `endpoint` is omitted. */
 export function speaksOfWork({ work, operations }: Described, endpoint?: string): boolean {
   const chosen = Object.entries(operations).filter(([name]) => name === (endpoint ?? name));
   return work !== undefined || chosen.some(([, one]) => one.pending !== undefined || one.success.includes(ACCEPTED));

@@ -180,9 +180,9 @@ export type TargetOperation = z.output<typeof operation>;
 export type Variation = z.output<typeof variation>;
 export type GroundTruthSource = NonNullable<TargetFile["effects"]>;
 
-/** A target ready to be started: its file, the folder of that file, and its complete contract. */
+/** One source file of the service. */
 export interface SourceText {
-  /** From the folder of the service. */
+  /** The path, relative to the folder of the service. */
   readonly path: string;
   readonly text: string;
 }
@@ -191,27 +191,33 @@ export interface Target {
   readonly file: TargetFile;
   readonly directory: string;
   readonly contract: Contract;
-  /** Only for journeys: the file has `contract`. Operations have `strict` without it, and journeys have none. */
+  /**
+   * Journeys only: the target file sets `contract`. Without that key, operations use `strict`, and journeys use no
+   * contract.
+   */
   readonly namesContract?: true;
-  /** Only in a load that mixes deliveries with operations: the contract of those in `file.deliveries`. */
+  /** The contract of `file.deliveries`. Set only in a load test that mixes deliveries with operations. */
   readonly deliveryContract?: Contract;
   /** Only in a load: the operations with `once`, each with a contract that sends no key. */
   readonly keylessContracts?: Readonly<Record<string, Contract>>;
-  /** For deliveries beside operations: the contract of their `setup`. Only that is sent as the caller. */
+  /**
+   * The contract for the `setup` requests of deliveries, in a file that also has operations. Only those requests are
+   * sent as the user.
+   */
   readonly setupContract?: Contract;
-  /** For deliveries: `effects` may be meant for the operations of the file. */
+  /** Set for deliveries if the file's `effects` may be meant for its operations instead. */
   readonly sharesEffects?: true;
-  /** It is the part of its file that runs the groups of `related` or of `journeys`, and nothing else. */
+  /** This target is the part of its file that runs only the `related` groups or the `journeys`. */
   readonly isRelated?: true;
-  /** In that part: the members that no other part tests. */
+  /** With `isRelated`: the operations and deliveries that no other part of the file tests. */
   readonly onlyMembers?: readonly string[];
   /** For journeys: the routes that the code of the service declares, such as `DELETE /orders/:id`. */
   readonly routesInCode?: readonly string[];
   /** For journeys: reads the code of the service. */
   readonly sources?: () => readonly SourceText[];
-  /** The same with code in any language, schemas, and OpenAPI documents. */
+  /** Like `sources`, but includes code in any language, schemas, and OpenAPI documents. */
   readonly texts?: () => readonly SourceText[];
-  /** The snapshots of its journeys are written after this run. */
+  /** The run writes the snapshot files of its journeys when it ends. */
   readonly updatesSnapshots?: true;
   /** The user accepts the routes of a suite that do not replay, with `--update-routes`. `init` never does. */
   readonly acceptsUnreplayed?: boolean;
@@ -219,9 +225,12 @@ export interface Target {
   readonly remote?: Remote;
   /** Only with `--url`: the first repeat got the body of its first response, apart from volatile fields. */
   readonly hasEqualReplays?: boolean;
-  /** The rows of `data`. `file` has the values of the first. */
+  /** The rows of `data`. `file` has the first row's values filled in. */
   readonly rows?: Rows;
-  /** Where `effects`, `totals`, `records`, and each `rules.NAME` stand, such as `target.yaml:27`. Left out without a file. */
+  /**
+   * Where `effects`, `totals`, `records`, and each `rules.NAME` are defined, such as `target.yaml:27`. Absent without a
+   * target file.
+   */
   readonly places?: Readonly<Record<string, string>>;
 }
 
@@ -234,11 +243,11 @@ export function contractOf({ file, contract, deliveryContract, keylessContracts 
 export interface DescribedTarget extends Target {
   /** The description before defaults were filled in. */
   readonly written: Readonly<Record<string, unknown>>;
-  /** The file has deliveries beside these operations. `#deliveries` after its path chooses them. */
+  /** The file also has deliveries. Appending `#deliveries` to its path selects them. */
   readonly alsoHas?: "deliveries";
-  /** The file has groups of related messages too. `#related` after its path chooses them. */
+  /** The file also has groups of related messages. Appending `#related` to its path selects them. */
   readonly hasGroups?: true;
-  /** The file has journeys too. `#journeys` after its path chooses them. */
+  /** The file also has journeys. Appending `#journeys` to its path selects them. */
   readonly hasJourneys?: true;
   /** What is probably a mistake, one line for each. */
   readonly warnings?: readonly string[];

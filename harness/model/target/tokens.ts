@@ -1,23 +1,25 @@
 /**
- * The tokens that callers get during a run. None is forgotten, because a stored response or a log may repeat an old
- * one.
+ * Tracks the login tokens of a run for redaction. Old tokens are kept, because a stored response or a log may repeat
+ * them.
  */
 import { addShortSecret, forgetShortSecrets, type ShortSecret } from "./short-secrets.ts";
 
-/** Tokens are looked up by so many of their first characters. */
+/** The length of the prefix by which tokens are indexed. */
 const BEGINNING_CHARACTERS = 4;
 
 const tokens = new Set<string>();
-/** With it, the search takes the same time for thousands of tokens as for one. The longest comes first. */
+/**
+ * The token lengths for each prefix hash, longest first. This keeps the search equally fast for thousands of tokens.
+ */
 const lengthsByBeginning = new Map<number, readonly number[]>();
 const logins = new Map<number, { readonly ended: Promise<void>; readonly end: () => void }>();
 const listeners = new Set<(news: TokenNews) => void>();
 let loginCount = 0;
 
-/** What the process that writes the logs has to know. */
+/** An update for the process that redacts the logs: a new secret, or the start or end of a login. */
 export type TokenNews = { readonly token: string } | ShortSecret | { readonly login: number; readonly isOver: boolean };
 
-/** Returns the function that ends it. */
+/** Returns a function that removes the listener. */
 export function listenForTokens(listener: (news: TokenNews) => void): () => void {
   listeners.add(listener);
   return () => listeners.delete(listener);
@@ -73,7 +75,10 @@ export function withoutTokens(text: string, standIn: string): string {
   return clean + text.slice(from);
 }
 
-/** A target may log a token before Idemproof has read it. So logs wait for the logins that are on their way. */
+/**
+ * Marks a login as pending while it runs. Log output waits for pending logins, because a target may log a token before
+ * Idemproof has read it.
+ */
 export function asLogin<Value>(logIn: () => Promise<Value>): Promise<Value> {
   loginCount += 1;
   const login = loginCount;
@@ -81,7 +86,7 @@ export function asLogin<Value>(logIn: () => Promise<Value>): Promise<Value> {
   return logIn().finally(() => noteTokenNews({ login, isOver: true }));
 }
 
-/** Resolves when those logins have ended. */
+/** Resolves when all pending logins have ended. */
 export function openLogins(): Promise<unknown> {
   return Promise.all([...logins.values()].map(({ ended }) => ended));
 }

@@ -1,17 +1,17 @@
 /**
- * Hides the codes and links that a service makes by itself, in a log or in a call to a mock. Each play makes new ones,
- * and no request of the test has them.
+ * Hides the codes and links that a service generates, in logs and in calls to mocks. They are new in each trial, so the
+ * test's requests do not contain them.
  */
 import { secretsInMessage } from "./message-secrets.ts";
 import { isPlainNumberName, isSecretOrCardField } from "./secret-names.ts";
 import { REDACTED } from "./secrets.ts";
 import { type NumberPlace, withNumbersHidden } from "./short-secrets.ts";
 
-/** Most lines of a log need no search. */
+/** A quick filter, because most log lines need no full search. */
 const MAY_HAVE_CODE = /pin|otp|cv[cvn]|csc|code|pass|pwd/i;
 const LINK = /\/[^\s"'<>\\]{8,2000}/g;
 const NAMES_CODE_LATER = /^ (is|as) (your|the) [\w -]{0,30}(code|pin|otp|password)\b/i;
-/** Without such a word, `code` may be that of an error or a coupon. */
+/** Words before `code` that suggest a login code, as opposed to an error code or a coupon. */
 const OF_A_PERSON = /^(your|the|use|enter|sent|sending|with)$/i;
 
 export function withoutUnsentSecrets(text: string): string {

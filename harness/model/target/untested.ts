@@ -1,11 +1,11 @@
 /** `untested` in a target file: routes that write, and that the file does not test. A pass says nothing about them. */
 import type { TargetFile } from "./target.ts";
 
-/** The code of a service may not show this part of its routes. */
+/** Path prefixes that the route declarations in a service's code may omit. */
 const PREFIX = /^(api|v\d+)$/;
 const WORD = /^[a-z-]+$/i;
 
-/** Without the routes that have since become an operation, a delivery, or the receiver of a dependency's events. */
+/** Removes from `untested` the routes that are now an operation, a delivery, or a dependency's webhook. */
 export function withoutTestedRoutes(file: TargetFile): TargetFile {
   if (file.untested === undefined) return file;
   const tested = [
@@ -16,12 +16,12 @@ export function withoutTestedRoutes(file: TargetFile): TargetFile {
   return { ...file, untested: routesBeside(tested, file.untested) };
 }
 
-/** Those of `routes` that no `tested` request goes to. Each is a method and a path, such as `POST /orders/{id}/pay`. */
+/** The `routes` that no `tested` request matches. Each is a method and a path, such as `POST /orders/{id}/pay`. */
 export function routesBeside(tested: readonly string[], routes: readonly string[]): string[] {
   return [...new Set(routes)].filter((route) => !tested.some((request) => goesTo(request, route)));
 }
 
-/** Those of `routes` that none of the `sent` requests matches. A route has parameters such as `:id`, and may lack a prefix. */
+/** The `routes` that no `sent` request matches. A route has parameters such as `:id`, and may lack a prefix. */
 export function unreachedRoutes(routes: readonly string[], sent: readonly string[]): readonly string[] {
   const reached = [...new Set(sent)].flatMap((request) => {
     const fits = routes.map((route) => fitOf(request, route));
@@ -31,7 +31,10 @@ export function unreachedRoutes(routes: readonly string[], sent: readonly string
   return routes.filter((route) => !reached.includes(route));
 }
 
-/** How well the route fits the end of the request: a word counts more than a parameter. Negative: it does not fit. */
+/**
+ * Scores how well the route matches the end of the request's path. A literal segment scores more than a parameter.
+ * Returns -1 for no match.
+ */
 function fitOf(request: string, route: string): number {
   const [[method, ...sent], [ownMethod, ...own]] = [partsOf(request), partsOf(route)];
   const isFit =

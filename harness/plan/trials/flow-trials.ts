@@ -1,33 +1,36 @@
-/** The trials of an operation and Stripe's messages after it: in their order, in other orders, twice, at once, early, and late. */
+/**
+ * Plans the trials for an operation and the Stripe messages that follow it. Messages arrive in order, reordered, twice,
+ * concurrently, early, and late.
+ */
 
 import type { TrialKind } from "../../model/run/related.ts";
 import type { HoldPoint, ObjectStep, TrialPlan } from "../../model/run/trial-plan.ts";
 import { mayRace, RETURN } from "./stripe-facts.ts";
 import { COMMITS_MAX, endingWith, type GroupPlan, inTurn, trialOf } from "./trial-steps.ts";
 
-/** One way in which things go on at Stripe after the operation. */
+/** One possible flow of events at Stripe after the operation. */
 export interface Story {
-  /** Left out for the main story, in which the customer pays. */
+  /** Absent for the main flow, in which the customer pays. */
   readonly name?: string;
-  /** It sends the operation. */
+  /** The step that sends the operation. */
   readonly opening: ObjectStep;
-  /** Messages that an earlier story has tested. They come first. */
+  /** Messages that an earlier flow has tested. They are delivered first. */
   readonly before: readonly string[];
-  /** Its own messages that do something, in their clean order. */
+  /** This flow's messages that have an effect, in their normal order. */
   readonly members: readonly string[];
-  /** The messages of the main story follow its own, and only that order is in question. */
+  /** Whether the main flow's messages follow this flow's. Only the order of the two flows is then tested. */
   readonly precedesMain?: boolean;
 }
 
 /** What the first trials have shown. */
 export interface FlowShape {
   readonly request: string;
-  /** The messages that the operation's own calls make. */
+  /** The messages that the operation's own calls trigger. */
   readonly echoes: readonly string[];
-  /** Those that were accepted only after later ones. */
+  /** The messages that the service accepted only after later ones. */
   readonly waiting: readonly string[];
   readonly ofSetup: readonly string[];
-  /** The tables and routes that each message writes, apart from inboxes. Empty: no write shows. */
+  /** The tables and routes that each message writes, except inbox tables. Empty if no write was observed. */
   readonly places: ReadonlyMap<string, readonly string[]>;
   readonly canHoldCommits: boolean;
   /** How often a race is repeated. */
@@ -63,7 +66,7 @@ export function cleanTrial(story: Story): TrialPlan {
   return storyTrial(story, "clean", inTurn(story.members));
 }
 
-/** The beginnings of the clean order show what each message adds. */
+/** One trial for each prefix of the normal order, to show what each message adds. */
 function beginningsOf(story: Story): readonly TrialPlan[] {
   const { steps, kind } = cleanTrial(story);
   return Array.from({ length: steps.length + 1 }, (_, count) => trialOf(kind, steps.slice(0, count), tagOf(story)));
@@ -76,7 +79,8 @@ export function storyTrial(story: Story, kind: TrialKind, steps: readonly Object
 function disturbedTrials(story: Story, shape: FlowShape): readonly TrialPlan[] {
   const { name, before, members } = story;
   const all = [...before, ...members];
-  // A receiver that knows each event by its id is fooled only by one that it has not seen.
+  // Hold back an old event and deliver it last. Redelivering it would not test a receiver that deduplicates by event
+  // id.
   const stale = before.filter((one) => one.startsWith("customer.subscription.updated"));
   const lastOf = (late: string) =>
     storyTrial({ ...story, before: [] }, "order", inTurn([...all.filter((one) => one !== late), late]));
@@ -91,7 +95,10 @@ function disturbedTrials(story: Story, shape: FlowShape): readonly TrialPlan[] {
   ];
 }
 
-/** The events of the operation's own calls come before a call returns, and before each later commit. */
+/**
+ * Trials that deliver the events of the operation's own calls early: before the call returns, and before each later
+ * commit.
+ */
 function earlyTrials(members: readonly string[], shape: FlowShape): readonly TrialPlan[] {
   const meanwhile = members.filter((one) => shape.echoes.includes(one));
   const rest = inTurn(members.filter((one) => !meanwhile.includes(one)));
@@ -99,7 +106,7 @@ function earlyTrials(members: readonly string[], shape: FlowShape): readonly Tri
   return points.map((at) => trialOf("early", [{ do: "hold", member: shape.request, at, meanwhile }, ...rest]));
 }
 
-/** Backwards, and with each message first and last. */
+/** The orders to test: reversed, and with each message moved to the front and to the end. */
 function otherOrders(members: readonly string[]): readonly (readonly string[])[] {
   const moved = members.flatMap((one, index) => [
     [one, ...members.toSpliced(index, 1)],
@@ -109,7 +116,7 @@ function otherOrders(members: readonly string[]): readonly (readonly string[])[]
   return [...orders.values()].slice(1);
 }
 
-/** Two messages that write to one place, or one message twice. */
+/** Trials that race two messages which write to the same place, or a message and its duplicate. */
 function raceTrials(story: Story, shape: FlowShape): readonly TrialPlan[] {
   const { places, canHoldCommits, rounds } = shape;
   const pairs = story.members.flatMap((one, index) =>
@@ -118,12 +125,12 @@ function raceTrials(story: Story, shape: FlowShape): readonly TrialPlan[] {
   return pairs.flatMap(([one, other]) => {
     const tables = places.get(one)?.filter((place) => places.get(other)?.includes(place)) ?? [];
     if (tables.length === 0 && places.size > 0 && one !== other) return [];
-    // A held commit finds a race for certain. A burst also finds one inside a process.
+    // Pausing a commit finds a database race deterministically. A burst also finds a race inside a process.
     const bursts = Array.from(
       { length: canHoldCommits ? 1 : 2 * rounds },
       (_, round): ObjectStep => ({ do: "deliver", members: [one, other], isOneReplica: round % 2 === 0 }),
     );
-    // A duplicate that passes the first commit of its twin has found the race.
+    // For a duplicate, pausing the original's first commit is enough to find the race.
     const points = one === other ? commitsOf(shape, 1) : commitsOf(shape, COMMITS_MAX, tables);
     const holds = [...new Set([one, other])].flatMap((member) =>
       points.map((at): ObjectStep => ({ do: "hold", member, at, meanwhile: [member === one ? other : one] })),
@@ -132,7 +139,7 @@ function raceTrials(story: Story, shape: FlowShape): readonly TrialPlan[] {
   });
 }
 
-/** Older messages come first, unless they could do the work of the pair. */
+/** Builds the trial around a race. Older messages are delivered first, unless they could do the racing pair's work. */
 function race(story: Story, pair: readonly string[], step: ObjectStep, { waiting }: FlowShape): TrialPlan {
   const { members } = story;
   const others = members.filter((one) => !pair.includes(one));
@@ -143,7 +150,10 @@ function race(story: Story, pair: readonly string[], step: ObjectStep, { waiting
   return storyTrial(story, "at-once", [...inTurn(before), step, ...inTurn(after)]);
 }
 
-/** An event of the setup comes after the operation: for the first time, or again, as a payment's event after its refund. */
+/**
+ * Trials that deliver a setup event after the operation, for the first time or again. An example is a payment event
+ * after its refund.
+ */
 function setupTrials(story: Story, event: string): readonly TrialPlan[] {
   const steps = inTurn([...story.members, event]);
   const again = storyTrial(story, "repeat", steps);

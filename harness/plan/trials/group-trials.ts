@@ -1,18 +1,18 @@
-/** The trials of a group of a target file. */
+/** Plans the trials for a group that the target file declares. */
 
 import { isScheduledPair, type TrialKind } from "../../model/run/related.ts";
 import type { TrialPlan, Variant } from "../../model/run/trial-plan.ts";
 import type { GroupKind } from "../../model/target/related.ts";
 import { type GroupPlan, inTurn, trialOf, worded } from "./trial-steps.ts";
 
-/** The largest burst of one request. */
+/** The maximum number of identical requests in one burst. */
 const CLICKS_MAX = 6;
 
 interface GroupShape {
   readonly kind: GroupKind;
   /** In the declared order. */
   readonly members: readonly string[];
-  /** Those that a sender delivers. The others are requests of a client. */
+  /** The members that a sender delivers. The others are client requests. */
   readonly events: readonly string[];
 }
 
@@ -37,7 +37,7 @@ export function groupPlan(shape: GroupShape, rounds: number): GroupPlan {
       ...(isSame ? ofSameFact : ofEvents)(shape, rounds),
     ],
     races: (isSame ? racesOfSameFact : racesOfEvents)(shape),
-    // Another member of one fact would repair what a fault has lost.
+    // Send each event alone, because another member about the same fact would repair what the fault lost.
     faulted: isSame
       ? events.map((one) => ({ sequence: sequence("clean", [one]), events }))
       : [{ sequence: whole, events }],
@@ -45,7 +45,7 @@ export function groupPlan(shape: GroupShape, rounds: number): GroupPlan {
   };
 }
 
-/** One action meets itself. */
+/** Plans trials that repeat one action and race it with itself. */
 function repeatPlan(kind: "once" | "scheduled", action: string, rounds: number): GroupPlan {
   const once = sequence("clean", [action]);
   const clean = [sequence("clean", []), sequence("clean", []), once, once];
@@ -61,7 +61,7 @@ function repeatPlan(kind: "once" | "scheduled", action: string, rounds: number):
   };
 }
 
-/** Two scheduled operations meet each other. Their own groups have the repeats and the faults. */
+/** Plans races between two scheduled operations. Each operation's own group covers repeats and faults. */
 function pairPlan(members: readonly string[], rounds: number): GroupPlan {
   const orders = ordersOf(members).map((order) => sequence("clean", order));
   const idle: TrialPlan = { ...sequence("idle", members), ...worded([`${members.join(" and ")} with nothing due`]) };
@@ -69,7 +69,10 @@ function pairPlan(members: readonly string[], rounds: number): GroupPlan {
   return { ...racePlan(members, rounds), clean, twins: orders };
 }
 
-/** The clean trials are all sequences of some members. Two members compete alone, and for what the others have left. */
+/**
+ * The baselines are all orders of all subsets of the members. Each pair races once on its own, and once after the other
+ * members have run.
+ */
 function racePlan(members: readonly string[], rounds: number): GroupPlan {
   const clean = subsetsOf(members).flatMap((some) => ordersOf(some).map((order) => sequence("clean", order)));
   const races = subsetsOf(members)
@@ -89,7 +92,7 @@ function racePlan(members: readonly string[], rounds: number): GroupPlan {
   };
 }
 
-/** The other parts of a run race a delivery with itself. */
+/** Races each pair of members. A delivery is not raced with itself, because other scenarios cover that. */
 function racesOfSameFact({ members, events }: GroupShape): readonly TrialPlan[] {
   return members.flatMap((one, index) =>
     members
@@ -98,7 +101,7 @@ function racesOfSameFact({ members, events }: GroupShape): readonly TrialPlan[] 
   );
 }
 
-/** Each event meets its duplicate, and the next event. */
+/** Races each event with its duplicate, and with the next event. */
 function racesOfEvents({ members, events }: GroupShape): readonly TrialPlan[] {
   const steps = inTurn(members);
   return members.flatMap((one, index) => {
@@ -142,7 +145,10 @@ function sequence(kind: TrialKind, members: readonly string[], variant?: Variant
   return trialOf(kind, inTurn(members), variant && { variant });
 }
 
-/** What each event adds, and what a receiver sees if it skips stale events: the older ones are missing, and the newest is last. */
+/**
+ * The shorter baseline sequences. Prefixes show what each event adds. Subsets that end with the newest event show the
+ * result of skipping stale events.
+ */
 function shorterRuns(members: readonly string[]): readonly (readonly string[])[] {
   const older = members.slice(0, -1);
   const prefixes = older.map((_, index) => members.slice(0, index + 1));
@@ -154,12 +160,12 @@ function shorterRuns(members: readonly string[]): readonly (readonly string[])[]
   ];
 }
 
-/** The empty one comes first, and the whole last. */
+/** All subsets, with the empty set first and the full set last. */
 function subsetsOf(members: readonly string[]): readonly (readonly string[])[] {
   return Array.from({ length: 2 ** members.length }, (_, bits) => members.filter((__, index) => bits & (1 << index)));
 }
 
-/** The declared order comes first. */
+/** All permutations, with the declared order first. */
 function ordersOf(members: readonly string[]): readonly (readonly string[])[] {
   if (members.length < 2) return [members];
   return members.flatMap((first, index) => ordersOf(members.toSpliced(index, 1)).map((rest) => [first, ...rest]));

@@ -1,4 +1,7 @@
-/** Places faults in the handlers of a clean sequence: one trial for each write, each call, and each gap between two effects. */
+/**
+ * Injects faults into the handlers of a baseline sequence: one trial for each write, each call, and each gap between
+ * two effects.
+ */
 import type { HandlerFault, HandlerPoint, ObjectStep, TrialPlan } from "../../model/run/trial-plan.ts";
 import { trialInStoryOf } from "./trial-steps.ts";
 
@@ -16,7 +19,7 @@ export function faultTrials(
     const failures = faultsAt(points).flatMap((found): readonly ObjectStep[] => {
       const besideCall = callBeside(found, points);
       const alone = { do: "fail", member, fault: besideCall ? { ...found, besideCall } : found } as const;
-      // SQLite cannot be held.
+      // A SQLite write, which has a `verb`, cannot be paused while a duplicate runs.
       const mayHaveDuplicate = hasDuplicates && found.id !== "kill" && found.at.verb === undefined;
       return mayHaveDuplicate ? [alone, { ...alone, hasDuplicate: true }] : [alone];
     });
@@ -24,7 +27,7 @@ export function faultTrials(
   });
 }
 
-/** For a sequence of one command whose commits no proxy sees: a kill during each of its calls. */
+/** Plans a kill during each call of a single command whose commits no proxy can observe. */
 export function killsAtCalls(
   sequence: TrialPlan,
   member: string,
@@ -41,7 +44,7 @@ export function faultOf({ steps }: TrialPlan): { readonly member: string; readon
 }
 
 function faultsAt(points: readonly HandlerPoint[]): readonly HandlerFault[] {
-  // A loop sends one statement many times. Its first and its last turn stand for the others.
+  // If a loop sends one statement many times, only its first and last iterations get a fault.
   const nameOf = ({ statement, place, verb }: HandlerPoint): string => statement?.name ?? `${verb} ${place}`;
   const failures = points.flatMap((at, index): HandlerFault | [] => {
     const isFirst = points.findIndex((one) => nameOf(one) === nameOf(at)) === index;
@@ -53,7 +56,10 @@ function faultsAt(points: readonly HandlerPoint[]): readonly HandlerFault[] {
   return [...failures, ...killsAmong(points.filter(({ kind }) => kind === "commit" || kind === "call"))];
 }
 
-/** The route of the call that follows a kill after a commit, or that waits for the next commit. */
+/**
+ * The route of the call next to a fault: after a kill that follows a commit, or else before the fault with no commit in
+ * between.
+ */
 function callBeside({ id, at, isAfter }: HandlerFault, points: readonly HandlerPoint[]): string | undefined {
   const isEffect = ({ kind }: HandlerPoint): boolean => kind === "call" || kind === "commit";
   const index = points.indexOf(at);
@@ -62,8 +68,9 @@ function callBeside({ id, at, isAfter }: HandlerFault, points: readonly HandlerP
 }
 
 /**
- * A kill after the last effect is a lost acknowledgement, which the repeated deliveries show. A handler with one commit is
- * killed before it, because it may have noted the event where no proxy sees that.
+ * Plans kills between effects. A kill after the last effect is a lost acknowledgement, which repeated deliveries
+ * already test. A handler with a single commit is killed before it, because it may have recorded the event in a store
+ * that no proxy observes.
  */
 function killsAmong(effects: readonly HandlerPoint[]): readonly HandlerFault[] {
   return effects.flatMap((at, index): HandlerFault | [] => {

@@ -1,13 +1,16 @@
-/** The trials of `fuzz`: a clean sequence with several disturbances at once. */
+/** Generates the trials of `fuzz`: a baseline sequence with a random mix of duplicates, races, and reordering. */
 import type { Random } from "../../core/random.ts";
 import type { ObjectStep, TrialPlan } from "../../model/run/trial-plan.ts";
 import { faultOf } from "./handler-faults.ts";
 import { type Disturbable, inTurn, membersIn, trialInStoryOf } from "./trial-steps.ts";
 
-/** How many deliveries a trial gets beyond its clean sequence. */
+/** The maximum number of deliveries that a trial adds to its baseline sequence. */
 const EXTRAS_MAX = 3;
 
-/** A fault keeps the clean order. Otherwise a loss could not be told from a stale event that was rightly skipped. */
+/**
+ * A trial with a fault keeps the baseline order. Otherwise a lost event would look like a stale event that was
+ * correctly skipped.
+ */
 export function randomTrial({ sequence, movable, repeatable, isRace }: Disturbable, random: Random): TrialPlan {
   if (isRace) return randomRace(sequence, shuffled(movable, random), random);
   const hasFault = faultOf(sequence) !== undefined;
@@ -22,7 +25,7 @@ export function randomTrial({ sequence, movable, repeatable, isRace }: Disturbab
   return trialInStoryOf(sequence, kind, steps);
 }
 
-/** Some members come at once, and the others before and after them. */
+/** Delivers a random range of the members concurrently, and the rest sequentially before and after it. */
 function randomRace(sequence: TrialPlan, order: readonly string[], random: Random): TrialPlan {
   const from = random.below(order.length - 1);
   const to = from + 2 + random.below(order.length - from - 1);
@@ -30,7 +33,7 @@ function randomRace(sequence: TrialPlan, order: readonly string[], random: Rando
   return trialInStoryOf(sequence, "at-once", [...inTurn(order.slice(0, from)), race, ...inTurn(order.slice(to))]);
 }
 
-/** The member comes again: together with its first delivery, or at any later time. */
+/** Adds a duplicate of the member, either concurrent with its first delivery or at a random later time. */
 function withExtra(steps: readonly ObjectStep[], member: string, random: Random): readonly ObjectStep[] {
   const first = steps.findIndex((step) => membersIn(step).includes(member));
   const step = steps[first];

@@ -1,12 +1,15 @@
-/** The smaller versions of a failed trial of a group. Each lacks one disturbance of its clean sequence. */
+/**
+ * Shrinks a group's failed trial. Each smaller version lacks one deviation from the baseline sequence: a fault, race,
+ * reordering, or retry.
+ */
 import type { Ingredient } from "../../model/run/recipe.ts";
 import { isOverlap, type ObjectStep, type TrialPlan } from "../../model/run/trial-plan.ts";
 import { faultOf } from "./handler-faults.ts";
 import { inTurn, membersIn, trialOf } from "./trial-steps.ts";
 
-/** A random trial has a few dozen. */
+/** The maximum number of smaller versions. A random trial has a few dozen. */
 const VERSIONS_MAX = 500;
-/** Of two trials with as many disturbances, the one with the more common ones is the better recipe. */
+/** The cost of each deviation. Between trials with equally many, the one with more common deviations is preferred. */
 const WEIGHTS = { fault: 1.3, overlap: 1.2, order: 1.1, retry: 1 };
 
 type Steps = readonly ObjectStep[];
@@ -16,7 +19,7 @@ export interface TrialCut {
   readonly plan: TrialPlan;
 }
 
-/** `clean`: the whole clean sequence of the trial's story. What it has is no disturbance. */
+/** `clean` is the complete baseline sequence of the trial's flow. Its steps do not count as deviations. */
 export function trialCuts(plan: TrialPlan, clean: Steps): readonly TrialCut[] {
   const cut = (without: Ingredient, steps: Steps): TrialCut => ({ without, plan: planOf(steps, plan, clean) });
   const { steps } = plan;
@@ -38,7 +41,7 @@ export function trialCuts(plan: TrialPlan, clean: Steps): readonly TrialCut[] {
     function inTurns(): readonly TrialCut[] {
       if (!isRace(step, clean)) return [];
       const sorted = members.toSorted((one, other) => rankOf(one, clean) - rankOf(other, clean));
-      // An early event does not exist before its request.
+      // Do not reverse an `early` trial, because its event cannot exist before the request that causes it.
       const orders = plan.kind === "early" ? [sorted] : [sorted, sorted.toReversed()];
       return orders.map((order) => replaced("overlap", inTurn(order)));
     }
@@ -47,7 +50,7 @@ export function trialCuts(plan: TrialPlan, clean: Steps): readonly TrialCut[] {
   return [...new Map(all.map((one) => [nameOf(one.plan), one])).values()];
 }
 
-/** All that cuts can make of the trial, the smallest first. */
+/** All trials that repeated cuts can produce, smallest first. */
 export function smallerTrials(plan: TrialPlan, clean: Steps): readonly TrialPlan[] {
   const found = new Map([[nameOf(plan), plan]]);
   for (const one of found.values()) {
@@ -61,7 +64,7 @@ export function nameOf({ steps }: TrialPlan): string {
   return JSON.stringify(steps);
 }
 
-/** The judge reads a trial by its kind. */
+/** Builds a trial and derives its kind from its steps, because the judge's checks depend on the kind. */
 function planOf(steps: Steps, { kind: given, story, variant }: TrialPlan, clean: Steps): TrialPlan {
   const plan = trialOf("clean", steps, { ...(story !== undefined && { story }), ...(variant && { variant }) });
   if (variant !== undefined) return { ...plan, kind: given };
@@ -87,7 +90,10 @@ function isRace(step: ObjectStep, clean: Steps): boolean {
   return isOverlap(step) && !clean.some((one) => JSON.stringify(one) === JSON.stringify(step));
 }
 
-/** All of its members have come before. An event that the clean sequence lacks belongs to the setup. */
+/**
+ * Whether all members of the step were delivered before. An event that is not in the baseline sequence belongs to the
+ * setup, so it counts too.
+ */
 function isRepeat(steps: Steps, index: number, clean: Steps): boolean {
   const earlier = steps.slice(0, index).flatMap(membersIn);
   const members = steps.slice(index, index + 1).flatMap(membersIn);
@@ -99,7 +105,7 @@ function isReordered(steps: Steps, clean: Steps): boolean {
   return inCleanOrder(steps, clean).some((step, index) => index < firsts.length && step !== firsts[index]);
 }
 
-/** The repeated deliveries come last. */
+/** Sorts the steps into the baseline order, with repeated deliveries last. */
 function inCleanOrder(steps: Steps, clean: Steps): Steps {
   const rankAt = (step: ObjectStep, index: number): number =>
     isRepeat(steps, index, clean) ? clean.length : Math.min(...membersIn(step).map((one) => rankOf(one, clean)));

@@ -13,7 +13,10 @@ const FACTS: readonly (readonly string[])[] = [
   ["refund.created", "charge.refunded"],
 ];
 
-/** Each may be the message on which a receiver grants access. They can also be two steps in a history. */
+/**
+ * Messages on any of which a receiver may grant access, so they may race. They can also describe two separate state
+ * changes.
+ */
 const RIVALS = [
   ...["customer.subscription.created", "customer.subscription.updated", "checkout.session.completed", RETURN],
   ...["invoice.paid", "invoice.payment_succeeded"],
@@ -27,7 +30,10 @@ export function mayRace(one: string, other: string): boolean {
   return one === other || isSameFact(one, other) || areAmong(RIVALS, one, other);
 }
 
-/** Words after the type, as in `charge.succeeded (2)` or `invoice.paid of the renewal`, name another object. */
+/**
+ * Whether both messages have one of these types and concern the same object. A suffix, as in `charge.succeeded (2)` or
+ * `invoice.paid of the renewal`, identifies the object.
+ */
 function areAmong(types: readonly string[], one: string, other: string): boolean {
   const [first, second] = [one, other].map((name) => /^(\w+\.[\w.]+|.*?)( \(\d+\)| of .*)?$/.exec(name) ?? []);
   return first?.[2] === second?.[2] && [first, second].every((parts) => types.includes(parts?.[1] ?? ""));

@@ -1,42 +1,45 @@
-/** The building blocks of trials, and the words for them. */
+/** Builds the steps of trials and their descriptions. */
 import { faultInWords, ORDINALS, pointInWords } from "../../model/run/handler-words.ts";
 import type { TrialKind } from "../../model/run/related.ts";
 import type { ObjectStep, TrialPlan } from "../../model/run/trial-plan.ts";
 
 const LIST = new Intl.ListFormat("en");
 
-/** How many commits of one handler are held, each in a trial of its own. */
+/** The maximum number of commits of one handler to pause, each in its own trial. */
 export const COMMITS_MAX = ORDINALS.length;
 
-/** All that can be planned for a group before its handlers have been heard. */
+/** The trials that can be planned for a group before its handlers have been observed. */
 export interface GroupPlan {
-  /** They show what is right. */
+  /** The baseline trials, which define the correct results. */
   readonly clean: readonly TrialPlan[];
-  /** Clean trials that run again at the end. What differs between the two runs, such as an id or a time, is not compared. */
+  /**
+   * Baseline trials that run again at the end. Values that differ between the two runs, such as ids and times, are not
+   * compared.
+   */
   readonly twins: readonly TrialPlan[];
   readonly others: readonly TrialPlan[];
-  /** Each has one step with two members at once, whose statements can be interleaved. */
+  /** Trials with one step that sends two members concurrently, so that their statements can be interleaved. */
   readonly races: readonly TrialPlan[];
   readonly faulted: readonly Faulted[];
   readonly disturbable: readonly Disturbable[];
 }
 
-/** A clean sequence, and those of its members whose handlers get faults. */
+/** A baseline sequence, and the members whose handlers get faults. */
 export interface Faulted {
   readonly sequence: TrialPlan;
   readonly events: readonly string[];
-  /** Each failure also comes while a duplicate gets its response. */
+  /** Whether each fault is also tested with a concurrent duplicate. */
   readonly hasDuplicates?: boolean;
 }
 
 export interface Disturbable {
-  /** A clean sequence, or one with a fault. */
+  /** A baseline sequence, or one with a fault. */
   readonly sequence: TrialPlan;
-  /** The members that may come in another order. They are the last steps of the sequence. */
+  /** The members that may be reordered. They are the last steps of the sequence. */
   readonly movable: readonly string[];
-  /** The members that may come again. */
+  /** The members that may be delivered again. */
   readonly repeatable: readonly string[];
-  /** The members may come at once. */
+  /** Whether the members may be sent concurrently. */
   readonly isRace?: boolean;
 }
 
@@ -55,7 +58,7 @@ export function endingWith(plan: TrialPlan, ending: string): TrialPlan {
   return { ...plan, ...worded(phrases.with(-1, `${phrases.at(-1)}${ending}`)) };
 }
 
-/** Another trial in the story of the given one. */
+/** Builds another trial in the same flow as the given one. */
 export function trialInStoryOf({ story }: TrialPlan, kind: TrialKind, steps: readonly ObjectStep[]): TrialPlan {
   return trialOf(kind, steps, story === undefined ? {} : { story });
 }

@@ -1,4 +1,4 @@
-/** What the history says about one attempt, or about two. */
+/** Small queries about one recorded attempt, or about a pair. */
 
 import type { Recorded } from "../../model/run/history.ts";
 import { olderCredentialsDiffer } from "../../model/run/older-files.ts";
@@ -12,7 +12,7 @@ export function bodyOf({ outcome }: Recorded): string {
   return outcome.kind === "responded" ? outcome.body.text : "";
 }
 
-/** It got a 5xx or no response, so it may have taken effect. */
+/** Whether the attempt got a 5xx or no response, so that it may have taken effect. */
 export function hasUnknownOutcome(one: Recorded): boolean {
   return one.outcome.kind === "indeterminate" || (statusOf(one) ?? 0) >= 500;
 }

@@ -1,18 +1,21 @@
-/** Chooses the violations on which the next experiment is made. A good one fails by plan, and not by a slow machine. */
+/** Chooses the violations to minimise next. Prefers those that a plan caused to those that a slow machine caused. */
 import { grouped } from "../../core/grouped.ts";
 import type { Finding } from "./finding.ts";
 import type { Cause } from "./grouping.ts";
 import { hasSameSymptom } from "./minimised.ts";
 
-/** More would leave no time to minimise one. */
+/** Trying more candidates would leave no time to minimise one. */
 const CANDIDATES_MAX = 3;
-/** It only sends a request again, so it is the clearest one to run again. */
+/** This scenario only resends a request, so its failures are the easiest to understand. */
 const PLAINEST_SCENARIO = "retry-after-answer";
 
-/** The lead of the first cause that has had no experiment, and violations with its symptom from other scenarios. */
+/**
+ * The main violation of the first cause that has not been minimised, plus violations with the same symptom from other
+ * scenarios.
+ */
 export function candidatesOf(causes: readonly Cause[]): readonly Finding[] {
   const all = causes.flatMap(({ members }) => members);
-  // Another experiment on this symptom would fail as that one did.
+  // Skips symptoms that could not be minimised before, because another try would fail too.
   const vain = all.filter((one) => one.notMinimised && !all.some((two) => two.experiment && hasSameSymptom(one, two)));
   const open = causes.filter(({ lead }) => isOpen(lead) && !vain.some((one) => hasSameSymptom(one, lead)));
   if (open[0] === undefined) return [];
@@ -25,7 +28,10 @@ export function candidatesOf(causes: readonly Cause[]): readonly Finding[] {
   return (isLeadFirst ? [lead, ...others] : [lead, ...others].sort(byPlan)).slice(0, CANDIDATES_MAX);
 }
 
-/** A report shows the recipe, so it does not matter that the lead has fewer requests. */
+/**
+ * Prefers a violation from the simplest scenario, even if it has more requests. The report shows only the minimised
+ * steps.
+ */
 function plainestOf({ lead, members }: Cause): Finding {
   const isAlike = (one: Finding): boolean =>
     isOpen(one) && hasSameSymptom(one, lead) && one.repair === lead.repair && one.trigger === lead.trigger;
@@ -41,7 +47,7 @@ function byPlan(one: Finding, other: Finding): number {
   return planOf(one) - planOf(other) || one.faults.length - other.faults.length;
 }
 
-/** How much of its timing the plan leaves open: 0 for requests in turn, 4 for an accident. */
+/** Ranks how much the failure depends on timing: from 0 for sequential requests to 4 for an accident. */
 function planOf({ mayBeChance, ingredients, switches, faults }: Finding): number {
   if (mayBeChance) return 4;
   if (!ingredients.includes("overlap") && !ingredients.includes("fault")) return 0;

@@ -1,6 +1,6 @@
 /**
- * Controls: what worked elsewhere in the run. A repair may blame a difference between requests only if requests without
- * that difference worked.
+ * Control cases: what worked elsewhere in the run. A repair may blame a difference between requests only if requests
+ * without that difference worked.
  */
 
 import { grouped } from "../../core/grouped.ts";
@@ -24,11 +24,14 @@ export interface Controls {
    * replica.
    */
   harmlessRetry(endpoint: string, isElsewhere: boolean): Recorded | undefined;
-  /** Did a replica replay its own keys, while another one executed their retries again and never replayed one? */
+  /**
+   * Whether keys are local to a replica: it replays its own keys, while another replica always executes their retries
+   * again.
+   */
   knowsKeysOnOneReplica(endpoint: string): boolean;
   /** How the key of this request differs from every key that succeeded at its endpoint. Undefined: it does not. */
   oddityOf(request: Recorded): KeyOddity | undefined;
-  /** Was a new key that resembles no other key treated as a used one too? */
+  /** Whether the service also treated a new key as used when no similar key existed. */
   confusesUnlikeKeys(): boolean;
   /** Did a request with an ordinary key and without a concurrent duplicate get an unexplained server error too? */
   failsAlone(): boolean;
@@ -99,7 +102,7 @@ export function controlsOf({ history: { scenarios }, invariants }: Judgement): C
   };
 }
 
-/** A control reads the whole run, so it is computed once. */
+/** Caches a result per endpoint, because each control reads the whole run. */
 function perEndpoint<Found>(find: (endpoint: string) => Found): (endpoint: string) => Found {
   const known = new Map<string, { readonly found: Found }>();
   return (endpoint) => {
@@ -117,7 +120,7 @@ function hasLocalKey(history: History, endpoint: string): boolean {
     if (first?.attempt.endpoint !== endpoint || !attempts.every((one) => isSuccess(history, one))) return false;
     if (!retries.every((one, index) => isBefore(attempts[index] ?? one, one) && isSameRequest(first, one)))
       return false;
-    // A replica that changes to the response of another one has found its record.
+    // If a replica later returns another replica's response, it has found the shared record.
     const firstAt = (one: Recorded) => attempts.find(({ attempt }) => attempt.replica === one.attempt.replica) ?? one;
     const isLearned = (one: Recorded): boolean =>
       !isSameResponse(firstAt(one), one) && attempts.some((other) => isSameResponse(firstAt(other), one));
@@ -173,7 +176,7 @@ function harmlessRetryIn(scenarios: readonly History[], endpoint: string, isElse
       const retry = attempts
         .filter(({ attempt }) => !isElsewhere || attempt.replica !== first.attempt.replica)
         .find((one) => isBefore(first, one) && isSameRequest(first, one) && isSuccess(history, one));
-      // A count that only time ties to the operation may miss an effect.
+      // A count that is attributed only by time may miss an effect, so it also needs equal responses.
       if (retry !== undefined && (effectCounter(history) !== null || isSameResponse(first, retry))) return retry;
     }
   }

@@ -25,15 +25,17 @@ export interface Diagnosis extends Evidence {
   readonly hasStatements?: boolean;
   readonly trigger: Trigger;
   readonly faults: readonly FaultWindow[];
-  /** What its recipe needs. Without a recipe: all that may have had a part in it. */
+  /**
+   * The conditions that the minimised failure needs. If it was not minimised: all conditions that may have contributed.
+   */
   readonly ingredients: readonly Ingredient[];
-  /** Its scenario did not plan the timing that it may have needed. */
+  /** The failure may depend on timing that its scenario did not plan. */
   readonly mayBeChance?: boolean;
-  /** Only for a trial: the harm is in the work after the response. */
+  /** For a minimised failure: the harm is in the work after the response. */
   readonly isOfJob?: boolean;
-  /** Only for a trial: the repairs whose precondition its statements do not show. */
+  /** For a minimised failure: the repairs whose precondition the traced statements do not meet. */
   readonly ruledOut?: readonly Repair[];
-  /** Only for a trial: the statement that let a second request past the key, and how. */
+  /** For a minimised failure: the statement that let a second request pass the key check, and how. */
   readonly gap?: string | undefined;
 }
 
@@ -58,7 +60,7 @@ function diagnosisOf(incident: Incident): Diagnosis {
   const { history, recipe } = incident;
   const found = provenRepair(incident) ?? { repair: null, facts: [], attempts: provingAttempts(incident) };
   const attempts = inOrder([...found.attempts, ...interleaved(incident)]);
-  // The trial of a group has other objects too.
+  // Filters the faults of a group's history, which also contains other objects.
   const ofTrial = history.run.isRelated ? faultsAround(history, incident.witnesses) : history.faults;
   if (recipe !== null)
     return {
@@ -79,7 +81,9 @@ function diagnosisOf(incident: Incident): Diagnosis {
   return { ...found, ...rival, attempts, faults, trigger, ingredients, mayBeChance: mayBeChance(incident) };
 }
 
-/** A store that loses data between the only request and its repeated call may have handed out its job again. */
+/**
+ * The data losses between a single request and its repeated call. They may have made the queue deliver its job again.
+ */
 function lossesDuringJob({ history, violation, attempts, first, calls }: Incident): readonly FaultWindow[] {
   if (violation.harm !== "twice" || attempts.length > 1) return [];
   return [...history.faults, ...history.otherFaults].filter(
@@ -88,13 +92,13 @@ function lossesDuringJob({ history, violation, attempts, first, calls }: Inciden
   );
 }
 
-/** To take a key over is no mistake by itself. */
+/** Describes how a second request passed the key check. Ignores a takeover, which is not a mistake in itself. */
 function gapOf(incident: Incident): string | undefined {
   const passage = passageOf(incident);
   return passage === null || passage.how === "taken-over" ? undefined : `${passage.how} ${passage.text}`;
 }
 
-/** Only time ties a surplus to this operation. It may be the late write of another one. */
+/** Whether an extra write is attributed only by time, so that it may be another operation's late write. */
 function mayBeMisbooked({ violation, history, last }: Incident): boolean {
   const tallies = talliesOf(history, last);
   const isSurplus = violation.kind === "wrong-total" && violation.harm === "twice";
@@ -102,7 +106,7 @@ function mayBeMisbooked({ violation, history, last }: Incident): boolean {
 }
 
 function provenRepair(incident: Incident): Pick<Diagnosis, keyof Evidence | "repair" | "hasStatements"> | null {
-  // These repairs are about keys, and a load sends none for an operation with `once`.
+  // All repairs are about keys, and a load test sends no key for an operation with `once`.
   if (incident.history.run.endpoints[incident.last.attempt.endpoint]?.keylessContract) return null;
   for (const repair of repairsFor(incident.invariant)) {
     if (incident.recipe !== null && !fits(incident.recipe, repair.recipe)) continue;

@@ -1,25 +1,25 @@
-/** What the trials of a recipe prove. */
+/** Evaluates the trials of a minimised failure (a recipe). */
 import { type Control, type Ingredient, ingredientsOf, type Recipe } from "../../model/run/recipe.ts";
 
-/** A control that a rare failure would have passed by luck more often than this proves nothing. */
+/** A control experiment proves nothing if it could pass by chance with a higher probability than this. */
 const LUCK_MAX = 0.1;
 
-/** The controls in which the failure did not occur, although it would have occurred in so many trials of the recipe. */
+/** The control experiments that never failed, with enough tries to rule out chance. */
 export function provingControls({ controls, failed, tries }: Recipe): readonly Control[] {
   return controls.filter((one) => one.failed === 0 && (1 - failed / tries) ** one.tries < LUCK_MAX);
 }
 
-/** A race keeps its second replica for a clearer trace, even if it fails on one replica too. */
+/** The conditions that the failure needs. Omits the second replica if the recipe keeps it only for a clearer trace. */
 export function neededIngredients({ steps, controls }: Recipe): readonly Ingredient[] {
   const failsOnOne = controls.some(({ without, failed }) => without === "second-replica" && failed > 0);
   return ingredientsOf(steps).filter((one) => one !== "second-replica" || !failsOnOne);
 }
 
-/** What a repair demands of the recipe of a failure. */
+/** The conditions that a minimised failure must have or lack for a repair to apply. */
 export interface RecipeNeeds {
   readonly with?: readonly Ingredient[];
   readonly without?: readonly Ingredient[];
-  /** A control has shown that the failure goes away without it. */
+  /** A control experiment must show that the failure disappears without this condition. */
   readonly fineWithout?: Ingredient;
 }
 

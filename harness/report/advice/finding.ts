@@ -10,16 +10,21 @@ export interface Finding extends Diagnosis {
   readonly isMust: boolean;
   readonly scenario: string;
   readonly violation: Violation;
-  /** The number of switches in the interleaving that shows it. Null: no interleaving shows it. */
+  /**
+   * The number of context switches in the interleaving that shows the violation. Null if there is no such interleaving.
+   */
   readonly switches: number | null;
-  /** Its name in the target file, and the operations whose writes and whose key layer it shares. */
+  /**
+   * The operation's name in the target file. `handler` and `keyLayer` identify the operations with the same writes and
+   * the same idempotency code.
+   */
   readonly operation: string;
   readonly handler: string;
   readonly keyLayer: string;
-  /** Only if it was minimised. `shown`: the same failure in `trial`. */
+  /** Set if the violation was minimised. `shown` is the same failure in `trial`. */
   readonly experiment?: { readonly recipe: Recipe; readonly trial: History; readonly shown: Finding };
-  /** Why it could not be minimised. */
+  /** Why the violation could not be minimised. */
   readonly notMinimised?: string;
-  /** It had trials, and none of them failed. */
+  /** No trial could reproduce the violation. */
   readonly isUnrepeated?: boolean;
 }

@@ -15,7 +15,7 @@ import { agreesWith, covers, hasSameSymptom } from "./minimised.ts";
 import type { Repair } from "./repair.ts";
 
 export interface Cause {
-  /** The violation that shows it best. */
+  /** The violation that best shows this cause. */
   readonly lead: Finding;
   readonly members: readonly Finding[];
 }
@@ -41,7 +41,7 @@ export function causesOf(findings: readonly Finding[]): readonly Cause[] {
   return [...causesByRepair(others), ...causesByRule(ofRules)].sort(byLead);
 }
 
-/** Only its owner knows what a rule has to do with other violations, so each is a cause of its own. */
+/** Makes each user-defined rule a separate cause, because only the user knows how it relates to other violations. */
 function causesByRule(findings: readonly Finding[]): readonly Cause[] {
   const doubtOf = ({ violation: { rule, attempts }, experiment }: Finding): number =>
     attempts.length === 0 ? 2 : Number(!experiment && rule?.otherScenarios !== undefined);
@@ -76,15 +76,16 @@ function byLead(one: Cause, other: Cause): number {
   return byKind(one.lead, other.lead) || sourcesOf(other) - sourcesOf(one) || byTrigger(one.lead, other.lead);
 }
 
-/** Harm that the database and a provider both show is the more certain example. */
+/** Counts the sources that show the harm. An example that both the database and a provider show is more convincing. */
 function sourcesOf({ lead: { violation }, members }: Cause): number {
   const same = members.filter((one) => one.violation.key === violation.key && one.violation.harm === violation.harm);
   return new Set(same.map((one) => one.violation.kind.endsWith("-charge"))).size;
 }
 
 /**
- * A violation that a recipe covers takes its diagnosis from that recipe. One that needed an accident is no proof of a
- * second defect, so it joins a recipe with its symptom. Recipes that pass the key at the same statement are one cause.
+ * Assigns violations to the minimised failures (recipes) that cover them. A violation with accidental timing proves no
+ * second defect, so it joins a recipe with the same symptom. Recipes that pass the key check at the same statement are
+ * one cause.
  */
 function underRecipes(clusters: readonly Cause[]): Cause[] {
   const leads = clusters.map(({ lead }) => lead);
@@ -113,7 +114,7 @@ function byKey(findings: readonly Finding[]): Cause[] {
     .map((members) => ({ lead: members[0], members }));
 }
 
-/** A wrong replay does not make a service fail. */
+/** Keeps errors and timeouts separate from a wrong replay, which cannot cause them. */
 function isApart({ invariant, violation }: Finding, other: Finding): boolean {
   const onlyLooksWrong = invariant === "replay-is-identical" && violation.harm === undefined;
   return (onlyLooksWrong || OTHER_PAYLOAD.includes(invariant)) && AVAILABILITY.includes(other.invariant);
@@ -134,11 +135,11 @@ function explains({ lead, members }: Cause, other: Cause): boolean {
   return members.some(({ handler }) => handler === other.lead.handler);
 }
 
-/** `other` has no repair. */
+/** Whether the cause also explains `other`, a violation without a repair. */
 function accountsFor({ lead, members }: Cause, other: Finding): boolean {
   if (lead === other) return true;
   if (isApart(lead, other)) return false;
-  // A guess must not hide a recipe.
+  // A cause that was not minimised must not absorb one that was.
   if (other.experiment && !lead.experiment) return false;
   if (weightOf(lead) > weightOf(other) || lead.keyLayer !== other.keyLayer) return false;
   if (other.mayBeChance && hasSameSymptom(lead, other)) return true;
@@ -200,7 +201,10 @@ function byHarm(one: Finding, other: Finding): number {
   );
 }
 
-/** If the request that was rejected is itself a plain retry, that rejection shows the defect with one request less. */
+/**
+ * Whether the rejected request is itself a plain retry. The rejection alone then shows the defect with one request
+ * fewer.
+ */
 function isOfRefusedRetry({ invariant, ingredients }: Finding): boolean {
   return invariant === "original-survives-rejection" && !ingredients.includes("other-request");
 }

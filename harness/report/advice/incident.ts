@@ -18,13 +18,13 @@ export interface Incident {
   readonly violation: Violation;
   readonly history: History;
   readonly controls: Controls;
-  /** Then `history` is a trial of it. Null: the violation was not minimised. */
+  /** Set if the violation was minimised. `history` is then a trial of this recipe. */
   readonly recipe: Recipe | null;
   /** The attempts that the violation names. All lists of attempts are in order of invocation. */
   readonly witnesses: readonly Recorded[];
-  /** The last witness. */
+  /** The last attempt in `witnesses`. */
   readonly last: Recorded;
-  /** Every attempt with the key of the last witness. */
+  /** Every attempt with the same key as `last`. */
   readonly attempts: readonly Recorded[];
   readonly first: Recorded;
   readonly successes: readonly Recorded[];
@@ -70,7 +70,10 @@ export function incidentReader(history: History, controls: Controls): IncidentRe
   };
 }
 
-/** An operation that adds to its row leaves one row, however often it executes. The sum then counts the executions. */
+/**
+ * Counts executions from a sum, for an operation that increments its row. The row count stays 1 however often it
+ * executes.
+ */
 function mainRepeats({ effects, footprints }: History, operation: string): readonly Effect[] | null {
   const tallies = effects.known ? [] : (footprints?.tallies.get(operation) ?? []);
   const main = tallies.find(({ isMain, most }) => isMain && most > 1);

@@ -1,4 +1,4 @@
-/** The ingredients of a violation: those that its scenario had, or those that its recipe needs. */
+/** The conditions (ingredients) of a violation: those that its scenario had, or those that its minimised form needs. */
 import type { FaultWindow } from "../../model/run/history.ts";
 import { INGREDIENTS, type Ingredient, type Recipe } from "../../model/run/recipe.ts";
 import type { Tally } from "../../model/run/tally.ts";
@@ -9,10 +9,10 @@ import { triggerOfFault } from "./faults.ts";
 import type { Incident } from "./incident.ts";
 import { talliesOf } from "./tallies.ts";
 
-/** Further attempts of a key are not compared in pairs. */
+/** The maximum number of attempts per key that are compared pairwise. */
 const COMPARED_MAX = 50;
 
-/** In a run, other keys and some time lie between any two attempts. */
+/** `other-key` and `wait` always apply, because other keys and some time lie between any two attempts of a run. */
 export function ingredientsIn({ attempts, first, faults, history }: Incident): readonly Ingredient[] {
   const some = attempts.slice(0, COMPARED_MAX);
   const has: Record<Ingredient, boolean> = {
@@ -30,24 +30,27 @@ export function ingredientsIn({ attempts, first, faults, history }: Incident): r
   return INGREDIENTS.filter((one) => has[one]);
 }
 
-/** No fault of its operation is known to matter, and a request timed out, or the harm is in the work of a job. */
+/**
+ * Whether the failure may be accidental: no fault of its operation is known to matter, and a request timed out or the
+ * harm is in a job.
+ */
 export function mayBeChance(incident: Incident): boolean {
   const { attempts, faults, violation, controls } = incident;
   const aimed = faults.filter(({ operation }) => operation !== null);
-  // Only a held worker arranges what such a service does by itself.
+  // If the service repeats jobs even without faults, only a delayed worker causes that on purpose.
   const isUsual = violation.harm === "twice" && isOfJob(incident) && controls.repeatsJobsWithoutFault();
   if (faults.length > 0 && aimed.length === 0 && mayBeOfAnother(incident)) return true;
   if (aimed.some(({ fault }) => !isUsual || fault === "slow-worker")) return false;
   return isOfJob(incident) || (faults.length === 0 && attempts.some(hasTimedOut));
 }
 
-/** Only time ties the harm to this operation, and others with other faults were in flight. */
+/** Whether the harm is attributed only by time, while operations with other faults were in flight. */
 function mayBeOfAnother(incident: Incident): boolean {
   const wrong = wrongTallies(incident);
   return wrong.length > 0 && wrong.every(({ window = 1 }) => window > 1);
 }
 
-/** Only writes that follow the response are missing or repeated. */
+/** Whether only writes after the response are missing or repeated. */
 export function isOfJob(incident: Incident): boolean {
   const wrong = wrongTallies(incident);
   return wrong.length > 0 && wrong.every(({ isLate }) => isLate);

@@ -15,7 +15,7 @@ export function keyLayerOf({ endpoints }: RunFacts, operation: string): string {
   return Object.keys(endpoints).find((name) => statementsOf(name).some((text) => own.includes(text))) ?? operation;
 }
 
-/** The members of a group of related messages share their code instead. */
+/** The violation's group of related messages. The members of a group count as sharing their code. */
 export function groupOf({ related }: History, { markers = [] }: Violation): string | undefined {
   return related?.find(({ trials }) => trials.some(({ reference }) => markers.includes(reference)))?.name;
 }

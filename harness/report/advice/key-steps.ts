@@ -9,7 +9,7 @@ import { type Deed, isChange, isLasting, isLock, isRemoval, isStatement, rowsOf 
 import type { Incident } from "./incident.ts";
 import { tableOf, writesOf } from "./statements.ts";
 
-/** The codes of PostgreSQL and of MySQL. */
+/** The unique violation codes of PostgreSQL and MySQL. */
 const UNIQUE_VIOLATION = /^error (23505|1062)\b/;
 const ANTI_JOIN = /\bnot (exists|in) ?\(\s*select\b/;
 
@@ -17,18 +17,21 @@ export type Statement = Deed<TracedStatement>;
 
 export interface Passage {
   /**
-   * `removed`: a request deleted a record that was complete, or that another one held. `read-before-lock`: it did not
-   * look again under its lock. `ignored`: its write of the key changed nothing, and it went on. `taken-over`: it got a
-   * key that another request had claimed. `not-unique`: both requests inserted the key. `found`: it read the claim of
-   * the other request, and went on.
+   * How a second request passed the key check:
+   * - `removed`: a request deleted a record that was complete, or that another request held.
+   * - `read-before-lock`: the request did not read the key again after it got its lock.
+   * - `ignored`: the request's write of the key changed nothing, but it continued.
+   * - `taken-over`: the request took a key that another request had claimed.
+   * - `not-unique`: both requests inserted the key.
+   * - `found`: the request read the other request's claim, but continued.
    */
   readonly how: "removed" | "read-before-lock" | "ignored" | "taken-over" | "not-unique" | "found";
   readonly text: string;
-  /** Undefined: the trace cannot tell which of several requests it was. */
+  /** The request that ran the statement. Undefined if the trace cannot tell. */
   readonly by: Recorded | undefined;
 }
 
-/** Null: there is no trace, or it shows none of these. */
+/** Finds how a second request passed the key check. Returns null if there is no trace, or it shows no known pattern. */
 export function passageOf(incident: Incident): Passage | null {
   const own = statementsBy(incident, incident.attempts);
   const executions = own.filter(effectTest(incident)).filter(isLasting);
@@ -45,7 +48,7 @@ export function passageOf(incident: Incident): Passage | null {
   );
 }
 
-/** The requests changed something, and none of their statements has the key. */
+/** Whether the requests changed data without using the key in any statement. */
 export function tracesNoKey(incident: Incident): boolean {
   const steps = statementsBy(incident, incident.attempts);
   return steps.some(isLasting) && !steps.some(({ step }) => step.hasKey);
@@ -59,7 +62,10 @@ export function keptAfterError(incident: Incident, failed: Recorded): string | u
   return error < 0 || last === undefined || isRemoval(last) ? undefined : last.step.text;
 }
 
-/** A read that looks for a missing row, and has the same result in `again` although `first` has inserted there. */
+/**
+ * Finds an ineffective check for existing work: a read that gives `again` the same result, although `first` has
+ * inserted the row.
+ */
 export function blindGuardOf(incident: Incident, first: Recorded, again: Recorded) {
   const [before, after] = [statementsBy(incident, [first]), statementsBy(incident, [again])];
   const inserts = before.filter((one) => isLasting(one) && one.step.text.startsWith("insert"));
@@ -128,7 +134,10 @@ export function committedByLoser(incident: Incident, loser: Recorded): string | 
   return committed.find((step) => tableOf(step) !== null && tableOf(step) !== (claim && tableOf(claim)))?.text;
 }
 
-/** An interleaving has a `commit` also for a write outside of a transaction. */
+/**
+ * The writes that `loser` committed in an interleaving. Interleavings also record a `commit` for writes outside a
+ * transaction.
+ */
 function committedInOrder({ history, violation }: Incident, loser: Recorded): readonly { readonly text: string }[] {
   const own = (orderOf(history, violation)?.steps ?? []).filter(({ attemptId }) => attemptId === loser.attempt.id);
   const steps = own.slice(
@@ -154,7 +163,7 @@ export function statementsBy({ history }: Incident, requests: readonly Recorded[
     .filter(({ makers }) => makers.length > 0 && makers.every((one) => requests.includes(one)));
 }
 
-/** A request may free its own claim. */
+/** Whether a request deleted a completed key record or another request's claim. It may delete its own claim. */
 function isWrongRemoval(incident: Incident, removal: Statement, all: readonly Statement[]): boolean {
   const { step, makers } = removal;
   const writes = writesOf(incident);
@@ -176,7 +185,7 @@ function isWrongRemoval(incident: Incident, removal: Statement, all: readonly St
   return isComplete || !held.makers.some((one) => makers.includes(one));
 }
 
-/** `steps`: those of the request that made `effect`. */
+/** Detects `read-before-lock` and `ignored`. `steps` belong to the request that made `effect`. */
 function pastKey(steps: readonly Statement[], effect: Statement): Passage | null {
   const before = steps.slice(0, steps.indexOf(effect));
   const lock = before.findIndex(isLock);
@@ -193,7 +202,7 @@ function pastKey(steps: readonly Statement[], effect: Statement): Passage | null
   return claim && !hasClaimed && (rowsOf(claim.step) === 0 || claim.step.hasFailed) ? passage("ignored", claim) : null;
 }
 
-/** The loser finds the record that the winner has missed and then written, and does not take it over. */
+/** Detects `found`: the loser reads the record that the winner has written, and continues without taking it over. */
 function pastClaim(winner: readonly Statement[], loser: readonly Statement[], effect: Statement): Passage | null {
   const before = loser.slice(0, loser.indexOf(effect)).filter(({ step }) => step.hasKey);
   const read = before.findLast(
@@ -206,7 +215,7 @@ function pastClaim(winner: readonly Statement[], loser: readonly Statement[], ef
   return read === undefined || before.some(isChange) ? null : passage("found", read);
 }
 
-/** Each of the two requests changed the record of the key. */
+/** Classifies the cases in which both requests changed the key's record. */
 function bothHold(all: readonly Statement[], first: Statement, second: Statement): Passage | null {
   const [one, other] = [first, second]
     .flatMap(({ makers: [maker] }) => {
@@ -215,7 +224,7 @@ function bothHold(all: readonly Statement[], first: Statement, second: Statement
     })
     .sort((a, b) => a.step.at - b.step.at);
   if (one === undefined || other === undefined || all.some(isRemoval)) return null;
-  // An update that both requests run is their completion, and no takeover.
+  // An update that both requests run completes the record. It is not a takeover.
   const same = all.find(({ step, makers }) => step.text === other.step.text && makers[0] !== other.makers[0]);
   if (other.step.text.startsWith("update ") && same !== undefined && same.step.at > other.step.at)
     return rowsOf(same.step) === 0 ? passage("ignored", same) : null;
@@ -225,7 +234,7 @@ function bothHold(all: readonly Statement[], first: Statement, second: Statement
   return isPlainInsert && one.step.text === other.step.text ? passage("not-unique", other) : null;
 }
 
-/** A fault-free write is stored without its end. */
+/** Compares by prefix, because only the start of a fault-free write is stored. */
 function isLike({ step }: Statement, write: { readonly text: string }): boolean {
   return step.text.startsWith(write.text);
 }

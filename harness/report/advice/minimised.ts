@@ -1,4 +1,4 @@
-/** Replaces what a history suggests about a violation by what its recipe proves. */
+/** Replaces the diagnosis from a run's history with the one that the minimised failure (recipe) proves. */
 import { historyNamed } from "../../judge/trials/minimised.ts";
 import { natureOf } from "../../model/run/fault-nature.ts";
 import type { RunHistory } from "../../model/run/history.ts";
@@ -8,7 +8,7 @@ import type { Diagnose } from "./diagnosis.ts";
 import { fits, isFineWithout } from "./experiment.ts";
 import type { Finding } from "./finding.ts";
 
-/** One defect may show with or without these. */
+/** The conditions that do not distinguish defects: one defect may occur with or without them. */
 const INCIDENTAL: readonly Ingredient[] = ["second-replica", "retry", "wait"];
 
 export function withExperiment(finding: Finding, history: RunHistory, diagnose: Diagnose): Finding {
@@ -21,7 +21,7 @@ export function withExperiment(finding: Finding, history: RunHistory, diagnose: 
     return { ...(result.tries ? unrepeated(finding) : finding), notMinimised: reason };
   const [failure] = recipe.violations;
   const found = diagnose(trial, failure, recipe);
-  // Some facts take more requests than the smallest recipe has.
+  // May keep the original repair, because its evidence can need more requests than the minimised failure has.
   const mayStay =
     finding.repair !== null && fits(recipe, finding.repair.recipe) && !found.ruledOut?.includes(finding.repair);
   const { repair, facts, text, title, hasStatements = false } = found.repair === null && mayStay ? finding : found;
@@ -39,7 +39,10 @@ export function withExperiment(finding: Finding, history: RunHistory, diagnose: 
   return { ...proved, attempts: finding.attempts, experiment: { recipe, trial, shown } };
 }
 
-/** Something that its scenario did not plan had a part in it. So a repair that rests on a recipe would be a guess. */
+/**
+ * Marks a violation that no trial reproduced. It needed something unplanned, so a repair that depends on a recipe is
+ * dropped.
+ */
 function unrepeated(finding: Finding): Finding {
   return { ...finding, isUnrepeated: true, ...(finding.repair?.recipe && { repair: null, facts: [] }) };
 }
@@ -49,22 +52,26 @@ export function hasSameSymptom(one: Finding, other: Finding): boolean {
   return one.handler === other.handler && isSameFailure(one, other);
 }
 
-/** Did `other` have all that the recipe of `one` needs, and fail as that recipe does? Then it needs no other cause. */
+/**
+ * Whether `other` had all the conditions of the recipe of `one`, and failed in the same way. It then has the same
+ * cause.
+ */
 export function covers(one: Finding, other: Finding): boolean {
   const recipe = one.experiment?.recipe;
   if (recipe === undefined || one.handler !== other.handler) return false;
   if (JSON.stringify(recipe.steps) === JSON.stringify(other.experiment?.recipe.steps)) return true;
-  // The members of a group have different handlers, so their like failures may be different defects.
+  // The members of a group have different handlers, so similar failures may be different defects.
   if (trialIn(recipe.steps) !== undefined) return false;
   // A service that executes a retry again executes another payload too.
   const isAlike = ({ invariant, violation }: BrokenInvariant): boolean =>
     invariant === other.invariant && violation.kind === "extra-effect" && other.violation.harm === "twice";
   if (!recipe.violations.some((broken) => isSameFailure(broken, other) || isAlike(broken))) return false;
   const needed = one.ingredients.filter((each) => each !== "second-replica" || isFineWithout(recipe, each));
-  // The ingredients of `other` name only the overlap of its own requests. Other keys overlap with it as with `one`.
+  // `other` lists only overlaps among its own requests. In the same scenario, it overlaps with other keys as `one`
+  // does.
   const sharesOverlap = one.scenario === other.scenario && needed.includes("other-key");
   if (!needed.every((each) => other.ingredients.includes(each) || (each === "overlap" && sharesOverlap))) return false;
-  // Faults differ from each other, and so do the ways in which two requests differ.
+  // There are many kinds of faults and of differing requests, so these also need the same scenario and trigger.
   const isParticular = one.ingredients.includes("fault") || one.ingredients.includes("other-request");
   return !isParticular || (one.scenario === other.scenario && one.trigger === other.trigger && !other.experiment);
 }

@@ -1,4 +1,4 @@
-/** What the recorded statements must show before a repair may say how they should change. */
+/** Preconditions that the recorded statements must meet before a repair may suggest changing them. */
 import { parseJson } from "../../core/json.ts";
 import { isSuccess } from "../../judge/evidence/responses/responses.ts";
 import { isFunction, isLasting, rowsOf, takesLock } from "../trace/timeline.ts";
@@ -8,7 +8,7 @@ import { effectTest, type Statement, statementsBy } from "./key-steps.ts";
 import { wrongSitesOf } from "./repairs/stores.ts";
 import { statementsOf, tableOf, writesOf } from "./statements.ts";
 
-/** The key, the effect, and the wrong writes do not lie in two SQL databases. */
+/** Whether the key, the effect, and the wrong writes are in at most one SQL database. */
 export function staysInOneDatabase(incident: Incident): boolean {
   const writes = writesOf(incident);
   const tables = writes.map((one) => tableOf(one)?.split(".").at(-1));
@@ -23,12 +23,15 @@ export function staysInOneDatabase(incident: Incident): boolean {
   return new Set(databases).size <= 1;
 }
 
-/** Counts alone do not show that one transaction can hold the writes. */
+/** Whether one transaction can hold the writes. That needs recorded statements, because counts alone do not show it. */
 export function fitsOneTransaction(incident: Incident): boolean {
   return statementsOf(incident).length > 0 && staysInOneDatabase(incident);
 }
 
-/** The retry was treated as a new request: it got a like response, found no earlier work, and committed a write again. */
+/**
+ * Whether the retry was treated as a new request: it got a similar response, found no earlier work, and committed a
+ * write again.
+ */
 export function missesRetry(incident: Incident): boolean {
   const { history, first, successes } = incident;
   const retry = successes.findLast((one) => isBefore(first, one));
@@ -51,7 +54,7 @@ export function missesRetry(incident: Incident): boolean {
   return (effects.length > 0 ? effects : before).some(isRepeated);
 }
 
-/** A request or a job reads without a lock what one of them changes. A function may do both. */
+/** Whether a request or a job reads, without a lock, a table that is also written. A database function may do both. */
 export function readsWithoutLock(incident: Incident): boolean {
   const steps = incident.history.trace?.steps.filter((step) => step.type === "statement") ?? [];
   if (!isWhole(incident) || steps.length === 0) return true;
@@ -65,7 +68,7 @@ export function readsWithoutLock(incident: Incident): boolean {
   );
 }
 
-/** Without a whole trace, the controls of the experiment decide alone. */
+/** Whether the trace is complete. If not, only the control experiments decide. */
 function isWhole({ history: { trace } }: Incident): boolean {
   return trace?.hasStatements === true && !trace.isCut && trace.unseen === undefined;
 }

@@ -15,7 +15,7 @@ const ATTEMPTS_MAX = 3;
 
 export function provingAttempts(incident: Incident): readonly Recorded[] {
   const { violation, witnesses, first, last, successes, invariant } = incident;
-  // The order of its messages is the proof.
+  // Shows more attempts for related messages, because their order is the evidence.
   if (incident.history.run.isRelated) return witnesses.slice(0, 2 * ATTEMPTS_MAX);
   if (violation.harm === "twice" || /downstream|reexecution/.test(invariant)) return possibleExecutions(incident);
   // The first attempt with the key explains the state that the later attempts found.

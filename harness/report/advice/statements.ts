@@ -12,9 +12,9 @@ import { talliesOf } from "./tallies.ts";
 export type KeyStatement = "first-use" | "first-write" | "last-write";
 
 const WRITE = /^(?:insert(?: ignore)? into|replace into|update|delete from)\s+([\w.$]+)/;
-/** The proxy takes a call of a function for a write. These take a lock, or tell an id. */
+/** Functions that only take a lock or return an id. The proxy classifies function calls as writes. */
 const STORES_NOTHING = /^select (pg_(?!logical_emit)|get_lock|release_lock)/;
-/** Such as the release of a lock. */
+/** Statements that delete data, such as the release of a lock. */
 const REMOVES = /^(delete|del|unlink) /;
 const QUOTED_CHARACTERS = 160;
 
@@ -36,7 +36,7 @@ export function writesOf({ history, last }: Incident): readonly PlainWrite[] {
     .map((one) => (isMain(one) ? { ...one, isEffect: true } : one));
 }
 
-/** It writes only to the change stream. */
+/** Whether the statement writes only to the change stream. */
 export function isMessage({ text }: PlainWrite): boolean {
   return text.startsWith("select pg_logical_emit_message");
 }
@@ -54,7 +54,7 @@ export function quoted(text: string): string {
   return `\`${shortStatement(text, QUOTED_CHARACTERS)}\``;
 }
 
-/** Those of a fault-free request, and those that an interleaving or a trial has recorded. */
+/** The statements of a fault-free request, plus those recorded in an interleaving or a trial. */
 export function statementsOf({ history, violation, last }: Incident): readonly string[] {
   const { writes = [] } = endpointOf(history, last);
   const traced = history.trace?.steps.flatMap((step) => (step.type === "statement" && !step.isBackground ? step : []));
@@ -76,10 +76,10 @@ function keyStatementOf(incident: Incident, which: KeyStatement): string | undef
     return steps.find(({ hasKey, text }) => hasKey && !STORES_NOTHING.test(text))?.text;
   }
   const writes = writesOf(incident).filter(({ hasKey, text }) => hasKey && !REMOVES.test(text));
-  // A log or the effect may have the key too. The record of the key comes first.
+  // Takes the first table with the key as the key's record. A log or the effect may contain the key too.
   const own = writes.filter((one) => tableOf(one) === tableOf(writes[0] ?? one));
   const start = own.at(which === "first-write" ? 0 : -1)?.text;
-  // A fault-free write is stored without its end.
+  // Looks up the full text, because only the start of a fault-free write is stored.
   return start && (statementsOf(incident).find((text) => text.startsWith(start)) ?? start);
 }
 
@@ -101,7 +101,7 @@ export function repeatedWriteOf({ history, last }: Incident): string | undefined
   return texts.find((text, index) => texts.indexOf(text) < index);
 }
 
-/** The writes of a fault-free request were seen, and none has the client's key. */
+/** Whether the writes of a fault-free request are known, and none contains the client's key. */
 export function writesNoKey(incident: Incident): boolean {
   const writes = writesOf(incident);
   return writes.length > 0 && !writes.some(({ hasKey }) => hasKey);

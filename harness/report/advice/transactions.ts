@@ -5,7 +5,7 @@ import type { Incident } from "./incident.ts";
 import { headOf, isMessage, tableOf, writesOf } from "./statements.ts";
 import { talliesOf } from "./tallies.ts";
 
-/** The proxy takes it for a write, but it calls no function that could store a key. */
+/** Matches a locking read. The proxy classifies it as a write, but it calls no function that could store a key. */
 const ROW_LOCK = /^select [^(]* from [\w.$]+ /;
 
 export type KeyCommit =
@@ -54,7 +54,10 @@ export function writtenTooEarly(incident: Incident): PlainWrite | undefined {
   );
 }
 
-/** A fault-free request commits a claim before its effect, and completes it after the effect has committed. */
+/**
+ * Whether a fault-free request commits its claim before the effect, and completes it in a later transaction than the
+ * effect.
+ */
 export function completesClaimLate(incident: Incident): boolean {
   const writes = writesOf(incident);
   const effect = writes.find(({ isEffect }) => isEffect);

@@ -1,4 +1,4 @@
-/** Most repairs are written for SQL. A service that sends none has no unique index and no row lock. */
+/** Adapts repair texts for services without SQL, which have no unique index and no row lock. */
 
 const OF_SQL = /\bunique (index|constraint)|\bthat constraint|`for update|\bA null (conflicts|matches)/;
 const SQL = /^\(?(select|with|insert|update|delete|merge|replace|call)\b/;
@@ -10,7 +10,7 @@ interface Words {
   readonly text: string;
 }
 
-/** `statements`: all that the service has sent. Without SQL, one sentence replaces those that need it. */
+/** `statements` are all that the service sent. If none is SQL, one general sentence replaces the SQL-specific ones. */
 export function fittedToStatements({ title, text }: Words, statements: readonly string[]): Words {
   if (statements.some((one) => SQL.test(one))) return { title, text };
   const sentences = text

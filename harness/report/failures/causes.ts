@@ -19,13 +19,16 @@ type ReportedLimit = NonNullable<Report["limits"]>[number];
 type ReportedCause = NonNullable<Report["causes"]>[number];
 type Found = Judgement["invariants"][number]["violations"][number];
 
-/** The limit of keys to diagnose for each invariant, scenario, and operation. A grid of faults has fewer cells. */
+/**
+ * The maximum number of keys to diagnose per invariant, scenario, and operation. It exceeds the size of any fault
+ * matrix.
+ */
 const KEYS_DIAGNOSED_MAX = 50;
 
 export function failuresOf(judgement: Judgement, journeys: JourneyReport, isKnown?: IsKnown): Failures {
   if (!judgement.history.run?.groupKinds?.includes("journey")) return operationFailuresOf(judgement);
   const invariants = judgement.invariants.filter(({ invariant }) => invariant.id !== "ends-as-clean-sequence");
-  // All are listed, because `--known` tells them apart.
+  // Lists all violations, because `--known` compares them individually.
   const promises = operationFailuresOf({ ...judgement, invariants }, Infinity);
   const harms = journeys.failures(judgement, isKnown);
   return {
@@ -34,7 +37,7 @@ export function failuresOf(judgement: Judgement, journeys: JourneyReport, isKnow
   };
 }
 
-/** A known violation must not stand for a new one. */
+/** Splits a cause into known and new violations, so that a known one cannot hide a new one. */
 function byKnown(cause: ReportedCause, all: readonly ReportedViolation[], isKnown?: IsKnown): ReportedCause[] {
   const members = [cause.violation, ...cause.consequences].flatMap((id) => all.filter((one) => one.id === id));
   return [...grouped(members, (one) => isKnown?.(one)).values()].map(([lead, ...others]) => ({
@@ -77,7 +80,7 @@ function operationFailuresOf(judgement: Judgement, listedMax = VIOLATIONS_LISTED
   };
 }
 
-/** Violations of the first cause that fails the run and has had no experiment, the most promising one first. */
+/** The violations of the first failing cause that has not been minimised, most promising first. */
 export function nextToMinimise(judgement: Judgement): readonly Finding[] {
   const histories = new Map(judgement.history.scenarios.map((one) => [one.scenario.id, one]));
   return candidatesOf(causesOf(findingsOf(judgement, histories)));

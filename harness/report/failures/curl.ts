@@ -20,7 +20,7 @@ export function curlOf({ request, caller, replica }: ShownAttempt, run: RunFacts
     own.has(name) ? `-H "${name}: $${variableOf(caller, name)}"` : `-H ${quoted(`${name}: ${value}`)}`,
   );
   const body = request.body === "" ? [] : [`--data-raw ${quoted(request.body)}`];
-  // curl takes brackets and braces for a list of URLs.
+  // `-g` stops curl from expanding brackets and braces into a list of URLs.
   const output = /[[{]/.test(base + request.path) ? "-ig" : "-i";
   const source = run.recipe?.source;
   const options = [output, ...(source?.kind === "direct" ? connectionWords(source.connection) : [])].join(" ");

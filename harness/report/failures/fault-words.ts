@@ -1,11 +1,14 @@
-/** An injected fault in words that need no manual. */
+/** Describes an injected fault in plain words. */
 import { faultName } from "../../model/run/fault-name.ts";
 import type { FaultWindow, History } from "../../model/run/history.ts";
 import type { TracedStep } from "../../model/run/trace.ts";
 
 type Fault = Pick<FaultWindow, "fault" | "replica" | "link" | "phase" | "struck">;
 
-/** Such as "a kill of the process at replica 0 (after `insert into orders`)". `steps`: those since it fired. */
+/**
+ * Returns a text such as "a kill of the process at replica 0 (after `insert into orders`)". `steps` are the traced
+ * steps since the fault fired.
+ */
 export function faultWords(
   { fault, replica, link, phase, struck }: Fault,
   steps: readonly TracedStep[] = [],
@@ -22,7 +25,7 @@ export function faultWords(
   ].join(" ");
 }
 
-/** What follows a response may be the rest of its request. Then no worker was hit. */
+/** Names the process that works after the response. It is not a worker if the request itself continues. */
 export function workerIn({ run }: History): string {
   const endpoints = Object.values(run.endpoints);
   const hasNoWorker = endpoints.some((one) => one.isCommitLate) && !endpoints.some((one) => one.hasQueue);

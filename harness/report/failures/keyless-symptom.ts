@@ -6,7 +6,7 @@ import type { Violation } from "../../model/run/invariant.ts";
 import { ACCEPTED, KEYLESS_KINDS, type KeylessKind, winnersOf } from "../../model/run/related.ts";
 import type { ReportedAction, Symptom } from "./keyless.ts";
 
-/** Undefined: the scenario, or the trial of a recipe, ran no action without a key. */
+/** Returns undefined if the history has no action without a key. */
 export function actionKindIn({ related = [] }: History): KeylessKind | undefined {
   return KEYLESS_KINDS.find((kind) => related.some((group) => group.kind === kind));
 }
@@ -36,7 +36,10 @@ export function symptomOf(history: History, entry: RelatedEntry): Symptom {
   return isDoneTooEarly(history, use.attempts) ? "done-too-early" : "unfinished";
 }
 
-/** A balance moved too far, a charge was repeated, or there are too many rows with a number. */
+/**
+ * Whether an amount was duplicated: a balance moved too far, a charge was repeated, or there are extra rows with a
+ * number.
+ */
 export function movedAmountTwice({ group: { measures }, tallies }: RelatedEntry): boolean {
   const hasNumbers = (place: string): boolean =>
     Object.values(measures).some((one) => one.place === place && one.traits.includes("by-row"));
@@ -48,13 +51,13 @@ export function movedAmountTwice({ group: { measures }, tallies }: RelatedEntry)
     );
 }
 
-/** It got a 2xx or a redirect that is no refusal. */
+/** Whether the request got a 2xx or a redirect that is not a refusal. */
 export function hasSucceeded(history: History, request: Recorded): boolean {
   const { outcome } = request;
   return outcome.kind === "responded" && outcome.status < 400 && !wasRefused(history, request);
 }
 
-/** It got a 4xx, or a response that its operation lists under `refused`. */
+/** Whether the request got a 4xx, or a response that its operation lists under `refused`. */
 export function wasRefused(history: History, request: Recorded): boolean {
   const { outcome } = request;
   if (outcome.kind !== "responded" || outcome.status >= 500) return false;
@@ -66,7 +69,10 @@ function hasOnlyRefusalsBeside(history: History, attempts: readonly Recorded[]):
   return others.length < attempts.length && others.length <= 1 && others.every((one) => hasSucceeded(history, one));
 }
 
-/** A client retries until a response says that the work is done. So without a retry, the duplicate got such a response. */
+/**
+ * Whether a duplicate was told "done" before the first request failed. Clients retry until they get "done", so the lack
+ * of a retry proves that response.
+ */
 function isDoneTooEarly(history: History, [first, duplicate, ...retries]: readonly Recorded[]): boolean {
   if (first === undefined || duplicate === undefined || retries.length > 0) return false;
   return !hasSucceeded(history, first) && duplicate.completedAt < first.completedAt;

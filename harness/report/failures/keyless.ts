@@ -1,12 +1,15 @@
-/** What a report knows of actions without a key: `once`, `scheduled`, and `race`. Their words never name a client's key. */
+/**
+ * The report fields for actions without a key: `once`, `scheduled`, and `race`. Their messages never mention a client's
+ * key.
+ */
 import { z } from "zod";
 import { KEYLESS_KINDS, keylessKindOf } from "../../model/run/related.ts";
 
-/** What a failed trial shows. It was observed, and is no cause. */
+/** The observable symptoms of a failed trial. They say nothing about the cause. */
 const SYMPTOMS = [
-  /** It has more than one clean run leaves. */
+  /** The trial has more effects than one fault-free run. */
   "repeated",
-  /** Without a fault, at most one request was accepted, and the others were refused. Still it has too much. */
+  /** There are extra effects without a fault, although at most one request was accepted and the others were refused. */
   "refusal-took-effect",
   /** A duplicate was told that the work is done while the first request was in flight, and that one then failed. */
   "done-too-early",
@@ -22,7 +25,7 @@ export type Symptom = (typeof SYMPTOMS)[number];
 
 export const reportedAction = z.strictObject({
   kind: z.enum(KEYLESS_KINDS),
-  /** Left out for a violation of the owner's rules. */
+  /** Absent for a violation of a user-defined rule. */
   symptom: z.enum(SYMPTOMS).optional(),
 });
 

@@ -1,12 +1,15 @@
 /** Finds why a service could confuse two different keys. */
 
-/** `case`: they differ only in upper and lower case. `suffix`: one is the other with more at its end. */
+/**
+ * `case`: the keys differ only in case. `suffix`: one key extends the other. `end`: long keys differ only in their last
+ * character.
+ */
 export type Likeness = "case" | "suffix" | "end";
 
 /** Keys that share a prefix of this length collide in a column or an index that is too short. */
 const LONG = 32;
 
-/** Null: they are equal, or not alike. */
+/** Returns null if the keys are equal, or not similar. */
 export function keysAlike(one: string | null, other: string | null): Likeness | null {
   if (one === null || other === null || one === other || one === "" || other === "") return null;
   if (one.toLowerCase() === other.toLowerCase()) return "case";

@@ -1,4 +1,4 @@
-/** Makes the recipe of a cause for the report. */
+/** Builds the report's recipe for a cause: the minimal steps that reproduce it. */
 import type { History } from "../../model/run/history.ts";
 import { allSteps, INGREDIENTS, ingredientsOf, type Recipe, requestsIn, trialIn } from "../../model/run/recipe.ts";
 import { neededIngredients, provingControls } from "../advice/experiment.ts";
@@ -19,7 +19,7 @@ export function recipeFor(recipe: Recipe, trial: History, failure: ReportedViola
     namesReplicas: isOfReplica || fine.some(({ without }) => without === "second-replica"),
   };
   const wordsOf = (some: Recipe["steps"]) => recipeWords(some, wording);
-  // That a failure needs its retry is worth a line only if it needs nothing else.
+  // Shows the control experiment without the retry only if the failure needs nothing else.
   const others = ingredientsOf(steps).filter((one) => one !== "second-replica" || trialIn(steps) === undefined);
   const telling = fine.filter(({ without }) => without !== "retry" || others.length === 1);
   const controls = telling.map((one) => {

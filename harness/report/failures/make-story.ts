@@ -1,4 +1,4 @@
-/** Builds the story of each cause: its requests and their effects. */
+/** Builds the story of each cause: the requests that show it, and their effects. */
 
 import { mainCallsOf } from "../../judge/evidence/calls/calls-of.ts";
 import type { Judgement } from "../../judge/judge.ts";
@@ -16,7 +16,7 @@ import type { Story, StoryRequest } from "./story.ts";
 import { callStoryOf } from "./story-calls.ts";
 import { callsOf, chargesOf, effectsOf } from "./story-effects.ts";
 
-/** Further causes are listed without a story. */
+/** The maximum number of causes that get a story. Further ones are only listed. */
 const STORIES_MAX = 12;
 
 /** One story for each cause, in the order of the report. */
@@ -72,7 +72,7 @@ function otherTableOf({ run, footprints }: History, { attempt }: Recorded, thing
     ?.find(({ isMain, source }) => isMain && source === "table");
   const table = /\b(?:into|update|from) ([\w$.]+)/.exec(queried)?.[1] ?? watched?.site;
   if (table === undefined) return {};
-  // Neither `order_items` nor `orders.total` holds one row for each order.
+  // Requires the name to end with the resource, because `order_items` and `orders.total` do not hold one row per order.
   const name = table.replaceAll("_", "").toLowerCase();
   const stem = thing.replaceAll(" ", "").replace(/y$/, "");
   return ["", "s", "es", "y", "ies"].some((end) => name.endsWith(stem + end)) ? {} : { otherTable: table };

@@ -4,7 +4,7 @@ import type { ToldCause } from "../reporters/failures/told-causes.ts";
 
 type Line = readonly [label: string, text: string];
 
-/** Further controls are only in report.json. */
+/** The maximum number of control experiments to show. report.json has them all. */
 const CONTROLS_MAX = 3;
 const NOT_FIRST = "The requests of the run came before, and may have left something that it needs.";
 const TOO_RARE = "The failure is too rare to show that it needs each of these steps.";

@@ -1,4 +1,4 @@
-/** The steps of a recipe, in words. Its operations are called A, B, and so on. */
+/** Describes the steps of a minimised failure (a recipe). Its operations are called A, B, and so on. */
 
 import { grouped } from "../../core/grouped.ts";
 import { olderPhrases } from "../../model/run/older-files.ts";
@@ -15,18 +15,18 @@ const KEY_CHARACTERS = 40;
 const MAY_RETRY = "retry if needed";
 const LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZ";
 
-/** By the name of each planned operation. */
+/** Maps the name of each planned operation to its letter. */
 export function lettersOf(steps: readonly Step[]): ReadonlyMap<string, string> {
   const names = [...new Set(requestsIn(steps).map(({ operation }) => operation))];
   return new Map(names.map((name, index) => [name, LETTERS[index] ?? `R${index + 1}`]));
 }
 
 export interface Wording {
-  /** Those of the recipe, also for its controls. */
+  /** The letters of the recipe's operations. Its control experiments use the same letters. */
   readonly letters: ReadonlyMap<string, string>;
   readonly namesReplicas: boolean;
   readonly hasOverlap: boolean;
-  /** The name of what works after a response. */
+  /** What to call the process that works after a response. */
   readonly worker?: string;
   /** What the only fault of the recipe hit. */
   readonly struck?: string | undefined;
@@ -40,7 +40,7 @@ export function recipeWords(steps: readonly Step[], wording: Wording): string[] 
       steps.some((step) => step.do === "related" && step.kind === "scheduled"),
     );
   const writer = new Words(wording);
-  // The next step may name the retries anyway.
+  // Drops "retry if needed" if the next step describes the retries anyway.
   const all = writer
     .of(steps)
     .filter((words, at, each) => words !== MAY_RETRY || !writer.retries.has(each[at + 1] ?? ""));
@@ -54,7 +54,7 @@ export function recipeWords(steps: readonly Step[], wording: Wording): string[] 
     : folded;
 }
 
-/** The members of a group have names, so they need no letters. */
+/** Describes a group's trial. Its requests have names, so they need no letters. */
 function trialWords(
   { words, phrases = olderPhrases(words), steps, withheld }: TrialPlan,
   isScheduled: boolean,

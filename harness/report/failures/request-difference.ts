@@ -20,7 +20,7 @@ export function changedFields(
   });
 }
 
-/** A field as it was written, since parsing would round long numbers. */
+/** Matches a JSON field in the source text, because parsing would round long numbers. */
 const FIELD = /"((?:[^"\\]|\\.)*)"\s*:\s*("(?:[^"\\]|\\.)*"|[^\s,{}[\]"]+|\{[^{}]*\}|\[[^[\]]*\])/g;
 
 function fieldsOf(body: string): ReadonlyMap<string, string> | null {

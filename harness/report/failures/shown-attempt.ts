@@ -1,4 +1,4 @@
-/** The requests of a race carry a fresh key, in case the service demands one. It decides nothing, so a report leaves it out. */
+/** Hides the key of a race's requests in reports. They carry a fresh key only in case the service requires one. */
 import type { History } from "../../model/run/history.ts";
 import type { Attempt } from "../../model/target/operation.ts";
 import { actionKindIn } from "./keyless-symptom.ts";

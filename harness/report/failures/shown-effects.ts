@@ -2,7 +2,7 @@
 import type { Effect } from "../../model/run/event.ts";
 import type { History } from "../../model/run/history.ts";
 
-/** Null: unknown. */
+/** Returns null if the effects are unknown. */
 export function shownEffects({ effects, footprints }: History, references: Iterable<string>): readonly Effect[] | null {
   const markers = [...new Set(references)];
   if (effects.known) return markers.flatMap((marker) => effects.value.get(marker) ?? []);

@@ -5,7 +5,7 @@ import type { ReportedViolation } from "../report.ts";
 import type { Story } from "./story.ts";
 import { EFFECTS_MAX, namedBy } from "./story-effects.ts";
 
-/** Null: the violation is about something else. */
+/** Returns null if the violation is not about a dependency call. */
 export function callStoryOf(
   history: History,
   { call, attempts }: ReportedViolation,

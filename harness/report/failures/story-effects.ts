@@ -5,7 +5,7 @@ import type { Recorded } from "../../model/run/history.ts";
 import { type OutboundCall, resultWordOf } from "../../model/run/outbound.ts";
 import type { StoryCall, StoryEffect } from "./story.ts";
 
-/** Further effects are only counted by the page. */
+/** The maximum number of effects to list. The page only counts further ones. */
 export const EFFECTS_MAX = 60;
 
 export function effectsOf(

@@ -4,7 +4,7 @@ import type { Headers, Micros, Outcome } from "../../model/target/operation.ts";
 export type { InvariantId } from "../../model/run/invariant.ts";
 
 export interface Story {
-  /** The id of the violation that it proves. */
+  /** The id of the violation that this story shows. */
   readonly violation: string;
   /** What one request creates, in the words of its path: `order` for `POST /orders`. */
   readonly thing: string;
@@ -12,15 +12,15 @@ export interface Story {
   readonly otherTable?: string;
   /** The target receives webhooks or messages. */
   readonly isMessage: boolean;
-  /** The fewest requests that prove it, in order of invocation. */
+  /** The fewest requests that prove the violation, in order of invocation. */
   readonly requests: readonly StoryRequest[];
   /** The second request came with another credential of the same caller. */
   readonly hasOtherCredential: boolean;
-  /** Further requests with the same key. */
+  /** The number of further requests with the same key. */
   readonly more: number;
   /** The effects of this operation in the database. Null: they are not known. */
   readonly effects: readonly StoryEffect[] | null;
-  /** How many there are. The list may be cut. */
+  /** The total number of effects. The list `effects` may be truncated. */
   readonly effectCount: number;
   /** The charges at the mock processor. Null: the operation has none there. */
   readonly charges: readonly StoryEffect[] | null;
@@ -51,9 +51,9 @@ export interface StoryCall {
 
 export interface StoryRequest {
   readonly id: string;
-  /** Its name in the trace, such as `A2`. */
+  /** The request's name in the trace, such as `A2`. */
   readonly label: string;
-  /** Null: it was sent without a key. */
+  /** Null if the request had no key. */
   readonly key: string | null;
   readonly caller: string;
   readonly replica: number;
@@ -63,13 +63,13 @@ export interface StoryRequest {
   readonly body: string;
   /** Equal for requests that ask for the same thing. */
   readonly fingerprint: string;
-  /** The target must refuse its payload. */
+  /** The target must refuse this request's payload. */
   readonly isInvalid: boolean;
   readonly invokedAt: Micros;
-  /** Null: it got no response, and the client did not give up either. */
+  /** Null if the request got no response, and the client did not give up either. */
   readonly completedAt: Micros | null;
   readonly answer: StoryResponse;
-  /** The lines of the history that record it. Left out if they were not looked up. */
+  /** The line numbers of this request in the history. Absent if they were not looked up. */
   readonly lines?: readonly number[];
 }
 
@@ -78,10 +78,10 @@ export interface StoryResponse {
   readonly status: number | null;
   /** Such as `no response: aborted`. */
   readonly words: string;
-  /** Only without a response. */
+  /** Set only if there was no response. */
   readonly failure?: Exclude<Outcome, { kind: "responded" }>;
   readonly headers: Headers;
-  /** It may be cut. */
+  /** The body, which may be truncated. */
   readonly body: string;
   /** The length of the whole body. */
   readonly bytes: number;
@@ -90,7 +90,7 @@ export interface StoryResponse {
 export interface StoryEffect {
   /** Such as `order 418`. */
   readonly name: string;
-  /** The request whose response names it. Null: none of the story's requests. */
+  /** The id of the request whose response refers to this effect. Null if no request of the story does. */
   readonly request: string | null;
   readonly columns: Readonly<Record<string, string>>;
 }

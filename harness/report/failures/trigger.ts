@@ -15,7 +15,10 @@ export const TRIGGERS = [
 
 export type Trigger = (typeof TRIGGERS)[number];
 
-/** `action`: the kind of an action without a key. Only the controls of a recipe can show that a defect needs no fault. */
+/**
+ * Describes a trigger. `action` is set for an action without a key. The text never claims that no fault is needed,
+ * which only a control experiment can show.
+ */
 export function triggerText(trigger: Trigger, action: KeylessKind | undefined): string {
   const noun = action === "scheduled" ? "run" : "request";
   if (action !== undefined && trigger === "plain") return `one ${noun} at a time`;

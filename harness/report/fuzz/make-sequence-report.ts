@@ -17,7 +17,7 @@ export function searchIn({ history }: Judgement): Pick<Report, "fuzz"> {
   return searched.length === 0 ? {} : { fuzz };
 }
 
-/** Returns a violation of another command as it is. */
+/** Adds the generated sequence to a violation from `fuzz`. Returns other violations unchanged. */
 export function withSequence(violation: ReportedViolation, { scenarios: batches }: Judgement): ReportedViolation {
   const history = batches.find((one) => one.history.scenario.id === violation.scenario)?.history;
   const [sequence] = history?.scenario.batch === undefined ? [] : sequencesBehind(history, violation);

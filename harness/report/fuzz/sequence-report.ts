@@ -4,16 +4,16 @@ import { counted } from "../../core/counted.ts";
 import { sequenceSchema } from "../../model/run/sequence.ts";
 
 export const reportedSequence = z.strictObject({
-  /** In words. The last one is the retries that end every sequence. */
+  /** A description of each step. The last one describes the retries that end every sequence. */
   steps: z.array(z.string()),
   /** What `replay` runs: this sequence, and any that ran beside it. */
   batch: z.array(sequenceSchema).min(1),
-  /** How often it was repeated alone, and how often it failed again. Left out by a replay. */
+  /** How often the sequence was repeated alone, and how often it failed again. Absent in a replay. */
   again: z.strictObject({ times: z.int(), failed: z.int() }).optional(),
 });
 
 export const reportedSearch = z.strictObject({
-  /** Without those of shrinking. */
+  /** The number of generated sequences, excluding those that ran during shrinking. */
   sequences: z.int(),
   steps: z.int(),
   /** Faults that fired at a phase, and restarts. */

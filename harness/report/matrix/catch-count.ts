@@ -22,7 +22,7 @@ export interface TargetCount {
   readonly declared: readonly string[];
   readonly missed: readonly InvariantCount[];
   readonly undeclared: readonly InvariantCount[];
-  /** In words, each with its seed. Left out if every run advised the declared repair. */
+  /** Describes each wrong repair with its seed. Absent if every run advised the declared repair. */
   readonly wrongRepairs?: readonly string[];
 }
 
@@ -34,7 +34,7 @@ export interface ReferenceCount {
   readonly undecided: readonly { readonly seed: number; readonly reasons: readonly string[] }[];
 }
 
-/** An invariant, and the seeds with which this happened to it. */
+/** An invariant, and the seeds with which it was missed or violated. */
 export interface InvariantCount {
   readonly invariant: string;
   readonly seeds: readonly number[];

@@ -7,7 +7,7 @@ export interface ZooResult {
   readonly id: string;
   /** The invariants that the target must violate. */
   readonly declared: readonly string[];
-  /** The only others that it may violate. */
+  /** The other invariants that the target is allowed to violate. */
   readonly possible: readonly string[];
   readonly violated: readonly string[];
   /** The id of the repair that the target declares. */
@@ -75,7 +75,7 @@ export function differenceOf({ declared, possible, violated }: Pick<ZooResult, "
   return { caught: violated.length > 0 && missed.length === 0 && undeclared.length === 0, missed, undeclared };
 }
 
-/** In words. Null: the declared repair was advised. */
+/** Describes the wrong advice. Returns null if the declared repair was advised. */
 export function wrongRepairOf({ repair, advised = [] }: ZooResult): string | null {
   return repair === undefined || advised.includes(repair)
     ? null

@@ -33,7 +33,7 @@ export function columnOf(target: JudgedTarget): Column {
   return { name, versions, verdict, reasons, run: { startedAt, seed, attempts, scenariosPlayed }, cells };
 }
 
-/** The matrix compares targets, so a partial check counts as none. */
+/** A partial check is shown as unchecked, because the matrix compares targets. */
 function cellOf(result: Pick<SummaryResult, "state" | "reason">, found: readonly Found[], target: JudgedTarget): Cell {
   const { state, reason = "" } = result;
   if (state === "held") return { state };
@@ -43,7 +43,7 @@ function cellOf(result: Pick<SummaryResult, "state" | "reason">, found: readonly
   return { state: state === "unchecked" ? state : "inconclusive", reason };
 }
 
-/** The example is one that report.html draws, or else one that it lists. */
+/** Prefers an example that report.html shows in detail, and then one that it lists. */
 function evidenceOf(found: readonly [Found, ...Found[]], { name, report }: JudgedTarget): Evidence {
   const messages = new Set(found.map(({ invariant, violation }) => `${invariant} ${violation.message}`));
   const listed = report.invariants

@@ -5,7 +5,7 @@ import { HARM_IDS, HARMS } from "../../model/target/harm.ts";
 
 export interface Matrix {
   readonly format: 1;
-  /** Of Idemproof. */
+  /** The version of Idemproof. */
   readonly version: string;
   readonly rows: readonly Row[];
   readonly columns: readonly Column[];
@@ -13,7 +13,7 @@ export interface Matrix {
 
 export interface Row {
   readonly kind: "harm" | "promise";
-  /** Of the harm, or of the invariant. */
+  /** The id of the harm or the invariant. */
   readonly id: string;
   readonly statement: string;
 }
@@ -26,7 +26,7 @@ export interface Column {
   /** Why the target was not run, or why its run proves less than it could. */
   readonly reasons: readonly string[];
   readonly run: ColumnRun | null;
-  /** By the id of the row. Empty without a run. */
+  /** The cells by row id. Empty if the target did not run. */
   readonly cells: Readonly<Record<string, Cell>>;
 }
 
@@ -50,7 +50,7 @@ export interface Evidence {
   readonly actual: string;
   /** The number of violations, by scenario. */
   readonly seenIn: Readonly<Record<string, number>>;
-  /** The place in the run's report.html, from the folder of the matrix. */
+  /** A link into the run's report.html, relative to the folder of the matrix. */
   readonly page: string;
   /** The command that runs the example's scenario again. */
   readonly repeat: string;

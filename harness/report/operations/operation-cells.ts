@@ -1,4 +1,7 @@
-/** The cells of one operation. Only a trial that was reached, judged, and right earns a tick. */
+/**
+ * Builds the scorecard cells of one operation. A cell passes only if a trial reached its situation and was judged
+ * correct.
+ */
 
 import type { RunFacts } from "../../model/run/event.ts";
 import { type CellTrial, type ScoreCell, SITUATION_IDS, type SituationId } from "../../model/run/scorecard.ts";
@@ -15,7 +18,7 @@ const RUN_IS_OPEN = "the whole run is inconclusive";
 export interface Standing {
   readonly report: Report;
   readonly run: RunFacts | null;
-  /** An open question is about one of its writes. */
+  /** There is an open question about one of the operation's writes. */
   readonly isAsked: boolean;
   /** Harm may be hidden in any trial of the run. */
   readonly isRunOpen: boolean;
@@ -24,7 +27,7 @@ export interface Standing {
 type Decision = Pick<ScoreCell, "state" | "reason">;
 
 export function cellsOf(trials: readonly OperationTrial[], standing: Standing): ScoreCell[] {
-  // A question without a doubtful trial is about the plain request, and so about each cell.
+  // A question that no specific trial raised is about the default request, so it affects every cell.
   const doubtful = trials.filter(({ scenario }) => scenario.doubts.some(({ tally }) => !tally.isProof));
   return SITUATION_IDS.map((situation) => {
     const own = trials.filter((one) => one.situation === situation);
@@ -76,7 +79,7 @@ function decided(
   };
 }
 
-/** An inconclusive scenario that sent nothing leaves its column open on every route. */
+/** Why the cell is undecided. An inconclusive scenario that sent nothing affects its column on every route. */
 function openReasonIn(
   column: SituationId,
   trials: readonly OperationTrial[],
@@ -91,7 +94,7 @@ function openReasonIn(
   return unsent && `${unsent.id}: ${unsent.reasons[0]}`;
 }
 
-/** Why its scenario could not make the check that it is for. */
+/** Why the trial's scenario could not make its main check. */
 function excuseOf({ scenario: { history, excuse } }: OperationTrial, { scenarios }: Report): string | undefined {
   const reported = scenarios.find(({ id }) => id === history.scenario.id);
   return reported && provesNothing(reported) ? (excuse ?? "its scenario ended early") : undefined;

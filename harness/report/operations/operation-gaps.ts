@@ -12,7 +12,7 @@ import { scenariosThatEarn } from "./scenario-columns.ts";
 type Scenario = Report["scenarios"][number];
 type Lack = Pick<CellGap, "kind" | "reason">;
 
-/** With these, a scenario has brought about its situation, and only lacks a source of effects. */
+/** The skip kinds of a scenario that produced its situation, and only lacks a source of effects. */
 const OF_SOURCES: readonly (SkipKind | undefined)[] = [
   "no-effects",
   "no-effects-query",
@@ -24,25 +24,25 @@ const OF_SOURCES: readonly (SkipKind | undefined)[] = [
 const OF_KEYS: readonly SituationId[] = ["payload", "user", "expiry"];
 const NEEDS_FILE = "what needs a target file, such as a database error or a second user → idemproof init";
 
-/** It was skipped, or it passed without the check that it is for. */
+/** Whether the scenario was skipped, or passed without its main check. */
 export function provesNothing({ verdict, skipKind }: Scenario): boolean {
   return verdict === "skip" || (skipKind !== undefined && !OF_SOURCES.includes(skipKind));
 }
 
-/** What a tick leaves out, if that can hide harm in any service. */
+/** What a passing cell did not test, if that gap could hide harm in any service. */
 export function leftOutOf(column: SituationId, report: Report): string | undefined {
   const [gap] = gapsAmong(scenariosIn(column, report).filter(provesNothing), report);
   return gap?.fix && gap.rank >= RANKS.likely ? `not tested: ${wordsFor(gap, report)}` : undefined;
 }
 
-/** What each tick of a run with `--url` leaves out if no list counts the effects. */
+/** The caveat for each passing cell of a `--url` run without `--effects`. */
 export function onlyResponses({ recipe, books }: Report): string | undefined {
   if (recipe?.source.kind !== "direct" || books.effects) return undefined;
   const path = recipe.source.request.replace(/^\S+ |\?.*/gs, "");
   return `only responses were judged, which can hide a duplicate → name the list: --effects ${shellWord(`GET ${path}`)}`;
 }
 
-/** For a cell in which no trial was reached. */
+/** Explains a cell in which no trial reached its situation. */
 export function lackIn(column: SituationId, report: Report, run: RunFacts | null): Lack {
   if (run?.isRelated && OF_KEYS.includes(column))
     return { kind: "impossible", reason: "a group tests objects, and has no such situation" };
@@ -87,12 +87,12 @@ function scenariosIn(column: SituationId, { scenarios }: Report): readonly Scena
   return scenariosThatEarn(column).flatMap((id) => scenarios.filter((one) => one.id.split("@")[0] === id));
 }
 
-/** The most important one first. */
+/** The coverage gaps of these scenarios, most important first. */
 function gapsAmong(scenarios: readonly Scenario[], { watched, orders }: Report): readonly Gap[] {
   return gapsOf({ scenarios, invariants: [], watched, orders }).ranked;
 }
 
-/** A run with `--url` has no target file to add a line to. */
+/** Describes a gap with its fix. A `--url` run gets a flag as the fix, because it has no target file. */
 function wordsFor(gap: Gap, { recipe }: Report): string {
   if (recipe?.source.kind !== "direct" || gap.fix === undefined || gap.rank === RANKS.leftOut) return gapText(gap);
   return gap.flag ? gapText({ ...gap, fix: gap.flag }) : NEEDS_FILE;

@@ -15,7 +15,7 @@ import type { ReportedRoute } from "../reported-route.ts";
 import { cellsOf, QUESTION_IS_OPEN } from "./operation-cells.ts";
 import { type OperationTrial, trialsOf } from "./operation-trials.ts";
 
-/** So many requests show which parts of a path are ids, and what a repeat does. */
+/** The number of requests to sample to find the ids in a path, and the effect of a repeat. */
 const SAMPLES_MAX = 50;
 
 type Repeat = Pick<ReportedRoute, "repeat" | "status">;
@@ -41,7 +41,7 @@ export function operationRows(judgement: Judgement, report: Report): readonly Re
     const cells = cellsOf(use.trials, { report, run: judgement.history.run, isAsked, isRunOpen });
     const row = { route: routeOf(use.requests), operations: [name], cells };
     const { repeat, failure } = use;
-    // An equal response would suggest that a repeat is safe.
+    // Omits `repeat` for a failure, because "same response" would suggest that a repeat is safe.
     if (failure) return { ...row, result: report.verdict === "fail" ? "fail" : "inconclusive", reason: failure };
     const open = cells.find(({ state }) => state === "undecided");
     if (isAsked || isRunOpen || open)
@@ -87,7 +87,7 @@ function usesIn(judgement: Judgement): ReadonlyMap<string, Use> {
       }
     }
     const own = found.get(history.scenario.id) ?? [];
-    // A shorter sequence of `fuzz` shows the failure of such a batch.
+    // Skips a failed `fuzz` batch whose failure is reported with a shorter sequence.
     const isSuperseded = result === "fail" && own.length === 0;
     for (const trial of isSuperseded ? [] : trialsOf(scenario, own)) {
       const use = uses.get(trial.endpoint);
@@ -103,12 +103,15 @@ function usesIn(judgement: Judgement): ReadonlyMap<string, Use> {
   return uses;
 }
 
-/** The service may never have made the promises of a contract that its user did not name. */
+/**
+ * Describes a failure without harm. Under the default contract it is only a difference, because the service may never
+ * have made those promises.
+ */
 function withoutHarm({ run, contract }: History): string {
   return hasDefaultContract(run.recipe) ? `no harm proved, but it differs from ${contract.id}` : "a promise is broken";
 }
 
-/** From an equal request that was sent after all earlier ones had their responses. */
+/** What a repeat does, judged by an identical request that was sent after all earlier ones had finished. */
 function repeatIn(history: History, attempts: readonly Recorded[]): Repeat | undefined {
   const first = attempts.find((one) => isSuccess(history, one));
   const again = attempts.at(-1);

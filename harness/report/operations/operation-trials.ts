@@ -12,10 +12,10 @@ import type { Found } from "../failures/found.ts";
 import { columnOfFault, columnOfTrial, columnsOfScenario, scenariosThatEarn } from "./scenario-columns.ts";
 
 interface Placed {
-  /** The id of its scenario, or the words of a trial of a group. */
+  /** The scenario id, or the description of a group's trial. */
   readonly name: string;
   readonly situation: SituationId;
-  /** Its requests were in that situation. A bystander of a fault was not. */
+  /** The requests really were in the situation. False for a request that the fault did not hit. */
   readonly isReached: boolean;
   readonly group?: RelatedGroup;
   /** The member of the group that got the fault. */
@@ -24,20 +24,20 @@ interface Placed {
 
 export interface OperationTrial extends Placed {
   readonly endpoint: string;
-  /** A rate limit kept some of its requests from their situation. */
+  /** A rate limit kept some requests from reaching their situation. */
   readonly isThrottled: boolean;
   readonly scenario: ScenarioVerdict;
   readonly found: readonly Found[];
-  /** Why it is not decided. */
+  /** Why the trial is undecided. */
   readonly open: string | undefined;
 }
 
-/** While shards are merged, an id ends with the label of its shard. */
+/** The scenario id without the shard label that a merge appends. */
 export function idOf({ scenario }: History): string {
   return scenario.id.replace(/@.*/, "");
 }
 
-/** `violations`: those of this scenario. */
+/** `violations` must belong to this scenario. */
 export function trialsOf(scenario: ScenarioVerdict, violations: readonly Found[]): readonly OperationTrial[] {
   const { history } = scenario;
   const blamed = grouped(
@@ -52,7 +52,7 @@ export function trialsOf(scenario: ScenarioVerdict, violations: readonly Found[]
     return [...new Set(operation.kinds.map(({ endpoint }) => endpoint))].flatMap((endpoint) => {
       const own = blamed.size === 0 ? [] : operation.attempts.filter(({ attempt }) => attempt.endpoint === endpoint);
       const found = own.flatMap(({ attempt }) => blamed.get(attempt.id) ?? []).map((one) => one.found);
-      // The last column has the strongest disturbance.
+      // Shows a violation only in the last column, which has the strongest disturbance.
       return (found.length > 0 ? places.slice(-1) : places).map((place) => ({
         ...place,
         endpoint,
@@ -80,7 +80,7 @@ function isBystander(endpoint: string, { group, faulted }: Placed): boolean {
   return faulted !== undefined && faulted !== endpoint && group?.members.includes(endpoint) === true;
 }
 
-/** The obstacle of one group leaves the other groups of its scenario decided. */
+/** Returns why a group is undecided. One group's obstacle does not affect the other groups of its scenario. */
 function openReasons({ history, reasons }: ScenarioVerdict): (group: RelatedGroup | undefined) => string | undefined {
   const ofGroups = new Map(history.related?.map((group) => [group, groupObstacles(group).join("; ")]));
   const joined = history.footprints?.obstacles?.join("; ");
@@ -121,7 +121,7 @@ function placer(history: History): (operation: OperationRecord) => readonly Plac
     }
     const reached = reachedBy(operation);
     if (reached.length === 0) return history.related ? [] : [{ name, situation: first, isReached: false }];
-    // Another scenario outlasts a lease only if it knows its length.
+    // A scenario outside the `lease` column can outlast a lease only if its length is known.
     const endsLease = columns.includes("lease") || typeof history.contract.leaseMs === "number";
     return SITUATION_IDS.filter((one) => reached.includes(one)).map((situation) => ({
       name,
@@ -131,7 +131,7 @@ function placer(history: History): (operation: OperationRecord) => readonly Plac
   };
 }
 
-/** Only faults that have fired count: those at this operation, and those without a place that came while it ran. */
+/** The columns of the faults that fired at this operation, or else of the untargeted faults that fired while it ran. */
 function columnsOfFaults({ faults }: History, { operation, attempts }: OperationRecord): readonly SituationId[] {
   const own = faults.filter((one) => one.operation === operation);
   const during = faults.filter(

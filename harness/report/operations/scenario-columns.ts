@@ -21,7 +21,10 @@ const AT_A_PHASE = [
   "retry-storm-after-outage",
 ];
 
-/** The first of a column is its plainest scenario. For a scenario in two columns, the fault of each operation decides. */
+/**
+ * The scenarios that can make each column pass, simplest first. If a scenario is in two columns, each operation's fault
+ * selects one.
+ */
 const EARNING: ByColumn = {
   retry: [
     "retry-after-answer",
@@ -98,7 +101,7 @@ const EARNING: ByColumn = {
   expiry: ["expired-retention", "cleanup-against-held-key"],
 };
 
-/** They can fail their cell. They earn it no tick, because they do not bring about its situation. */
+/** The scenarios that can fail a cell but not make it pass, because they do not produce its situation. */
 const RELATED: Partial<ByColumn> = {
   retry: [
     "changed-fingerprint-algorithm",
@@ -128,7 +131,7 @@ export function columnOfFault(fault: string): SituationId {
   return /^pause-|^hang$/.test(fault) ? "lease" : "errors";
 }
 
-/** Undefined: the trial only shows what is right. */
+/** Returns undefined for a baseline, which belongs to no column. */
 export function columnOfTrial({ members }: RelatedGroup, { kind, fault, sent }: RelatedTrial): SituationId | undefined {
   if (kind === "clean" || kind === "idle" || kind === "unknown-type") return undefined;
   if (fault) return columnOfFault(fault.id);

@@ -96,7 +96,7 @@ export function joinedReport(planned: readonly PlannedPart[], whyUntested: strin
   };
 }
 
-/** Two parts can violate one invariant, and each counts its violations from 1. */
+/** Prefixes violation ids with the part's folder, because each part numbers its violations from 1. */
 function withJoinedIds(part: TestedPart): TestedPart {
   const { folder, report } = part;
   const renamed = (violation: ReportedViolation): ReportedViolation => ({
@@ -162,7 +162,10 @@ function joinedInvariants(parts: readonly TestedPart[]): Invariant[] {
   }));
 }
 
-/** A known file does not say which part had a failure. So each part that lacks it takes it for fixed. */
+/**
+ * The known failures that no part still has. A known file does not record the part, so each part without the failure
+ * reports it as fixed.
+ */
 function fixedInAll(reports: readonly Report[]): NonNullable<Report["known"]>["fixed"] {
   const fixed = reports.flatMap(({ known }) => known?.fixed ?? []);
   return [...grouped(fixed, (defect) => JSON.stringify(defect))].flatMap(([text, [defect]]) => {

@@ -35,7 +35,7 @@ function joinedResult(results: readonly PartResult[]): SummaryResult {
     scenarios: worst.flatMap(({ folder, scenarios }) => scenarios.map((id) => idIn(folder, id))),
     questions: [...new Set(results.flatMap(({ questions }) => questions))],
   };
-  // A tick covers only the parts that looked for the harm.
+  // The result is `partial` if some parts did not check for the harm.
   if (state === "partial" || (state === "held" && worst.length < results.length))
     return { state: "partial", ...found, reason: whereChecked(results) };
   const reason = worst.flatMap(({ name, reason }) => (reason === undefined ? [] : `[${name}] ${reason}`)).join("; ");
@@ -43,7 +43,7 @@ function joinedResult(results: readonly PartResult[]): SummaryResult {
   return { state, ...found, ...(reason !== "" && { reason }), ...(isUnproved && { isUnproved }) };
 }
 
-/** Follows the words "none found". */
+/** Lists the parts that checked for the harm. The text follows the words "none found". */
 function whereChecked(results: readonly PartResult[]): string {
   const held = results.filter(({ state }) => state === "held").map(({ name }) => name);
   return [

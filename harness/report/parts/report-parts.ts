@@ -1,4 +1,6 @@
-/** How reporters see the parts of a joined report. What depends on the kind of a part is put into words part by part. */
+/**
+ * Gives reporters access to the parts of a joined report. Text that depends on the kind of part is generated per part.
+ */
 
 import { grouped } from "../../core/grouped.ts";
 import { isKeyless } from "../../model/target/related.ts";
@@ -7,11 +9,11 @@ import type { PartName } from "./whole.ts";
 
 export interface ReportPart {
   readonly name: PartName;
-  /** Its violations have the ids of the joined report. */
+  /** The part's report, with the violation ids of the joined report. */
   readonly report: Report;
 }
 
-/** It is only shown, and never saved as report.json. */
+/** A report over all parts. It is only displayed, and never saved as report.json. */
 export interface JoinedReport extends Report {
   /** The parts that were tested. */
   readonly parts: readonly ReportPart[];
@@ -25,7 +27,10 @@ export function reportsIn(report: Report): readonly Report[] {
   return isJoined(report) ? report.parts.map((part) => part.report) : [report];
 }
 
-/** It has only actions with `once`, `scheduled`, or `race`. They have no key, so the contract says nothing about them. */
+/**
+ * Whether the run has only actions without a key, such as `once`, `scheduled`, or `race`. The contract says nothing
+ * about them.
+ */
 export function isKeylessRun(report: Report): boolean {
   return reportsIn(report).every(({ watched }) => watched?.groupKinds?.every(isKeyless));
 }

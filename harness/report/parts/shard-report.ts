@@ -32,7 +32,10 @@ interface Judged {
 
 export const MERGE_DECIDES = "`idemproof merge` gives the verdict";
 
-/** What follows the word "shard" where a whole run would pass. Its verdict is `fail` if all its failures are known. */
+/**
+ * The text after the word "shard" when a full run would pass. `verdict` is still `fail` if the shard has only known
+ * failures.
+ */
 export function shardFinding(shard: Shard, { verdict }: Judged): string {
   return `${shardText(shard)} found no ${verdict === "fail" ? "new " : ""}violation`;
 }

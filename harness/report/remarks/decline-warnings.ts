@@ -5,7 +5,7 @@ import { isServerError } from "../../judge/evidence/responses/responses.ts";
 import type { History } from "../../model/run/history.ts";
 import { siteOf } from "../../model/run/outbound.ts";
 
-/** A usual loop of retries gives up earlier. */
+/** More tries than this suggest an endless loop. A normal retry loop gives up earlier. */
 const TRIES_PER_ATTEMPT_MAX = 25;
 
 export function declineWarnings(scenarios: readonly History[]): readonly string[] {

@@ -3,7 +3,7 @@ import type { Excuse } from "../../judge/evidence/excuses/excuses.ts";
 import type { Judgement } from "../../judge/judge.ts";
 import type { Report } from "../report.ts";
 
-/** The most frequent first. */
+/** Returns the counts, most frequent first. */
 export function excusedIn({ scenarios }: Judgement): Pick<Report, "excused"> {
   const sums = new Map<string, number>();
   for (const [explanation, errors] of scenarios.flatMap(({ excused }) => [...excused])) {

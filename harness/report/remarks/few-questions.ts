@@ -1,4 +1,4 @@
-/** Joins the open questions of a run, so that its owner gets one for each table, and five at most. */
+/** Merges the open questions of a run, so that the user gets one per table, and at most five. */
 import { grouped } from "../../core/grouped.ts";
 import { HARM_IDS } from "../../model/target/harm.ts";
 import type { Report } from "../report.ts";
@@ -23,16 +23,18 @@ export function withFewQuestions(warnings: readonly Warning[], watched: Report["
 }
 
 function isAboutTable({ name = "", choices }: Warning): boolean {
-  // `tables.count` also takes the route of a call.
+  // Excludes dependency routes, which `tables.count` accepts too.
   return !/^[A-Z]+ \//.test(name) && choices.some(({ line }) => line.startsWith("tables."));
 }
 
-/** One line answers all questions about a route, so they stay with its first one. */
+/**
+ * The column of a route's first question. All questions about a route are grouped by it, because one line answers them.
+ */
 function columnOfRoute({ name }: Warning, all: readonly Warning[]): string | undefined {
   return all.find((one) => one.name === name)?.column;
 }
 
-/** The table of a column. Other places stand for themselves. */
+/** The topic of a question: the table for a column, and otherwise the name itself. */
 function subjectOf(question: Warning, tables: readonly string[]): string {
   const { name = "" } = question;
   if (!isAboutTable(question) || tables.includes(name)) return name;

@@ -41,7 +41,7 @@ export function firstOperationRemarks({
   const [kind, key] = watched.isReceiver ? ["delivery", "deliveries"] : ["operation", "operations"];
   return [
     {
-      // These scenarios test the key layer. Only another key layer is a gap.
+      // These scenarios test the idempotency code, so there is a gap only if another operation uses different code.
       kind: apart === undefined ? "detail" : "coverage",
       text: `${ids.length} of ${counted(all, "scenario")} that ran used only the first ${kind}, ${operation}${apart ? `, but the keys of ${fewNames(apart)} are stored in another way` : ""}`,
       fixes: [`to test another one, put it first under ${key}`],

@@ -30,7 +30,10 @@ function settingOf(line: string): string {
   return LIST.exec(line)?.[1] ?? line;
 }
 
-/** Each list of `tables` settles each question about a table, even one that does not offer it. */
+/**
+ * The list items that a question adds to a setting. Any `tables` list can answer a question about a table, even if the
+ * question does not offer it.
+ */
 function itemsFor(setting: string, { name = "", choices }: Warning): readonly string[] {
   const own = choices.find(({ line }) => settingOf(line) === setting);
   if (own !== undefined) return LIST.exec(own.line)?.[2]?.match(ITEM) ?? [];

@@ -1,4 +1,7 @@
-/** What a run saw and could not call a violation, because the target file leaves it open. One more line decides it. */
+/**
+ * Suspicious behaviour that is not a violation only because the target file leaves it open. Each hint names the line
+ * that would decide it.
+ */
 import { counted } from "../../core/counted.ts";
 import { abandonedIn } from "../../judge/evidence/keys/abandoned-keys.ts";
 import { hasOrdinaryKey, isAfter, ownerOf } from "../../judge/evidence/keys/key-group.ts";
@@ -13,7 +16,7 @@ import type { Report } from "../report.ts";
 type Watched = NonNullable<Report["watched"]>;
 type Lead = NonNullable<Watched["leads"]>[number];
 
-/** What the IETF draft asks for. */
+/** The status that the IETF draft specifies for a payload mismatch. */
 const USUAL_MISMATCH = 422;
 
 export function leadsIn(judgement: Judgement): Pick<Watched, "leads"> {
@@ -51,7 +54,7 @@ function replayedPayloads({ history: { run, scenarios } }: Judgement): readonly 
   return [{ harm: "wrong-answer", topic, fix: `${promise} makes this a failure` }];
 }
 
-/** The requests that followed a success with its key and another value of `outcome`. */
+/** The requests that reused the key of a success with another value in an `outcome` field. */
 function changesIn(history: History) {
   const { contract } = history;
   const changes = history.groups.flatMap((group) => {

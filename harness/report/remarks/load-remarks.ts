@@ -40,7 +40,7 @@ export function loadText(
   const advice = mayChange
     ? `; another machine may choose another size → to keep this one, add \`size: ${sizing.name}\``
     : "";
-  // Beside --quick, "full" would read as a contradiction.
+  // Omits the size name "full", which would seem to contradict --quick.
   const name = sizing === undefined || sizing.name === "full" ? "" : ` ${sizing.name}${CHOSEN_BY[sizing.by]}`;
   return `run size${name}: ${choices.join(", ")}${findings.length > 0 ? ` (${findings.join(", ")})` : ""}${advice}`;
 }

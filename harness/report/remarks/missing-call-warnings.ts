@@ -1,4 +1,4 @@
-/** Names the calls that are missing, where that is no failure. */
+/** Warns about missing calls that do not fail the run. */
 import { counted } from "../../core/counted.ts";
 import { grouped } from "../../core/grouped.ts";
 import { missingCalls } from "../../judge/evidence/calls/missing-calls.ts";
@@ -31,7 +31,7 @@ function warningOf({ site, absence }: Missing, fact: string, { run, scenario }: 
     choices,
   });
   switch (absence) {
-    // The ledger has a violation, a question, a repeat, or a note for these.
+    // These cases are already reported as a violation, a question, a repeat, or a note.
     case "lost":
     case "maybe-optional":
     case "met-again":
@@ -46,7 +46,7 @@ function warningOf({ site, absence }: Missing, fact: string, { run, scenario }: 
       return undecided("Its job may not have run yet when the run ended");
     case "may-come-back":
       if (run.comesBackMs !== undefined) return undecided("A fault may have lost its job");
-      // A run has one question for all its missing work.
+      // Outside load tests, one question already covers all missing work.
       return !isUnderLoad(scenario)
         ? []
         : undecided("A fault had touched its job, which may come back after a lease or a retry delay", {

@@ -2,7 +2,7 @@
 import type { RunFacts } from "../../model/run/event.ts";
 import { fewNames } from "../reporters/few-names.ts";
 
-/** The file has the others. */
+/** The maximum number of routes to name. The target file lists them all. */
 const NAMED_MAX = 6;
 
 export function untestedTexts({ untested }: Pick<RunFacts, "untested">): readonly string[] {

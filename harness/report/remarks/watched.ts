@@ -52,7 +52,7 @@ export const watchedSchema = z.strictObject({
     .optional(),
 });
 
-/** The footprints that are not in Redis or in a file. */
+/** The expected writes to SQL tables, excluding Redis keys and files. */
 export function sqlWritesIn(watched: z.output<typeof watchedSchema> | undefined) {
   return (watched?.footprints ?? []).filter(({ name }) => !isPattern(name));
 }

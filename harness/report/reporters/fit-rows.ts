@@ -1,4 +1,7 @@
-/** The fit in words: harm, then the promises that the run assumed, then the contract to name. Every format prints these rows. */
+/**
+ * Describes which contract fits the service: harm, the promises that the run assumed, and the contract to choose. Every
+ * format prints these rows.
+ */
 import { HARMS, type Harm } from "../../model/target/harm.ts";
 import type { Report } from "../report.ts";
 import type { ReportedDifference, ReportedFit, ReportedStanding } from "../reported-fit.ts";

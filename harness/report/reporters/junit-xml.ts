@@ -17,7 +17,9 @@ export interface Suite {
   readonly cases: (Case & { readonly className: string })[];
 }
 
-/** The library escapes only the first end of a CDATA section in a text. So all are marked first, and escaped last. */
+/**
+ * The library escapes only the first `]]>` in a text. So each is replaced by this placeholder, and escaped at the end.
+ */
 const MARKED_END = "]]\ufdd0>";
 
 export function junitXml(name: string, suites: readonly Suite[]): string {

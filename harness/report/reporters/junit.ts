@@ -108,7 +108,7 @@ function routeSuites(report: Report, causes: readonly ToldCause[]): readonly Sui
   return cases.length === 0 ? [] : [{ name: "routes", cases }];
 }
 
-/** A case says no more than the run does. A violation in an unreliable run is no failure. */
+/** Limits a test case's verdict to that of the run. A violation in an unreliable run is not a failure. */
 function verdictIn(report: Report, state: Report["verdict"] | "known"): Report["verdict"] {
   const result = resultOf(report);
   if (state === "known") return "pass";

@@ -44,7 +44,7 @@ const COLUMNS: Readonly<Record<string, string>> = {
 
 export type KeyRow = readonly [situation: string, result: string, routes: string];
 
-/** `isBrief`: only what was seen in the main situations. The scorecard shows what was not tested. */
+/** With `isBrief`, lists only the observed results of the main situations. The scorecard shows what was not tested. */
 export function keyRows({ routes = [] }: Pick<Report, "routes">, isBrief = false): readonly KeyRow[] {
   const keyed = routes.filter(({ key }) => key?.checks.length);
   const checks = keyed

@@ -1,4 +1,6 @@
-/** The proof of a run or a load in words: a block for each operation, and a row for each place. */
+/**
+ * Describes the self-check of a run or a load test: one block per operation, and one row per table, column, or route.
+ */
 
 import { grouped } from "../../core/grouped.ts";
 import { isKeylessKind } from "../failures/keyless.ts";
@@ -19,7 +21,7 @@ export type PlaceRow = Pick<ProofRow, "name" | "amount" | "second" | "missing" |
 
 export const PROOF_COLUMNS = ["a second one", "a missing one"] as const;
 
-/** A few more lines still fit on the first screen. Rows with `?` come on top of these. */
+/** The number of named rows that fit on the first screen. Rows with `?` are shown in addition. */
 const NAMED_ROWS_MAX = 6;
 const BLOCKS_MAX = 3;
 
@@ -36,7 +38,7 @@ const SUBJECTS = {
   race: "the race ",
 };
 
-/** Any other name than those of `groups` belongs to an operation. */
+/** Groups the rows by operation or group. A name that is not in `groups` is an operation. */
 export function proofBlocks(rows: readonly ProofRow[], groups: Groups = []): readonly ProofBlock[] {
   return [...grouped(rows, ({ operation }) => operation)].map(([operation, rows]) => {
     const group = groups.find(({ name }) => name === operation);
@@ -46,7 +48,7 @@ export function proofBlocks(rows: readonly ProofRow[], groups: Groups = []): rea
   });
 }
 
-/** A run that fails shows its causes instead. */
+/** Empty for a failed run, which shows its causes instead. */
 export function proofOfRun(report: Report): readonly ProofBlock[] {
   if (resultOf(report) === "fail") return [];
   if (!isJoined(report)) return blocksOfPart(report);
@@ -61,7 +63,7 @@ function blocksOfPart({ proof = [], watched }: Report): readonly ProofBlock[] {
   return proofBlocks(proof, watched?.groups);
 }
 
-/** The run cannot show that it would notice a defect here. */
+/** Whether the run failed to show that it would notice a defect here. */
 export function isUnproved({ second, missing }: PlaceRow): boolean {
   return [second, missing].some((result) => result === "passes" || result === "untried");
 }
@@ -81,7 +83,10 @@ export function proofCells({ second, missing, excuse = "excused" }: PlaceRow): r
   return results.map((result) => ({ result, text: result === "excused" ? excuse : WORDS[result] }));
 }
 
-/** Counts the further places that have the same results. An unproved place always keeps its row and its block. */
+/**
+ * Shortens the table by merging further places with equal results into a count. An unproved place always keeps its row
+ * and its block.
+ */
 export function foldedProof(blocks: readonly ProofBlock[]): readonly ProofBlock[] {
   const further = blocks.slice(BLOCKS_MAX).filter(({ rows }) => !rows.some(isUnproved));
   const joined = further.length > 1 ? further : [];

@@ -22,7 +22,7 @@ const WORDS: Readonly<Record<Exclude<keyof Reconciled["counts"], "exactly-once">
 /** For a run that cannot say how often an operation took effect. */
 const UNPROVED_WORDS = { ...WORDS, refused: "refused", "resolved-unknown": "with an unknown outcome" };
 
-/** If the run has proved them, these are shown even if they are zero: they say what did not go wrong. */
+/** The counts that are shown even if they are zero, provided that the run proved them. */
 const ALWAYS = ["duplicated", "lost"];
 
 /** The trials of a race or of a scheduled run have several operations or items, so "exactly once" does not fit them. */
@@ -47,7 +47,7 @@ export function countsText(report: Report): string {
   );
   const right = `${counted(counts["exactly-once"], "trial")} ${isCertain ? "ended correctly" : "without a finding"}`;
   if (isKeyless) return [right, ...words].join(", ");
-  // Without its noun, the count reads like an HTTP status.
+  // Adds a noun, because a bare count could be mistaken for an HTTP status.
   const noun = report.watched?.groups && !isJoined(report) ? "object" : "operation";
   const once = `${counted(counts["exactly-once"], noun)} ${isCertain ? "took effect exactly once" : "without a finding"}`;
   const ofKeys = report.watched?.groups ? "not compared" : "retried when their keys may have expired";
@@ -55,7 +55,10 @@ export function countsText(report: Report): string {
   return [once, ...words, ...(notCompared > 0 ? [`${notCompared} ${why}`] : [])].join(", ");
 }
 
-/** Only then may a line say "exactly once" or "0 lost": the run watched effects, and would have noticed a defect in them. */
+/**
+ * Whether the run watched effects and would have noticed a defect in them. Only then may a line say "exactly once" or
+ * "0 lost".
+ */
 export function isProved(report: Report): boolean {
   return reportsIn(report).every((part) => {
     const { summary, proof = [] } = part;

@@ -1,4 +1,7 @@
-/** What a run says beside its verdict. The terminal, Markdown, and HTML all print this list, and escape it. */
+/**
+ * Collects the remarks that accompany a run's verdict. The terminal, Markdown, and HTML reporters each escape and print
+ * this list.
+ */
 
 import { searchRemarks } from "../fuzz/sequence-report.ts";
 import { fromParts, reportsIn } from "../parts/report-parts.ts";
@@ -17,20 +20,20 @@ import { TABLES_NAMED_MAX } from "./watched-text.ts";
 export interface Remark {
   /**
    * - `warning`: the user should decide or change something.
-   * - `unwatched`: a store or a write in which harm would not show. No format leaves it out.
-   * - `partial`: a part of a check was left out.
+   * - `unwatched`: the run would not detect harm in this store or write. Every format shows it.
+   * - `partial`: part of a check was skipped.
    * - `coverage`: how much was checked, such as a measured size.
    * - `detail`: the terminal prints it only with `--verbose`.
    */
   readonly kind: "warning" | "unwatched" | "partial" | "coverage" | "detail";
   /** One line. */
   readonly text: string;
-  /** Each is one line of the target file, or a flag, that resolves it. */
+  /** Ways to resolve the remark. Each is a line for the target file, or a flag. */
   readonly fixes?: readonly string[];
 }
 
 const SOURCES: readonly ((report: Report, whole: Report) => readonly Remark[])[] = [
-  // A pass has few lines. Return one remark for the whole run, not one for each scenario.
+  // The report of a passing run is short, so each source returns one remark per run, not one per scenario.
   spendingRemarks,
   searchRemarks,
   repeatRemarks,
@@ -53,7 +56,10 @@ const SOURCES: readonly ((report: Report, whole: Report) => readonly Remark[])[]
   (report) => excusedLines(report).map((text) => ({ kind: "detail", text })),
 ];
 
-/** A footnote names the first of each cell. An older report has no cells. */
+/**
+ * Lists the trials that missed their fault. They are only details if the report has scorecard cells, whose footnotes
+ * name the first such trial. Older reports have no cells.
+ */
 function missedRemarks({ watched, routes = [] }: Report): readonly Remark[] {
   const kind = routes.some(({ cells }) => cells) ? "detail" : "partial";
   return (watched?.missedTrials ?? []).map((words) => ({ kind, text: `not reached: ${words}` }));
@@ -63,7 +69,9 @@ function missedRemarks({ watched, routes = [] }: Report): readonly Remark[] {
 const UNJUDGED = { background: "it also changes without a request", varies: "not the same for each request" };
 const UNJUDGED_NAMES_MAX = 4;
 
-/** One short line. If it leaves names out, a detail has all of them. */
+/**
+ * Names the writes that were not judged, in one short line. If that line omits names, a `detail` remark lists them all.
+ */
 export function unjudgedRemarks({ watched }: Pick<Report, "watched">): readonly Remark[] {
   const groups = Object.entries(UNJUDGED).flatMap(([role, why]) => {
     const names = [...new Set(watched?.footprints?.filter((one) => one.role === role).map(({ name }) => name))];

@@ -1,4 +1,4 @@
-/** What the verdicts of the routes leave out. Every format says so, also for a pass. */
+/** Describes what the route verdicts do not cover. Every format prints this, even for a passing run. */
 import { grouped } from "../../core/grouped.ts";
 import type { Report } from "../report.ts";
 import type { ReportedRoute } from "../reported-route.ts";
@@ -10,7 +10,7 @@ type Role = NonNullable<ReportedRoute["roles"]>[number];
 const KINDS = { keys: "records of keys", cache: "caches", "request-log": "request logs", log: "logs" };
 const SOURCES = { experiment: "", snapshot: " in the snapshot", name: ", by a guess" };
 
-/** At most three sentences. `namesMax`: so many columns are named. */
+/** Returns at most three sentences. `namesMax` is the maximum number of columns to name. */
 export function leftOutOfRoutes(
   { routes = [], weakEvidence }: Pick<Report, "routes" | "weakEvidence">,
   namesMax = Infinity,

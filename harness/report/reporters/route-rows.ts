@@ -10,15 +10,18 @@ import { leftOutOfRoutes } from "./route-limits.ts";
 export interface RouteRow {
   readonly route: string;
   readonly state: Report["verdict"] | "known";
-  /** In an older report, a route passes although its repeat is not safe. It gets no tick. */
+  /**
+   * The symbol to show. It differs from `state` in older reports, where a route can pass although repeating it is
+   * unsafe.
+   */
   readonly mark: RouteRow["state"];
-  /** Its repeat and its reason in one line. */
+  /** `repeat` and `reason` combined in one line. */
   readonly text: string;
-  /** What a repeat does. `short` is for a narrow table. */
+  /** What happens when the request is repeated. `short` is for a narrow table. */
   readonly repeat: { readonly words: string; readonly short: string } | undefined;
   readonly reason: string | undefined;
   readonly cells: NonNullable<ReportedRoute["cells"]>;
-  /** How the summary counts it. */
+  /** The category under which the summary counts this route. */
   readonly count: keyof typeof COUNTS;
   readonly notes: readonly string[];
 }
@@ -43,7 +46,7 @@ const COUNTS = {
   skip: "not tested",
 };
 
-/** More rows of this kind would bury the results. */
+/** The maximum number of rows for unreached routes. More would make the results hard to find. */
 const UNREACHED_ROWS_MAX = 5;
 const UNREACHED_NAMES_MAX = 3;
 
@@ -60,7 +63,7 @@ export function routeRows(report: Report): readonly RouteRow[] {
   };
   return (report.routes ?? []).map((one) => {
     const { route, result, status = 0, notes = [], cells = [] } = one;
-    // An older report calls a server error a refusal.
+    // Older reports record a server error as `refused`.
     const repeat = one.repeat === "refused" && (status === 0 || status >= 500) ? "server-error" : one.repeat;
     const isUnsafe = repeat === "runs-again" || repeat === "server-error";
     // A known failure must not hide a new one on its route.
@@ -103,13 +106,13 @@ export function notesOfRoutes({ routes = [] }: Report): Record<"serverErrors" | 
   return { serverErrors, others: [...new Set(all)].filter((one) => !serverErrors.includes(one)) };
 }
 
-/** A server error comes first, because it may be a lost request. */
+/** Server errors come first, because they may indicate a lost request. */
 export function allNotes(report: Report): readonly string[] {
   const { serverErrors, others } = notesOfRoutes(report);
   return [...serverErrors, ...leftOutOfRoutes(report), ...report.notes, ...others];
 }
 
-/** At most one line, for a run with a suite. */
+/** Returns the route counts as one line if the run used a test suite, and no line otherwise. */
 export function testedLines(report: Report): readonly string[] {
   return report.testedRoutes === undefined ? [] : [routeCounts(report)];
 }
@@ -126,7 +129,10 @@ export function routeCounts(report: Report): string {
   return rows.length === 0 ? "no route was tested" : `${whole}: ${counts.join(", ")}`;
 }
 
-/** A defect of an operation names only the first of its requests, so any new one may be of this route too. */
+/**
+ * Whether all failures of the route are known. An operation's defect names only its first request, so any new defect of
+ * an operation may also affect this route.
+ */
 function isAllKnown({ known }: Report, { route }: ReportedRoute): boolean {
   return (
     known?.new.every(({ operation, place, differs }) => (place ?? differs) !== undefined && operation !== route) ??

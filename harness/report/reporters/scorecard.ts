@@ -43,15 +43,15 @@ interface Column {
 export interface ShownCell extends Column {
   readonly mark: Mark;
   readonly reason: string | undefined;
-  /** From 1. */
+  /** The footnote number, starting at 1. */
   readonly footnote: number | undefined;
   readonly trials: readonly CellTrial[];
 }
 
 export interface ScoreRow extends Pick<RouteRow, "route" | "mark" | "text" | "repeat"> {
-  /** Empty for a route to which nothing was sent, and in older reports. `text` then stands in their place. */
+  /** Empty if no request was sent to the route, and in older reports. `text` is then shown instead. */
   readonly cells: readonly ShownCell[];
-  /** What neither its cells nor a headline say about the route. */
+  /** The number of a footnote about the route, for information that no cell or headline gives. */
   readonly footnote?: number | undefined;
 }
 
@@ -60,11 +60,11 @@ export interface Scorecard {
   readonly rows: readonly ScoreRow[];
   readonly folded: string | undefined;
   readonly footnotes: readonly string[];
-  /** The marks that it uses. */
+  /** The marks that appear in the scorecard. */
   readonly legend: readonly Mark[];
 }
 
-/** `isWhole`: each route that no journey reaches has its own row. */
+/** With `isWhole`, each route that no journey reaches gets its own row. */
 export function scorecardOf(report: Report, isWhole = false): Scorecard {
   const { rows: routes, folded }: ShownRoutes = isWhole ? { rows: routeRows(report) } : foldedRoutes(report);
   const ids = situationsIn(routes, report);
@@ -96,27 +96,32 @@ export function scorecardOf(report: Report, isWhole = false): Scorecard {
   return { columns: ids.map((id) => SITUATIONS[id]), rows: all, folded, footnotes, legend };
 }
 
-/** Other lines need not repeat what a footnote, or the text of a row, has in full. */
+/** Whether a footnote or a row already contains `text`, so that other lines need not repeat it. */
 export function isSaidIn({ footnotes, rows }: Scorecard, text: string): boolean {
   return [...footnotes, ...rows.flatMap((row) => (row.cells.length === 0 ? row.text : []))].some((one) =>
     one.includes(text),
   );
 }
 
-/** At most one line: for a load, an older report, or a run that ended early. A client has no routes. */
+/**
+ * Returns a line that says the scorecard is missing, as for a load test, an older report, or a run that ended early. A
+ * client run has no routes and gets no such line.
+ */
 export function withoutScorecard({ routes, starts, attempts }: Report): readonly string[] {
   const isLacking = routes === undefined && starts === undefined && attempts > 0;
   return isLacking ? ["no scorecard: this report has no results by route"] : [];
 }
 
-/** An older report has fewer columns. Actions without a key leave out those about keys. */
+/**
+ * Selects the columns to show. Older reports have fewer columns, and actions without a key omit the columns about keys.
+ */
 function situationsIn(routes: readonly RouteRow[], report: Report): readonly SituationId[] {
   const hasKeys = !isKeylessRun(report) || isJourneyRun(report);
   const cells = routes.flatMap((one) => one.cells).filter(({ state }) => hasKeys || state !== "impossible");
   return SITUATION_IDS.filter((id) => cells.some(({ situation }) => situation === id));
 }
 
-/** The last column says why a repeat that is not safe gets no tick. */
+/** Whether the cell needs no footnote, because the last column already shows that the repeat is unsafe. */
 function isSaidByRepeat({ situation, state }: ScoreCell, { count }: RouteRow): boolean {
   const isUnsafe = count === "runs-again" || count === "server-error";
   return isUnsafe && situation === "retry" && state === "limit";
@@ -126,7 +131,10 @@ function marksIn(rows: readonly ScoreRow[]): readonly Mark[] {
   return rows.flatMap((row) => [row, ...row.cells]).map(({ mark }) => mark);
 }
 
-/** A run passes beside an open result only if the user has accepted that, as in a file of known failures. */
+/**
+ * Makes a mark consistent with the run's result. A run passes despite a failed or undecided cell only if the user
+ * accepted it, such as in a file of known failures.
+ */
 function inRun<Given extends Mark>(mark: Given, report: Report): Given | "skip" | "inconclusive" {
   const result = resultOf(report);
   if (mark === "fail" && result === "inconclusive") return "inconclusive";
@@ -167,13 +175,13 @@ function isKnownCell(situation: SituationId, { route }: RouteRow, report: Report
   );
 }
 
-/** A trial of an operation has the name of its scenario. */
+/** Whether the trial's failure is known. An operation's trial is named after its scenario. */
 function isKnownTrial({ name }: CellTrial, { scenarios, known }: Report): boolean {
   const isNamed = (id: string): boolean => splitId(id)[1] === name;
   return scenarios.some(({ id }) => isNamed(id)) && !known?.new.some(({ scenario }) => isNamed(scenario));
 }
 
-/** A failure has its headline, and what cannot occur needs no excuse. */
+/** Failed cells get no footnote, because a headline explains them. Situations that cannot occur need none either. */
 function footnoteOf({ state, reason }: ScoreCell): string | undefined {
   return state === "fail" || state === "impossible" ? undefined : reason;
 }
@@ -190,11 +198,11 @@ function reasonOfRow(
   if (state === "inconclusive" && cells.some((one) => one.state === "undecided" && one.reason)) return undefined;
   if (cells.flatMap((one) => footnoteOf(one) ?? []).some((one) => reason.endsWith(one))) return undefined;
   if (count === "unproved" && cells.every((one) => one.state !== "pass")) return undefined;
-  // A reason such as `allowed` makes sense only after what the repeat does.
+  // Use the full text, because a reason such as `allowed` is unclear without the result of the repeat.
   return state === "pass" || state === "skip" ? text : reason;
 }
 
-/** A broken rule, a missing part, or Ctrl-C can decide a run without a route to blame. */
+/** Adds a row for the whole run if no route explains its result, as after a broken rule, a missing part, or Ctrl-C. */
 function rowOfRun(rows: readonly ScoreRow[], report: Report): readonly ScoreRow[] {
   const mark = resultOf(report);
   if (rows.length === 0 || mark === "pass" || mark === "skip" || marksIn(rows).includes(mark)) return [];

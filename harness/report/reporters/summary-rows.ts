@@ -1,4 +1,7 @@
-/** The summary in words: one row for each harm, one if a promise is broken, and one for the owner's rules. Every format prints these rows. */
+/**
+ * Builds the summary rows that every format prints: one per harm, one if a contract promise is broken, and one for
+ * user-defined rules.
+ */
 
 import { blockedText } from "../../core/span-text.ts";
 import { HARM_IDS } from "../../model/target/harm.ts";
@@ -12,7 +15,7 @@ import { fewNames } from "./few-names.ts";
 
 export interface SummaryRow {
   readonly id: keyof Summary | "rules";
-  /** `known`: it was found, and does not fail the run. */
+  /** `known` means that the harm was found but does not fail the run. */
   readonly state: Report["verdict"] | "known";
   readonly label: string;
   readonly text: string;
@@ -27,12 +30,12 @@ const LABELS: Readonly<Record<keyof Summary, string>> = {
   promises: "broken promises",
 };
 
-/** Only the scenarios about keys look for these. */
+/** The harms that only the idempotency key scenarios check. */
 const OF_KEYS = ["wrong-answer", "stuck", "fails-for-good"];
 
 const OF_RULES = "owner-rules-hold";
 
-/** The questions themselves have all names. */
+/** The maximum number of questions that a row names. The list of questions shows all names. */
 const QUESTIONS_NAMED_MAX = 5;
 
 export function summaryRows(report: Report): readonly SummaryRow[] {
@@ -67,7 +70,7 @@ function ruleWords(
   count: number,
 ): Words {
   if (verdict === "skip") return { state: "skip", text: "not checked" };
-  // An open question about a table says nothing about a rule.
+  // An open question about a table does not affect the result of a rule.
   if (verdict === "pass" && report.ending === "done")
     return { state: "pass", text: `none found: ${counted(count, "rule")} held` };
   if (verdict !== "fail" || report.verdict === "inconclusive") {
@@ -78,7 +81,7 @@ function ruleWords(
   return { state: level === "must" ? stateOf(report, "fail", "invariant", OF_RULES) : "known", text: names };
 }
 
-/** The invariants that were violated without harm. The owner's rules have a row of their own. */
+/** The invariants that were violated without causing harm. User-defined rules have their own row. */
 function brokenPromises({ invariants }: Report, scenarios: readonly string[]): readonly string[] {
   return invariants
     .filter(
@@ -100,7 +103,7 @@ function withQuestions({ questions, scenarios }: SummaryResult, { state, text }:
 
 function wordsOf(id: keyof Summary, { state, scenarios, reason, isUnproved }: SummaryResult, report: Report): Words {
   const { known, watched, failsOnLimits } = report;
-  // A broken promise may be listed only as a part of another cause, so the row names it.
+  // Name the broken promises here, because the list of failures may show them only as part of another cause.
   const promises = brokenPromises(report, scenarios);
   const which = id === "promises" && promises.length > 0 ? `: ${fewNames(promises)}` : blockedFor(id, report);
   const found = `found in ${counted(scenarios.length, "scenario")}${state === "broken" ? which : ""}`;
@@ -131,7 +134,7 @@ function notDecided(reason: string | undefined): string {
   return reason ? `not decided: ${firstSentence(reason)}` : "not decided";
 }
 
-/** How long the claim of a key blocks it, if the run has read that. */
+/** Says how long a claimed key stays blocked, if the run has read that duration. */
 function blockedFor(id: keyof Summary, { invariants }: Report): string {
   const blocked = invariants
     .flatMap(({ violations }) => violations)
@@ -139,7 +142,9 @@ function blockedFor(id: keyof Summary, { invariants }: Report): string {
   return blocked === undefined ? "" : `: ${blockedText(blocked.durationMs)}`;
 }
 
-/** A run with a failure plants no defects. It can still pass, if the failure is known. */
+/**
+ * Adds a caveat if a run passes with known failures. A run with any failure skips the self-check, which plants defects.
+ */
 function withoutProof(id: keyof Summary, report: Report): string {
   const isAccepted = report.verdict === "fail" && resultOf(report) !== "fail";
   return isAccepted && (id === "twice" || id === "lost") ? "; not proved where a failure is known" : "";

@@ -9,7 +9,10 @@ import { singleQuestions } from "./questions.ts";
 export const TABLES_NAMED_MAX = 6;
 const FILE = /^file:/;
 
-/** Such as `watched the tables orders, users; calls to stripe, mail`. `isShort`: it only counts the tables. */
+/**
+ * Returns a text such as `watched the tables orders, users; calls to stripe, mail`. With `isShort`, tables are counted
+ * instead of named.
+ */
 export function watchedText(report: Report, isShort = false): string {
   const candidates = candidatesIn(report);
   if (placesIn(report).length === 0 && candidates.length > 0)
@@ -27,12 +30,15 @@ export function isResponsesOnly(report: Report): boolean {
   return placesIn(report).length === 0 && candidatesIn(report).length === 0;
 }
 
-/** The budget has ended the run before any scenario was done. */
+/** Whether the time budget ran out before any scenario finished. */
 export function hasRunOutOfTime({ scenarios }: Report): boolean {
   return scenarios.length > 0 && scenarios.every(({ skipKind }) => skipKind === "no-time");
 }
 
-/** The writes that an open question names. A run that passes in spite of it has not judged them. */
+/**
+ * The writes that open questions ask about. Empty unless the run is inconclusive, because a passing run has not judged
+ * them.
+ */
 function candidatesIn({ verdict, watched, weakEvidence }: Report): readonly string[] {
   const isUnclear = (name: string) => watched?.footprints?.some((one) => one.name === name && one.role === "unclear");
   const names = singleQuestions(weakEvidence).flatMap(({ name }) => name ?? []);
@@ -57,14 +63,14 @@ function placesIn(report: Report, isShort = false): readonly string[] {
   return [...namedPlaces({ ...sources, tables }), ...reads];
 }
 
-/** A group watches all tables of the database, and the line names only the first. */
+/** Sorts written tables first, because a group watches all tables of the database and the line names only a few. */
 function writtenFirst(tables: readonly string[], { watched }: Report): string[] {
   const places = (watched?.footprints ?? []).map(({ name }) => `${name}.`);
   const isWritten = (table: string): boolean => places.some((place) => place.startsWith(`${table}.`));
   return [...tables.filter(isWritten), ...tables.filter((table) => !isWritten(table))];
 }
 
-/** Divides what a report calls `tables`. The files lose their prefix. */
+/** Splits a report's `tables` into tables and files, and removes the `file:` prefix. */
 export function tablesAndFiles(all: readonly string[]): readonly [tables: readonly string[], files: readonly string[]] {
   return [
     all.filter((name) => !FILE.test(name)),

@@ -33,7 +33,7 @@ function markOf(
   if (first === undefined) return null;
   const effects = calls.filter(({ result }) => result === "executed");
   const twinOf = (call: TracedCall) => effects.find(({ digest }) => digest !== undefined && digest === call.digest);
-  // Of the several calls of a clean request, the one that comes again.
+  // If a fault-free request makes several calls, find the call that was duplicated.
   const repeated =
     allowed > 1 && effects.length > allowed ? effects.find((one) => (twinOf(one) ?? one) !== one) : undefined;
   const twin = repeated && twinOf(repeated);
@@ -60,7 +60,7 @@ function markOf(
   return again === undefined ? null : mark(again, (stepOf) => `it repeats the call of ${stepOf(first)}`, first);
 }
 
-/** For a violation in the database: the calls that took effect more often than those of a clean request. */
+/** For a violation in the database, marks the calls that took effect more often than in a fault-free request. */
 export function secondCalls({ own, clean }: Case): readonly Remark[] {
   const effectsIn = (deeds: readonly Deed[]) => grouped(deeds.filter(isCall).filter(isChange), placeOf);
   if (clean === null) return [];
@@ -72,7 +72,7 @@ export function secondCalls({ own, clean }: Case): readonly Remark[] {
   });
 }
 
-/** A retry that makes a call with another payload is wrong, whatever the violation is about. */
+/** Marks a call whose payload changed in a retry. That is wrong regardless of the violation being traced. */
 export function changedCalls({ own, victims }: Case): readonly Remark[] {
   if (new Set(victims.map(({ attempt }) => attempt.fingerprint)).size > 1) return [];
   const refused = own.filter(isCall).find(({ step }) => step.result === "mismatch");
@@ -81,7 +81,10 @@ export function changedCalls({ own, victims }: Case): readonly Remark[] {
     : [mark(refused.step, () => "the requests are equal, but their calls have different payloads")];
 }
 
-/** A clean request may make several calls at one route. Each further call is compared with the one that it resembles most. */
+/**
+ * Compares each extra call with the most similar earlier call, because even a fault-free request may call one route
+ * several times.
+ */
 export function callDifferences({ own, clean }: Case): readonly Remark[] {
   const callsIn = (deeds: readonly Deed[]) => grouped(deeds.filter(isCall).filter(isWrite), placeOf);
   return [...callsIn(own)].flatMap(([place, all]) => {
@@ -92,7 +95,7 @@ export function callDifferences({ own, clean }: Case): readonly Remark[] {
         ?.map(({ step }) => step.digest),
     ).size;
     return calls.flatMap((step, index) => {
-      // A client may retry for a long time.
+      // Skip later calls without an effect, because a client may retry many times.
       if (index >= 2 * Math.max(1, usual) && step.result !== "executed") return [];
       const distanceOf = (one: TracedCall): number =>
         one.digest === step.digest ? 0 : changedFields(one, step).length;
@@ -140,7 +143,7 @@ function changedFields(first: TracedCall, second: TracedCall): readonly string[]
   return pairs.flatMap(([name, from, to]) => (from === to ? [] : `${name}: ${changeWords(from, to)}`));
 }
 
-/** Of two long values, only the part from their first difference on. */
+/** Formats `from → to`. Long values start shortly before their first difference. */
 function changeWords(from = "(none)", to = "(none)"): string {
   const differs = from.split("").findIndex((unit, index) => unit !== to[index]);
   const start = from.length > VALUE_CHARACTERS ? (differs < 0 ? from.length : differs) - CONTEXT_CHARACTERS : 0;

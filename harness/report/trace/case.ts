@@ -1,4 +1,4 @@
-/** All that is known about the failure whose trace is being made. */
+/** The input for building the trace of one failure. */
 
 import { isLost, isTwice } from "../../judge/ledger/harm.ts";
 import { entryOf } from "../../judge/ledger/ledger.ts";
@@ -12,19 +12,22 @@ import type { Deed } from "./timeline.ts";
 export interface Case extends Cast {
   readonly history: History;
   readonly violation: ReportedViolation;
-  /** The history is that of a recipe, so all that it has belongs to the failure. */
+  /** Whether the history is from a minimised failure (recipe), so that all its events are relevant. */
   readonly isTrial: boolean;
-  /** In their order in time. */
+  /** The attributed steps, in time order. */
   readonly deeds: readonly Deed[];
-  /** Those that the record ties to the operation that suffered. */
+  /** The steps that are attributed to the harmed operation. */
   readonly own: readonly Deed[];
-  /** Does the statement use a table of keys? */
+  /** Whether the statement uses a table of idempotency keys. */
   readonly isOfKey: (deed: Deed) => boolean;
-  /** The steps of a clean request. Null: there is none to compare with. */
+  /** The steps of a fault-free request, or null if none was recorded. */
   readonly clean: readonly Deed[] | null;
 }
 
-/** What the ledger has where the victims suffer the harm of the violation. The one that it measures comes first. */
+/**
+ * The ledger counts that show the violation's harm to the affected requests. The count that the violation measures
+ * comes first.
+ */
 export function wrongTallies({ history, victims, violation }: Case): readonly Tally[] {
   const { what } = measureOf(violation);
   const isWrong = violation.harm === "twice" ? isTwice : isLost;

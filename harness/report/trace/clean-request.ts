@@ -1,4 +1,4 @@
-/** What one plain request does when nothing disturbs it. A failure's trace is compared with it. */
+/** Finds the steps of a default request without faults. They are the baseline for a failure's trace. */
 import { grouped } from "../../core/grouped.ts";
 import { isSuccess } from "../../judge/evidence/responses/responses.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
@@ -7,7 +7,10 @@ import { deedsOf, type OtherSteps } from "./deeds.ts";
 import { withTies } from "./recorded-steps.ts";
 import { belongsTo, type Deed, isLasting, isUnnamed, placeOf } from "./timeline.ts";
 
-/** Null: no trial has such a request. Its job may name nothing, so one of each write without a name is included. */
+/**
+ * Returns null if no trial has such a request. A background job's writes may lack the request's marker, so one
+ * unattributed write per place is included.
+ */
 export function cleanDeedsOf(trials: readonly History[], endpoint: string, others: OtherSteps): readonly Deed[] | null {
   const calm = trials
     .filter(({ trace, faults }) => trace !== undefined && !trace.isCut && faults.length === 0)
@@ -30,7 +33,7 @@ function isClean(trial: History, first: Recorded, second: Recorded | undefined):
   return isPlain && isSuccess(trial, first) && (second?.invokedAt ?? Infinity) > first.completedAt;
 }
 
-/** Says whether a clean request makes such a step only after its response. */
+/** Returns a predicate for steps that a fault-free request causes only after its response. */
 export function latenessIn(clean: readonly Deed[] | null): (step: TracedStep) => boolean {
   const textOf = (step: TracedStep): string => (step.type === "call" ? step.route : "text" in step ? step.text : "");
   const textsOf = (isOwn: boolean) =>

@@ -1,4 +1,7 @@
-/** Which request made each step of a trace, and what became of its transaction. Where the record does not say, it stays open. */
+/**
+ * Attributes each step of a trace to a request, and finds the outcome of its transaction. Without recorded evidence,
+ * either stays unknown.
+ */
 import { grouped } from "../../core/grouped.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
 import { siteOf } from "../../model/run/outbound.ts";
@@ -7,15 +10,15 @@ import type { Deed } from "./timeline.ts";
 
 const ENDS_PROCESS = new Set(["kill-replica", "stop-replica", "replica-ended", "redeploy"]);
 
-/** Steps that a request in flight has not made, as other traces show. */
+/** Predicates, learned from other traces, for steps that do not belong to a request in flight. */
 export interface OtherSteps {
-  /** A clean request makes such a step only after its response. */
+  /** Whether a fault-free request causes this step only after its response. */
   readonly isLate?: (step: TracedStep) => boolean;
-  /** The replicas make such a step by themselves. */
+  /** Whether the replicas run this step without any request. */
   readonly isUnasked?: (step: TracedStep) => boolean;
 }
 
-/** `requests`: all that can have made a step. */
+/** `requests` lists every request that may have caused a step. */
 export function deedsOf(
   history: History,
   steps: readonly TracedStep[],
@@ -54,7 +57,10 @@ function isBackground({ outbound }: History, step: TracedStep): boolean {
   return sites.length > 0 && sites.every(({ isAwaited }) => !isAwaited);
 }
 
-/** A service goes on with a request whose client has left, unless its process ends. */
+/**
+ * Whether the service may be handling the request at the time of the step. Handling continues after the client
+ * disconnects, unless the process ends.
+ */
 function isAtWork({ faults }: History, request: Recorded, { at, replica }: TracedStep): boolean {
   const { attempt, invokedAt, completedAt, outcome } = request;
   if (at < invokedAt || outcome.kind === "refused" || (replica !== undefined && replica !== attempt.replica))
@@ -72,7 +78,8 @@ function fateOf(step: TracedStep, unit: readonly TracedStep[]): Pick<Deed, "fate
   const statements = unit.filter((one) => one.type === "statement");
   const later = statements.slice(statements.indexOf(step as TracedStatement) + 1);
   const back = later.findIndex(({ text }) => /^rollback\b.*\bto\b/.test(text));
-  // A savepoint that was set after the statement may or may not be the one that the transaction returns to.
+  // The statement is certainly undone only if no savepoint was set after it. Otherwise the rollback may return to that
+  // later savepoint.
   if (back >= 0 && !later.slice(0, back).some(({ text }) => text.startsWith("savepoint")))
     return { fate: "undone", end: later[back] };
   const whole = fateOfTransaction(unit, statements.at(-1));

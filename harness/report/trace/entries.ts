@@ -18,13 +18,13 @@ import {
   type Subject,
 } from "./timeline.ts";
 
-/** Beyond this, requests that add nothing are only counted. */
+/** If there are more requests than this, the trace shows only the informative ones and counts the rest. */
 const REQUESTS_MAX = 5;
 const FAULTS_MAX = 6;
-/** A worker finishes its job within this time after the last step that names the request. */
+/** A job is assumed to finish within this time after the last step that refers to its request. */
 const JOB_MICROS = 200_000;
 const REFUSALS = ["write-refused", "deadlock", "serialization-failure"];
-/** They hit one moment, so their end says nothing. */
+/** Faults that take effect at a single moment, so the trace does not show their end. */
 const MOMENTARY = new Set([
   "throw",
   "processor",
@@ -39,7 +39,7 @@ const MOMENTARY = new Set([
   "store-evicts",
 ]);
 
-/** `subjects`: what the remarks are about, or refer to. */
+/** Selects the requests to show. `subjects` holds the steps and requests that remarks refer to. */
 export function shownRequests(
   { requests, witnesses, deeds }: Case,
   subjects: ReadonlySet<Subject>,
@@ -47,7 +47,8 @@ export function shownRequests(
   if (requests.length <= REQUESTS_MAX) return requests;
   const telling = deeds.filter((deed) => subjects.has(deed.step) || (isLasting(deed) && deed.makers.length === 1));
   const makers = telling.flatMap((deed) => deed.makers.slice(0, 2)).slice(0, 2 * REQUESTS_MAX);
-  // It may hold the key or the lock for which the last witness is refused.
+  // Also show a request that overlaps the last witness. It may hold the key or lock that caused the witness to be
+  // refused.
   const last = witnesses.at(-1);
   const rival = requests.find(
     (one) => last && one !== last && one.invokedAt < last.completedAt && last.invokedAt < one.completedAt,
@@ -76,7 +77,7 @@ export function entriesOf(
     ...shown.map(({ completedAt }) => completedAt),
     ...late.map(({ step }) => step.at + JOB_MICROS),
   );
-  // Until other operations begin, whatever a worker does may be the job of these.
+  // Until other operations begin, any step of a worker may belong to a job of the traced requests.
   const othersAt = history.attempts.find((one) => !found.requests.includes(one))?.invokedAt ?? Infinity;
   const firsts = new Set([...grouped(found.deeds, unitOf).values()].map(([first]) => first));
   const units = new Set(
@@ -105,7 +106,7 @@ export function entriesOf(
     endMatters(fault, events) ? [{ type: "healed", at: fault.until, fault }] : [],
   );
   const timed = [...events, ...ends].sort((one, other) => (one.at === other.at ? 0 : one.at - other.at));
-  // A missing step has no time. It stands after the last step of its operation.
+  // A missing step has no timestamp, so insert it after the last step of its operation.
   const isOfJob = missing.some(({ makers }) => makers.length === 0);
   const last = timed.findLastIndex(
     (one) =>
@@ -116,7 +117,10 @@ export function entriesOf(
   return timed.toSpliced(last + 1, 0, ...absent).filter((one, index, all) => !isImplied(one, all[index - 1]));
 }
 
-/** A process does this by itself: it finds no work, or uses tables that the requests and their jobs do not use. */
+/**
+ * Whether the statement is unrelated background activity: a poll that finds no work, or access to tables that the
+ * requests and their jobs do not use.
+ */
 function isHousekeeping(deed: Deed, { deeds, own, violation }: Case): boolean {
   const { step } = deed;
   if (step.type !== "statement" || !isUnnamed(deed) || step.hasFailed) return false;
@@ -125,11 +129,14 @@ function isHousekeeping(deed: Deed, { deeds, own, violation }: Case): boolean {
   if (rowsOf(step) === 0 && (violation.harm !== "lost" || !hasValues(step))) return true;
   const isNear = (one: Deed): boolean =>
     isStatement(one) && (!isUnnamed(one) || own.includes(one)) && used.some((table) => one.step.writes.includes(table));
-  // A key of Redis is not known by its table.
+  // Consider only SQL, because Redis keys cannot be matched by table.
   return step.isBackground === true && /^(select|insert|update|delete|with)\b/.test(step.text) && !deeds.some(isNear);
 }
 
-/** Some faults are set up before the request, and wait for their step. They stand before that step. */
+/**
+ * The time at which to show a fault. Some faults are armed before the request and fire at a later step, so they appear
+ * right before that step.
+ */
 function momentOf({ fault, from, until }: FaultWindow, deeds: readonly Deed[]): number {
   const isHit = ({ step }: Deed): boolean => {
     if (step.type === "call") return fault === "processor" && step.response?.startsWith("2") === false;
@@ -139,17 +146,20 @@ function momentOf({ fault, from, until }: FaultWindow, deeds: readonly Deed[]): 
   return deeds.find((deed) => deed.step.at >= from && deed.step.at <= until && isHit(deed))?.step.at ?? from;
 }
 
-/** Outside of the requests, a read that names none of them is a probe of the ground truth. `until`: the end of their work. */
+/**
+ * Whether the trace shows this step. A read that belongs to no request is hidden, because it is a ground truth query.
+ * `until` is when the work of the shown requests ends.
+ */
 function isShown(deed: Deed, shown: readonly Recorded[], until: number): boolean {
   const { step, makers, names } = deed;
-  // A request whose client has left is a possible maker of all that follows.
+  // Prefer requests whose client is still waiting, because an abandoned request is a candidate for every later step.
   const waiting = makers.filter(({ completedAt }) => completedAt >= step.at);
   if (makers.length > 0) return (waiting.length > 0 ? waiting : makers).some((maker) => shown.includes(maker));
   if (step.at < (shown[0]?.invokedAt ?? 0)) return false;
   if (names.length > 0) return shown.some(({ attempt }) => names.includes(attempt.id));
   if (step.at > until) return false;
   if (step.worker !== undefined || (step.type === "statement" && step.isBackground)) return true;
-  // After the last response, the replicas serve the setups of other operations.
+  // Hide steps after the last response, because they belong to the setup of other operations.
   return shown.some(({ completedAt }) => completedAt >= step.at) && isChange(deed);
 }
 
@@ -158,7 +168,7 @@ function endMatters({ fault, from, until }: FaultWindow, events: readonly Entry[
   return !MOMENTARY.has(fault) && isFelt && events.some(({ at }) => at > until && at < Infinity);
 }
 
-/** The automatic commit of a write needs no row if nothing came between them. */
+/** Whether the entry is an autocommit that directly follows its write, and so needs no row. */
 function isImplied(entry: Entry, before: Entry | undefined): boolean {
   if (entry.type !== "deed" || before?.type !== "deed" || !isStatement(entry.deed)) return false;
   const { step } = entry.deed;

@@ -1,4 +1,6 @@
-/** Which statements a reader of a long trace can skip. Requests, responses, calls, faults, and remarks always stay. */
+/**
+ * Selects the statements to collapse in a long trace. Requests, responses, calls, faults, and remarks are always shown.
+ */
 
 import { grouped } from "../../core/grouped.ts";
 import type { Case } from "./case.ts";
@@ -15,7 +17,7 @@ import {
 } from "./timeline.ts";
 import { isEffect } from "./write-marks.ts";
 
-/** With the recipe and the repair, about one screen of a terminal. */
+/** This many rows fit on about one terminal screen, together with the trigger conditions and the repair. */
 const ROWS_MAX = 26;
 
 export function foldedIn(entries: readonly Entry[], subjects: ReadonlySet<Subject>, found: Case): ReadonlySet<Entry> {
@@ -42,7 +44,7 @@ export function foldedIn(entries: readonly Entry[], subjects: ReadonlySet<Subjec
   const backlog = backlogIn(found.deeds, Math.min(...remarked.map(({ step }) => step.at)));
   const isFresh = (deed: Deed): boolean => isVital(deed) || (isCentral(deed) && !backlog.has(deed));
   const polls = pollsIn(found.deeds);
-  // From the most generous to the strictest.
+  // Rules for which steps to keep, from least to most strict.
   const rules: readonly ((deed: Deed) => boolean)[] = [
     () => true,
     (deed) => isVital(deed) || isEarly(deed),
@@ -59,7 +61,7 @@ export function foldedIn(entries: readonly Entry[], subjects: ReadonlySet<Subjec
   return foldings.find((folded) => entries.length - folded.size <= ROWS_MAX) ?? foldings.at(-1) ?? new Set();
 }
 
-/** A loop over many items. These are the writes of a request that differ from the row before them only in their values. */
+/** Finds loops over many items: writes of a request that differ from the previous row only in their values. */
 function loopsIn(entries: readonly Entry[]): ReadonlySet<Deed> {
   const deeds = entries.map((entry) => (entry.type === "deed" && isStatement(entry.deed) ? entry.deed : undefined));
   return new Set(
@@ -71,21 +73,26 @@ function loopsIn(entries: readonly Entry[]): ReadonlySet<Deed> {
   );
 }
 
-/** A worker may first finish other jobs. These are the statements that their process sends again before `until`. */
+/**
+ * Finds the statements of earlier jobs in a worker's backlog: those that the same process sends again before `until`.
+ */
 function backlogIn(deeds: readonly Deed[], until: number): ReadonlySet<Deed> {
   const background = deeds.filter(isStatement).filter(({ step, makers }) => makers.length === 0 && step.at < until);
   const repeated = grouped(background, ({ step }) => `${step.worker ?? step.replica} ${step.text}`);
   return new Set([...repeated.values()].flatMap((same) => same.slice(0, -1)));
 }
 
-/** A request that waits for its key asks again and again. A second look may still be the one after a lock. */
+/**
+ * Finds the repeated polls of a request that waits for its key. The first two lookups are kept, because the second may
+ * be a recheck after taking a lock.
+ */
 function pollsIn(deeds: readonly Deed[]): ReadonlySet<Deed> {
   const idle = deeds.filter(isStatement).filter((deed) => deed.makers.length > 0 && !isChange(deed));
   const repeated = grouped(idle, ({ step, makers }) => `${makers[0]?.attempt.id} ${step.text} ${step.result}`);
   return new Set([...repeated.values()].flatMap((same) => same.slice(2)));
 }
 
-/** A statement that stays keeps the begin and the end of its transaction. */
+/** Returns the entries to collapse. If a statement is kept, the start and end of its transaction are kept too. */
 function foldedBy(entries: readonly Entry[], isKept: (deed: Deed) => boolean): ReadonlySet<Entry> {
   const statements = entries.flatMap((entry) => (entry.type === "deed" && isStatement(entry.deed) ? entry.deed : []));
   const transactions = new Set(statements.filter(isKept).map(({ step }) => step.transaction));
@@ -94,7 +101,7 @@ function foldedBy(entries: readonly Entry[], isKept: (deed: Deed) => boolean): R
     const { kind, transaction } = entry.deed.step;
     return kind === "read" || kind === "write" || kind === "none" || !transactions.has(transaction);
   };
-  // A fold of one row saves nothing.
+  // Do not collapse a single row, because that saves no space.
   return new Set(
     entries.filter((entry, index) => isFolded(entry) && (isFolded(entries[index - 1]) || isFolded(entries[index + 1]))),
   );

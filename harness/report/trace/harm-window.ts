@@ -1,9 +1,12 @@
-/** Which steps of a journey's trial a reader can skip. About one screen stays, around the harm. The page has all. */
+/**
+ * Selects the steps to collapse in the trace of a journey trial. About one screen of steps around the harm stays
+ * visible. The HTML report has all steps.
+ */
 import type { Case } from "./case.ts";
 import { type Deed, type Entry, isAt, isChange, isLock, isSql, isStatement, type Subject } from "./timeline.ts";
 
 const STEPS_MAX = 30;
-/** Beyond these, a loop or a poll adds nothing. */
+/** The maximum number of identical steps to show from a loop or a poll. */
 const EQUAL_STEPS_MAX = 2;
 
 export function foldedAroundHarm(
@@ -32,14 +35,17 @@ export function foldedAroundHarm(
     .sort((one, other) => one.weight - other.weight || one.distance - other.distance)) {
     if (weight > 0 && entries.length - folded.size + entries.filter(isAlone).length >= STEPS_MAX) break;
     folded.delete(entry);
-    // A write means little without the end of its transaction.
+    // Show each write together with the end of its transaction.
     for (const end of isChange(deed) ? deeds : []) if (end.deed.step === deed.end) folded.delete(end.entry);
   }
-  // A fold of one row saves nothing.
+  // Do not collapse a single row, because that saves no space.
   return new Set(entries.filter((entry, index) => folded.has(entry) && !isAlone(entry, index)));
 }
 
-/** The lowest tells most. Infinity: it never stays. `texts`: of the steps that have a remark. */
+/**
+ * Ranks a step: lower is more informative, and `Infinity` means always collapse. `texts` holds the texts of the steps
+ * that have a remark.
+ */
 function weightOf(deed: Deed, texts: ReadonlySet<string>, { violation, isOfKey }: Case): number {
   const places = violation.route?.places ?? [];
   const traits = [

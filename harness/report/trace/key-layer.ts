@@ -1,10 +1,14 @@
-/** Which statements of a trace decide about a key. */
+/** Finds the statements of a trace that check or claim an idempotency key. */
 import { type Deed, isStatement, rowsOf } from "./timeline.ts";
 
-/** Says whether a statement uses a table of keys. A log may have the key too, but no request looks for it there. */
+/**
+ * Returns a predicate for statements that use a key table. A log table may contain the key too, but does not count,
+ * because no request looks the key up there.
+ */
 export function keyLayerIn(deeds: readonly Deed[]): (deed: Deed) => boolean {
   const steps = deeds.filter(isStatement).map(({ step }) => step);
-  // A service may hash the key with its caller. Then an insert that may do nothing shows the table.
+  // No statement contains the key if the service hashes it with the caller. A conditional insert then identifies the
+  // key table.
   const keyed = steps.filter((step) => (steps.some(({ hasKey }) => hasKey) ? step.hasKey : isClaim(step.text)));
   const deciding = keyed.filter(
     (step) => step.hasFailed || rowsOf(step) === 0 || isClaim(step.text) || !step.text.startsWith("insert"),

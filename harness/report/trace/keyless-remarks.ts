@@ -1,6 +1,7 @@
 /**
- * What a trace points out for an action without a key. No table of keys decides there, the members of a race are
- * different requests, and a scheduled run has several items. So only a step of another request can be a repeat.
+ * The trace remarks for an action without a key. Such an action has no key table, a race consists of different
+ * requests, and a scheduled run handles several items. A step therefore counts as a duplicate only if another request
+ * made the original.
  */
 
 import type { Recorded } from "../../model/run/history.ts";
@@ -29,7 +30,7 @@ import {
 import { outsideWrites } from "./transaction-notes.ts";
 import { lastWrite } from "./write-marks.ts";
 
-/** More marks would hide the first. */
+/** The maximum number of marked steps. More would distract from the first. */
 const MARKS_MAX = 2;
 
 const MARKS: Readonly<Record<Symptom, (found: Case) => readonly Remark[]>> = {
@@ -48,7 +49,7 @@ export function keylessRemarks(found: Case, { symptom }: ReportedAction): readon
   return [...marks, ...changedCalls(found), ...outsideWrites(found), ...notes];
 }
 
-/** The lasting steps at the place that the violation counts, and at the others that it names. */
+/** The committed writes and executed calls at the places that the violation is about. */
 export function wrongSteps(found: Case): readonly Deed[] {
   const [{ own }, { route }] = [found, found.violation];
   if (route) return own.filter((deed) => isLasting(deed) && isAt(deed, route.places));
@@ -73,7 +74,7 @@ function repeatedSteps(found: Case): readonly Remark[] {
     const first = earlier.find((one) => hasSameValues(one, second)) ?? (hasItems ? undefined : earlier[0]);
     return first === undefined ? [] : { first, second };
   });
-  // A run also handles the items that earlier trials have left.
+  // Prefer this trial's items, because a scheduled run also handles items left by earlier trials.
   const own = pairs.filter(({ second }) => found.victims.some(({ attempt }) => second.step.names.includes(attempt.id)));
   return (hasItems && own.length > 0 ? own : pairs).slice(0, MARKS_MAX).flatMap(({ first, second }) => {
     if (isCall(first) && isCall(second)) return repeatedCall(first.step, second.step);
@@ -131,7 +132,7 @@ function lastResponse({ victims, violation: { action } }: Case): readonly Remark
   return [mark(last, () => "the response of a finished request, so the client stops. But an effect is missing")];
 }
 
-/** The next try finds what the failed one has committed. */
+/** Adds a note to the last write that a failed request committed, because the retry finds that write. */
 export function leftByFailure({ history, own, victims: [first], labelOf }: Case): readonly Remark[] {
   if (first === undefined || hasSucceeded(history, first)) return [];
   const last = own.filter(isStatement).findLast((deed) => isLasting(deed) && isOnlyBy(deed, first));
@@ -151,7 +152,7 @@ function lastWinner({ victims, history, violation, labelOf }: Case): readonly Re
   return [mark(last, () => `accepted as well as ${winners.map(labelOf).join(" and ")}, but ${why}`)];
 }
 
-/** How the request with the marked step got past its check, if another one was at work. */
+/** Explains how the request with the marked step passed its check while a concurrent request was running. */
 function wayPastCheck(found: Case, { about }: Remark): readonly Remark[] {
   const lasting = found.own.filter(isLasting);
   const effect = lasting.findLast((one) => one.step === about || one.makers[0] === about);
@@ -178,12 +179,12 @@ function wayPastCheck(found: Case, { about }: Remark): readonly Remark[] {
   if (isInVain(last))
     return [note(last.step, (stepOf) => `this changes nothing, but the request goes on to ${stepOf(effect.step)}`)];
   const write = decidingWrite(missedBy(last), wrong);
-  // Among several reads, the record does not show which one is the check.
+  // Add no note if there are different reads, because the trace does not show which one is the check.
   if (write === undefined || !haveOneText(checks)) return [];
   return [note(last.step, (stepOf) => `this reads before the write of ${stepOf(write.step)} is committed`)];
 }
 
-/** An update changes the result of a read only if the read has one of its columns. */
+/** Whether the write can change the result of `read`. An update can only if the read uses an updated column. */
 export function canSee(read: TracedStatement, { writes, text }: TracedStatement): boolean {
   if (!writes.some((table) => read.reads.includes(table))) return false;
   const [, changes = ""] = /^update .*? set (.*?)(?: where |$)/.exec(text) ?? [];
@@ -192,7 +193,9 @@ export function canSee(read: TracedStatement, { writes, text }: TracedStatement)
   return columns.length === 0 || /[*…]/.test(read.text) || columns.some((column) => words.includes(column));
 }
 
-/** The write that commits with a wrong effect, or else the only one. */
+/**
+ * Picks the write in the same transaction as a wrong effect. Falls back to the first write if all have the same text.
+ */
 function decidingWrite(writes: readonly Deed<TracedStatement>[], wrong: readonly Deed[]): Deed | undefined {
   const transactions = wrong.filter(isStatement).map(({ step }) => step.transaction);
   const withEffect = writes.find(({ step }) => transactions.includes(step.transaction));

@@ -1,23 +1,29 @@
-/** Short names for requests. Those of one operation share a letter, and are numbered if there are several: A1, A2, B. */
+/**
+ * Assigns short labels to requests. Requests of one operation share a letter, and are numbered if there are several:
+ * A1, A2, B.
+ */
 import { grouped } from "../../core/grouped.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
 import type { ReportedViolation } from "../report.ts";
 
-/** By the name of the operation in the run. */
+/** Maps each operation's name to its letter. */
 export type Letters = Readonly<Record<string, string>>;
 
 export interface Cast {
   /** In order of invocation. */
   readonly requests: readonly Recorded[];
-  /** Those that prove the violation. */
+  /** The requests that prove the violation. */
   readonly witnesses: readonly Recorded[];
-  /** The requests of the operation that suffered. */
+  /** The requests of the harmed operation. */
   readonly victims: readonly Recorded[];
   readonly labelOf: (request: Recorded) => string;
   readonly letterOf: (request: Recorded) => string;
 }
 
-/** `letters`: those of a recipe. Without them, the requests are those of the witnesses' operations and markers. */
+/**
+ * Selects and labels the requests that share an operation or marker with a witness. `letters` adds the operations of a
+ * minimised failure (recipe), with their labels.
+ */
 export function castOf(history: History, violation: ReportedViolation, letters?: Letters): Cast {
   const ids = new Set(violation.witnesses.map(({ id }) => id));
   const witnesses = history.attempts.filter(({ attempt }) => ids.has(attempt.id));

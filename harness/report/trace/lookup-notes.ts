@@ -1,4 +1,7 @@
-/** Notes on the statements with which a request or a job looks for an earlier one, and on what came between the two. */
+/**
+ * Adds notes to the lookups that a request or job uses to detect an earlier execution, and to the steps between the two
+ * executions.
+ */
 import type { TracedStatement } from "../../model/run/trace.ts";
 import type { Case } from "./case.ts";
 import {
@@ -19,9 +22,13 @@ import {
 
 type Statement = Deed<TracedStatement>;
 
-/** `second`: the step that repeats an effect. Its request or job has missed the first one. */
+/**
+ * Explains a lookup that found nothing. `second` is the step that duplicates an effect, because its request or job
+ * missed the first effect.
+ */
 export function missedLookup(found: Case, second?: Deed): readonly Remark[] {
-  // A job that comes too early may have only a serial number.
+  // Include the lookups of a job that starts before the commit. They may contain only a serial id, and so be
+  // unattributed.
   const isOfJob = (one: Statement): boolean =>
     found.violation.harm === "lost" &&
     isUnnamed(one) &&
@@ -50,7 +57,7 @@ export function missedLookup(found: Case, second?: Deed): readonly Remark[] {
         isMiss(read, second === undefined && !found.isOfKey(read)) && goesOn(read)
           ? missedWrite(found, read)
           : undefined;
-      // A statement with a further condition rightly finds nothing, such as one that pays only an unpaid order.
+      // Ignore a miss after the commit, because an extra condition may explain it, such as paying only an unpaid order.
       const isPast = write?.fate === "committed" && (write.end?.at ?? Infinity) < read.step.at;
       return write === undefined || (isPast && second === undefined && !found.isOfKey(read)) ? [] : { read, write };
     });
@@ -62,7 +69,10 @@ function isMiss({ step }: Statement, mayUpdate: boolean): boolean {
   return rowsOf(step) === 0 && (step.writes.length === 0 || (mayUpdate && step.text.startsWith("update")));
 }
 
-/** The first request rightly finds nothing, and a poll mostly does. */
+/**
+ * Finds the write that `read` missed. There is none for the first request and for most polls, which are expected to
+ * find nothing.
+ */
 function missedWrite({ own }: Case, read: Statement): Statement | undefined {
   const writes = own
     .filter(isStatement)
@@ -91,7 +101,7 @@ function missNotes(found: Case, read: Statement, write: Statement): readonly Rem
   if (fate !== "committed" || (end.endedAt ?? Infinity) >= read.step.at) return [];
   const removal = changesBetween(found, write, read).findLast(isRemoval);
   if (removal !== undefined) return [nothing((stepOf) => ` after the delete in ${stepOf(removal.step)}`)];
-  // It may read from a snapshot.
+  // If the read's transaction began before the commit, it may have used an older snapshot.
   const begin = found.own.filter(isStatement).find(({ step }) => step.transaction === read.step.transaction)?.step;
   const older: Words = (stepOf) =>
     begin && begin.at < end.at ? `. Its own transaction began earlier, in ${stepOf(begin)}` : "";
@@ -101,7 +111,7 @@ function missNotes(found: Case, read: Statement, write: Statement): readonly Rem
   ];
 }
 
-/** The lasting updates and deletes of one table, by anyone. */
+/** The committed updates and deletes on the table of `write` between the two steps, by any request or process. */
 function changesBetween({ deeds }: Case, write: Statement, until: Deed): readonly Statement[] {
   return deeds
     .filter(isStatement)
@@ -110,7 +120,7 @@ function changesBetween({ deeds }: Case, write: Statement, until: Deed): readonl
     .filter((one) => isRemoval(one) || /\bupdate\b|^(replace|set)\b/.test(one.step.text));
 }
 
-/** Two requests with one key should look for the same row. */
+/** Notes whether two requests with the same key used the same lookup values, as they should. */
 function otherValues({ own }: Case, read: Statement): readonly Remark[] {
   const { text, at, digest } = read.step;
   const first = own
@@ -121,12 +131,12 @@ function otherValues({ own }: Case, read: Statement): readonly Remark[] {
   return [note(read.step, (stepOf) => `it looks with ${values} ${stepOf(first.step)}`)];
 }
 
-/** What removes or overwrites the record of a key between two executions. */
+/** Finds the step that deletes or overwrites a key's record between two executions. */
 export function lostRecord(found: Case, first: Deed, second: Deed): readonly Remark[] {
   const keyed = found.own.filter(isStatement).filter(found.isOfKey);
   const writes = keyed.filter((one) => isLasting(one) && !isRemoval(one) && isSameActor(one, first));
   const lookups = keyed.filter((one) => !isRemoval(one) && isSameActor(one, second) && one.step.at < second.step.at);
-  // An earlier write may be that of a lock, which a request rightly removes.
+  // Use the last write. An earlier one may create a lock, which the request is expected to remove.
   const write = writes.findLast(({ step }) => step.at < (lookups.at(-1)?.step.at ?? 0));
   const lookup = lookups.findLast(({ step }) =>
     [...step.reads, ...step.writes].some((to) => write?.step.writes.includes(to)),
@@ -142,7 +152,7 @@ export function lostRecord(found: Case, first: Deed, second: Deed): readonly Rem
   }
   const foreign = changes.filter((one) => !found.own.includes(one));
   const read = lookups.find(({ step }) => step.writes.length === 0 && step.reads.includes(write.step.writes[0] ?? ""));
-  // Another operation changes its own row, unless rows are not found by the key.
+  // Another operation's update affects only its own row, unless the lookup ignores the key.
   const isShared = write.step.hasKey && read !== undefined && !read.step.hasKey;
   const blamed = foreign.findLast(isRemoval) ?? (isShared ? foreign.at(-1) : undefined);
   if (blamed === undefined) return [];
@@ -153,7 +163,7 @@ export function lostRecord(found: Case, first: Deed, second: Deed): readonly Rem
   ];
 }
 
-/** Requests that are not retries of each other look for one record. */
+/** Adds a note if two requests look up the same record although neither is a retry of the other. */
 export function sharedLookup({ deeds, witnesses, isOfKey, labelOf }: Case): readonly Remark[] {
   const [one, other] = [witnesses[0], witnesses.at(-1)];
   if (one === undefined || other === undefined) return [];
@@ -167,7 +177,7 @@ export function sharedLookup({ deeds, witnesses, isOfKey, labelOf }: Case): read
     deeds.filter(isStatement).filter((deed) => isOfKey(deed) && deed.makers.length === 1 && deed.makers[0] === request),
   );
   for (const { step } of differences.length === 0 ? [] : seconds) {
-    // Only a write has the fingerprint of a payload.
+    // If only the payloads differ, compare inserts, because lookups do not contain the payload's fingerprint.
     if (differences[0] === "payload" && !step.text.includes("insert")) continue;
     const same = firsts.find((first) => step.digest !== undefined && first.step.digest === step.digest);
     const although = `although ${labelOf(other)} has another ${differences[0]}`;

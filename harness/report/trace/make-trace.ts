@@ -31,24 +31,24 @@ import {
 } from "./timeline.ts";
 import { isEffect } from "./write-marks.ts";
 
-/** The history has the others. */
+/** The maximum number of labelled requests. The rest appear only in the history. */
 const LABELS_MAX = 60;
-/** Shorter steps overlap by chance. */
+/** The minimum duration that counts as waiting. Shorter steps overlap by chance. */
 const WAIT_MICROS_MIN = 3_000;
 
 export interface Experiment {
   readonly letters: Letters;
-  /** They may have a clean request to compare with. */
+  /** The trials to search for a fault-free request, as a baseline. */
   readonly trials: readonly History[];
 }
 
-/** For the trial of a journey, which has remarks of its own. */
+/** Extra input for a journey trial, which supplies its own remarks. */
 export interface Diagnosis {
   remarksOn(found: Case): readonly Remark[];
   readonly end: Pick<TrialEnd, "ageings" | "agedMs">;
 }
 
-/** Null: the violation names no request. */
+/** Returns null if the violation names no request. */
 export function traceOf(
   history: History,
   violation: ReportedViolation,
@@ -70,7 +70,7 @@ export function traceOf(
       ...omissionsOf(found, shown),
       ...cutOff(found, remarks, entries),
       ...untied(found, remarks, entries),
-      // An older history does not say when.
+      // Older histories record how much the stored times were aged, but not when.
       ...(agedMs && !ageings ? [`In this trial, ${ageingWords(agedMs)}.`] : []),
     ],
     ...(history.run.outlivesRun && {
@@ -91,15 +91,16 @@ function caseOf(history: History, violation: ReportedViolation, experiment: Expe
       ? recordedDeedsOf(history, cast.requests)
       : deedsOf(history, withTies(history, history.trace.steps, cast.requests), history.attempts, others);
   const from = cast.requests[0]?.invokedAt ?? 0;
-  // What came before the first request belongs to its setup.
+  // Skip steps before the first request, because they belong to its setup.
   const since = deeds.filter(({ step }) => step.at >= from);
   const own = since.filter((deed) => belongsTo(deed, cast.victims));
   const ofRequests = [...since.filter((deed) => belongsTo(deed, cast.requests)), ...(clean ?? [])];
   const isOfKey = violation.action ? () => false : keyLayerIn(ofRequests);
   const found = { ...cast, history, violation, deeds, own, clean, isOfKey, isTrial: experiment !== undefined };
-  // A trial on a checkpoint runs alone.
+  // A journey trial runs alone on a restored checkpoint, so all steps belong to it.
   if (violation.route) return { ...found, own: since, isTrial: true };
-  // A job may have only a serial number. If the trial has one operation, the writes that were counted for it are its own.
+  // A job's writes may contain only a serial id, and so be unattributed. If the trial has a single operation, attribute
+  // the counted writes to it.
   const isAlone = history.trace?.isAlone === true && history.attempts.every((one) => cast.victims.includes(one));
   const isOfJob = (deed: Deed): boolean => isAlone && isUnnamed(deed) && isStatement(deed) && isEffect(found, deed);
   return { ...found, own: since.filter((deed) => own.includes(deed) || isOfJob(deed)) };
@@ -145,7 +146,10 @@ function rowsOf(
   });
 }
 
-/** A row stands where its step began. A write may have waited for a transaction on its table or lock, or for a fault. */
+/**
+ * Adds a note if a write waited for a competing transaction or for a fault to end. Rows are ordered by start time,
+ * which would hide the wait.
+ */
 function waitOf(entries: readonly Entry[], index: number): readonly string[] {
   const entry = entries[index];
   if (entry?.type !== "deed" || !isStatement(entry.deed) || entry.deed.step.kind !== "write") return [];
@@ -204,7 +208,10 @@ function omissionsOf({ history: { trace, run }, requests, deeds }: Case, shown: 
   ];
 }
 
-/** A trace keeps its first steps. If they go on after the last row, only a step that seems lost can be in the rest. */
+/**
+ * Warns that the recording was truncated. The warning is omitted if recorded steps continue past the last row, unless a
+ * step that seems lost may be in the truncated part.
+ */
 function cutOff({ history: { trace }, violation }: Case, remarks: readonly Remark[], entries: readonly Entry[]) {
   const goesOn = (trace?.steps.at(-1)?.at ?? 0) > (entries.at(-1)?.at ?? Infinity);
   const isWhole = goesOn && violation.harm !== "lost" && remarks.some(({ isMark }) => isMark);

@@ -1,16 +1,19 @@
-/** The statements that a replica sends by itself, such as those of a worker within it. They name no request. */
+/** Identifies the statements that a replica sends without a request, such as those of an in-process worker. */
 import { grouped } from "../../core/grouped.ts";
 import type { History } from "../../model/run/history.ts";
 import type { TracedStatement, TracedStep } from "../../model/run/trace.ts";
 import { deedsOf, isWork } from "./deeds.ts";
 import { type Deed, isStatement, isUnnamed } from "./timeline.ts";
 
-/** Says whether such a statement also ran while no request was at work there, and nothing shows that requests send it. */
+/**
+ * Returns a predicate for statements that also ran while the replica handled no request, and that requests are not
+ * known to send.
+ */
 export function processStepsIn(shown: History, trials: readonly History[]): (step: TracedStep) => boolean {
   const own = statementsIn(shown);
   const ofTrials = trials.map(statementsIn);
   const shapes = grouped([...own, ...ofTrials.flat()], ({ step }) => shapeOf(step));
-  // A busy worker overlaps several requests. A trial without faults shows what runs outside of them.
+  // A busy worker overlaps several requests, so use fault-free trials to learn which statements run outside requests.
   const outside = new Set(ofTrials.flatMap((deeds, at) => (trials[at]?.faults.length ? [] : deeds.filter(isUnnamed))));
   const isOfJob = (same: readonly Deed<TracedStatement>[]): boolean => same.some((one) => outside.has(one));
   const isOfRequests = (same: readonly Deed<TracedStatement>[]): boolean =>
@@ -22,7 +25,7 @@ export function processStepsIn(shown: History, trials: readonly History[]): (ste
   return (step) => step.type === "statement" && unasked.has(shapeOf(step));
 }
 
-/** What came before the first request belongs to its setup. */
+/** Skips statements before the first request, because they belong to its setup. */
 function statementsIn(history: History): readonly Deed<TracedStatement>[] {
   const from = history.attempts[0]?.invokedAt ?? Infinity;
   return deedsOf(history, history.trace?.steps ?? [], history.attempts)
@@ -30,7 +33,7 @@ function statementsIn(history: History): readonly Deed<TracedStatement>[] {
     .filter(({ step }) => isWork(step) && step.at >= from);
 }
 
-/** A list of values may have any length. */
+/** Collapses each list of placeholders to one `?`, because list lengths vary. */
 function shapeOf({ text }: TracedStatement): string {
   return text.replace(/(\$\d+|\?)(, ?(\$\d+|\?))*/g, "?");
 }

@@ -1,4 +1,6 @@
-/** The steps that a scenario without a trace still has: the calls of some operations, and the statements of an interleaving. */
+/**
+ * Reconstructs steps for a scenario that has no trace, from its recorded calls and the statements of an interleaving.
+ */
 import { callsOf } from "../../judge/evidence/calls/calls-of.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
 import { PROCESSOR } from "../../model/run/outbound.ts";
@@ -7,10 +9,10 @@ import { orderOf } from "../reported-interleaving.ts";
 import { deedsOf } from "./deeds.ts";
 import type { Deed } from "./timeline.ts";
 
-/** The two records of one call read the clock one after the other. */
+/** The tolerance for matching the two records of one call, whose timestamps are taken separately. */
 const SAME_MICROS = 2_000;
 
-/** A call without a time has `Infinity`. */
+/** A call without a timestamp gets the time `Infinity`. */
 export function recordedDeedsOf(history: History, requests: readonly Recorded[]): readonly Deed[] {
   const calls = callStepsOf(history, requests);
   const untimed = calls.filter(({ at }) => at === Infinity);
@@ -25,7 +27,10 @@ export function recordedDeedsOf(history: History, requests: readonly Recorded[])
   ];
 }
 
-/** A call without a key or a marker may still be tied to its operation, such as by an id. Both records have its time. */
+/**
+ * Attributes traced calls that have no key or marker. The history's list of calls may have attributed them another way,
+ * such as by an id. The two records are matched by route, id, and time.
+ */
 export function withTies(
   history: History,
   steps: readonly TracedStep[],
@@ -65,8 +70,8 @@ function callStepsOf(history: History, requests: readonly Recorded[]): readonly 
 }
 
 /**
- * The scheduler knows the request of each statement. It records no transactions, so a write counts as committed only
- * if its request commits later and nothing of it fails.
+ * Converts the statements of an interleaving. The scheduler records each statement's request but not its transaction,
+ * so a write counts as committed only if its request later commits without any error.
  */
 function interleavedDeedsOf(history: History, requests: readonly Recorded[]): readonly Deed[] {
   const order = orderOf(history, { attempts: requests.map(({ attempt }) => attempt.id), key: null });
@@ -100,7 +105,8 @@ function interleavedDeedsOf(history: History, requests: readonly Recorded[]): re
     };
     return {
       step,
-      // The scheduler gives a request all statements of its replica, also those of a job there.
+      // Leave a background job's writes unattributed. The scheduler assigns all statements of a replica to its request,
+      // including those of jobs.
       makers: late.includes(written ?? "") ? [] : requests.filter(({ attempt }) => attempt.id === attemptId),
       names: [],
       fate: isCommitted ? "committed" : "unknown",

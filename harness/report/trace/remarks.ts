@@ -1,4 +1,4 @@
-/** Chooses what a trace points out. Each remark states a fact of the record, and never a guess about the code. */
+/** Chooses the remarks of a trace. Each remark states a recorded fact, never a guess about the code. */
 
 import { callDifferences, changedCalls, secondCalls, wrongCalls } from "./call-marks.ts";
 import type { Case } from "./case.ts";

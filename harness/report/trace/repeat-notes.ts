@@ -1,4 +1,4 @@
-/** The second effect is only the harm. These notes point to the steps that could have stopped it. */
+/** Adds notes to the steps that could have prevented a duplicate effect. */
 
 import type { TracedStatement } from "../../model/run/trace.ts";
 import type { Case } from "./case.ts";
@@ -26,7 +26,7 @@ export function repeatNotes(found: Case, first: Deed, second: Deed): readonly Re
   const ignored = [first, second].flatMap((effect) => ignoredWrite(found, effect));
   return [
     ...missed,
-    // No lock would have kept a record that was removed.
+    // Do not blame a late lock if the key's record was removed, because no lock would have prevented that.
     ...(lost.length > 0 ? lost : lateLock(found, second, missed[0])),
     ...(missed.length + lost.length > 0 ? [] : wayToSecond(found, first, second)),
     ...(ignored.length > 0 || lost.length > 0 ? ignored : ignoredRecord(found, first, second)),
@@ -34,13 +34,13 @@ export function repeatNotes(found: Case, first: Deed, second: Deed): readonly Re
   ];
 }
 
-/** The statements about the key by the maker of an effect. */
+/** The key table statements of the request that caused `effect`. */
 function keyedOf({ own, isOfKey }: Case, effect: Deed): readonly Deed<TracedStatement>[] {
   if (effect.makers.length === 0) return [];
   return own.filter(isStatement).filter((one) => one !== effect && isOfKey(one) && isSameActor(one, effect));
 }
 
-/** The request waits for a lock, and then acts on what it has read before. */
+/** Adds a note if the request takes a lock and then acts on data that it read before the lock. */
 function lateLock(found: Case, second: Deed, miss: Remark | undefined): readonly Remark[] {
   const before = found.own.filter((one) => isSameActor(one, second) && one.step.at < second.step.at);
   const read = before.find(({ step }) => step === miss?.about);
@@ -52,10 +52,10 @@ function lateLock(found: Case, second: Deed, miss: Remark | undefined): readonly
   ];
 }
 
-/** What the second request did to the key of the first one. */
+/** Explains how the second request claimed a key that the first request had already written. */
 function wayToSecond(found: Case, first: Deed, second: Deed): readonly Remark[] {
   if (first.makers.length === 0 && second.makers.length === 0) return sharedJob(found, first, second);
-  // The last write is that of the record. An earlier one may be that of a lock.
+  // The last write identifies the table of key records. An earlier write may create a lock instead.
   const writes = keyedOf(found, first).filter((one) => isChange(one) && !isRemoval(one));
   const write = writes.find(({ step }) => step.writes[0] === writes.at(-1)?.step.writes[0]);
   if (write === undefined || second.makers.length !== 1 || isSameActor(first, second)) return [];
@@ -74,7 +74,10 @@ function wayToSecond(found: Case, first: Deed, second: Deed): readonly Remark[] 
   return [note(claim.step, words)];
 }
 
-/** The second request finds what the first one did not. A query that counts always has a row. */
+/**
+ * Adds a note if the second request finds the key's record but continues. The same query must have returned no row to
+ * the first request, because a count query always returns a row.
+ */
 function ignoredRecord(found: Case, first: Deed, second: Deed): readonly Remark[] {
   if (second.makers.length !== 1 || isSameActor(first, second)) return [];
   const missed = keyedOf(found, first).filter(({ step }) => step.writes.length === 0 && rowsOf(step) === 0);
@@ -85,7 +88,7 @@ function ignoredRecord(found: Case, first: Deed, second: Deed): readonly Remark[
   return [note(hit.step, (stepOf) => `this finds a record, but the request goes on to ${stepOf(second.step)}`)];
 }
 
-/** Two workers have found work with one statement, before either of them committed its effect. */
+/** Adds a note if two workers found work with the same statement before either committed its effect. */
 function sharedJob({ deeds }: Case, first: Deed, second: Deed): readonly Remark[] {
   const polls = deeds
     .filter(isStatement)
@@ -98,7 +101,10 @@ function sharedJob({ deeds }: Case, first: Deed, second: Deed): readonly Remark[
   return [note(later, (stepOf) => `this finds work too, while the job of ${stepOf(earlier)} is not finished`)];
 }
 
-/** The last write of the key before an effect, or before its commit, has changed nothing. */
+/**
+ * Adds a note if a request continues although its last key write, before the effect or its commit, failed or changed
+ * nothing.
+ */
 function ignoredWrite(found: Case, effect: Deed): readonly Remark[] {
   const writes = keyedOf(found, effect).filter((one) => one.step.writes.length > 0 && !isRemoval(one));
   const last = [effect.step, effect.end ?? effect.step]
@@ -110,7 +116,7 @@ function ignoredWrite(found: Case, effect: Deed): readonly Remark[] {
   return [note(last.step, (stepOf) => `this ${result}, but the request ${next} ${stepOf(effect.step)}`)];
 }
 
-/** The effect is committed apart from the key, whose write comes later. */
+/** Adds a note if the effect is committed first and the key is written later, in another transaction. */
 function commitWithoutKey(found: Case, effect: Deed): readonly Remark[] {
   if (!isStatement(effect) || effect.end === undefined || found.isOfKey(effect)) return [];
   const { transaction, at, text } = effect.step;

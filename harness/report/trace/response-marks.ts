@@ -10,7 +10,7 @@ import { effectsOf } from "../failures/story-effects.ts";
 import type { Case } from "./case.ts";
 import { isChange, isLasting, isOnlyBy, isRemoval, isStatement, mark, note, type Remark, rowsOf } from "./timeline.ts";
 
-/** A success whose transaction was still open when the client had it. */
+/** Finds success responses that reached the client while their transaction was still open. */
 export function earlyResponses({ requests, deeds, history, violation }: Case): readonly Remark[] {
   const isMark = violation.harm === "lost" || violation.kind === "response-without-its-effect";
   return requests.flatMap((request) => {
@@ -31,11 +31,11 @@ export function earlyResponses({ requests, deeds, history, violation }: Case): r
   });
 }
 
-/** The first statement at which the last witness finds something else than a clean request. */
+/** Adds a note to the first statement of the last witness whose result differs from that in a fault-free request. */
 export function turningPoint({ deeds, witnesses, clean, requests }: Case): readonly Remark[] {
   const last = witnesses.at(-1);
   const scopeOf = ({ attempt: { key, caller, request } }: Recorded): string => [key, caller, request.path].join();
-  // A request with a used key is meant to find something else.
+  // Skip a request that reuses a key, because its results are expected to differ.
   if (last === undefined || requests.find((one) => scopeOf(one) === scopeOf(last)) !== last) return [];
   const due = (clean ?? []).filter(isStatement).map(({ step }) => step);
   for (const { step } of deeds.filter(isStatement).filter((deed) => isOnlyBy(deed, last))) {
@@ -52,7 +52,7 @@ function whatOf({ writes }: TracedStatement, isEmpty: boolean): string {
   return `${writes.length > 0 ? "changes" : "finds"} ${isEmpty ? "nothing" : "a record"}`;
 }
 
-/** What a request that failed leaves under its key. */
+/** Adds a note to the key record that a failed request leaves behind. */
 export function leftovers({ own, victims: [first], history, labelOf, isOfKey }: Case): readonly Remark[] {
   if (first === undefined || isSuccess(history, first)) return [];
   const keyed = own.filter(isStatement).filter((deed) => deed.step.hasKey && isOfKey(deed) && isLasting(deed));
@@ -66,7 +66,10 @@ export function leftovers({ own, victims: [first], history, labelOf, isOfKey }: 
   ];
 }
 
-/** Without statements, only a response that has the id of an effect ties that effect to a request. */
+/**
+ * Marks two responses that name different stored effects. Without recorded statements, only the id in a response links
+ * an effect to its request.
+ */
 export function namedEffects({ victims, history }: Case): readonly Remark[] {
   const [first] = victims;
   if (first === undefined) return [];
@@ -89,7 +92,7 @@ export function namedEffects({ victims, history }: Case): readonly Remark[] {
   ];
 }
 
-/** For a message of a group whose handler met a fault. */
+/** Marks a group's message that was acknowledged although a fault hit its handler. */
 export function acknowledgedFault({ victims, history }: Case): readonly Remark[] {
   const trials = history.related?.flatMap((group) => group.trials);
   const member = trials?.find(({ reference }) => reference === victims[0]?.attempt.reference)?.fault?.member;
@@ -101,13 +104,14 @@ export function acknowledgedFault({ victims, history }: Case): readonly Remark[]
   return [mark(success, () => "a success after the fault, so the sender stops. But its effect is missing at the end")];
 }
 
-/** For a violation that lies in a response. */
+/** Marks the response that shows the violation. */
 export function wrongResponse({ witnesses, violation, history }: Case): readonly Remark[] {
   const named = witnesses.filter(({ attempt }) => violation.attempts.includes(attempt.id));
-  // No single one of several related messages is known to be wrong.
+  // For related messages, it is unknown which response is wrong, so mark none.
   if (history.related !== undefined && history.related.length > 0) return [];
   if (violation.harm === "lost") {
-    // Operations with similar keys may share a marker. Then the effect that exists is that of the earlier one.
+    // Mark the later operation. If operations with similar keys share a marker, the existing effect belongs to the
+    // earlier one.
     const successes = named.filter((one) => isSuccess(history, one));
     const success = successes.find(({ attempt }) => attempt.operation === successes.at(-1)?.attempt.operation);
     return success === undefined ? [] : [mark(success, () => "a success, but its effect is missing at the end")];
@@ -122,6 +126,6 @@ export function wrongResponse({ witnesses, violation, history }: Case): readonly
     : [mark(wrong, () => `expected ${violation.expected}`)];
 }
 
-/** The kinds of violations that one response shows. The others lie in the stores, or in calls. */
+/** The violation kinds that are visible in a single response. Other kinds show only in stores or calls. */
 const IN_RESPONSE =
   /^(refused-|other-|unpromised-|conflict-|missing-header)|-refused$|replay|response$|retry-after|forgotten|server-error|timeout|throttling/;

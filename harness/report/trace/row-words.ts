@@ -1,4 +1,4 @@
-/** The words of one row of a trace. */
+/** Formats one row of a trace. */
 
 import { counted } from "../../core/counted.ts";
 import { spanText } from "../../core/span-text.ts";
@@ -17,13 +17,13 @@ import type { Cast } from "./labels.ts";
 import { type Deed, type Entry, isFunction, rowsOf } from "./timeline.ts";
 
 const BODY_CHARACTERS_MAX = 100;
-/** It says more than "the same body" does. */
+/** A body up to this length is printed again, because it is more informative than "the same body". */
 const SHORT_BODY_CHARACTERS = 20;
 const VALUE_CHARACTERS_MAX = 60;
 const FIELDS_MAX = 3;
 const MAKERS_MAX = 2;
 
-/** `shown`: the requests that have rows. */
+/** `shown` lists the requests that appear in the trace. */
 export function rowOf(entry: Entry, cast: Case, shown: readonly Recorded[]): TraceRow {
   switch (entry.type) {
     case "request":
@@ -69,7 +69,7 @@ function requestWords(
   if (isCommand(attempt.request))
     return { text: `run ${attempt.request.path}`, result: `with the addresses of replica ${attempt.replica}` };
   const before = shown.slice(0, shown.indexOf(request));
-  // Two routes without keys have nothing in common.
+  // Do not compare keyless requests to different routes, because they are unrelated.
   const isOtherRoute = (one: Recorded) =>
     route && attempt.key === null && one.attempt.request.path !== attempt.request.path;
   const twins = before.filter((one) => one.attempt.key === attempt.key && !isOtherRoute(one));
@@ -102,7 +102,10 @@ function requestWords(
   };
 }
 
-/** Related messages may go to one path, so each is shown with its name. Null: the request belongs to no group. */
+/**
+ * The request's name within its group, or null if it has no group. The name is shown because related messages may share
+ * a path.
+ */
 function memberOf({ attempt: { operation, fingerprint, reference } }: Recorded): string | null {
   const member = fingerprint.slice(reference.length + 1);
   return operation.split("/").length > 2 && operation.endsWith(`/${member}`) ? member : null;
@@ -130,7 +133,8 @@ function responseWords(
     const gist = outcome.kind === "responded" ? gistOf(outcome.body.text) : "";
     return { text: describe(outcome), ...(gist && { result: `(${cut(gist, BODY_CHARACTERS_MAX)})` }) };
   }
-  // A consumer sends no status. The history has one in place of what it did with the message.
+  // Omit the status for a queue message. A consumer sends none, and the recorded status only encodes how it handled the
+  // message.
   if (attempt.request.method === "PUBLISH" && outcome.kind !== "refused")
     return { text: outcome.kind === "responded" ? outcome.body.text : "not acknowledged" };
   if (outcome.kind === "refused") return { text: "no connection", result: `(${outcome.reason})` };
@@ -170,7 +174,7 @@ function makerWords({ step, makers }: Deed, { labelOf, letterOf }: Cast): string
   return step.worker ?? (step.replica === undefined ? "" : `replica ${step.replica}`);
 }
 
-/** For whom a job works, if the trace has several operations. */
+/** Names the operation that a background step belongs to, if the trace has several operations. */
 function subjectWords({ step, makers }: Deed, { letterOf }: Cast, shown: readonly Recorded[]): Pick<TraceRow, "about"> {
   const named = new Set(shown.filter(({ attempt }) => step.names.includes(attempt.id)).map(letterOf));
   const isTelling = makers.length === 0 && named.size > 0 && named.size < new Set(shown.map(letterOf)).size;
@@ -197,7 +201,10 @@ function callWords({ dependency, route }: TracedCall): string {
   return route === "DATA" ? `mail via ${dependency}` : `call to ${dependency}: ${route}`;
 }
 
-/** Where the requests have no key, the provider's is named as such. It is missed only where money moves. */
+/**
+ * Describes a call's idempotency key. For keyless requests it is called "provider key", and its absence is mentioned
+ * only if the call moves money.
+ */
 function callKeyWords({ key, undeclaredKey, hasIgnoredKey, noun }: TracedCall, isKeyless: boolean): string {
   const name = isKeyless ? "provider key" : "key";
   if (key !== null) return `, ${name} ${JSON.stringify(cut(key))}`;
@@ -211,7 +218,7 @@ function statementResult(step: TracedStatement): string {
   if (endedAt === null) return "no result";
   if (kind === "commit" && result === "ROLLBACK") return "rolled back";
   if (result === "null") return /^set (?!.* get$)/i.test(step.text) ? "not set" : "no value";
-  // A function returns one row whatever its value is, even if it did not get its lock.
+  // Omit the row count of a lock function, which returns one row even if it did not get the lock.
   if (/^select \w*lock\w*\(/.test(step.text) && !step.hasFailed) return hasWaited ? "waits for the lock" : "";
   const hasRows = (kind === "read" || kind === "write") && !isFunction(step);
   const isSilent = !hasRows && !step.hasFailed && step.writes.length === 0;
@@ -233,11 +240,11 @@ const CALL_RESULTS: Readonly<Record<OutboundResult, string>> = {
 };
 
 function callResult({ route, result, id, response: status, says = {} }: TracedCall): string {
-  // The statuses of the mock are those of HTTP, and a mail server sends others.
+  // Hide the status of a mail. The mock records HTTP statuses, which a mail server does not send.
   const isMail = !route.includes("/") && /^\d+$/.test(status ?? "");
   const response = isMail ? (status?.startsWith("2") ? undefined : "an error") : status;
   const effect = `${CALL_RESULTS[result]}${id !== undefined && result === "executed" ? ` (${cut(id)})` : ""}`;
-  // Beside a success, only a status adds something.
+  // For a successful call, show only the status fields of the response.
   const isPlain = result === "executed" && response?.startsWith("2");
   const told = Object.entries(says).filter(([name]) => !isPlain || /(status|state)$/i.test(name));
   const fields = told.map(([name, value]) => `${name.replace(/^\//, "")}: ${cut(value)}`);
@@ -247,7 +254,7 @@ function callResult({ route, result, id, response: status, says = {} }: TracedCa
   return [got, effect].filter(Boolean).join(", ");
 }
 
-/** Two texts that are alike often differ at their ends. */
+/** Shortens a text. A value keeps its start and its end, because similar values often differ at the end. */
 function cut(text: string, most = VALUE_CHARACTERS_MAX): string {
   if (text.length <= most) return text;
   return most > VALUE_CHARACTERS_MAX

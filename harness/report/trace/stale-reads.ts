@@ -5,14 +5,17 @@ import { type Deed, isChange, isLasting, isLock, isSameActor, isStatement, isWri
 
 export interface StaleRead {
   readonly read: Deed<TracedStatement>;
-  /** The write of the other one. */
+  /** The concurrent write that the read missed. */
   readonly missed: Deed<TracedStatement>;
 }
 
-/** Its one row stands for many, so a new row can change it. */
+/** Matches a query that derives one result row from many rows, so an insert can change its result. */
 const OF_MANY_ROWS = /\b(count|sum|max|min|exists) ?\(|\border by\b|\bfrom \(select\b/;
 
-/** A read that has found its one row rarely cares about a new row. It counts only if no other read explains the race. */
+/**
+ * An insert rarely affects a read that found its single row, so such reads are returned only if no other read explains
+ * the race.
+ */
 export function staleReads(deeds: readonly Deed[]): readonly StaleRead[] {
   const all = unguardedReads(deeds);
   const likely = all.filter(
@@ -28,7 +31,7 @@ export function isIncrement({ step }: Deed<TracedStatement>): boolean {
   return /(?:\bset|,) (\w+) ?= ?(?:\(|coalesce\()*(?:\w+\.)?\1\b(?:, ?\S+\))? ?[+-]/.test(step.text);
 }
 
-/** Only of an actor that took no lock, and whose later writes were not stopped by a condition. */
+/** Finds the stale reads of requests and jobs that held no lock, and whose later writes no condition stopped. */
 function unguardedReads(deeds: readonly Deed[]): readonly StaleRead[] {
   const statements = deeds.filter(isStatement);
   const endOf = ({ step, end = step }: Deed): number => end.endedAt ?? Infinity;
@@ -41,7 +44,8 @@ function unguardedReads(deeds: readonly Deed[]): readonly StaleRead[] {
     if (isGuarded || / for (key )?share\b/.test(text) || (isOfJob && !rowsOf(read.step))) return [];
     const later = own.filter(({ step }) => step.at > at);
     if (!isOfJob && later.some((one) => isStatement(one) && wasStopped(one) && canSee(read.step, one.step))) return [];
-    // Two runs of a job, or two requests, may share a process. Then both have read before either has written.
+    // Two job runs or two requests may share a process. In that case, look for two identical reads that both precede
+    // the write.
     const isShared = read.makers.length > 1;
     const isTwin = ({ step }: Deed<TracedStatement>): boolean =>
       step.at > at &&
@@ -68,12 +72,15 @@ function unguardedReads(deeds: readonly Deed[]): readonly StaleRead[] {
 function guards(earlier: Deed<TracedStatement>, read: TracedStatement): boolean {
   const { text, reads, writes, transaction } = earlier.step;
   const isRead = (table: string): boolean => read.reads.includes(table);
-  // Such a lock lets the other one go on with another row.
+  // `skip locked` guards only its own tables, because a competitor continues with another row.
   if (isLock(earlier)) return !text.includes("skip locked") || [...reads, ...writes].some(isRead);
   return isChange(earlier) && transaction === read.transaction && writes.some(isRead);
 }
 
-/** MySQL also counts no row for an update by id that sets the values which are there. */
+/**
+ * Whether a condition or an error stopped the write. A plain update by id does not count, because MySQL also reports 0
+ * rows if the values were already set.
+ */
 function wasStopped(deed: Deed<TracedStatement>): boolean {
   const { text, hasFailed } = deed.step;
   return isWrite(deed) && !isChange(deed) && (Boolean(hasFailed) || !/^update .* where [\w.]+ ?= ?\?$/.test(text));

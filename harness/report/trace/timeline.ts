@@ -1,16 +1,16 @@
-/** A trace while it is being made: requests, steps, and faults on one time line. */
+/** Types and predicates for building a trace: requests, steps, and faults on one timeline. */
 import type { FaultWindow, Recorded } from "../../model/run/history.ts";
 import type { TracedCall, TracedStatement, TracedStep } from "../../model/run/trace.ts";
 import { baseNameOf } from "../../model/run/writes.ts";
 
-/** A step of the service, with what the record proves about it. */
+/** A step of the service, with the requests it is attributed to and the outcome of its transaction. */
 export interface Deed<Step extends TracedStep = TracedStep> {
   readonly step: Step;
-  /** The requests that may have made it. Empty: a process made it outside of any request. */
+  /** The requests that may have caused the step. Empty if it ran outside any request. */
   readonly makers: readonly Recorded[];
-  /** The ids of the requests that it, or its transaction, names. */
+  /** The ids of the requests that the step or its transaction refers to. */
   readonly names: readonly string[];
-  /** What became of its transaction. */
+  /** The outcome of the step's transaction. */
   readonly fate: "committed" | "undone" | "unknown";
   /** The step that ended its transaction. */
   readonly end?: TracedStep | undefined;
@@ -23,18 +23,21 @@ export type Entry = { readonly at: number } & (
   | { readonly type: "ageing"; readonly ms: number }
 );
 
-/** What a remark can be about. A request stands for its response. */
+/** What a remark is attached to. A remark about a request appears at its response. */
 export type Subject = TracedStep | Recorded;
 
-/** The number of a row is known only when the trace is complete. `stepOf` gives words such as `step 4`. */
+/**
+ * Builds a remark's text lazily, because row numbers are known only when the trace is complete. `stepOf` returns a text
+ * such as `step 4`.
+ */
 export type Words = (stepOf: (subject: Subject) => string) => string;
 
 export interface Remark {
   readonly about: Subject;
-  /** It says what is wrong. Other remarks only help to read the trace. */
+  /** Whether the remark says what is wrong. Other remarks only explain the trace. */
   readonly isMark: boolean;
   readonly words: Words;
-  /** The step whose effect it repeats. */
+  /** The earlier step whose effect the marked step duplicates. */
   readonly repeats?: TracedStep;
 }
 
@@ -50,7 +53,7 @@ export function isStatement(deed: Deed): deed is Deed<TracedStatement> {
   return deed.step.type === "statement";
 }
 
-/** False for a command of Redis. */
+/** Returns false for a Redis command. */
 export function isSql({ step }: Deed): boolean {
   return (
     step.type === "statement" &&
@@ -62,7 +65,7 @@ export function isCall(deed: Deed): deed is Deed<TracedCall> {
   return deed.step.type === "call";
 }
 
-/** Null: the result does not say how many rows the statement found or changed. */
+/** The number of rows that the statement found or changed, or null if its result does not say. */
 export function rowsOf({ result, text }: Pick<TracedStatement, "result" | "text">): number | null {
   // Redis has no value under the key, or did not set it.
   if (result === "null" || result === "empty") return 0;
@@ -72,12 +75,12 @@ export function rowsOf({ result, text }: Pick<TracedStatement, "result" | "text"
   return rows === undefined ? null : Number(rows);
 }
 
-/** It asks a store or a dependency to change something. */
+/** Whether the step asks a store or a dependency to change something. */
 export function isWrite({ step }: Deed): boolean {
   return step.type === "call" ? step.noun !== null : step.type === "statement" && step.writes.length > 0;
 }
 
-/** It changed something, at least until its transaction ended. */
+/** Whether the step changed something, even if it was rolled back later. */
 export function isChange(deed: Deed): boolean {
   const { step } = deed;
   if (step.type !== "statement") return step.type === "call" && step.result === "executed";
@@ -88,22 +91,22 @@ export function isLasting(deed: Deed): boolean {
   return isChange(deed) && deed.fate === "committed";
 }
 
-/** The record ties it to no request. */
+/** Whether the step is attributed to no request. */
 export function isUnnamed({ makers, names }: Deed): boolean {
   return makers.length === 0 && names.length === 0;
 }
 
-/** It looks for something certain, and is no poll. */
+/** Whether the statement looks up a specific value, unlike a poll. */
 export function hasValues({ text, isBackground }: TracedStatement): boolean {
   return !isBackground && /\bwhere\b.*= ?(\$\d|\?)/.test(text);
 }
 
-/** It only calls a function or a procedure, so its text does not show what it changes. */
+/** Whether the statement only calls a function or procedure, so that its text does not show what it changes. */
 export function isFunction({ kind, text, reads, writes }: TracedStatement): boolean {
   return kind === "write" && reads.length + writes.length === 0 && /^(select|call) /.test(text);
 }
 
-/** `clock_timestamp()` and `pg_advisory_unlock()` take none. */
+/** The pattern excludes `clock_timestamp()` and `pg_advisory_unlock()`, which take no lock. */
 export function takesLock(text: string): boolean {
   return /(?<![a-z]|release_)lock\w*\(| for (no key )?update\b/.test(text);
 }
@@ -116,7 +119,7 @@ export function isRemoval({ step }: Deed): boolean {
   return step.type === "statement" && /^(delete|del|getdel|hdel|unlink)\b/.test(step.text);
 }
 
-/** Does the record give both steps to one request, or to one process outside of requests? */
+/** Whether both steps belong to the same request, or to the background work of the same process. */
 export function isSameActor({ step: one, makers }: Deed, { step: other, makers: others }: Deed): boolean {
   if (makers.length === 0 || others.length === 0)
     return makers.length === others.length && one.worker === other.worker && one.replica === other.replica;
@@ -124,25 +127,25 @@ export function isSameActor({ step: one, makers }: Deed, { step: other, makers: 
   return "connection" in one && "connection" in other && one.connection === other.connection;
 }
 
-/** False for the steps of related messages, each of which has its own id. */
+/** Whether the requests of both steps have the same key. Related messages do not, because each has its own id. */
 export function haveOneKey(one: Deed, other: Deed): boolean {
   return new Set([...one.makers, ...other.makers].map(({ attempt }) => attempt.key)).size <= 1;
 }
 
-/** Equal for steps that do the same kind of thing at the same place. */
+/** A grouping key for a step: its verb and tables, or its route and dependency. */
 export function placeOf({ step }: Deed): string {
   if (step.type !== "statement") return step.type === "call" ? `${step.route} at ${step.dependency}` : "";
   const [verb = step.text.split(" ")[0]] = /\b(insert|update|delete|merge|replace)\b/.exec(step.text) ?? [];
   return `${verb} ${step.writes.join(" ")}`;
 }
 
-/** Does the record tie the step to these requests, and to no others? */
+/** Whether the step is attributed to these requests and no others. */
 export function belongsTo({ makers, names }: Deed, requests: readonly Recorded[]): boolean {
   if (makers.length > 0) return makers.every((maker) => requests.includes(maker));
   return requests.some(({ attempt }) => names.includes(attempt.id));
 }
 
-/** It writes one of these tables, or calls one of these routes. */
+/** Whether the step writes one of these tables or calls one of these routes. */
 export function isAt(deed: Deed, places: readonly string[]): boolean {
   if (!isStatement(deed)) return places.includes(placeOf(deed));
   return deed.step.writes.some((table) => places.map(baseNameOf).includes(baseNameOf(table)));

@@ -15,7 +15,10 @@ export function openBeside({ own }: Case, write: Deed<TracedStatement>): Deed | 
     .find(({ step, end }) => step.at < at && at < (end?.at ?? Infinity));
 }
 
-/** Between `begin` and `rollback`, such a write looks as if it were undone. */
+/**
+ * Adds notes to writes that bypass the request's open transaction. Between `begin` and `rollback`, they would wrongly
+ * appear to be undone.
+ */
 export function outsideWrites(found: Case, matters: (write: Deed) => boolean = () => true): readonly Remark[] {
   const remarks = found.own
     .filter(isStatement)

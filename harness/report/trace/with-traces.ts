@@ -1,4 +1,4 @@
-/** Adds a trace to the violation that shows each cause: that of its recipe, or else the one that leads it. */
+/** Adds a trace to each cause: to its minimised failure (recipe) if it has one, and otherwise to its main violation. */
 import { historyNamed, trialsOf } from "../../judge/trials/minimised.ts";
 import type { RunHistory } from "../../model/run/history.ts";
 import { trialIn } from "../../model/run/recipe.ts";
@@ -21,7 +21,7 @@ export function withTraces(report: Report, run: RunHistory): Report {
   const causes = report.causes.map((cause) => {
     const { recipe } = cause;
     if (recipe === undefined) return cause;
-    // The trial of a group has other objects too, as its scenario has.
+    // Omit the recipe's labels for a group, whose trial also involves unrelated objects.
     const letters = trialIn(recipe.steps) ? undefined : recipe.labels;
     return { ...cause, recipe: { ...recipe, failure: traced(recipe.failure, letters) } };
   });

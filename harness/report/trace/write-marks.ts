@@ -1,4 +1,4 @@
-/** Compares the writes of an operation with those of a clean request, and marks the one too many or the one that is missing. */
+/** Compares an operation's writes with those of a fault-free request, and marks the extra or missing write. */
 import { grouped } from "../../core/grouped.ts";
 import { isSuccess } from "../../judge/evidence/responses/responses.ts";
 import { resourceNameOf } from "../failures/resource-name.ts";
@@ -20,13 +20,14 @@ import {
   type Words,
 } from "./timeline.ts";
 
-/** More marks would hide the first. */
+/** The maximum number of marked steps. More would distract from the first. */
 const MARKS_MAX = 2;
 
 export function secondWrites(found: Case): readonly Remark[] {
   const clean = grouped(dueIn(found), placeOf);
   const [wrong] = wrongTallies(found);
-  // The site of a column has an amount, and no number of rows.
+  // The expected number of writes. Only a table's count applies, because a column's count is an amount instead of a
+  // number of rows.
   const dueAt = (deed: Deed): number => (wrong && isAt(deed, [wrong.site]) && Number(wrong.amounts?.expected)) || 1;
   const places = [...grouped(found.own.filter(isStatement).filter(isLasting), placeOf)];
   const repeated = places.flatMap(([place, all]) => {
@@ -40,20 +41,21 @@ export function secondWrites(found: Case): readonly Remark[] {
     });
     return again[0] ?? { ...second, first: all[0] };
   });
-  // The clean request may have the defect too.
+  // As a fallback, find repeated statements without the baseline, because the fault-free request may have the defect
+  // too.
   const always = places.flatMap(([, [first, ...later]]) => {
     const second = later.find(({ step }) => step.text === first.step.text);
     return second !== undefined && isJudged(found, second) ? [{ ...second, first }] : [];
   });
-  // What follows from a second effect, such as its job, is not marked.
+  // Do not mark the consequences of a duplicate effect, such as its job.
   const seconds = likeliest(found, repeated.length > 0 ? repeated : always);
-  // Without a clean request to compare, two writes to another table may be right, as those of a ledger are.
+  // Without a baseline, two writes to another table may be correct, as in a ledger.
   const mayBeRight = (deed: Deed): boolean =>
     !found.clean && found.violation.kind === "wrong-total" && !isJudged(found, deed);
   const marked = seconds
     .filter((one) => !mayBeRight(one))
     .filter((one, _, [earliest = one]) => isSameActor(one, earliest));
-  // A job that was enqueued twice rightly runs twice, so the second enqueue comes first.
+  // A job that was enqueued twice is expected to run twice, so mark the second enqueue first.
   const enqueued = marked[0]?.makers.length === 0 ? repeated.filter((one) => isForJob(found, one)).slice(0, 1) : [];
   return [...enqueued, ...marked].map(({ step, first }) =>
     mark(
@@ -68,7 +70,7 @@ function textOf({ step }: Deed): string {
   return step.type === "statement" ? step.text : "";
 }
 
-/** A request inserts into a table that a worker reads and changes. */
+/** Whether the write enqueues a job: a request inserts into a table that a worker reads and changes. */
 function isForJob({ deeds, clean, isOfKey }: Case, write: Deed): boolean {
   if (!isStatement(write)) return false;
   const all = [...deeds, ...(clean ?? [])].filter(isStatement);
@@ -80,7 +82,10 @@ function isForJob({ deeds, clean, isOfKey }: Case, write: Deed): boolean {
   );
 }
 
-/** If no plain write is repeated, the effect may be that of a function or a procedure. */
+/**
+ * Marks a database function or procedure that ran twice. It may have caused the effect if no ordinary write was
+ * repeated.
+ */
 export function secondFunction({ own }: Case): readonly Remark[] {
   const runs = own
     .filter(isStatement)
@@ -98,7 +103,7 @@ export function secondFunction({ own }: Case): readonly Remark[] {
   return [];
 }
 
-/** For related messages that leave a wrong state. */
+/** Marks the last write to the table that related messages left in a wrong state. */
 export function lastWrite(found: Case): readonly Remark[] {
   const [wrong] = wrongTallies(found);
   const isNamed = (table: string): boolean => wrong !== undefined && isInTable(wrong, table);
@@ -111,13 +116,14 @@ export function lastWrite(found: Case): readonly Remark[] {
 
 interface Losses {
   readonly remarks: readonly Remark[];
-  /** Steps of the clean request that were never tried. */
+  /** The steps of the fault-free request that the failing operation never attempted. */
   readonly missing: readonly Deed[];
 }
 
 export function lostWrites(found: Case): Losses {
   const { own, history, victims, labelOf } = found;
-  // Only a whole trace proves that a step did not happen. Some steps may be tied to no operation.
+  // Only a complete trace proves that a step did not happen. An unattributed step may also be the one that seems
+  // missing.
   const isWhole = history.trace?.isCut === false;
   const isAbsent = found.violation.count === undefined && wrongTallies(found)[0]?.amounts?.found === "0";
   const isRuledOut = (deed: Deed): boolean => isAbsent && isJudged(found, deed);
@@ -135,13 +141,13 @@ export function lostWrites(found: Case): Losses {
   const although = success === undefined ? "" : `, although ${labelOf(success)} succeeds`;
   const remarks = new Map<Remark["about"], Remark>();
   const missing: Deed[] = [];
-  // A job cannot change or delete a row that was never written.
+  // Do not mark a job's missing update or delete if the request never wrote the row.
   const follows = (one: Deed, earlier: Deed): boolean =>
     one.makers.length === 0 &&
     earlier.makers.length > 0 &&
     tablesOf(one).some((name) => tablesOf(earlier).includes(name));
   const likely = likeliest(found, lacking).filter((one, _, all) => !all.some((other) => follows(one, other)));
-  // A job that was never enqueued cannot run, so the lost enqueue comes first.
+  // A job that was never enqueued cannot run, so mark the lost enqueue first.
   const enqueued = likely[0]?.makers.length === 0 ? lacking.filter((one) => isForJob(found, one)).slice(0, 1) : [];
   for (const deed of new Set([...enqueued, ...likely])) {
     const tried = own.findLast((one) => placeOf(one) === placeOf(deed));
@@ -165,17 +171,22 @@ function tablesOf(deed: Deed): readonly string[] {
   return isStatement(deed) ? deed.step.writes : [];
 }
 
-/** The lasting writes of a clean request. One without a name may be the housekeeping of a worker. */
+/**
+ * The committed writes of a fault-free request. Unattributed writes count only if they are effects, because they may be
+ * a worker's housekeeping.
+ */
 function dueIn(found: Case): readonly Deed[] {
   return (found.clean ?? []).filter((deed) => isLasting(deed) && (!isUnnamed(deed) || isEffect(found, deed)));
 }
 
-/** The judge has counted what it writes. */
+/** Whether the judge counted this step's write as an effect. */
 export function isEffect(found: Case, deed: Deed): boolean {
   return isJudged(found, deed) || isCounted(found, deed);
 }
 
-/** The writes that the violation is about, as far as that is known. A key record may be repeated too. */
+/**
+ * Selects the writes that the violation is most likely about. Other writes, such as key records, may be duplicated too.
+ */
 function likeliest<One extends Deed>(found: Case, all: readonly One[]): readonly One[] {
   const logs = found.history.footprints?.logs;
   const deeds = all.filter((deed) => isEffect(found, deed) || !tablesOf(deed).some((table) => logs?.has(table)));
@@ -194,7 +205,10 @@ function likeliest<One extends Deed>(found: Case, all: readonly One[]): readonly
   return chosen.toSorted((one, other) => one.step.at - other.step.at).slice(0, MARKS_MAX);
 }
 
-/** The `effects` query reads its table, or the change stream has shown that table as the operation's effect. */
+/**
+ * Whether the step writes a table that the `effects` query reads, or that the change stream identified as the
+ * operation's effect.
+ */
 function isCounted({ history, victims: [first] }: Case, { step }: Deed): boolean {
   if (step.type !== "statement" || first === undefined) return false;
   const { endpoint, reference } = first.attempt;
@@ -209,7 +223,7 @@ function isCounted({ history, victims: [first] }: Case, { step }: Deed): boolean
   return isQueried || step.writes.some((table) => sites?.includes(table));
 }
 
-/** The violation is about this table or route. */
+/** Whether the violation is about the step's table or route. */
 function isJudged(found: Case, { step }: Deed): boolean {
   const { call, kind } = found.violation;
   if (step.type === "call") return call === undefined ? /charge|call/.test(kind ?? "") : call.route === step.route;
@@ -221,7 +235,7 @@ function wrongSites(found: Case): readonly string[] {
   const { violation, history } = found;
   if (violation.route) return violation.route.places;
   const { site = violation.measure?.what } = measureOf(violation);
-  // The violation of a group stands for all that its trial leaves wrong.
+  // A group's violation covers every table that its trial left wrong.
   const counted = wrongTallies(found).filter(
     ({ source, isMain }) => source === "table" && (history.related || (isMain && !site)),
   );

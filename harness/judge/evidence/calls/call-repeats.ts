@@ -1,7 +1,7 @@
 /**
- * Decides whether a fault explains the repeats of a call without keys. A failed call explains a repeat only of itself,
- * and only if it had taken effect. A fault of a process or a store explains more: several calls may have been made and not
- * yet recorded, as in a batch.
+ * Decides whether a fault excuses the repeats of a call without an idempotency key. A failed call excuses only its own
+ * repeat, and only if it took effect. A process or store fault excuses more, because several calls may have been made
+ * but not yet recorded, as in a batch.
  */
 
 import { grouped } from "../../../core/grouped.ts";
@@ -18,7 +18,7 @@ import { isServerError } from "../responses/responses.ts";
 import { dependencyCallsOf, usualSiteOf } from "./calls-of.ts";
 import { wasDeclined } from "./declines.ts";
 
-/** They cannot come between the call of a job and its record. */
+/** The faults that cannot interrupt a job between making a call and recording it. */
 const BESIDE_JOBS = ["slow-commit", "commit-refused", "slow-worker"];
 
 export function areRepeatsExplained(
@@ -36,7 +36,10 @@ export function areRepeatsExplained(
   return effects.slice(allowed).every((repeat, index) => followsFault(history, use, effects[index] ?? first, repeat));
 }
 
-/** A payload that no sample had, such as a notice of the failure, repeats nothing. */
+/**
+ * Whether only calls that failed after their effect were repeated. Ignores payloads that no sample had, such as a
+ * failure notice.
+ */
 function repeatsOnlyCutCalls(
   payloads: NonNullable<CallSite["payloads"]>,
   { requests }: ReferenceUse,
@@ -54,7 +57,8 @@ function followsFault(history: History, use: ReferenceUse, earlier: OutboundCall
   const isOwn = (operation: string | null): boolean => use.operations.some((one) => one.operation === operation);
   // A connection that was cut fails at its next use, however late that is.
   const mayMeetCut = site?.isAwaited !== true || use.attempts.some(isServerError);
-  // A worker that was frozen before its call makes it after another worker has taken its job.
+  // For a job, faults before the first call count too: a paused worker may make its call after another worker has taken
+  // over.
   const begin = isOfJob ? (use.attempts[0]?.invokedAt ?? earlier.at) : earlier.at;
   const explains = (fault: FaultWindow): boolean => {
     if (fault.fault === "processor" && site?.payloads !== undefined) return false;
@@ -69,7 +73,10 @@ function followsFault(history: History, use: ReferenceUse, earlier: OutboundCall
   return (!isOfJob && use.attempts.some(isInterrupted)) || [...history.faults, ...history.otherFaults].some(explains);
 }
 
-/** Only time ties these calls. The handler or the job of an earlier operation may have made one of them. */
+/**
+ * Whether one of these calls, which are attributed only by time, may come from the handler or job of an earlier
+ * operation.
+ */
 function mayBeOfOthers(
   history: History,
   use: ReferenceUse,
@@ -85,7 +92,7 @@ function mayBeOfOthers(
   return earlier.length > 0 && history.attempts.some((one) => one.invokedAt <= until && wasInterrupted(history, one));
 }
 
-/** Another operation had a failed call, and has not called since. */
+/** Whether another operation had a failed call that it has not retried yet. */
 function hasOpenRetry({ outbound }: History, { reference }: ReferenceUse, until: Micros): boolean {
   const others = (outbound?.calls ?? []).filter(({ at, tie }) => at <= until && tie && tie.reference !== reference);
   return [...grouped(others, ({ tie }) => tie?.reference).values()].some((calls) => {
@@ -95,13 +102,13 @@ function hasOpenRetry({ outbound }: History, { reference }: ReferenceUse, until:
 }
 
 function wasInterrupted({ contract, scenario }: History, one: Recorded): boolean {
-  // Overload is no fault: a slow handler still knows that its call arrived.
+  // Overload does not count as an interruption, because a slow handler still gets the result of its call.
   if (scenario.id === LOAD_SCENARIO) return one.outcome.kind === "indeterminate" && !isShed(one.outcome);
   const isLate = contract.leaseMs !== "undocumented" && hasOutlivedLease(contract, one);
   return isLate || one.attempt.condition === "fails" || one.outcome.kind === "indeterminate";
 }
 
-/** A handler continues after its client has left. */
+/** Without a response the end is unknown, because a handler continues after its client disconnects. */
 function endOf({ outcome, completedAt }: Recorded): number {
   return outcome.kind === "indeterminate" ? Infinity : completedAt;
 }

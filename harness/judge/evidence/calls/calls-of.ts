@@ -6,12 +6,12 @@ export function callsOf({ calls }: History, reference: string): readonly Outboun
   return (calls.known && calls.value.get(reference)) || [];
 }
 
-/** Without those to `${processor}`. */
+/** The operation's calls, except those to `${processor}`. */
 export function dependencyCallsOf(history: History, reference: string): readonly OutboundCall[] {
   return callsOf(history, reference).filter(({ dependency }) => dependency !== PROCESSOR);
 }
 
-/** The calls that decide the operation, such as its charge, and the reads at their dependency. */
+/** The operation's main calls, such as its charge, and its reads from the same dependency. */
 export function mainCallsOf(history: History, reference: string): readonly OutboundCall[] {
   const all = callsOf(history, reference);
   if (history.outbound === null) return all;
@@ -29,7 +29,7 @@ export function mainWritesOf(history: History, reference: string): readonly Outb
   return mainCallsOf(history, reference).filter(({ result }) => result !== "read");
 }
 
-/** How often its main call took effect. */
+/** How often the operation's main call took effect. */
 export function chargeCountOf(history: History, reference: string): number {
   return mainCallsOf(history, reference).filter(({ result }) => result === "executed").length;
 }
@@ -38,7 +38,7 @@ export function hasOptionalMainCall({ run }: History, calls: readonly OutboundCa
   return calls.some(({ tie }) => run.endpoints[tie?.endpoint ?? ""]?.mainCall?.isRequired === false);
 }
 
-/** Undefined: a fault-free operation does not make this call. */
+/** The baseline for this call's route. Undefined if a fault-free operation does not call the route. */
 export function usualSiteOf({ outbound }: History, call: OutboundCall): CallSite | undefined {
   return outbound?.footprints[call.tie?.endpoint ?? ""]?.find((site) => siteOf(site) === siteOf(call));
 }

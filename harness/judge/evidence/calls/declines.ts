@@ -18,7 +18,10 @@ export function hasDeclinedCall(history: History, reference: string): boolean {
   return callsOf(history, reference).some(({ result }) => result === "declined");
 }
 
-/** A call was declined, and each call that was declined or failed took effect later. So no decline excuses a missing part. */
+/**
+ * Whether a call was declined, but every declined or failed call succeeded later. The decline then excuses no missing
+ * effect.
+ */
 export function hasOvercomeDecline(history: History, reference: string): boolean {
   if (!hasDeclinedCall(history, reference)) return false;
   const calls = callsOf(history, reference);

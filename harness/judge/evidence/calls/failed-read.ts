@@ -1,4 +1,4 @@
-/** A fault that hit a read of a dependency has fired, although the read has no effect to count. */
+/** Whether a fault hit a read from a dependency. Such a fault has fired, although the read has no effect to count. */
 import type { History } from "../../../model/run/history.ts";
 
 export function hasFailedRead({ outbound, faults }: History): boolean {

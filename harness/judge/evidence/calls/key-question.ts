@@ -2,7 +2,7 @@
 import type { Question } from "../../../model/run/footprint.ts";
 import { keyLines, type OutboundCall, siteOf } from "../../../model/run/outbound.ts";
 
-/** Only the owner knows whether the provider has made one effect or two. */
+/** Only the user knows whether the real provider would have executed the call once or twice. */
 export function keyQuestion(who: string, call: Pick<OutboundCall, "dependency" | "route">): Question {
   const { honoured, ignored } = keyLines(call.dependency);
   return {

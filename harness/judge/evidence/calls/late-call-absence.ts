@@ -1,4 +1,4 @@
-/** Decides what it means that a call after the response is missing. That depends on the faults which touched its work. */
+/** Classifies a background call that is missing after the response, based on the faults that affected its job. */
 import type { History, Recorded } from "../../../model/run/history.ts";
 import { type CallSite, movesMoney, type OutboundCall, siteOf } from "../../../model/run/outbound.ts";
 import type { Micros } from "../../../model/target/operation.ts";
@@ -6,9 +6,13 @@ import { doubtAbout, faultsNear } from "../effects/work-doubt.ts";
 import { oncePerHistory } from "../once.ts";
 
 /**
- * `best-effort`: it moves no money, and a fault hit that call. `may-come-back`: a fault touched its work, which may still
- * return. `met-again`: a repeat decides it. `store-lost`: the run itself took data from the store of its queue.
- * `unsettled`: the calls had not ended. `maybe-optional`: only the owner knows whether the operation needs it.
+ * Why a missing call may not be `lost`:
+ * - `best-effort`: the call moves no money, and a fault hit it.
+ * - `may-come-back`: a fault affected the job, which may still be retried.
+ * - `met-again`: another fault may also have hit the job, so a repeat of the scenario must decide.
+ * - `store-lost`: an injected fault removed data from the store of the job queue.
+ * - `unsettled`: background calls had not ended.
+ * - `maybe-optional`: only the user knows whether the operation needs the call.
  */
 export type Absence =
   | "lost"
@@ -24,7 +28,7 @@ export interface Debt {
   /** All calls and attempts of the operation. */
   readonly calls: readonly OutboundCall[];
   readonly attempts: readonly Recorded[];
-  /** Its first success. */
+  /** The operation's first successful attempt. */
   readonly witness: Recorded;
 }
 
@@ -45,7 +49,7 @@ export function absenceOf(history: History, { site, calls, attempts, witness }: 
   return history.footprints?.finished?.has(witness.attempt.reference) ? "lost" : "maybe-optional";
 }
 
-/** By route: when the last operation began that made a call there. */
+/** For each route: the start time of the latest operation that called it. */
 const lastBegins = oncePerHistory((history): ReadonlyMap<string, Micros> => {
   const begins = new Map(history.operations.map(({ reference, attempts }) => [reference, attempts[0]?.invokedAt]));
   const bySite = new Map<string, Micros>();

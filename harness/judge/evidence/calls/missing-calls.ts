@@ -1,4 +1,4 @@
-/** Finds operations that succeeded without a call that the response of a fault-free one waits for. */
+/** Finds operations that succeeded without a call that a fault-free operation makes before it responds. */
 import type { History } from "../../../model/run/history.ts";
 import { type CallSite, movesMoney, type OutboundCall, siteOf, unitOf } from "../../../model/run/outbound.ts";
 import { acknowledgementsByReference } from "../effects/acknowledgement.ts";
@@ -18,10 +18,10 @@ export interface MissingCall {
 export const missingCalls = oncePerHistory((history): readonly MissingCall[] => {
   const { outbound, run } = history;
   if (outbound === null) return [];
-  // `missingLateCalls` has the others.
+  // `missingLateCalls` handles the calls after the response.
   const isOwn = (site: CallSite): boolean => site.isAwaited || outbound.late === undefined;
   return [...acknowledgementsByReference(history)].flatMap(([reference, { witnesses, references }]) => {
-    // Requests that the target may take for one have their calls under any of their markers.
+    // If the target may treat several requests as one, their calls can have any of their markers.
     const markers = [...references];
     const all = markers.flatMap((one) => routeCallsOf(history, one).flatMap(({ calls }) => calls));
     return [...new Set(witnesses.map(({ attempt }) => attempt.endpoint))].flatMap((endpoint) =>
@@ -29,7 +29,7 @@ export const missingCalls = oncePerHistory((history): readonly MissingCall[] => 
         if (!isOwn(site) || site.isRequired === false) return [];
         const calls = all.filter((call) => siteOf(call) === siteOf(site));
         if (calls.filter(isThere).length >= unitOf(site, run.dependencies?.[site.dependency])) return [];
-        // The key of another operation is a finding of its own, or is meant.
+        // Sharing a provider key with another operation is either intended or reported separately.
         if (calls.some(({ sharedWith }) => sharedWith !== undefined)) return [];
         if (markers.some((one) => mayHaveUntiedCall(history, one, siteOf(site)))) return [];
         const main = run.endpoints[endpoint]?.mainCall;
@@ -41,12 +41,14 @@ export const missingCalls = oncePerHistory((history): readonly MissingCall[] => 
   });
 });
 
-/** A PUT counts as a replay if any earlier one has set the same. */
+/** Whether the call's effect exists. A PUT without a key is marked `replayed` if any earlier one set the same value. */
 export function isThere({ result, key }: OutboundCall): boolean {
   return result === "executed" || (result === "replayed" && key === null);
 }
 
-/** `calls`: those of the operation to this route. Null: it need not have the call. */
+/**
+ * Classifies a missing call. `calls` are the operation's calls to this route. Returns null if the call is not needed.
+ */
 function absenceOf(
   history: History,
   reference: string,
@@ -56,7 +58,7 @@ function absenceOf(
   const witness = equalOperations(history).get(reference);
   const isDeclined = wasDeclined(history, reference) && !hasOvercomeDecline(history, reference);
   const isEqual = witness !== undefined && site.isAwaited && !isDeclined;
-  // A service may record that a second payment has failed, and make it later. Only the owner knows.
+  // A service may record that a second payment failed, and retry it later. Only the user knows whether it does.
   if (movesMoney(site)) return isEqual && calls.every(isThere) ? "lost" : "maybe-optional";
   if (!site.isAwaited || calls.some(({ result }) => result === "declined")) return null;
   if (calls.some(({ cut }) => cut === "before")) return "best-effort";

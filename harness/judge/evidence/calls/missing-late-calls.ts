@@ -1,4 +1,4 @@
-/** Finds acknowledged operations without a call that follows the response of a fault-free one. */
+/** Finds acknowledged operations that lack a call which a fault-free operation makes after its response. */
 import { grouped } from "../../../core/grouped.ts";
 import type { History, Recorded } from "../../../model/run/history.ts";
 import { type CallSite, dueOf, type Outbound, siteOf, unitOf } from "../../../model/run/outbound.ts";
@@ -17,7 +17,7 @@ import { mayHaveUntiedCall } from "./route-calls.ts";
 export interface MissingLateCall extends MissingCall {
   readonly found: number;
   readonly due: number;
-  /** The calls name no operation. One of this many operations lacks it. */
+  /** Set if the calls do not identify their operation: the number of operations among which one lacks the call. */
   readonly among?: number;
 }
 
@@ -29,7 +29,7 @@ export const missingLateCalls = oncePerHistory((history): readonly MissingLateCa
   const named = owedIn(history, true).filter(
     ({ reference, site }) => !mayHaveUntiedCall(history, reference, siteOf(site)),
   );
-  // A load adds up the calls without a name over all its windows.
+  // A load test counts unattributed calls elsewhere, over all its time windows.
   const unnamed = scenario.id === LOAD_SCENARIO ? [] : unmatchedIn(history, outbound);
   return [...named, ...unnamed.filter((one) => one.scenario === scenario.id)];
 });
@@ -38,16 +38,16 @@ function isLeftOut({ isAwaited, isRequired, count }: CallSite): boolean {
   return isAwaited || isRequired === false || count === 0;
 }
 
-/** What the calls with a tie leave open. */
+/** The expected calls that are still missing after counting the attributed ones. */
 function owedIn(history: History, isNamed: boolean): readonly Owed[] {
   const uses = new Map(referenceUses(history).map((use) => [use.reference, use]));
   return [...acknowledgementsByReference(history)].flatMap(([reference, { witnesses, references }]) => {
     const [witness] = witnesses;
     if (witness === undefined || !isLikeSamples(witness)) return [];
     const sites = history.outbound?.footprints[witness.attempt.endpoint] ?? [];
-    // Requests that the target may take for one have their calls under any of their markers.
+    // If the target may treat several requests as one, their calls can have any of their markers.
     const calls = [...references].flatMap((one) => dependencyCallsOf(history, one));
-    // After a decline, the work may end in any way. The key of another operation is a finding of its own.
+    // After a decline, any result is acceptable. A provider key shared with another operation is reported separately.
     if (calls.some(({ result, sharedWith }) => result === "declined" || sharedWith !== undefined)) return [];
     return sites.flatMap((site): Owed | [] => {
       if (isLeftOut(site) || site.isNamed !== isNamed) return [];
@@ -63,9 +63,9 @@ function owedIn(history: History, isNamed: boolean): readonly Owed[] {
   });
 }
 
-/** It has the calls that most samples had, and some sample had more. */
+/** Whether the operation made as many calls as most sample requests, but fewer than some. */
 function lacksWhatSomeHave(history: History, site: CallSite, witness: Recorded, found: number): boolean {
-  // The count of the samples includes the calls of their setups, which a load leaves out.
+  // Skips load tests, which omit the setup calls that the sample count includes.
   if (!site.isNamed || history.scenario.id === LOAD_SCENARIO || !history.outbound?.late?.isSettled) return false;
   if (found >= unitOf(site, history.run.dependencies?.[site.dependency])) return false;
   return equalOperations(history).has(witness.attempt.reference) && faultsNear(history, [witness]).length === 0;
@@ -73,7 +73,10 @@ function lacksWhatSomeHave(history: History, site: CallSite, witness: Recorded, 
 
 const unmatched = new WeakMap<Outbound, readonly Owed[]>();
 
-/** For all scenarios of the environment. A loss that is proved needs no note about the others. */
+/**
+ * The expected calls that no unattributed call can cover, over all scenarios of the environment. If a loss is proved,
+ * the uncertain cases are omitted.
+ */
 function unmatchedIn(history: History, outbound: Outbound): readonly Owed[] {
   const sites = Object.values(outbound.footprints).flat();
   if (sites.every((site) => isLeftOut(site) || site.isNamed)) return [];
@@ -91,12 +94,12 @@ function unmatchedIn(history: History, outbound: Outbound): readonly Owed[] {
   return all;
 }
 
-/** Any of the operations may be the one without a call. */
+/** Downgrades a loss to a doubt, because any of the operations may be the one that lacks the call. */
 function asDoubt(owed: Owed): Owed {
   return owed.absence === "lost" ? { ...owed, absence: "may-come-back" } : owed;
 }
 
-/** When the calls came that no tie has used up. An operation that ran alone may have got the call of an earlier one. */
+/** The times of unattributed and surplus calls. A surplus call may really belong to an earlier operation. */
 function freeCallsAt({ calls }: Outbound, site: string, due: number): readonly Micros[] {
   const effects = calls.filter((call) => call.result === "executed" && siteOf(call) === site);
   const free = [...grouped(effects, ({ tie }) => tie?.reference)].flatMap(([reference, own]) =>
@@ -105,7 +108,10 @@ function freeCallsAt({ calls }: Outbound, site: string, due: number): readonly M
   return free.map(({ at }) => at);
 }
 
-/** A call can only serve an operation that began before it. So this goes from the last operation to the first. */
+/**
+ * Assigns calls to operations, and returns the operations that still lack one. Goes from last to first, because a call
+ * can only belong to an operation that began before it.
+ */
 function withoutCall(debts: readonly Owed[], times: readonly Micros[]): readonly Owed[] {
   const later = times.toSorted((one, other) => one - other);
   let [free, among] = [0, 0];

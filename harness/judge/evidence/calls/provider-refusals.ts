@@ -6,8 +6,8 @@ import { isServerError, isSuccess } from "../responses/responses.ts";
 import { callsOf, usualSiteOf } from "./calls-of.ts";
 
 /**
- * Their markers. After a failure, a service may send an invalid call by its own mistake. So a refusal is the provider's
- * decision only at a route that has also refused an operation before anything had failed.
+ * The markers of the refused operations. After a failure, an invalid call may be the service's own bug. So a refusal
+ * counts only on a route that also refused an operation before any failure.
  */
 export const refusedByProvider = oncePerHistory((history): ReadonlySet<string> => {
   const refusals = history.operations.flatMap((operation) => {
@@ -20,7 +20,10 @@ export const refusedByProvider = oncePerHistory((history): ReadonlySet<string> =
   return new Set(refusals.filter(({ call }) => refusing.has(siteOf(call))).map(({ operation }) => operation.reference));
 });
 
-/** A refused call that a success waits for. A call that has already taken effect is refused because it is a repeat. */
+/**
+ * Finds a refused call that the operation needed to succeed. Ignores a call that was refused as a repeat of an executed
+ * one.
+ */
 function endingRefusalOf(history: History, operation: OperationRecord): OutboundCall | undefined {
   const calls = callsOf(history, operation.reference);
   const refused =
@@ -31,7 +34,7 @@ function endingRefusalOf(history: History, operation: OperationRecord): Outbound
   return calls.some((call) => siteOf(call) === siteOf(refused) && hasEffect(call)) ? undefined : refused;
 }
 
-/** A call that does not name its operation may belong to any that was in flight. */
+/** Finds an unattributed refusal while this operation was in flight, since it may belong to any such operation. */
 function untiedRefusalOf(history: History, { reference, attempts }: OperationRecord): OutboundCall | undefined {
   const refusals = untiedRefusals(history);
   if (refusals.length === 0 || !history.outbound?.uncertain.includes(reference)) return undefined;
@@ -48,7 +51,7 @@ const untiedRefusals = oncePerHistory(({ outbound }) =>
   (outbound?.calls ?? []).filter(({ tie, result }) => !tie && (result === "refused" || result === "declined")),
 );
 
-/** A client that hangs up is no failure of the service. */
+/** Whether no fault or server error preceded the call. A client disconnect does not count. */
 function isUndisturbed({ faults, otherFaults }: History, { attempts }: OperationRecord, { at }: OutboundCall): boolean {
   const startedAt = attempts[0]?.invokedAt ?? 0;
   const hasFault = [...faults, ...otherFaults].some(({ from, until }) => from <= at && until >= startedAt);

@@ -12,11 +12,14 @@ import { type RouteCalls, routeCallsOf } from "./route-calls.ts";
 
 export interface RefusedCall {
   readonly call: OutboundCall;
-  /** `question`: only the owner knows whether the call is a part of the operation. `excused`: a correct service may leave it. */
+  /**
+   * `question`: only the user knows whether the call is part of the operation. `excused`: a correct service may make
+   * the call despite the refusal.
+   */
   readonly weight: "proof" | "question" | "excused";
 }
 
-/** One for each route that a fault-free operation calls too. */
+/** Returns one call for each route that a fault-free operation also calls. */
 export function refusedCallsOf(history: History, use: ReferenceUse): readonly RefusedCall[] {
   const { allowed, rejections = [] } = acceptanceByReference(history).get(use.reference) ?? {};
   if (allowed !== 0 || rejections.length === 0) return [];
@@ -26,14 +29,17 @@ export function refusedCallsOf(history: History, use: ReferenceUse): readonly Re
   });
 }
 
-/** A mail about the failure has the route of a receipt, and another payload. */
+/**
+ * Whether a successful operation makes the same call. Compares payloads, because a failure mail uses the same route as
+ * a receipt.
+ */
 function isAsInSuccess({ site }: RouteCalls, { likeness, cut }: OutboundCall): boolean {
   if (!site?.count) return false;
   return cut === "after" || likeness === undefined || site.payloads === undefined || likeness in site.payloads;
 }
 
 function weightOf(history: History, { use, site }: RouteCalls, call: OutboundCall): RefusedCall["weight"] {
-  // The sender of a message delivers it again after any refusal.
+  // Excuses message receivers, because the sender delivers again after any refusal.
   if (history.run.isReceiver || !plainUses(history).has(use) || mayBeUndone(history, use, call)) return "excused";
   if (movesMoney(call)) return "proof";
   if (site?.isRequired === false || wasDeclined(history, use.reference) || !hasMetFault(history, use)) return "excused";
@@ -44,18 +50,21 @@ function weightOf(history: History, { use, site }: RouteCalls, call: OutboundCal
 
 const plainUses = oncePerHistory((history) => new Set(plainOperations(history)));
 
-/** A later call to that dependency may take it back, if no success makes that call or if it has no tie. */
+/**
+ * Whether a later call to the same dependency may undo this one. That call must be unattributed, or one that no
+ * successful operation makes.
+ */
 function mayBeUndone(history: History, { reference }: ReferenceUse, call: OutboundCall): boolean {
   const follows = (one: OutboundCall): boolean =>
     one.dependency === call.dependency && one.at > call.at && one.result === "executed";
   if (dependencyCallsOf(history, reference).some((one) => follows(one) && !usualSiteOf(history, one))) return true;
   const { uncertain = [], calls = [] } = history.outbound ?? {};
-  // The window of a load has only the calls with a tie.
+  // A time window of a load test contains only the attributed calls.
   const untied = uncertain.includes(reference) ? calls.filter(({ tie }) => tie === undefined) : null;
   return untied !== null && (untied.length === 0 || untied.some(follows));
 }
 
-/** Without a fault, the call may be the check that led to the refusal. */
+/** Whether a fault affected the operation. If not, the call may be the check that caused the refusal. */
 function hasMetFault(history: History, { reference, attempts }: ReferenceUse): boolean {
   return (
     dependencyCallsOf(history, reference).some(({ cut }) => cut !== undefined) ||
@@ -63,7 +72,7 @@ function hasMetFault(history: History, { reference, attempts }: ReferenceUse): b
   );
 }
 
-/** Such as the customer that an operation creates before its charge. */
+/** Whether the call normally precedes the payment, such as creating a customer before the charge. */
 function preparesPayment(history: History, call: OutboundCall): boolean {
   const sites = history.outbound?.footprints[call.tie?.endpoint ?? ""] ?? [];
   return sites.findIndex(movesMoney) > sites.findIndex((site) => siteOf(site) === siteOf(call));

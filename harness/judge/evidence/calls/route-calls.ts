@@ -1,4 +1,4 @@
-/** The writing calls of each operation by route, beside what a fault-free operation does there. */
+/** Groups each operation's writing calls by route, together with the fault-free baseline of that route. */
 import { grouped } from "../../../core/grouped.ts";
 import type { History, Recorded } from "../../../model/run/history.ts";
 import {
@@ -23,15 +23,15 @@ export interface RouteCalls {
   readonly effects: readonly OutboundCall[];
   /** Undefined: a fault-free operation does not call this route. */
   readonly site: CallSite | undefined;
-  /** The effects of one execution, and those of one execution for each request. */
+  /** The number of effects per execution. `allowed` is that number times the distinct requests. */
   readonly unit: number;
   readonly allowed: number;
-  /** The money of one execution. Undefined: the samples did not agree, or what they moved includes a repeat. */
+  /** The amount that one execution moves. Undefined if the samples differed or included a repeated call. */
   readonly total: CallSite["total"];
   readonly honoursKeys: boolean;
   /** Even a fault-free operation without retries makes an identical call twice. */
   readonly isAlwaysRepeated: boolean;
-  /** It has more effects than are allowed, and a fault explains each repeat. */
+  /** There are more effects than allowed, but a fault excuses each repeat. */
   readonly followsFault: boolean;
 }
 
@@ -70,9 +70,10 @@ function routesOf(history: History, use: ReferenceUse): readonly RouteCalls[] {
 }
 
 /**
- * The first call that suffers from the provider key of another operation. Operations may share a key on purpose, for
- * example to create their customer once. Then a fault-free one gets a replay too. And a service may refuse a second
- * operation by its provider's refusal, but a payment can have several refunds.
+ * The first call that is harmed by sharing its provider key with another operation. Two cases are harmless:
+ * - The key is shared on purpose, for example to create a customer once. A fault-free operation then gets a replay too.
+ * - The service uses the provider's refusal to reject a second operation. This does not apply to refunds, because a
+ *   payment can have several.
  */
 export function sharedCallOf(history: History, route: RouteCalls): OutboundCall | undefined {
   const { use, calls, site, honoursKeys } = route;
@@ -90,24 +91,30 @@ export function successesAfter(history: History, { attempts }: ReferenceUse, cal
   return attempts.filter((one) => one.completedAt >= call.at && isSuccess(history, one));
 }
 
-/** Its repeats had the key of the first call, and only the owner knows whether the real dependency honours that key. */
+/**
+ * Whether the repeats reuse the first call's undeclared key. Only the user knows whether the real dependency honours
+ * it.
+ */
 export function dependsOnKey({ effects, allowed }: RouteCalls): boolean {
   return effects.length > allowed && effectsIfKeyed(effects) <= allowed;
 }
 
-/** Its repeats are a defect, unless the dependency honours a key that the target file does not declare. */
+/**
+ * Whether repeated calls on this route are a defect. They may still be harmless if the dependency honours an undeclared
+ * key.
+ */
 export function isRepeatAvoidable({ run }: History, { calls, honoursKeys, followsFault }: RouteCalls): boolean {
   return honoursKeys || run.dependencies?.[calls[0].dependency]?.atMostOnce === true || !followsFault;
 }
 
-/** An open question about a key keeps this run from passing. */
+/** Whether an open question about a provider key keeps this run from passing. */
 export function asksAboutKeys({ run, scenario }: History): boolean {
   return run.undecided !== undefined && scenario.id !== LOAD_SCENARIO;
 }
 
-/** A call to this route that has no tie may be one of this operation. */
+/** Whether an unattributed call to this route may belong to this operation. */
 export function mayHaveUntiedCall(history: History, reference: string, site: string): boolean {
-  // The window of a load has only the calls with a tie.
+  // A time window of a load test contains only the attributed calls.
   if (history.scenario.id === LOAD_SCENARIO) return untiedIn(history).markers.has(reference);
   return untiedSitesOf(history, reference).includes(site);
 }

@@ -1,4 +1,4 @@
-/** Where equal operations made unequal calls, and the samples cannot say which of them are right. */
+/** Finds equal operations that made different calls, where the sample requests do not show which is correct. */
 import type { History } from "../../../model/run/history.ts";
 import {
   type CallSite,
@@ -25,18 +25,18 @@ export interface Moved {
   readonly total: string;
 }
 
-/** An operation that no fault has met, with one call to each route that no sample has called. */
+/** An operation that no fault affected. `unusual` has one of its calls for each route that no sample request called. */
 interface Undisturbed {
   readonly endpoint: string;
   readonly unusual: readonly OutboundCall[];
-  /** The routes among these at which it has, or may have, any call. */
+  /** The routes outside the samples that this operation called, or may have called. */
   readonly known: readonly string[];
 }
 
 export interface UnequalCalls {
-  /** A route of the samples, once for each operation that lacks it and may not need it. */
+  /** The routes of the samples that an operation did not call and may not need. One entry per operation and route. */
   readonly skipped: readonly CallSite[];
-  /** A call for each operation that repeated it under a key which the dependency may honour. */
+  /** The calls that were repeated with a key which the dependency may honour. One entry per operation and route. */
   readonly resent: readonly OutboundCall[];
   readonly moved: readonly Moved[];
   readonly undisturbed: readonly Undisturbed[];
@@ -69,7 +69,10 @@ export function unequalCallsIn(history: History): UnequalCalls {
   return found;
 }
 
-/** A call to a route that no sample has called, once for each equal operation that lacks it. */
+/**
+ * Finds calls outside the samples that only some equal operations made. Returns one entry per operation that lacks the
+ * call.
+ */
 export function lackedByOthers(scenarios: readonly UnequalCalls[]): readonly OutboundCall[] {
   const all = scenarios.flatMap(({ undisturbed }) => undisturbed);
   const made = new Map(
@@ -80,7 +83,10 @@ export function lackedByOthers(scenarios: readonly UnequalCalls[]): readonly Out
   );
 }
 
-/** The ledger judges a wrong number of calls, and an amount that the samples of this caller contradict. */
+/**
+ * The money that an operation moved on each route. Leaves a wrong number of calls, and an amount that contradicts this
+ * user's samples, to the ledger.
+ */
 function movedBy(history: History, reference: string, endpoint: string): readonly Moved[] {
   const caller = equalOperations(history).get(reference)?.attempt.caller;
   const routes = routeCallsOf(history, reference).flatMap(({ site, effects, unit, total }) => {

@@ -1,6 +1,6 @@
 /**
- * Counts the writing calls that are tied to no operation. They still have to add up: all operations of an environment
- * together may make only so many calls to a route, and the acknowledged ones must make theirs.
+ * Counts the writing calls that cannot be attributed to an operation. Their total per route still has bounds: a maximum
+ * from all operations of the environment, and a minimum from the acknowledged ones.
  */
 import { grouped } from "../../../core/grouped.ts";
 import type { Share } from "../../../model/run/footprint.ts";
@@ -22,18 +22,21 @@ import { acceptanceByReference } from "../effects/acceptance.ts";
 import { acknowledgementsByReference } from "../effects/acknowledgement.ts";
 import { referenceUses } from "../effects/reference-use.ts";
 
-/** The untied calls of one environment to one route. */
+/** The unattributed calls of one environment to one route. */
 export interface UntiedCalls {
   readonly call: OutboundCall;
   /** How many took effect. */
   readonly count: number;
-  /** How many would, if the dependency honoured a key that the target file does not declare. */
+  /** How many would take effect if the dependency honoured a key that the target file does not declare. */
   readonly distinct: number;
-  /** How many the operations may make, beside their tied calls. Infinity: there is no known limit. */
+  /** The allowed maximum of unattributed calls. Infinity if there is no known limit. */
   readonly may: number;
-  /** How many they must make. */
+  /** The required minimum of unattributed calls. */
   readonly must: number;
-  /** The number of operations, if no sample called the route and it got more calls. A heartbeat is rarely so busy. */
+  /**
+   * The number of operations, set if the calls outnumber them on a route that no sample called. A heartbeat is rarely
+   * that frequent.
+   */
   readonly outnumbered: number | null;
 }
 
@@ -55,7 +58,7 @@ export function untiedCalls(scenarios: readonly History[]): readonly UntiedCalls
   });
 }
 
-/** For a window of a load, whose history has only the calls with a tie. */
+/** The bounds on unattributed calls for one time window of a load test, whose history has only the attributed calls. */
 export function callShares(history: History): readonly Share[] {
   const { outbound, run } = history;
   if (outbound === null) return [];
@@ -121,10 +124,10 @@ function boundsOf(
     }
     history.putAway();
   }
-  // The samples before the scenarios are in no history.
+  // Allows for the calls of the sample requests, which are in no scenario's history.
   for (const [endpoint, count] of elsewhere) may += Math.max(0, count) * unitAt(endpoint);
   const mayRepeat = !facts?.honoursKeys && !facts?.atMostOnce && histories.some(({ faults }) => faults.length > 0);
-  // In a run, `missingLateCalls` counts the calls that have `due`.
+  // Outside load tests, `missingLateCalls` checks the routes that have `due`.
   const isNeeded = (site: CallSite): boolean =>
     site.due === undefined && (site.isRequired ?? (site.isAwaited || movesMoney(site)));
   const isRequired = isDue || [...sites.values()].every(isNeeded);

@@ -58,8 +58,8 @@ function executionsAllowed(history: History, operation: OperationRecord): number
 }
 
 /**
- * A retry after all other attempts shows the outcome of the operation. The exception is a decline that releases the
- * key: an attempt that its client has abandoned may then try again.
+ * Whether the last retry, sent after all other attempts ended, was finally rejected. A decline that releases the key
+ * does not count, because an abandoned attempt may then still execute.
  */
 function isRejectedInTheEnd(history: History, { reference, attempts, kinds }: OperationRecord): boolean {
   const { contract } = history;

@@ -37,7 +37,7 @@ export const acknowledgementsByReference = oncePerHistory((history): ReadonlyMap
   const byReference = new Map<string, Acknowledged>();
   const uses = new Map<string, Use>();
   for (const { reference, attempts, lastAt } of history.operations) {
-    // The changed field may hold the marker, so that the effect has another one.
+    // Skips changed payloads, because the changed field may be the marker that identifies the effect.
     const first = attempts.find(
       (one) =>
         one.attempt.payload.kind !== "changed" &&

@@ -1,14 +1,16 @@
-/** How many effects each marker has, by the query or else by the main write of its footprint. */
+/** Counts the effects of each marker, using the `effects` query or else the operation's main write. */
 import type { History } from "../../../model/run/history.ts";
 
 type Counter = (reference: string) => number;
 
-/** Null: nothing ties effects to markers. */
+/** Returns null if effects cannot be attributed to markers. */
 export function effectCounter(history: History): Counter | null {
   return history.effects.known || history.footprints?.isNamed ? likelyEffectCounter(history) : null;
 }
 
-/** Also where only a window shows the operation. That is enough for advice. */
+/**
+ * Like `effectCounter`, but also accepts effects that are attributed only by time. That is reliable enough for advice.
+ */
 export function likelyEffectCounter({ effects, footprints }: History): Counter | null {
   if (effects.known) return (reference) => effects.value.get(reference)?.length ?? 0;
   const executions = footprints?.executions;

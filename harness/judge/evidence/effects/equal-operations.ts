@@ -1,11 +1,14 @@
-/** The acknowledged operations that asked for what the samples asked for. They must all make the same calls. */
+/** Finds the acknowledged operations whose request equals the sample requests. They must all make the same calls. */
 import type { Recorded } from "../../../model/run/history.ts";
 import { groupsByKey } from "../keys/key-group.ts";
 import { oncePerHistory } from "../once.ts";
 import { acknowledgementsByReference } from "./acknowledgement.ts";
 import { referenceUses } from "./reference-use.ts";
 
-/** The first success of each, by marker. None of them shares its marker or its key with another request. */
+/**
+ * The first success of each such operation, by marker. Excludes operations that share a marker or a key with another
+ * request.
+ */
 export const equalOperations = oncePerHistory((history): ReadonlyMap<string, Recorded> => {
   const markersOfKeys = [...groupsByKey(history).values()].map(
     (groups) => new Set(groups.flatMap(({ kinds }) => kinds.map(({ reference }) => reference))),
@@ -22,7 +25,7 @@ export const equalOperations = oncePerHistory((history): ReadonlyMap<string, Rec
   return equal;
 });
 
-/** Another request may rightly make other calls. */
+/** Whether the request equals the sample requests. A different request may correctly make other calls. */
 export function isLikeSamples({ attempt: { payload, query, condition } }: Recorded): boolean {
   return (payload.kind === "original" || payload.kind === "spelling") && query === "" && condition === null;
 }

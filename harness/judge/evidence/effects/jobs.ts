@@ -30,12 +30,14 @@ export function promisesEffect(history: History, success: Recorded): boolean {
   return retentionMs === "undocumented" || goneAt < success.invokedAt + retentionMs * 1000;
 }
 
-/** Did the job of this response vanish while it still owed its effect? */
+/** Whether the job of this response disappeared although its effect was still expected. */
 export function hasVanished(history: History, recorded: Recorded): boolean {
   return jobOf(history, recorded)?.ending === "gone" && promisesEffect(history, recorded);
 }
 
-/** Do the two responses lead to two jobs? Two URLs of one job may differ in a signature, and then show the same. */
+/**
+ * Whether these are two different jobs. Two URLs of one job may differ in a signature, but then return the same result.
+ */
 export function areTwoJobs(one: Job | undefined, other: Job | undefined): boolean {
   if (!one?.path || !other?.path || one.path === other.path) return false;
   return (

@@ -1,4 +1,7 @@
-/** Ground truth outweighs similar bodies: a request that has its own effect was not treated as another one. */
+/**
+ * Observed effects take priority over similar response bodies: a request that has its own effect was not treated as a
+ * duplicate.
+ */
 import type { History, Recorded } from "../../../model/run/history.ts";
 import { carries } from "../keys/key-group.ts";
 import { saySame } from "../responses/response-difference.ts";
@@ -16,8 +19,9 @@ export function hasOwnEffect(history: History, { attempt: { reference } }: Recor
 }
 
 /**
- * Is this the response to the operation with that marker? A cart lists earlier items, so the marker alone proves it only if
- * the request left no effect of its own. Otherwise the body must be that operation's, and name no third one.
+ * Whether the attempt got the response of the operation with the marker `reference`. A cart may list earlier items, so
+ * finding the marker is enough only if the attempt has no effect of its own. Otherwise the body must match that
+ * operation's response and mention no other operation.
  */
 export function showsResponseOf(history: History, responded: RecordedResponse, reference: string): boolean {
   const { attempt, outcome } = responded;

@@ -14,13 +14,13 @@ import { oncePerHistory } from "../once.ts";
 import { endpointOf, isServerError, isSuccess } from "../responses/responses.ts";
 import { countUntil } from "../spans.ts";
 
-/** A key group that shares its markers with no other group. */
+/** The attempts of one key whose markers no other key uses. */
 export interface Subject {
   readonly group: KeyGroup;
   readonly references: readonly string[];
   /** After this moment the target may have forgotten the key. */
   readonly forgottenAt: Micros;
-  /** Which of the attempts is the first plain success; Infinity: none. */
+  /** The index of the first success with the default payload, or Infinity. */
   readonly successIndex: number;
 }
 
@@ -40,15 +40,15 @@ export interface Reading {
   readonly states: ReadonlyMap<string, readonly string[]>;
 }
 
-/** What a snapshot holds for a subject. */
+/** The effects and key records that a snapshot shows for one key. */
 export interface Sight {
   readonly effects: number;
   /** Undefined: no record. */
   readonly states: readonly string[] | undefined;
   readonly first: Recorded;
-  /** A plain success among the attempts that were made before it, or null. */
+  /** A success with the default payload among the attempts before the snapshot, or null. */
   readonly success: Recorded | null;
-  /** How many attempts were made before it. */
+  /** The number of attempts before the snapshot. */
   readonly made: number;
 }
 
@@ -224,7 +224,7 @@ export function sightOf(history: History, subject: Subject, reading: Reading): S
   };
 }
 
-/** An operation that got a success is finished, so nothing is left to resume. */
+/** Whether the key's rows may have changed during the snapshot. After a success, no work is left to resume. */
 function mayBeMoving(
   history: History,
   group: KeyGroup,

@@ -20,7 +20,7 @@ export interface ReferenceUse {
   readonly requests: number;
 }
 
-/** False if its key may have expired before its last attempt. From then on, a second execution is allowed. */
+/** False if the key may have expired before the last attempt. After expiry, a second execution is allowed. */
 export function isRemembered(contract: Contract, group: Pick<OperationRecord, "attempts">): boolean {
   return withinRetention(contract, group).length === group.attempts.length;
 }
@@ -30,7 +30,7 @@ export const rememberedReferences = oncePerHistory((history): readonly Reference
   referenceUses(history).filter(
     ({ operations, attempts, requests }) =>
       operations.every((operation) => isRemembered(history.contract, operation)) &&
-      // Operations under one key have one retention.
+      // Operations that share a key also share its retention period.
       (requests >= operations.length || isRemembered(history.contract, { attempts })),
   ),
 );
@@ -45,12 +45,15 @@ export function nothingRemembered(history: History, otherwise: string): string {
     : otherwise;
 }
 
-/** Its request fails by design after its charge. What it leaves differs from a success and from a refusal. */
+/**
+ * Whether the operation fails by design after its charge. Its effects differ from those of both a success and a
+ * refusal.
+ */
 export function isCompensated({ kinds }: OperationRecord): boolean {
   return kinds[0]?.payload.kind === "compensated";
 }
 
-/** Without the requests that fail by design: `call-refunds.ts` counts those. */
+/** Groups the operations by marker. Omits those that fail by design, which `call-refunds.ts` counts. */
 export const referenceUses = oncePerHistory((history): readonly ReferenceUse[] => {
   const ordinary = history.operations.filter((operation) => !isCompensated(operation));
   return [...grouped(ordinary, ({ reference }) => reference)].map(([reference, operations]) => ({

@@ -1,6 +1,6 @@
 /**
- * Gives each row that breaks a rule to one scenario of its environment. What the row names decides first, and then
- * the time at which it turned up.
+ * Attributes each row that violates a rule to one scenario of its environment. It uses the ids in the row if possible,
+ * and otherwise the time at which the row appeared.
  */
 import { grouped } from "../../../core/grouped.ts";
 import type { History, OperationRecord } from "../../../model/run/history.ts";
@@ -12,7 +12,10 @@ export interface Blame {
   readonly scenario: string;
   readonly rows: readonly RuleRow[];
   readonly count: number;
-  /** `name`: the rows name the marker. `time`: it is one of those that came before them. `none`: no marker did. */
+  /**
+   * How `marker` was chosen. `name`: the rows identify it. `time`: it is one of the markers sent before the rows
+   * appeared. `none`: no marker was sent before.
+   */
   readonly by: "name" | "time" | "none";
   readonly marker: string | null;
   /** For `time`: the markers of the scenario that may have made the rows, and the other scenarios that may have. */
@@ -32,7 +35,7 @@ interface Subject {
 
 const known = new WeakMap<readonly History[], readonly Blame[]>();
 
-/** For all scenarios of the environment of this one. */
+/** Attributes the violating rows of this scenario's whole environment. */
 export function blamesIn({ environment, ruleReadings = [] }: History): readonly Blame[] {
   const blames =
     known.get(environment) ??
@@ -52,7 +55,7 @@ function blamesOf(environment: readonly History[], standing: readonly RuleRows[]
     .sort((one, other) => one.from - other.from);
   const first = environment.find(({ attemptCount }) => attemptCount > 0)?.scenario.id ?? "";
   const all = standing.flatMap((found) => blamesFor(found, subjects, first));
-  // The first requests of a run have no history. Rows that a scenario made show the same defect better.
+  // Prefers rows from a scenario to rows from the run's initial requests, which have no history to show the defect.
   return all.filter(({ rule, by }) => by !== "none" || !all.some((one) => one.rule === rule && one.by !== "none"));
 }
 
@@ -76,7 +79,7 @@ function blamesFor(found: RuleRows, subjects: readonly Subject[], first: string)
   const { rule, table, rows, count, absentAt, seenAt } = found;
   const begun = subjects.filter(({ from }) => from <= seenAt);
   const active = begun.filter(({ until }) => until >= absentAt);
-  // Without a request in that time, late work of any earlier one made the rows.
+  // If no request was active then, the rows come from background work of any earlier request.
   const suspects = active.length > 0 ? active : begun;
   const blames = rows.map((row) => {
     const mentions = mentionsIn([{ table, rows: [row] }]);
@@ -102,8 +105,8 @@ function blamesFor(found: RuleRows, subjects: readonly Subject[], first: string)
 }
 
 /**
- * The subject that alone has one of the row's names. Of several, the last one completed the violation. One that was idle
- * meanwhile counts only if the row has its marker, or the id of what its requests act on.
+ * Finds the operation that is the only owner of an id in the row. If there are several, picks the latest, which
+ * completed the violation. An idle operation counts only if the row has its marker or the id of its object.
  */
 function namedBy(row: Mentions, begun: readonly Subject[], active: readonly Subject[]): Subject | undefined {
   const ownersBy = (kind: keyof Mentions, isAllowed: (one: Subject) => boolean): readonly Subject[] =>
@@ -119,7 +122,7 @@ function namedBy(row: Mentions, begun: readonly Subject[], active: readonly Subj
   return owners.toSorted((one, other) => one.until - other.until).at(-1);
 }
 
-/** The best example is from the scenario that ran last, and has the most retries. */
+/** Picks the best example: the operation with the most retries in the scenario that ran last. */
 function likeliest(suspects: readonly Subject[]): Subject | undefined {
   const inOrder = suspects.toSorted((one, other) => one.until - other.until);
   const isLast = ({ scenario }: Subject): number => Number(scenario === inOrder.at(-1)?.scenario);

@@ -1,4 +1,4 @@
-/** What a row of a rule can have in common with the requests of an operation. */
+/** Extracts the identifiers that a row from a rule can share with the requests of an operation. */
 import type { Recorded } from "../../../model/run/history.ts";
 import { textWithIds } from "../../../model/run/name-index.ts";
 import { isIdColumn, type RuleRows } from "../../../model/run/owner-rules.ts";
@@ -53,7 +53,7 @@ function pairsIn(text: string): readonly (readonly [string, string])[] {
   return [...text.matchAll(PAIR)].map(([, name = "", value = ""]) => [name, value]);
 }
 
-/** `hosts`, `host_id`, and `hostId` are one thing. `id` alone does not say which. */
+/** Normalises `hosts`, `host_id`, and `hostId` to one object name. A bare `id` names no object. */
 function objectOf(name: string, value: string): readonly string[] {
   const thing = name
     .replace(/(^|_)(uu)?id$/i, "")

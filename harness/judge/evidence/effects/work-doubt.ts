@@ -1,6 +1,6 @@
 /**
- * Decides whether missing work after a response is lost, be it a write or a call. A job that a fault has met may come back
- * after a lease or a retry delay of any length, so only the target file can say when it is too late.
+ * Decides whether a missing background write or call is lost. After a fault, a job may be retried after a lease or a
+ * delay of any length, so only the target file can set the deadline.
  */
 import { natureOf, STORE_LOSSES } from "../../../model/run/fault-nature.ts";
 import type { FaultWindow, History, Recorded } from "../../../model/run/history.ts";
@@ -9,22 +9,24 @@ import { isWorkFault } from "../../../model/run/work.ts";
 import { hasResponse, isServerError } from "../responses/responses.ts";
 
 /**
- * Why missing work is not called lost. `no-limit`: nothing says when it comes back. `store-lost`: its queue may have lost
- * data. `met-again`: it may have met the fault of another operation too, and a library gives up after a few tries.
+ * Why missing work is not reported as lost:
+ * - `no-limit`: no deadline for the job's retry is known.
+ * - `store-lost`: the job queue may have lost data.
+ * - `met-again`: another operation's fault may also have hit the job, and libraries give up after a few tries.
  */
 export type WorkDoubt = "no-limit" | "store-lost" | "met-again";
 
 export interface MissingWork {
   /** All attempts of the operation. */
   readonly attempts: readonly Recorded[];
-  /** The work of an operation that was sent later is there. So this job does not wait behind another. */
+  /** A later operation's work has finished, so this job is not waiting in the queue. */
   readonly isOvertaken: boolean;
 }
 
-/** These only delay a step, so no job fails or loses its worker. */
+/** These faults only delay a step, so no job fails or loses its worker. */
 const DELAYS = ["slow-commit", "slow-worker"];
 
-/** Null: it is lost. */
+/** Returns null if the work is certainly lost. */
 export function doubtAbout(history: History, { attempts, isOvertaken }: MissingWork): WorkDoubt | null {
   const { faults, scenario, run } = history;
   const from = Math.min(...attempts.map(({ invokedAt }) => invokedAt));
@@ -46,7 +48,7 @@ export function doubtAbout(history: History, { attempts, isOvertaken }: MissingW
   return (isInWork || mayBeGone) && !isRepeat && !met.every(isOwn) ? "met-again" : null;
 }
 
-/** The run took data from the store of its queue after the operation had begun. */
+/** Whether an injected fault removed data from the job queue's store after the operation began. */
 export function mayHaveLostJob(history: History, attempts: readonly Recorded[]): boolean {
   if (history.faults.some(({ fault }) => isWorkFault(fault))) return false;
   const from = Math.min(...attempts.map(({ invokedAt }) => invokedAt));
@@ -58,8 +60,8 @@ function isStoreLoss({ fault }: FaultWindow): boolean {
 }
 
 /**
- * A job of a load may meet many faults, and then rightly give up. So its work is lost only if its other writes say that it
- * is done, or if it was due back from one hit before the next fault came.
+ * In a load test, many faults may hit one job, which may then correctly give up. So work counts as lost only if the
+ * job's other writes show that it finished, or if its retry was due before a second fault.
  */
 function isLostUnderLoad(
   { run, footprints }: History,
@@ -74,7 +76,7 @@ function isLostUnderLoad(
   );
 }
 
-/** The faults of the environment that can have failed the job, or one that it waits behind. */
+/** The faults in this environment that may have failed the job, or a job ahead of it in the queue. */
 export function faultsNear({ faults, otherFaults }: History, attempts: readonly Recorded[]): readonly FaultWindow[] {
   const isOwn = ownTest(attempts);
   const from = Math.min(...attempts.map(({ invokedAt }) => invokedAt));

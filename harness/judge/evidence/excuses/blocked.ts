@@ -32,7 +32,7 @@ const queuesOf = oncePerHistory((history): readonly Queue[] => {
   const reported = [...history.otherFaults, ...history.faults].flatMap(({ blocks = [], from }) =>
     blocks.flatMap(({ waiters, until }) => waiters.map((replica) => ({ replica, from, until, isReported: true }))),
   );
-  // No store reports a lock in Redis, in a file, or in the process.
+  // Infers further waits from slow failures, because no store reports locks in Redis, in files, or in the process.
   const shown = history.faults.filter(isFreeze).flatMap((freeze) =>
     retriesDuring(history, freeze)
       .filter((one) => hasFailedSlowly(history, one))

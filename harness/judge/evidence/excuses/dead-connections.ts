@@ -11,7 +11,7 @@ import { isUnpromisedError, refusedByStore, repeatedErrors } from "./errors.ts";
 import { faultReach } from "./fault-reach.ts";
 import { isReconnecting } from "./reconnecting.ts";
 
-/** The scenarios of an environment share its pools, so they share one count. */
+/** Cached per environment, because its scenarios share the same connection pools. */
 const known = new WeakMap<History["environment"], ReadonlySet<string>>();
 
 export function mayBeOfDeadConnection({ environment }: History, { attempt }: Recorded): boolean {
@@ -42,7 +42,7 @@ function excusedIn(environment: readonly History[]): ReadonlySet<string> {
   return excused;
 }
 
-/** An error with another known cause uses up no connection. */
+/** The errors that a dead connection may explain. Errors with another known cause are excluded. */
 function candidatesIn(history: History): readonly Recorded[] {
   const refused = refusedByStore(history);
   return history.attempts.filter(

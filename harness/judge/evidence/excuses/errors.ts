@@ -24,12 +24,15 @@ export function storesErrors({ stored: { failedBeforeEffect } }: Contract): bool
   return failedBeforeEffect !== "undocumented" && failedBeforeEffect.includes("stored");
 }
 
-/** It says so, or leaves that open. */
+/** Whether the contract allows stored server errors, or does not document them. */
 export function mayStoreErrors(contract: Contract): boolean {
   return contract.stored.failedBeforeEffect === "undocumented" || storesErrors(contract);
 }
 
-/** Errors that may be replays, each with the equal error that its key got last. Empty if the contract stores no errors. */
+/**
+ * Maps each error that may be a replay to the previous identical error of its key. Empty if the contract stores no
+ * errors.
+ */
 export const repeatedErrors = oncePerHistory((history): ReadonlyMap<Recorded, Recorded> => {
   const repeated = new Map<Recorded, Recorded>();
   if (!mayStoreErrors(history.contract)) return repeated;

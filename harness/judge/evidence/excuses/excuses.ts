@@ -1,4 +1,7 @@
-/** Gives each server error and timeout of a scenario its one excuse. The verdict and the report's counts both use it. */
+/**
+ * Assigns at most one excuse to each server error and timeout of a scenario. The verdict and the report's counts both
+ * use the result.
+ */
 import type { History, Recorded } from "../../../model/run/history.ts";
 import { isShed, isUnderLoad } from "../../../model/run/shed-load.ts";
 import { isVariation } from "../keys/told-apart.ts";
@@ -42,7 +45,7 @@ const OF_LOAD = [
 ] as const satisfies readonly Explanation[];
 const STORABLE: readonly unknown[] = [...OF_FAULTS, "blocked", "stored-error"] satisfies readonly Excuse[];
 
-/** Every server error and timeout, in order. Null: it has no excuse. */
+/** Maps every server error and timeout, in order, to its excuse or to null. */
 export const excusesOf = oncePerHistory((history): ReadonlyMap<Recorded, Excuse | null> => {
   const excuses = new Map<Recorded, Excuse | null>();
   for (const one of history.attempts) {
@@ -73,7 +76,7 @@ export function isSlowness(excuse: Excuse | null | undefined): boolean {
 /** How many errors each excuse covers. */
 export function excusedCounts(history: History): ReadonlyMap<Excuse, number> {
   const counts = new Map<Excuse, number>();
-  // No verdict on a group depends on its errors, so a slow machine has nothing to excuse there.
+  // Does not count slowness for groups of related messages, because their verdicts do not depend on errors.
   const isOfGroups = (history.related ?? []).length > 0;
   for (const excuse of excusesOf(history).values())
     if (excuse !== null && !(isOfGroups && isSlowness(excuse))) counts.set(excuse, (counts.get(excuse) ?? 0) + 1);

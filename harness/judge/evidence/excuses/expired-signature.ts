@@ -8,7 +8,7 @@ export function refusesExpiredSignature({ run }: History, recorded: Recorded): b
   const { attempt, outcome, invokedAt, completedAt } = recorded;
   if (outcome.kind !== "responded" || outcome.status < 400 || outcome.status >= 500) return false;
   const validMs = run.endpoints[attempt.endpoint]?.signatureValidMs;
-  // The receiver may have checked it at any time before its response.
+  // Adds the request's duration, because the receiver may check the signature at any time before it responds.
   if (validMs !== undefined) return (attempt.signedMsAgo ?? 0) + (completedAt - invokedAt) / 1000 > validMs;
   const signedAt = run.isReceiver ? signingTimeOf(attempt.request.headers) : null;
   // biome-ignore lint/style/noRestrictedGlobals: it reads a recorded time, not the clock
@@ -16,7 +16,7 @@ export function refusesExpiredSignature({ run }: History, recorded: Recorded): b
   return signedAt !== null && sentAtMs - signedAt * 1000 > SIGNATURE_VALID_MS;
 }
 
-/** For the histories of older releases, in seconds since 1970. Null: the headers name no time. */
+/** The signing time in Unix seconds, for older histories. Null if the headers have no timestamp. */
 function signingTimeOf(headers: Headers): number | null {
   const text = headers["webhook-timestamp"] ?? /^t=(\d+)/.exec(headers["stripe-signature"] ?? "")?.[1];
   return text === undefined ? null : Number(text);

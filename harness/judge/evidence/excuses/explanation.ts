@@ -13,21 +13,23 @@ import { isReconnecting } from "./reconnecting.ts";
 import { hasLeftItsKey, mayBeOfBusyMachine, mayBeSlowness, mayHaveMissedProcessor } from "./slow-machine.ts";
 
 const EXPLAINS = {
-  /** A fault reached it, or a request that it waited behind. `fault-nature.ts` defines what each fault can reach. */
+  /**
+   * A fault affected the attempt, or a request that blocked it. `fault-nature.ts` defines what each fault can affect.
+   */
   fault: (history, recorded) => faultReach(history).lastTouching(recorded) !== null,
-  /** A fault reached it while it waited for its key. The loss of the key's holder does not count here. */
+  /** A fault affected the attempt while it waited for its key. The loss of the key's holder does not count here. */
   "fault-while-waiting": (history, recorded) =>
     faultReach(history).lastTouchingWaiter(recorded) !== null || isReconnecting(history, recorded),
-  /** Its replica had not yet reconnected after a fault. */
+  /** The attempt's replica had not yet reconnected after a fault. */
   reconnecting: isReconnecting,
   /** An earlier fault had cut a connection that a pool still held. */
   "cut-connection": (history, recorded) => isServerError(recorded) && mayBeOfDeadConnection(history, recorded),
-  /** On a slow machine its lease ended, or the target stopped waiting for the processor. */
+  /** On a slow machine, the attempt's lease expired, or the target's call to the processor timed out. */
   "missed-deadline": (history, recorded) =>
     hasLeftItsKey(history.contract, recorded) || mayHaveMissedProcessor(history, recorded),
-  /** It got a slow server error while the machine lacked CPU. */
+  /** The attempt got a slow server error while the machine lacked CPU. */
   "busy-machine": mayBeOfBusyMachine,
-  /** It got no response, or a server error after its lease, and other requests were slow too. */
+  /** The attempt got no response, or a server error after its lease expired, and other requests were slow too. */
   "slow-machine": (history, recorded) => hasRunOutOfTime(history, recorded) && mayBeSlowness(history, recorded),
   /** The client exceeded a rate limit. */
   throttled: (history, recorded) => hasUnpromised(history, recorded, [429]),

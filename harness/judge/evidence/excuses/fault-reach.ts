@@ -16,11 +16,11 @@ import { blockedDuring } from "./blocked.ts";
 export interface FaultReach {
   /** The last span that overlaps the attempt and in which a fault, or its aftermath, could reach it. */
   lastTouching(recorded: Recorded): Span | null;
-  /** False if a fault reached it only through the locks of another request. */
+  /** False if a fault affected the attempt only through the locks of another request. */
   reachesDirectly(recorded: Recorded): boolean;
   /**
-   * The same for an attempt that waits for the key. A killed, failed, or paused holder explains nothing here, because
-   * the lease exists for that case.
+   * Like `lastTouching`, for an attempt that waits for the key. A killed, failed, or paused holder is no excuse here,
+   * because the lease exists for that case.
    */
   lastTouchingWaiter(recorded: Recorded): Span | null;
   /**
@@ -30,7 +30,10 @@ export interface FaultReach {
   lastHolderLostAt(first: Recorded, last: Recorded): Micros | null;
 }
 
-/** Null: the fault excuses nothing. If its operation or replica is not recorded, it reaches all requests. */
+/**
+ * Which requests the fault can affect, or null if it excuses nothing. A fault without a recorded operation or replica
+ * affects all requests.
+ */
 function reachOf({ fault, operation, replica }: FaultWindow): FaultNature["reach"] | null {
   const nature = natureOf(fault);
   if (nature === null) return null;
@@ -55,9 +58,9 @@ export function faultReach(history: History): FaultReach {
 interface FiredFault {
   readonly everybody: FaultWindow[];
   readonly byReplica: Map<number, FaultWindow[]>;
-  /** By the key, or the operation of attempts without one. */
+  /** The faults by key, or by operation for attempts without a key. */
   readonly bySubject: Map<string, FaultWindow[]>;
-  /** The same, for faults that hit the holder of the key. */
+  /** Like `bySubject`, for faults that hit the holder of the key. */
   readonly byHeld: Map<string, FaultWindow[]>;
 }
 
@@ -105,7 +108,10 @@ function atWork({ from, until }: FaultWindow): readonly Span[] {
   return [{ from, until: until + AFTERMATH_MS * 1000 }];
 }
 
-/** A frozen transaction that waits for a lock becomes idle only when it gets the lock. Its lease begins then. */
+/**
+ * The span in which the fault can remove a key's holder. A paused transaction that waits for a lock starts its lease
+ * only when it gets the lock, which extends the span.
+ */
 function takesHolders({ fault, from, firedAt, until, blocks = [] }: FaultWindow): readonly Span[] {
   const firstEnd = Math.min(...blocks.map((block) => block.until));
   const handovers = blocks.flatMap((block) =>

@@ -7,8 +7,8 @@ import { oncePerHistory } from "../once.ts";
 import { isTimeout } from "./errors.ts";
 
 /**
- * `error-policy-is-kept` judges the later errors of its key. If the request timed out, the service may still be retrying
- * it, and its duplicates wait for that.
+ * Whether the attempt shares its key with a request that was made to fail. `error-policy-is-kept` judges such errors. A
+ * timeout counts only if that request timed out too: the service may still retry it while duplicates wait.
  */
 export function followsInjectedFailure(history: History, recorded: Recorded): boolean {
   const failing = failingByKey(history).get(operationIdentity(history.contract, recorded.attempt)) ?? [];

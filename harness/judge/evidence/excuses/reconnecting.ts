@@ -6,7 +6,7 @@ import { AFTERMATH_MS } from "../../../model/run/tolerances.ts";
 import { isSuccess } from "../responses/responses.ts";
 import { isErrorOrTimeout, refusedByStore } from "./errors.ts";
 
-/** Clients of earlier scenarios may still be retrying, so an outage belongs to the whole environment. */
+/** Cached per environment, because an outage also affects clients of earlier scenarios that are still retrying. */
 const known = new WeakMap<History["environment"], ReadonlySet<string>>();
 
 export function isReconnecting(history: History, recorded: Recorded): boolean {
@@ -16,7 +16,10 @@ export function isReconnecting(history: History, recorded: Recorded): boolean {
   return errors.has(recorded.attempt.id);
 }
 
-/** An outage ends with the replica's first success. Without such an end it explains nothing. */
+/**
+ * The ids of the attempts that failed during an outage. An outage ends with the replica's first success, and excuses
+ * nothing if there is none.
+ */
 function errorsOfOutages(history: History): ReadonlySet<string> {
   const { environment, run } = history;
   const errors = new Set<string>();
@@ -27,7 +30,7 @@ function errorsOfOutages(history: History): ReadonlySet<string> {
   for (const replica of new Set(attempts.map(({ attempt }) => attempt.replica))) {
     const own = attempts.filter(({ attempt }) => attempt.replica === replica);
     for (const cut of cuts.filter((one) => connectionsOf(one, replica) > 0)) {
-      // A fault of one request explains no other errors by itself. Its outage begins at once.
+      // A fault in a single request has no grace period for other requests, so its outage starts immediately.
       const from = natureOf(cut.fault)?.reach === "operation" ? cut.firedAt : cut.until + AFTERMATH_MS * 1000;
       const later = own.filter(({ invokedAt }) => invokedAt > from);
       const backAt = later.find((one) => isSuccess(history, one))?.completedAt ?? -Infinity;
@@ -40,7 +43,10 @@ function errorsOfOutages(history: History): ReadonlySet<string> {
   return errors;
 }
 
-/** A key that fails permanently shows no outage. A first attempt can, and so can one whose retry succeeds. */
+/**
+ * The attempts whose failure can indicate an outage: first attempts, and those whose retry succeeded. Retries of a key
+ * that always fails do not.
+ */
 function signsOfOutage(history: History): readonly Recorded[] {
   const refused = refusedByStore(history);
   return history.operations.flatMap(({ attempts }) => {

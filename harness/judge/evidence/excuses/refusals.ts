@@ -2,10 +2,10 @@
 import type { FaultWindow, History } from "../../../model/run/history.ts";
 
 export function refusalNotes(history: History): readonly string[] {
-  // The trials of a group show what each refusal has left behind.
+  // Groups need no note, because their trials show the result of each refusal.
   if (history.related !== undefined) return [];
   const refusals = history.faults.filter(({ fault, struck }) => fault === "write-refused" && struck !== undefined);
-  // If even the last write that is tried could be refused, the operation may make more.
+  // If the last planned refusal still hit a write, the operation may have more writes that were not tested.
   const last = refusals.find(({ isLastTried }) => isLastTried);
   const [struck] = last === undefined ? [] : meanwhile(history, last);
   if (struck === undefined) return [];

@@ -67,11 +67,14 @@ function overlapMicros(spans: History["busy"], { invokedAt, completedAt }: Times
   return overlaps.reduce((sum, micros) => sum + micros, 0);
 }
 
-/** The response may only have been late. Attempts that waited for the same key say nothing about the machine. */
+/**
+ * Whether a slow machine may explain the missing response. Attempts that waited for the same key are no evidence of
+ * that.
+ */
 export function mayBeSlowness(history: History, recorded: Recorded): boolean {
   const own = operationIdentity(history.contract, recorded.attempt);
   const microsMin = Math.max(SLOW_MS * 1000, tookMicros(recorded) * SLOW_SHARE);
-  // In a stall every request in flight times out, so no slow response shows it.
+  // Checks stalls separately, because all requests in flight then time out and no slow response is recorded.
   const stalls = history.busy.filter(({ isStall }) => isStall);
   if (overlapMicros(stalls, recorded) >= microsMin) return true;
   const queue = timeoutQueues(history).get(recorded);
@@ -113,7 +116,7 @@ const slowest = oncePerHistory((history): ReadonlyMap<number, readonly Slowest[]
   return byPeriod;
 });
 
-/** How much longer it took than the delay that Idemproof requested. Zero: unknown. */
+/** The attempt's duration minus the delay that Idemproof requested. Zero if unknown. */
 function unaskedMicros(history: History, recorded: Recorded): Micros {
   const { condition } = recorded.attempt;
   if (condition === null) return tookMicros(recorded);

@@ -1,4 +1,7 @@
-/** While the queue of a service is longer than the timeout, all requests time out, and no response shows how slow it is. */
+/**
+ * Detects request backlogs. While the wait in a service's queue exceeds the timeout, all requests time out, so no slow
+ * response is recorded.
+ */
 import type { History, Recorded } from "../../../model/run/history.ts";
 import { SLOW_PERIOD_MS } from "../../../model/run/tolerances.ts";
 import { meantStatus } from "../../../model/target/inner-error.ts";
@@ -11,13 +14,13 @@ import { isTimeout } from "./errors.ts";
 export interface TimeoutQueue {
   readonly until: Micros;
   /**
-   * It held several operations. Most of them took effect, or each of its replicas served a request soon after it. A
-   * deadlock does not end so.
+   * The backlog cleared, so it was not a deadlock: it held several operations, and most took effect or each replica
+   * soon served a request.
    */
   readonly hasDrained: boolean;
 }
 
-/** For each attempt that timed out. */
+/** Maps each attempt that timed out to its backlog. */
 export const timeoutQueues = oncePerHistory((history): ReadonlyMap<Recorded, TimeoutQueue> => {
   const runs: { readonly timeouts: Recorded[]; until: Micros }[] = [];
   for (const one of history.attempts.filter(isTimeout).sort((one, other) => one.invokedAt - other.invokedAt)) {
@@ -47,7 +50,10 @@ function hasDrained(history: History, timeouts: readonly Recorded[], until: Micr
   return timeouts.every(({ attempt }) => replicas.has(attempt.replica));
 }
 
-/** An operation that had a response in time shows no progress of the queue. */
+/**
+ * Whether most timed-out operations took effect. Operations with a timely response do not count, because they do not
+ * show that the queue moved.
+ */
 function haveTakenEffect(history: History, timeouts: readonly Recorded[]): boolean {
   const countOf = likelyEffectCounter(history);
   const references = new Set(timeouts.map(({ attempt }) => attempt.reference));

@@ -34,7 +34,7 @@ export function abandonedIn(history: History) {
   const { contract, operations, endlessKeys } = history;
   return operations.flatMap(({ operation, attempts }) => {
     const fate = outlooksIn(history).get(operation)?.fate;
-    // An open one becomes a question, unless the owner has answered it.
+    // A key with an `open` fate becomes a question instead, unless the user has answered it.
     if (fate !== undefined && (fate !== "open" || !history.run.hasNoLease)) return [];
     if (attempts.some(({ attempt: { key } }) => key !== null && endlessKeys.has(key))) return [];
     const tries = attempts.filter(({ attempt }) => attempt.persistent);

@@ -1,4 +1,7 @@
-/** What becomes of a key whose client gave up, if the target file names no time for that. Its claim and the last retries decide. */
+/**
+ * Predicts whether a key will become free after its client gave up, if the target file sets no time limit. The evidence
+ * is the key's stored record (its claim) and the last retries.
+ */
 import type { BlockedKey } from "../../../model/run/blocked-key.ts";
 import type { History, OperationRecord, Recorded } from "../../../model/run/history.ts";
 import { endsInTime, isFinal, isThrottled, isToldToWait } from "../../../model/run/retry-policy.ts";
@@ -10,8 +13,10 @@ import { isConflict, isSuccess } from "../responses/responses.ts";
 
 export interface Outlook extends BlockedKey {
   /**
-   * `ends`: its claim ends while a client still retries. `blocked`: it ends later, or never. `fails`: each retry gets a server
-   * error. `open`: only the owner knows.
+   * - `ends`: the claim expires while a client still retries.
+   * - `blocked`: the claim expires later, or never.
+   * - `fails`: each retry gets a server error.
+   * - `open`: only the user knows.
    */
   readonly fate: "ends" | "blocked" | "fails" | "open";
   readonly first: Recorded;
@@ -20,7 +25,7 @@ export interface Outlook extends BlockedKey {
 
 const NONE: ReadonlyMap<string, Outlook> = new Map();
 
-/** By operation. Keys that resolved in the end have none. */
+/** The prediction for each operation whose key never resolved. */
 export function outlooksIn(history: History): ReadonlyMap<string, Outlook> {
   const { blockedKeys, contract, run } = history;
   if (blockedKeys === undefined || contract.leaseMs !== "undocumented" || run.patienceMs !== undefined) return NONE;
@@ -53,7 +58,7 @@ function fateOf(history: History, key: BlockedKey, tries: readonly Recorded[], l
   const { expiry, hasStart = false } = key.claim ?? {};
   const { hasNoLease } = history.run;
   if (expiry !== undefined && endsInTime(expiry.lastsMs)) return "ends";
-  // The code may count a lease from a time in the claim.
+  // The service may compute a lease from a timestamp in the key's record.
   if (hasStart && key.agedMs === undefined && !hasNoLease) return "open";
   if (failsAlone(history, tries)) return "fails";
   const isWaiting = isToldToWait(history.contract, last.outcome) || isConflict(history.contract, last);

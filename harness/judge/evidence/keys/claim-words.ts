@@ -1,11 +1,11 @@
-/** What a run can say about the claims of keys whose clients gave up. */
+/** Describes the stored records (claims) of keys whose clients gave up. */
 import { counted } from "../../../core/counted.ts";
 import { spanText } from "../../../core/span-text.ts";
 import type { BlockedKey } from "../../../model/run/blocked-key.ts";
 import type { History } from "../../../model/run/history.ts";
 import { outlooksIn } from "./blocked-keys.ts";
 
-/** `its claim in idempotency_keys expires after 24 h`. */
+/** Returns a text such as `its claim in idempotency_keys expires after 24 h`. */
 export function claimText({ claim, agedMs }: BlockedKey): string {
   if (claim === undefined) return "no watched row holds the key";
   const { table, expiry } = claim;
@@ -15,7 +15,7 @@ export function claimText({ claim, agedMs }: BlockedKey): string {
   return `its claim in ${table} ${ending}${aged}`;
 }
 
-/** `3 keys whose claims end after 30 s`. Null: the run saw the end of every claim that ends in time. */
+/** Returns a text such as `3 keys whose claims end after 30 s`. Null if the run saw every short-lived claim expire. */
 export function endingClaimsText(scenarios: readonly History[]): string | null {
   const ending = scenarios.flatMap((one) => [...outlooksIn(one).values()]).filter(({ fate }) => fate === "ends");
   if (ending.length === 0) return null;
@@ -23,7 +23,7 @@ export function endingClaimsText(scenarios: readonly History[]): string | null {
   return `${counted(ending.length, "key")} whose ${ending.length === 1 ? "claim ends" : "claims end"} after ${spanText(longestMs)}`;
 }
 
-/** One note for a run that changed rows of the service. */
+/** One note if the run backdated the timestamps in any key's record. */
 export function agedClaimNotes(scenarios: readonly History[]): readonly string[] {
   const aged = scenarios.flatMap(({ blockedKeys }) =>
     [...(blockedKeys?.values() ?? [])].flatMap(({ agedMs }) => agedMs ?? []),

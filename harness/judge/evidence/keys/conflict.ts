@@ -48,7 +48,7 @@ export const keyUses = oncePerHistory((history): readonly KeyUse[] => {
   return [...byText].map(([key, groups]) => keyUse(history, key, groups, shared.get(key) ?? groups[0]?.attempts ?? []));
 });
 
-/** Only for keys that several groups use. Their attempts must be merged to be in order. */
+/** Merges the attempts, in order, for each key that several groups use. */
 function attemptsByText(
   { contract, attempts }: History,
   groupsByText: ReadonlyMap<string, readonly KeyGroup[]>,
@@ -94,7 +94,7 @@ function isOneRequest({ contract }: History, groups: readonly KeyGroup[]): boole
   );
 }
 
-/** Does the contract name the responses for a key that belongs to another of these requests? */
+/** Whether the contract defines the response to each way in which these requests reuse the key. */
 function tellsOtherRequests({ mismatch, scope }: Contract, groups: readonly KeyGroup[]): boolean {
   if (mismatch === "undocumented") return false;
   return (["caller", "endpoint", "query"] as const).every(

@@ -28,7 +28,7 @@ export function ownerOf(history: History, group: KeyGroup): RecordedResponse | n
 
 const ownersIn = oncePerHistory((): Map<KeyGroup, RecordedResponse | null> => new Map());
 
-/** True if it was sent after the owner's response arrived. Equal times prove no order. */
+/** True if `recorded` was sent after the owner's response arrived. Equal times prove no order. */
 export function isAfter(recorded: Recorded, owner: Recorded): boolean {
   return recorded.invokedAt > owner.completedAt;
 }

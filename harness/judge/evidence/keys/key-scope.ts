@@ -37,7 +37,7 @@ export function keyIdentity(
   ]);
 }
 
-/** The same for an attempt. Without a key, only its operation identifies it. */
+/** Like `keyIdentity`, for an attempt. An attempt without a key is identified by its operation. */
 export function operationIdentity(contract: Contract, { key, operation, caller, endpoint, query }: Attempt): string {
   return key === null ? `operation ${operation}` : keyIdentity(contract, { key, caller, endpoint, query });
 }
@@ -59,7 +59,7 @@ function maySeparate(treatment: Contract["scope"]["caller"]): boolean {
   return treatment === "undocumented" || treatment.includes("separate");
 }
 
-/** Groups with an ordinary key that, by the contract's promise, no other group shares. */
+/** The groups with a valid key that, under the contract's scopes, no other group shares. */
 export const ownGroups = oncePerHistory(({ contract, groups }): readonly KeyGroup[] => {
   const ordinary = groups.filter(({ kinds }) => kinds.every(({ malformed }) => malformed === null));
   if (separatesEverything(contract, groups)) return ordinary;

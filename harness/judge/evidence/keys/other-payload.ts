@@ -1,6 +1,6 @@
 /**
- * A different payload with a used key, if the contract does not promise a refusal: only the key counts, or the response
- * is undocumented. A target may then accept the payload, so there is no rejection to check.
+ * Handles contracts that do not promise to refuse a used key with a different payload: only the key counts, or the
+ * response is undocumented. The target may then accept the payload, so there is no rejection to check.
  */
 
 import type { History } from "../../../model/run/history.ts";
@@ -12,7 +12,7 @@ export function takesOnePayload({ fingerprint, mismatch }: Contract): boolean {
   return fingerprint === "none" || (fingerprint !== "undocumented" && mismatch !== "undocumented");
 }
 
-/** Does the contract say that the others are refused? */
+/** Whether the contract promises to refuse another payload under a used key. */
 export function refusesOtherPayloads({ fingerprint, mismatch }: Contract): boolean {
   return fingerprint !== "none" && mismatch !== "undocumented";
 }

@@ -1,4 +1,4 @@
-/** The owner of a key, and the attempts that were sent after its response. */
+/** Finds the owner of a key (its first success), and the attempts that were sent after the owner's response. */
 
 import type { History, KeyGroup, Recorded } from "../../../model/run/history.ts";
 import { meantStatus } from "../../../model/target/inner-error.ts";

@@ -21,7 +21,7 @@ export interface Takeover {
   readonly holders: readonly Recorded[];
   /** The first success that another attempt got meanwhile. */
   readonly taker: RecordedResponse;
-  /** All successes of the taker's request meanwhile, the taker's first. */
+  /** All successes of the same request during the fault, starting with `taker`. */
   readonly successes: readonly RecordedResponse[];
   /** The last reading of the effects during a pause and after the taker's response. */
   readonly observed: Reading | null;
@@ -84,7 +84,7 @@ export function leaveNothing(history: History): boolean {
 /** Where a fault hits holders: a replica (number), or a phase of one operation (string). */
 type Place = number | string;
 
-/** In order of time. */
+/** Groups the faults by replica or operation, in order of time. */
 function windowsByPlace(faults: readonly FaultWindow[]): ReadonlyMap<Place | null, readonly FaultWindow[]> {
   const placed = faults.filter((window) => placeOf(window) !== null).sort((one, other) => one.from - other.from);
   return grouped(placed, placeOf);

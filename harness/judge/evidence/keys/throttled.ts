@@ -9,7 +9,7 @@ import { THROTTLED_TRIES_MIN } from "../../../model/run/tolerances.ts";
 import { oncePerHistory } from "../once.ts";
 import { isSuccess, withinRetention } from "../responses/responses.ts";
 
-/** Was it throttled by a temporary limit? Then the response says nothing about its key. */
+/** Whether a temporary limit throttled the attempt. The response then says nothing about its key. */
 export function isThrottledForAWhile(history: History, { attempt, outcome }: Recorded): boolean {
   if (!isThrottled(outcome)) return false;
   return ![...throttledPermanently(history)].some(({ operation }) => operation === attempt.operation);

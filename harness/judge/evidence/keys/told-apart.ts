@@ -89,7 +89,7 @@ function isLong({ payload }: Attempt): boolean {
   return ["long", "very-long"].includes(variationOf(payload) ?? "");
 }
 
-/** Null unless the target accepted none of the texts that would have made its responses long. */
+/** A skip verdict if the target refused all the long texts that would have made its responses large. Otherwise null. */
 export function withoutLongResponses(history: History): Verdict | null {
   const { attempts } = history;
   const isTried = attempts.length > 0 && attempts.every(({ attempt }) => isLong(attempt));

@@ -51,12 +51,12 @@ function executionsByRequest(history: History): ReadonlyMap<string, Executions> 
   return byRequest;
 }
 
-/** Groups with the same result differ only in their key. */
+/** An id that is equal for requests that differ only in their key. */
 function requestOf({ attempt: { caller, endpoint, query, payload } }: RecordedResponse): string {
   return JSON.stringify([caller, endpoint, query, hasSharedText(payload) ? { kind: "original" } : payload]);
 }
 
-/** The shared text has the form of a marker. */
+/** Matches the text that two requests share in place of `${operation}`. It has the format of a marker. */
 const SHARED_MARKER = /ip[0-9a-f]{8}-[0-9a-f]{16}/;
 
 function withoutEcho({ attempt: { key, reference, payload, request }, outcome: { body } }: RecordedResponse): string {

@@ -31,7 +31,10 @@ export function isFinalRefusal(history: History, recorded: Recorded): recorded i
   return refusalOf(history, recorded) === "final";
 }
 
-/** Null: it is not a refusal of the operation, or Idemproof made the request fail. */
+/**
+ * Whether a refusal invites a retry. Null if the response does not refuse the operation, or if Idemproof made the
+ * request fail.
+ */
 export function refusalOf(history: History, recorded: Recorded): RetrySignal | null {
   const isOfCaller: boolean = isTurnedAway(recorded);
   if (isOfCaller || !isRejected(history, recorded) || recorded.attempt.condition === "fails") return null;

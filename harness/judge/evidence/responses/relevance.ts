@@ -37,7 +37,10 @@ export function tellsReplays(history: History): boolean | null {
   return isCompared ? false : null;
 }
 
-/** One request got successes with different ids. They may name the attempt, but only ground truth could show it. */
+/**
+ * Whether one request got successes with different ids. The ids may only identify attempts, which cannot be decided
+ * without observed effects.
+ */
 export function hasSeveralIds(history: History): boolean {
   const isOfKeys = history.related === undefined && !history.run.isReceiver && !isUnderLoad(history.scenario);
   if (!isOfKeys || history.faults.length > 0 || countsEffects(history)) return false;
@@ -62,7 +65,7 @@ function changesIn(byKey: readonly (readonly ResponseFields[])[]): boolean | nul
     new Set(some.flatMap((ids) => ids.get(field) ?? [])).size > 1;
   const changes = (field: string): boolean => byKey.some((own) => varies(field, own));
   if (changes("/id")) return true;
-  // Under another name, one id that differs only between keys proves one result for each.
+  // For fields other than `/id`: one id that differs only between keys proves that each key has one result.
   const varying = [...(all[0]?.keys() ?? [])].filter((field) => varies(field));
   const hasKeys = byKey.filter((own) => own.length > 0).length > 1;
   return varying.length === 0 ? null : hasKeys && varying.every(changes);

@@ -34,7 +34,8 @@ export function difference(
     const what = "body: one is JSON and the other is unreadable, as with a missing or wrong Content-Encoding";
     return { kind: "other-body", what, ...aroundDifference(first.body.text, later.body.text) };
   }
-  // A response that says "already done" by an error code cannot repeat the first one.
+  // Skips the comparison if a response says "already done" with an error code, because it cannot equal the first
+  // response.
   if (matchesByCode(statuses, later) || matchesByCode(statuses, first)) return null;
   if (contract.replay.body === "verbatim" && !sameSteadyBody(first.body, later.body, volatile)) {
     return bodyDifference(steadyBody(first.body, volatile), steadyBody(later.body, volatile));
@@ -55,7 +56,10 @@ export function difference(
   return null;
 }
 
-/** Even a replay that shows the current state must be readable. Bodies that are not text always have a digest. */
+/**
+ * Whether one body is binary while the other is JSON. Even a replay of the current state must be readable. Binary
+ * bodies always have a digest.
+ */
 function isGarbled({ digest, text }: Body, readable: Body): boolean {
   return digest !== undefined && !MARKUP_START.test(text) && parseJson(readable.text) instanceof Object;
 }
@@ -138,7 +142,7 @@ function textAt(document: unknown, pointer: string): string {
 /** How many characters are shown before the first difference. */
 const SHOWN_BEFORE = 40;
 
-/** Both texts, or of long ones the part in which they begin to differ. */
+/** Both texts. Long texts are cut to the part around their first difference. */
 function aroundDifference(one: string, other: string): { readonly expected: string; readonly actual: string } {
   const from = Math.max(0, commonCharacters(one, other) - SHOWN_BEFORE);
   const isShort = Math.max(one.length, other.length) <= EXCERPT_CHARACTERS;

@@ -17,7 +17,10 @@ import { INVALID_STATUSES } from "../../../model/target/target-operation.ts";
 /** A recorded attempt that got a response. */
 export type RecordedResponse = Recorded & { readonly outcome: Responded };
 
-/** The routes of a journey are not known when its run begins. Their trials hold what each response meant. */
+/**
+ * Default facts for the routes of a journey, which are not known when the run begins. Each trial stores what its
+ * responses meant.
+ */
 const OF_A_JOURNEY: EndpointFacts = {
   success: [200, 201, 202, 204, 301, 302, 303, 307, 308],
   invalidStatus: [],
@@ -27,7 +30,7 @@ const OF_A_JOURNEY: EndpointFacts = {
   isDownstream: false,
 };
 
-/** For the checks of its contract, with the defaults of an operation. */
+/** The facts for the contract checks of a journey's route. They match the defaults of an operation. */
 const OF_A_KEYED_ROUTE: EndpointFacts = {
   ...OF_A_JOURNEY,
   success: [200, 201, 202, 204],
@@ -46,13 +49,16 @@ export function endpointOf(history: History, recorded: Recorded): EndpointFacts 
   return facts;
 }
 
-/** A form redirects after its success. A changed field is sent only with a value that the route has accepted. */
+/**
+ * Chooses the facts for a journey's request. A redirect is a form's success. A changed field is never invalid, because
+ * it uses a value that the route has accepted.
+ */
 function routeOf(history: History, { attempt, outcome }: Recorded): EndpointFacts {
   const isRedirect = outcome.kind === "responded" && outcome.status >= 300 && outcome.status < 400;
   return isKeyCheck(history) && !isRedirect && attempt.payload.kind !== "changed" ? OF_A_KEYED_ROUTE : OF_A_JOURNEY;
 }
 
-/** In a load, deliveries and operations without a key keep their own contract beside the others. */
+/** The endpoint's own contract, if any. In a load test, deliveries and keyless operations have their own. */
 export function ownContractOf({ run }: History, { attempt }: Recorded): Contract | undefined {
   const facts = run.endpoints[attempt.endpoint];
   return facts?.deliveryContract ?? facts?.keylessContract;
@@ -75,7 +81,7 @@ export function isSuccess(history: History, recorded: Recorded): recorded is Rec
 function meansSuccess(history: History, recorded: Recorded): boolean {
   if (!hasResponse(recorded)) return false;
   const { success, refused } = meaningIn(history, recorded);
-  // One error status may stand for "already done" and for "invalid". An invalid request was refused with it.
+  // One error status may mean both "already done" and "invalid". For an invalid request, it counts as a refusal.
   return success && !(refused && recorded.attempt.payload.kind === "invalid" && recorded.outcome.status >= 400);
 }
 
@@ -119,12 +125,12 @@ function isPromisedBy(answers: Contract["key"]["missing"], outcome: Responded): 
 /** Statuses that a login, a rate limit, or a gateway sends instead of the idempotency layer. */
 const TURNED_AWAY: readonly number[] = [401, 429, 502, 503, 504];
 
-/** Was it refused before its key was checked? */
+/** Whether the request was refused before its key was checked. */
 export function isTurnedAway(recorded: Recorded): recorded is RecordedResponse {
   return hasResponse(recorded) && TURNED_AWAY.includes(meantStatus(recorded.outcome));
 }
 
-/** Was it refused, either by its status or by an error body with a success status? */
+/** Whether the request was refused, by its status or by an error body with a success status. */
 export function isRejected(history: History, recorded: Recorded): recorded is RecordedResponse {
   const hasSucceeded: boolean = isSuccess(history, recorded);
   if (!hasResponse(recorded) || hasSucceeded) return false;
@@ -169,7 +175,7 @@ export function withinRetention(
   const earlyEnd = end - Math.min(UNANSWERED_WORK_MS, contract.retentionMs * RETENTION_END_SHARE) * 1000;
   const isWithin = ({ completedAt, invokedAt, outcome }: Recorded): boolean =>
     (completedAt === Infinity ? invokedAt : completedAt) < (outcome.kind === "indeterminate" ? earlyEnd : end);
-  // Fast path: usually all of them are.
+  // Fast path: usually all attempts are within the retention.
   return (group.lastAt ?? Infinity) < earlyEnd ? group.attempts : group.attempts.filter(isWithin);
 }
 
@@ -185,7 +191,7 @@ export function name(recorded: Recorded): string {
 
 const NAMED_MAX = 8;
 
-/** The first few, and how many others there are. */
+/** Formats the first few attempts for a message, and counts the rest. */
 export function names(attempts: readonly Recorded[]): string {
   const more = attempts.length > NAMED_MAX ? `, and ${attempts.length - NAMED_MAX} more` : "";
   return `${attempts.slice(0, NAMED_MAX).map(name).join(", ")}${more}`;

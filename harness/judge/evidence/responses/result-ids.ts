@@ -1,7 +1,7 @@
 /**
- * Where nothing counts effects, responses can still prove a second execution. A field that differs between operations,
- * and that every retry in turn repeats, names the result of an operation. A request id is not repeated, and a state that
- * moves on is not repeated every time.
+ * Detects a second execution from responses alone, when effects cannot be counted. A field identifies an operation's
+ * result if it differs between operations and is equal in all sequential retries. That excludes request ids and
+ * changing states.
  */
 
 import { bodyFields, fieldText } from "../../../model/client/request-fields.ts";
@@ -18,14 +18,14 @@ import { isSuccess, ownContractOf, type RecordedResponse, withinRetention } from
 export interface SeveralResults {
   /** The first success with each result. */
   readonly successes: readonly RecordedResponse[];
-  /** A JSON pointer. Empty: the whole body. */
+  /** The JSON pointer of the field that differs. Empty for the whole body. */
   readonly field: string;
   readonly values: readonly string[];
 }
 
 type Ids = ReadonlyMap<string, string>;
 
-/** Not a time, an amount, or a word. */
+/** Matches an opaque id, as opposed to a time, an amount, or a word. */
 const OPAQUE = /^(?!.*\d\d:\d\d)(?=.*\d)(?=.*[a-z])\S{8,}$/i;
 
 /** Null: the successes of this key show no more than one result. */
@@ -40,7 +40,7 @@ export function severalResults(history: History, group: KeyGroup): SeveralResult
     const ids = idsIn(success, history.contract);
     const isNew = (other: Ids): boolean => {
       const shared = fields.filter((field) => ids.has(field) && other.has(field));
-      // One id that stays proves one result, whatever else has changed.
+      // If any id is unchanged, the result is the same, whatever else differs.
       return shared.length > 0 && shared.every((field) => ids.get(field) !== other.get(field));
     };
     if (fields.some((field) => ids.has(field)) && results.every((one) => isNew(one.ids)))
@@ -58,8 +58,8 @@ export function severalResults(history: History, group: KeyGroup): SeveralResult
 }
 
 /**
- * The successes of one plain request, until its key may have expired or a fault may have undone its result. A sender of
- * messages reads only the status, and a job has rules of its own.
+ * The successes of one unmodified request, until its key may expire or a fault may undo its result. Excludes messages,
+ * whose sender reads only the status, and jobs, which have their own rules.
  */
 function comparableSuccesses(history: History, group: KeyGroup): readonly RecordedResponse[] {
   const [first, second] = group.attempts;
@@ -79,7 +79,7 @@ function comparableSuccesses(history: History, group: KeyGroup): readonly Record
 
 const learned = new WeakMap<History["environment"], ReadonlyMap<string, readonly string[]>>();
 
-/** By endpoint, from all scenarios of the environment. */
+/** The response fields that identify a result, by endpoint. Learned from all scenarios of the environment. */
 function resultFields(history: History): ReadonlyMap<string, readonly string[]> {
   const known = learned.get(history.environment);
   if (known !== undefined) return known;
@@ -109,7 +109,10 @@ interface Behaviour {
   changes: number;
 }
 
-/** Two replicas that count on their own give some keys the same id. */
+/**
+ * Whether the field identifies a result. Allows some equal values, because two replicas with separate counters can give
+ * two keys the same id.
+ */
 function namesResult({ firsts, repeats, changes }: Behaviour): boolean {
   return repeats > 1 && changes === 0 && new Set(firsts).size > Math.max(1, firsts.length / 2);
 }
@@ -123,7 +126,8 @@ function observe(
   const values = new Map<string, Set<string>>();
   const replicas = new Set<number>();
   for (const success of successes) {
-    // Only a replica that has responded is sure to know the key, and a lost response may have had any value.
+    // Counts a retry only if its replica has responded before, and so knows the key. No earlier response may be lost,
+    // because it could have had any value.
     const isInTurn =
       replicas.has(success.attempt.replica) &&
       attempts.every((one) =>

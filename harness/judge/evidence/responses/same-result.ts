@@ -1,4 +1,4 @@
-/** A replay may have other words and further fields than the first response. Its ids and its numbers still show it. */
+/** Recognises a replay by its ids and numbers, even if it has other wording or more fields than the first response. */
 
 import { bodyFields } from "../../../model/client/request-fields.ts";
 import type { History } from "../../../model/run/history.ts";
@@ -10,7 +10,7 @@ import { idsIn } from "./result-ids.ts";
 
 const NUMBER = /^"?-?[\d.]+"?$/;
 
-/** By endpoint and field: what the first success of each key had there. */
+/** The id values in the first success of each key, by endpoint and field. */
 const idsOfOwners = oncePerHistory((history: History) => {
   const found = new Map<string, { keys: number; readonly values: Set<string> }>();
   for (const group of history.groups) {
@@ -23,7 +23,7 @@ const idsOfOwners = oncePerHistory((history: History) => {
   return found;
 });
 
-/** `other` repeats each id that differs from key to key, and changes no number of the first response. */
+/** Whether `other` repeats the first response: it has all the ids that are unique to the key, and no changed number. */
 export function showsSameResult(history: History, owner: RecordedResponse, other: RecordedResponse): boolean {
   const ofOther = idsIn(other, history.contract);
   const own = [...idsIn(owner, history.contract)].filter(([field]) => {

@@ -1,4 +1,7 @@
-/** The two lists of the rule for actions without a key: what a correct service may do, and what may be harmless. */
+/**
+ * Classifies the differences of actions without a key: those that a correct service may cause, and those that may be
+ * harmless.
+ */
 import { isScheduledPair, type RelatedTrial, winnersOf } from "../../../model/run/related.ts";
 import { VERSION_STEP_MAX } from "../../../model/run/tolerances.ts";
 import type { Difference, Needs } from "./related-difference.ts";
@@ -6,10 +9,12 @@ import type { Evidence } from "./related-evidence.ts";
 import type { Measure } from "./related-measure.ts";
 import { rightEnds } from "./related-sequences.ts";
 
-/** A row with such a word in place of its usual one says that it had no effect. */
+/** Status words that mark a row as having had no effect. */
 const FAILED = /^(failed|failure|error|declined|rejected|refused|denied|refunded)$/i;
 
-/** For a measure that differs from `due`. Null: a correct service makes this difference. */
+/**
+ * Classifies a value that differs from the baseline `due`. Returns null if a correct service can cause the difference.
+ */
 export function keylessDifference(
   evidence: Evidence,
   measure: Measure,
@@ -17,14 +22,14 @@ export function keylessDifference(
   due: RelatedTrial,
 ): Difference | null {
   const isMore = measure.isLarger(trial, due);
-  // One of a pair may rightly skip its turn, or find an item that the other has only begun.
+  // One of two overlapping scheduled runs may correctly skip its turn, or skip an item that the other has begun.
   if (isScheduledPair(evidence) && !isMore) return null;
-  // A loser that is told to try again may still win. That takes nothing from the writes of a winner.
+  // A race loser that is told to retry may still win. That does not excuse missing writes of a winner.
   const mayFollow = trial.isUnfinished && (evidence.kind !== "race" || measure.source === "response");
   const isOpen = mayFollow || (evidence.kind === "once" && winnersOf(trial).length === 0);
   if ((isOpen && !isMore && !isGivenUp(evidence, trial)) || isCutAtCall(evidence, measure, trial, due)) return null;
   if (isMore && isDeclaredWithNews(evidence, measure, trial, due)) return null;
-  // An amount in such a row may still count, as in a ledger without balances.
+  // The amount in a failed row may still matter, as in a ledger without balances.
   if (isMore && hasOnlyFailedSurplus(measure, trial, due))
     return measure.hasAmount && !measure.isCounted ? { due, needs: "never" } : null;
   const isGuarded = isRightInTurn(evidence, measure);
@@ -33,7 +38,10 @@ export function keylessDifference(
   return { due, columns, needs: needs(evidence, measure, trial, due) };
 }
 
-/** The file calls the route an effect. It may still carry a summary of each run, or a message to each loser. */
+/**
+ * Whether the extra calls on a route that the target file declares an effect may be a summary of each run, or a message
+ * to each loser.
+ */
 function isDeclaredWithNews(evidence: Evidence, call: Measure, trial: RelatedTrial, due: RelatedTrial): boolean {
   if (call.source !== "call" || call.has("money") || !(call.has("required") || call.isSometimes)) return false;
   if (call.hasDistinctCalls(trial) && !isRightInTurn(evidence, call)) return true;
@@ -56,14 +64,15 @@ function hasOnlyFailedSurplus(measure: Measure, trial: RelatedTrial, due: Relate
   });
 }
 
-/** After a fault, its retries were refused for as long as the owner says that a claim can last. */
+/** Whether retries after a fault were still refused after the waiting time that the user configured. */
 function isGivenUp({ hasWaited }: Evidence, trial: RelatedTrial): boolean {
   return hasWaited && trial.fault !== undefined && trial.isUnfinished;
 }
 
 /**
- * A call without a key cannot commit with a write. A service that is stopped between the two repeats the call, or gives
- * up its item. It must not do that with money, unless the file says `atMostOnce`.
+ * Whether a fault next to a call without a key excuses the difference. Such a call cannot be atomic with a write, so an
+ * interrupted service repeats the call or gives up the item. This is no excuse for money, unless the target file sets
+ * `atMostOnce`.
  */
 export function isCutAtCall(evidence: Evidence, measure: Measure, trial: RelatedTrial, due: RelatedTrial): boolean {
   const { fault } = trial;
@@ -79,8 +88,8 @@ export function isCutAtCall(evidence: Evidence, measure: Measure, trial: Related
 }
 
 /**
- * After a fault, a run has left a mark on its item that may bring it back: one that no clean run leaves, such as an error,
- * or the time of a claim while the state is not final.
+ * Whether a later scheduled run may pick up the item after a fault. The sign is a value that no baseline writes, such
+ * as an error, or a claim timestamp with an unfinished state.
  */
 export function waitsForLaterRun(evidence: Evidence, trial: RelatedTrial): boolean {
   const once = evidence.clean(evidence.members);
@@ -93,7 +102,7 @@ export function waitsForLaterRun(evidence: Evidence, trial: RelatedTrial): boole
   return own.some((one) => one.isNeverDue && one.isWrittenIn(trial)) || (own.some(isClaimTime) && own.some(isOpen));
 }
 
-/** Members that come one after another leave it as it should be. */
+/** Whether the value is correct when the requests are sent one after another. */
 function isRightInTurn(evidence: Evidence, measure: Measure): boolean {
   const inTurn = evidence.trials.filter(({ kind, sent }) => (kind === "clean" || kind === "repeat") && sent.length > 1);
   return inTurn.every((trial) => {
@@ -105,11 +114,11 @@ function isRightInTurn(evidence: Evidence, measure: Measure): boolean {
 function doubtOfCall(evidence: Evidence, measure: Measure, trial: RelatedTrial, due: RelatedTrial): Needs {
   if (measure.has("money")) return "plain-name";
   if (measure.isLarger(due, trial)) {
-    // It may be a receipt that is sent on a best-effort basis, unless a run is there only to make it.
+    // The missing call may be a best-effort receipt, unless it is the scheduled run's only effect.
     const isAll = evidence.kind === "scheduled" && !evidence.measures.some((one) => isAdded(evidence, one));
     return trial.fault === undefined || isAll ? "plain-name" : "never";
   }
-  // A loser or a repeat may be told so, and a run may send its summary.
+  // An extra call may notify a loser or a duplicate, or send the summary of a run.
   const isNews = !isRightInTurn(evidence, measure) && (evidence.kind === "race" || measure.hasDistinctCalls(trial));
   const isOfAnyRun =
     !measure.isVarying && evidence.trials.some((one) => one.kind === "idle" && measure.valueIn(one) !== 0);
@@ -118,12 +127,13 @@ function doubtOfCall(evidence: Evidence, measure: Measure, trial: RelatedTrial, 
 
 function doubtOfWrite(evidence: Evidence, measure: Measure, trial: RelatedTrial, due: RelatedTrial): Needs {
   if (measure.has("shared")) return measure.isLarger(trial, due) ? "serial-name" : "never";
-  // What each repeat writes may be a log, and a fault may cut it short. If it is an effect, the repeat shows that.
+  // A write that every repeat makes may be a log, which a fault may interrupt. If it is an effect, the repeat trial
+  // reports it.
   if (trial.fault && !isRightInTurn(evidence, measure.rows ?? measure)) return "quantity-name";
-  // As many new rows with a larger number may only hold another code, such as that of an error.
+  // With the same number of new rows, a larger value may only be another code, such as an error code.
   if (trial.fault && measure.rows?.isNeverDue === false && measure.isLarger(trial, due)) return "quantity-name";
   if (movesKnownAmount(evidence, measure, trial, due)) return "plain-name";
-  // It may note an attempt that failed or lost.
+  // A write that no baseline makes may record an attempt that failed or lost.
   if (measure.isNeverDue) return measure.kind === "count" ? "answer" : "quantity-name";
   const isText = typeof measure.valueIn(due) !== "number" && !measure.has("by-row");
   if (isText) return "state-name";
@@ -135,7 +145,7 @@ function doubtOfWrite(evidence: Evidence, measure: Measure, trial: RelatedTrial,
   return hasGuard || (measure.inOrder[0] !== 0 && measure.kind === "count") ? "quantity-name" : "plain-name";
 }
 
-/** A clean run adds rows or an amount there. */
+/** Whether a fault-free run adds rows or an amount here. */
 function isAdded(evidence: Evidence, measure: Measure): boolean {
   const isOfTable = measure.source !== "call" && measure.source !== "response";
   return (
@@ -145,7 +155,10 @@ function isAdded(evidence: Evidence, measure: Measure): boolean {
   );
 }
 
-/** It differs by a sum that a member moves, or by rows with a sum that another place has too. A status code is no such sum. */
+/**
+ * Whether the difference is a real amount: one that a request moves, or that also appears elsewhere. This excludes
+ * status codes.
+ */
 function movesKnownAmount(evidence: Evidence, measure: Measure, trial: RelatedTrial, due: RelatedTrial): boolean {
   if (measure.kind !== "count") return measure.hasAmount && !measure.has("hours");
   const others = evidence.measures.filter((one) => (one.rows ?? one) !== measure);

@@ -1,4 +1,4 @@
-/** What the trials of an action without a key leave open. */
+/** Reports what the trials of an action without a key could not decide. */
 import { type RelatedTrial, winnersOf } from "../../../model/run/related.ts";
 import { isKeyless } from "../../../model/target/related.ts";
 import { isCutAtCall } from "./keyless-differences.ts";
@@ -6,17 +6,20 @@ import type { GroupEvidence } from "./related-evidence.ts";
 import type { Measure } from "./related-measure.ts";
 import { comparedIn, isJudged, sentIn, talliesOf } from "./related-tallies.ts";
 
-/** Why they cannot show a pass, in sentences. */
+/** Sentences that explain why the trials cannot pass. */
 export function openIn(evidence: GroupEvidence): readonly string[] {
   return isKeyless(evidence.kind) ? [unlimited(evidence), unresolved(evidence)].flat() : [];
 }
 
-/** What is no failure, but worth a note. */
+/** Notes about results that are not failures. */
 export function notesOn(evidence: GroupEvidence): readonly string[] {
   return isKeyless(evidence.kind) ? [...givenUpIn(evidence), ...repeatedIn(evidence)] : [];
 }
 
-/** Each names the trial with the most calls, since a run may repeat its whole batch. */
+/**
+ * Notes about calls that were repeated after a fault. Each names the trial with the most calls, since a run may repeat
+ * its whole batch.
+ */
 function repeatedIn(evidence: GroupEvidence): readonly string[] {
   const once = evidence.clean(evidence.members);
   if (once === undefined) return [];
@@ -37,7 +40,10 @@ function givenUpIn(evidence: GroupEvidence): readonly string[] {
   ];
 }
 
-/** A service without any check is wrong in every sequence too. Only the owner knows how many may win. */
+/**
+ * Asks for `winners` if all requests are accepted. A service without any check is also wrong in the baselines, so only
+ * the user knows the limit.
+ */
 function unlimited({ group, trials }: GroupEvidence): string | [] {
   const { name, kind, members, winners } = group;
   if (kind !== "race" || winners !== undefined) return [];
@@ -45,7 +51,7 @@ function unlimited({ group, trials }: GroupEvidence): string | [] {
   return `all ${members.length} requests are accepted, also one after another. If only one may win, add \`related.${name}.winners: 1\`. If all may, add \`related.${name}.winners: ${members.length}\``;
 }
 
-/** After a fault, the action is neither done nor undone, and a later try may end it. */
+/** Reports an action that is unfinished after a fault, and that a later try may complete. */
 function unresolved(evidence: GroupEvidence): string | [] {
   if (evidence.kind === "race") return [];
   const tallies = talliesOf(evidence);
@@ -62,13 +68,13 @@ function unresolved(evidence: GroupEvidence): string | [] {
   return `after ${sentIn(trial)}, ${last === undefined ? "an effect is missing" : `every retry got ${last}`}. A later try may succeed: shorten the service's lease or retry delay for the test, and give that as \`work.comesBackMs\``;
 }
 
-/** Where the trial has less than one clean run, or another state. */
+/** The measures in which the trial has less than the baseline, or another state. */
 function lackingIn(evidence: GroupEvidence, trial: RelatedTrial): readonly Measure[] {
   const once = evidence.clean(evidence.members);
   return once ? comparedIn(evidence).filter((one) => !one.isEqual(once, trial) && !one.isLarger(trial, once)) : [];
 }
 
-/** A call without a key excuses all that the trial lacks. */
+/** Whether a fault next to a call without a key excuses everything that the trial lacks. */
 function isGivenUpAtCall(evidence: GroupEvidence, trial: RelatedTrial): boolean {
   const [once, lacking] = [evidence.clean(evidence.members), lackingIn(evidence, trial)];
   if (once === undefined || trial.fault?.besideCall === undefined || lacking.length === 0) return false;

@@ -1,17 +1,17 @@
-/** A trial differs from the clean sequence that it should equal. */
+/** A difference between a trial and its baseline. */
 import type { RelatedTrial } from "../../../model/run/related.ts";
 import type { Measure } from "./related-measure.ts";
 
 /**
- * What makes a difference a failure, if the evidence does not. `plain-name`: any name but that of a log. `answer`: only the
- * target file. `never`: nothing does. Otherwise it raises a question.
+ * What turns an unproved difference from a question into a failure. `plain-name`: any name except that of a log.
+ * `answer`: only a setting in the target file. `never`: nothing.
  */
 export type Needs = "plain-name" | "quantity-name" | "state-name" | "serial-name" | "answer" | "never";
 
 export interface Difference {
-  /** The clean trial that it should equal. */
+  /** The baseline that the trial should equal. */
   readonly due: RelatedTrial;
   readonly needs: Needs;
-  /** Two rows were added where one is due, and they differ in these columns. */
+  /** If two rows were added instead of one: the columns in which they differ. */
   readonly columns?: readonly Measure[];
 }

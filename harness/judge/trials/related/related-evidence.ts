@@ -1,14 +1,17 @@
-/** What the trials of one story show about its measures together: which are effects, and which are logs. No name counts here. */
+/**
+ * Classifies the measured tables, columns, and calls of one flow (story) as effects or logs. It uses only the trials'
+ * behaviour, never names.
+ */
 import { routeAt } from "../../../model/run/outbound.ts";
 import { type RelatedGroup, type RelatedTrial, storyOf } from "../../../model/run/related.ts";
 import type { Role } from "../../footprints/roles.ts";
 import { Measure, type Site } from "./related-measure.ts";
 import { type Standards, standardsOf } from "./related-standards.ts";
 
-/** What the rule gets. It cannot read a name, so no name can hide a difference. */
+/** The evidence without access to names, so that a name cannot hide a difference from the comparison. */
 export type Evidence = Omit<GroupEvidence, "siteOf" | "group">;
 
-/** One for each story of a group. The main story comes first. */
+/** Returns the evidence for each flow of a group, with the main flow first. */
 export function evidenceOf(group: RelatedGroup): readonly [GroupEvidence, ...GroupEvidence[]] {
   const main = new GroupEvidence({ ...group, ...storyOf(group, undefined) });
   const stories = [...new Set(group.trials.flatMap(({ story }) => story ?? []))];
@@ -22,17 +25,17 @@ export class GroupEvidence {
   readonly trials: readonly RelatedTrial[];
   readonly sameFacts: RelatedGroup["sameFacts"];
   readonly winners: number;
-  /** The service knows a repeat or a loser, and says no. */
+  /** The service recognises and refuses a repeat or a race loser. */
   readonly refuses: boolean;
   readonly hasWaited: boolean;
   /** The measures that the messages change, without the texts of calls. */
   readonly changed: readonly Measure[];
-  /** Those of them that the file does not ignore. */
+  /** The `changed` measures that the target file does not ignore. */
   readonly measures: readonly Measure[];
   readonly #all = new Map<string, Measure>();
   readonly #sites = new Map<Measure, Site>();
   readonly #standards: Standards;
-  /** The names of the measures that an event of an unknown type writes. Only the main story sends one. */
+  /** The names of the measures that an event of an unknown type writes. Only the main flow sends such an event. */
   readonly #ofAnyEvent: readonly string[];
 
   constructor(group: RelatedGroup, main?: GroupEvidence) {
@@ -79,7 +82,10 @@ export class GroupEvidence {
     return members.flatMap((member) => this.clean([member]) ?? []);
   }
 
-  /** The declared order, if its trials agree on this measure. Of two counts or sums, the larger one. */
+  /**
+   * The baseline in the declared order, if all its runs agree on this value. For a count or a sum, the run with the
+   * largest.
+   */
   declaredFor(measure: Measure): RelatedTrial | undefined {
     const same = this.trials.filter(({ kind, sent }) => kind === "clean" && sent.join() === this.members.join());
     const largest = same.find((one) => !same.some((other) => measure.isLarger(other, one)));
@@ -105,12 +111,12 @@ export class GroupEvidence {
     return calls.some((one) => dependencyOf(one) === dependencyOf(route));
   }
 
-  /** The calls from which no commit parts the fault of a trial. */
+  /** The calls next to the trial's fault, with no commit in between. */
   callsBeside({ fault }: RelatedTrial): readonly Measure[] {
     return this.measures.filter((one) => one.source === "call" && this.siteOf(one).place === fault?.besideCall);
   }
 
-  /** The sizes of the numbers that the setup has written, without its ids. */
+  /** The absolute values of the numbers that the setup wrote, excluding ids. */
   get numbersOfSetup(): readonly number[] {
     const values = Object.entries(this.clean([])?.values ?? {});
     return values.flatMap(([name, value]) => (this.#standards.noise.has(name) ? [] : Math.abs(Number(value))));
@@ -129,7 +135,7 @@ export class GroupEvidence {
     return others.some((rows) => !this.#isBareInbox(rows) && !this.#isWrittenByAnyEvent(rows));
   }
 
-  /** A scheduled run adds as much if nothing is due. */
+  /** Whether a scheduled run adds the same amount even if nothing is due. */
   isWrittenByAnyRun(measure: Measure): boolean {
     const idle = this.trials.find(({ kind }) => kind === "idle");
     const step = measure.steps.at(-1) ?? 0;
@@ -137,7 +143,7 @@ export class GroupEvidence {
     return idle !== undefined && isTally && step !== 0 && measure.valueIn(idle) === step;
   }
 
-  /** Why a measure is no effect. Null: nothing shows that. */
+  /** Why a measure is not an effect, or null if there is no such evidence. */
   #excuseOf(measure: Measure): string | null {
     const rows = measure.rows ?? measure;
     if (this.#isWrittenByAnyEvent(rows)) return "an event of an unknown type writes it too";
@@ -145,7 +151,7 @@ export class GroupEvidence {
     if (this.#isBareInbox(rows) && this.hasOtherEffect(rows)) return "it holds only the id and the type of each event";
     if (measure.has("envelope") && this.measures.some((one) => one.isStateFrom(1)))
       return "it repeats the last event, and the state is compared";
-    // Two tables that both look like a queue must not excuse each other. A row of the setup is no job.
+    // Two tables that both look like a queue must not excuse each other. A row from the setup is not a job.
     const isLateWork = (one: Measure): boolean =>
       one.has("consumed") ? !this.measures.includes(one) : one.has("late");
     const isQueue = measure.has("consumed") && (this.kind !== "inOrder" || measure.grows);
@@ -161,7 +167,10 @@ export class GroupEvidence {
     return this.#ofAnyEvent.includes(this.siteOf(measure).name) && !measure.holdsState;
   }
 
-  /** A receiver that never looks at the type does everything for such an event. Then the trial shows nothing. */
+  /**
+   * Whether an event of an unknown type writes here. That proves nothing if the receiver ignores the type and does all
+   * its work anyway.
+   */
   #isWrittenByUnknownType(measure: Measure): boolean {
     const writers = this.trials.filter((trial) => trial.kind === "unknown-type" && measure.sizeIn(trial) > 0);
     const all = this.clean(this.members);

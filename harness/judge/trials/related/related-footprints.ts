@@ -1,4 +1,6 @@
-/** Gives each group of related messages its tallies and roles, and says what its trials cannot show. */
+/**
+ * Computes the write counts and table roles for each group of related messages, and lists what its trials cannot show.
+ */
 
 import { grouped } from "../../../core/grouped.ts";
 import type { Footprints, Question, WatchedTables } from "../../../model/run/footprint.ts";
@@ -14,7 +16,7 @@ import type { Measure } from "./related-measure.ts";
 import { isInterruptedCall } from "./related-rule.ts";
 import { comparedIn, isJudged, sentIn, talliesOf } from "./related-tallies.ts";
 
-/** Further names are left out of a sentence. */
+/** The maximum number of names in one sentence. */
 const NAMED_MAX = 8;
 
 export function relatedFootprints(groups: readonly RelatedGroup[], journeys?: JourneyJudge): Footprints {
@@ -44,7 +46,7 @@ export function relatedTables(given: readonly RelatedGroup[], journeys?: Journey
   const tables = [...new Set(given.flatMap((group) => group.tables))];
   const undecided = all.flatMap(undecidedOf);
   const omitted = [...new Set([...all.flatMap(omittedOf), ...undecided, ...routes.flatMap((one) => one.omitted)])];
-  // The tables were watched, so the obstacles say why they showed nothing.
+  // If tables were watched but showed no effect, the obstacles explain why.
   const isEmpty = footprints.length === 0 && tables.length > 0;
   const blindSpots = [...undecided, ...(isEmpty ? groups.map(evidenceOf).flatMap(obstaclesOf) : [])];
   const distinct = [
@@ -74,7 +76,7 @@ function obstaclesOf(stories: ReturnType<typeof evidenceOf>): readonly string[] 
   const [main] = stories;
   const { kind, obstacles, isQuiet, tables } = main.group;
   const refused = [...new Set(stories.flatMap(neverAccepted))];
-  // A service may ignore the events of one story.
+  // Combines all flows, because a service may ignore the events of one.
   const effects = stories.flatMap(comparedIn).filter(({ source }) => source !== "response");
   const isState = (one: Measure): boolean => !(one.rows ?? one).grows && !one.has("envelope");
   const read = readAdvice(main.group);
@@ -93,7 +95,10 @@ function obstaclesOf(stories: ReturnType<typeof evidenceOf>): readonly string[] 
   return [...obstacles, ...[ofLateWork].flat(), ...ofTrials].map((one) => `${pathOf(main.group)}: ${one}`);
 }
 
-/** Null: the trials may have objects of their own. A setup may also make an item due in a store that is not watched. */
+/**
+ * Warns that all trials shared one object. Returns null if they may have had their own, for example in an unwatched
+ * store.
+ */
 function sharedObject(evidence: GroupEvidence): string | null {
   const { hasEqualSetups, tables, trials } = evidence.group;
   const [setup, once] = [evidence.clean([]), evidence.clean(evidence.members)];

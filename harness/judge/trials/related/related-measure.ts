@@ -1,4 +1,7 @@
-/** What the clean trials and the target file show about one measure of a group. It keeps its name to itself. */
+/**
+ * What the baselines and the target file show about one measure of a group: a row count, a column, or a route. Its name
+ * is private.
+ */
 import {
   echoesSetup,
   measureName,
@@ -20,28 +23,28 @@ export interface Site extends RelatedMeasure {
 export class Measure {
   readonly source: Site["source"];
   readonly kind: Site["kind"];
-  /** The owner has said that it is an effect, or it is no table. */
+  /** The user has declared this an effect, or its source is not a table. */
   readonly isCounted: boolean;
-  /** `tables.count` names this very column. */
+  /** `tables.count` lists exactly this column. */
   readonly isCountedColumn: boolean;
   readonly isIgnored: boolean;
   readonly isSometimes: boolean;
-  /** Equal clean trials differ in it. */
+  /** The value differs between identical baselines. */
   readonly isVarying: boolean;
-  /** The messages change it, and it is no id or time. */
+  /** The messages change the value, and it is not an id or a time. */
   readonly isChanged: boolean;
-  /** The setup has added this number, and the only member announces that. */
+  /** The setup added this number, and the group's only message announces that. */
   readonly isDoneBySetup: boolean;
-  /** It holds the type of an event, and that is a plain word such as `canceled`. So it may be a state, too. */
+  /** The value is an event type that is a single word, such as `canceled`, so it may also be a state. */
   readonly isTypeOrState: boolean;
-  /** Its value after the setup and after each member of the declared order, and what each member adds. */
+  /** The value after the setup and after each message in the declared order. `steps` has what each message adds. */
   readonly inOrder: readonly Value[];
   readonly steps: readonly number[];
-  /** No member changes it in the declared order. */
+  /** No message changes the value in the declared order. */
   readonly isNeverDue: boolean;
-  /** It is a number that only takes small steps upwards. */
+  /** The value is a number that only increases in small steps. */
   readonly mayBeVersion: boolean;
-  /** The same measure in the main story, if this is another story. */
+  /** The same measure in the main flow, if this one belongs to another flow. */
   ofMainStory: Measure | undefined;
   readonly #site: Site;
   readonly #all: ReadonlyMap<string, Measure>;
@@ -83,7 +86,9 @@ export class Measure {
     return this.kind === "value" ? this.#all.get(this.#site.place) : undefined;
   }
 
-  /** For a `count`: the values of its rows that can be compared. For single numbers: their sum. Otherwise itself. */
+  /**
+   * For a `count`: the comparable columns of its rows. For per-row numbers: their sum. Otherwise this measure itself.
+   */
   get columns(): readonly Measure[] {
     if (this.kind !== "count") return [(this.has("by-row") && this.#all.get(measureName(this.#site))) || this];
     return [...this.#all.values()].filter(
@@ -91,30 +96,33 @@ export class Measure {
     );
   }
 
-  /** Members change these rows after they were written, so the rows are no log, inbox, or history. */
+  /** Whether messages update these rows after inserting them, so that they are not a log, an inbox, or a history. */
   get holdsState(): boolean {
     return this.kind === "count" && (this.ofMainStory?.holdsState || this.columns.some((one) => one.isStateFrom(0)));
   }
 
-  /** It grows with the number of events, as a history or a version does. */
+  /** Whether the value grows with the number of events, as a history or a version does. */
   get grows(): boolean {
     const fits = (step: number): boolean => (this.kind === "count" ? step >= 0 : step === 0 || step === 1);
     return this.steps.every(fits) && this.steps.filter((step) => step > 0).length > 1 && !this.holdsState;
   }
 
-  /** It moves money, or its rows hold a number that is no count of events. */
+  /** Whether the measure moves money, or its rows hold a number that is not an event counter. */
   get hasAmount(): boolean {
     const isAmount = (one: Measure) =>
       !one.has("envelope") && one.steps.some((step) => Math.abs(step) > VERSION_STEP_MAX);
     return this.has("money") || this.columns.some(isAmount);
   }
 
-  /** A receiver that skips a stale event also skips its history row, its version, and its mail. */
+  /** Whether a receiver that skips a stale event also skips this, such as a history row, a version, or a mail. */
   get followsEvents(): boolean {
     return !this.has("money") && (this.grows || this.source === "call");
   }
 
-  /** Does a member from this position on change the value in a row that exists? An envelope or a version is no state. */
+  /**
+   * Whether a message from this position on changes the value in an existing row. Copies of the event and versions do
+   * not count.
+   */
   isStateFrom(position: number): boolean {
     if (this.kind !== "value" || this.has("envelope") || this.mayBeVersion) return false;
     const isChange = (at: number): boolean => !this.rows?.steps[at] && this.inOrder[at] !== this.inOrder[at + 1];
@@ -143,12 +151,15 @@ export class Measure {
     return this.valueIn(trial) === this.valueIn(other);
   }
 
-  /** Columns can be compared only between trials with as many rows. The single numbers matter where the sum is right. */
+  /**
+   * Columns are comparable only if both trials have the same row count. Per-row numbers are compared only if their sums
+   * are equal.
+   */
   isComparable(trial: RelatedTrial, other: RelatedTrial): boolean {
     return [this.rows, ...(this.has("by-row") ? this.columns : [])].every((one) => one?.isEqual(trial, other) ?? true);
   }
 
-  /** The columns in which the surplus rows of a trial say something that no earlier row says. */
+  /** The columns in which the trial's extra rows have values that no expected row has. */
   newsIn(trial: RelatedTrial, due: RelatedTrial): readonly Measure[] {
     return (this.kind === "count" && this.isLarger(trial, due) ? this.columns : []).filter((one) => {
       const [found, known] = [one.valueIn(trial), one.valueIn(due)];
@@ -157,7 +168,9 @@ export class Measure {
     });
   }
 
-  /** Does each call of the trial say something else, as a welcome mail and a receipt do? Money is never excused. */
+  /**
+   * Whether all calls of the trial have different content, like a welcome mail and a receipt. Always false for money.
+   */
   hasDistinctCalls(trial: RelatedTrial): boolean {
     const [texts] = this.source === "call" && !this.has("money") ? this.columns : [];
     return texts !== undefined && new Set(textsOf(texts.valueIn(trial))).size === this.valueIn(trial);
@@ -169,7 +182,7 @@ export function isHashed(value: Value): boolean {
   return typeof value === "string" && /^#[0-9a-f]{8}$/.test(value);
 }
 
-/** A text counts as 0. Rounding removes the noise of a sum. */
+/** Subtracts two values. A text counts as 0, and rounding removes floating-point noise. */
 export function minus(one: Value, other: Value): number {
   return Number(((typeof one === "number" ? one : 0) - (typeof other === "number" ? other : 0)).toPrecision(12));
 }

@@ -1,6 +1,6 @@
 /**
- * Is a difference a failure, or a question? The evidence and the target file come first. This is the only place where the
- * judge of groups reads a name, and it cannot remove a difference.
+ * Decides whether a difference is a failure or a question. Evidence and the target file take priority over names. This
+ * is the only part of the group judge that reads table and column names, and it never removes a difference.
  */
 import type { RelatedTrial } from "../../../model/run/related.ts";
 import { EPOCH_SECONDS_MIN } from "../../../model/run/tolerances.ts";
@@ -11,11 +11,11 @@ import type { Evidence, GroupEvidence } from "./related-evidence.ts";
 import { type Measure, minus } from "./related-measure.ts";
 
 const STATE = /status|state/i;
-/** Rows that differ in such a column record different things. */
+/** Columns that hold the kind of a row. Rows that differ there record different things. */
 const SORT = /status|state|kind|type|object|direction|account|template|subject|action|name/i;
-/** No two rows may share the value of such a column. */
+/** Columns whose values must be unique. */
 const SERIAL = /number|(^|_)(no|nr|num)$|code|seq|serial|position|slot|seat/i;
-/** Such a column may only say which message did the work. */
+/** Columns that may only record which message did the work. */
 const ORIGIN = /source|origin|via|channel|trigger|(_b|B)y$/;
 
 export function isProof(evidence: GroupEvidence, measure: Measure, trial: RelatedTrial, found: Difference): boolean {
@@ -42,7 +42,10 @@ export function isProof(evidence: GroupEvidence, measure: Measure, trial: Relate
   return isNamedAsEffect(evidence, measure, measure.kind === "value" ? { ...found, needs: "state-name" } : found);
 }
 
-/** Like a bonus for every tenth order, it is in few trials, and the clean ones do not agree that it is due. */
+/**
+ * Whether the write may be occasional by design, like a bonus for every tenth order: few trials have it, and the
+ * baselines do not agree on it.
+ */
 function mayBeRare(evidence: Evidence, measure: Measure): boolean {
   const { trials, members } = evidence;
   const whole = trials.filter(({ sent }) => new Set(sent).size === members.length);
@@ -57,12 +60,12 @@ function mayBeRare(evidence: Evidence, measure: Measure): boolean {
 function isEvident(evidence: Evidence, measure: Measure, trial: RelatedTrial, found: Difference): boolean {
   const { due, needs, columns = [] } = found;
   if (measure.isCountedColumn) return true;
-  // The name of a table stands for its columns too, but not for their bookkeeping.
+  // A listed table includes its columns, except bookkeeping columns.
   if (measure.isCounted) return columns.length === 0 && needs !== "state-name" && !measure.mayBeVersion;
   if (needs !== "plain-name" || measure.kind === "count" || mayBePerDelivery(evidence, measure, trial, due))
     return false;
   const surplus = minus(measure.valueIn(trial), measure.valueIn(due));
-  // The step of a scheduled run is that of several items.
+  // The increment of a scheduled run covers several items.
   const isStep = (step: number): boolean =>
     evidence.kind === "scheduled"
       ? step !== 0 && Number.isInteger(minus(step / surplus, 0))
@@ -70,7 +73,10 @@ function isEvident(evidence: Evidence, measure: Measure, trial: RelatedTrial, fo
   return surplus !== 0 && measure.steps.some(isStep) && measure.hasAmount;
 }
 
-/** A quota may charge for each delivery, unless each repeated message was repeated without a charge in another trial. */
+/**
+ * Whether the value may be a quota that counts every delivery. False if other trials repeated the same messages without
+ * changing it.
+ */
 function mayBePerDelivery(evidence: Evidence, measure: Measure, trial: RelatedTrial, due: RelatedTrial): boolean {
   if (isKeyless(evidence.kind)) return false;
   const repeatedIn = ({ sent }: RelatedTrial) => sent.filter((member, at) => sent.indexOf(member) < at);
@@ -95,7 +101,9 @@ function isNamedAsEffect(evidence: GroupEvidence, measure: Measure, { needs, col
   return !mayBeLog && columns.every((one) => ORIGIN.test(nameOf(one)));
 }
 
-/** A time such as `expires_at` is a state. */
+/**
+ * Whether a numeric column is named like a counter or a version. A time such as `expires_at` counts as state instead.
+ */
 function isNamedAsBookkeeping(evidence: GroupEvidence, measure: Measure): boolean {
   const numbers = evidence.trials.map((trial) => measure.valueIn(trial)).filter((one) => typeof one === "number");
   const isTime = measure.has("hours") || numbers.some((one) => one > EPOCH_SECONDS_MIN);

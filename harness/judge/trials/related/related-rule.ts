@@ -1,6 +1,7 @@
 /**
- * The one rule for an object: it ends as some clean sequence of its actions would. Two lists follow it: the differences
- * that a correct service makes, and those that may be harmless. Nothing here can read the name of a table or a column.
+ * The rule for related messages: an object must end in the state of some fault-free sequence of its actions. The rest
+ * of the file lists the differences that a correct service causes, and those that may be harmless. No code here can
+ * read table or column names.
  */
 import type { RelatedTrial } from "../../../model/run/related.ts";
 import { VERSION_STEP_MAX } from "../../../model/run/tolerances.ts";
@@ -26,25 +27,29 @@ export function differenceOf(evidence: Evidence, measure: Measure, trial: Relate
   return { due, needs, columns };
 }
 
-/** A correct service makes this difference. */
+/** Whether a correct service can cause this difference. */
 function isAllowed(evidence: Evidence, measure: Measure, trial: RelatedTrial, due: RelatedTrial): boolean {
   const { kind, sameFacts } = evidence;
   const isMore = measure.isLarger(trial, due);
-  // It only says which message came last. The role decides that for a table whose events have a declared order.
+  // A copy of the message only shows which message came last. For tables of ordered events, `roleOf` decides that
+  // instead.
   if (measure.has("envelope") && (measure.source !== "table" || kind === "same" || sameFacts)) return true;
-  // It may take what the setup has left for it, such as a pending row.
+  // The handler may remove what the setup left for it, such as a pending row.
   if (measure.isDoneBySetup && measure.kind === "count" && minus(measure.valueIn(trial), measure.valueIn(due)) < 0)
     return true;
-  // The sender has no acknowledgement, and goes on.
+  // The sender has no acknowledgement yet, so it will retry.
   if (trial.isUnfinished && !isMore && (kind === "same" || trial.fault)) return true;
   if (isRecord(measure, trial, due) || isInterruptedCall(measure, trial, due)) return true;
   if (kind === "same") return isMore && measure.hasDistinctCalls(trial);
-  // The rows of a history show the way, and another order takes another way.
+  // A history table records the intermediate states, which differ with the order of events.
   if (measure.rows?.grows && hasStaleEvents(evidence, trial)) return !measure.hasAmount;
   return mayTakeOtherWay(evidence, measure, trial, isMore);
 }
 
-/** A call without a key cannot commit with a write. After a fault it comes at least once, or with `atMostOnce` at most once. */
+/**
+ * A call without a key cannot be atomic with a write. After a fault it may be repeated, or with `atMostOnce` it may be
+ * lost.
+ */
 export function isInterruptedCall(measure: Measure, trial: RelatedTrial, due: RelatedTrial): boolean {
   const calls = measure.rows ?? measure;
   if (trial.fault === undefined || calls.source !== "call" || calls.has("money") || calls.has("keyed")) return false;
@@ -52,7 +57,10 @@ export function isInterruptedCall(measure: Measure, trial: RelatedTrial, due: Re
   return trial.fault.id !== "write-refused" && calls.isLarger(due, trial);
 }
 
-/** A note of an attempt that failed or came at a bad time. It overwrites nothing, and moves no amount. */
+/**
+ * Whether the write only records an attempt that failed or came at a bad time. Such a record overwrites nothing and
+ * moves no amount.
+ */
 function isRecord(measure: Measure, trial: RelatedTrial, due: RelatedTrial): boolean {
   if (
     !measure.isNeverDue ||
@@ -62,14 +70,17 @@ function isRecord(measure: Measure, trial: RelatedTrial, due: RelatedTrial): boo
   )
     return false;
   if (!hasFailedAttempt(trial) && (measure.kind === "value" || measure.has("named"))) return false;
-  // The id of a new row is a number too, so there only a known amount counts.
+  // In new rows, only a known amount counts, because their ids are numbers too.
   const known = Object.values(due.values).map((value) => Math.abs(Number(value)));
   const isAmount = (size: number) => size > VERSION_STEP_MAX && (measure.kind !== "count" || known.includes(size));
   const isAdded = measure.isLarger(trial, due) || measure.valueIn(due) === undefined;
   return isAdded && !measure.columns.some((one) => isAmount(one.sizeIn(trial)));
 }
 
-/** A flow has no shorter runs. In another order, its receiver may skip a stale event, or announce one more state. */
+/**
+ * In another order, a receiver may skip a stale event or announce one more state. A Stripe flow has no shorter
+ * baselines to compare that with.
+ */
 export function mayTakeOtherWay(evidence: Evidence, measure: Measure, trial: RelatedTrial, isMore: boolean): boolean {
   const { kind, source, grows } = measure;
   if (!evidence.sameFacts || (kind === "value" && !grows) || !hasStaleEvents(evidence, trial)) return false;
@@ -79,7 +90,7 @@ export function mayTakeOtherWay(evidence: Evidence, measure: Measure, trial: Rel
   return grows && trial.kind !== "at-once" && (source === "call" || isVersion);
 }
 
-/** Null: no fault explains it. */
+/** What is needed to fail a difference that the trial's fault may explain. Null if the fault does not explain it. */
 function doubtOfFault(evidence: Evidence, measure: Measure, trial: RelatedTrial, due: RelatedTrial): Needs | null {
   if (trial.fault === undefined) return null;
   const { rows } = measure;
@@ -89,7 +100,7 @@ function doubtOfFault(evidence: Evidence, measure: Measure, trial: RelatedTrial,
   const isLostCall = (one: Measure): boolean => mayLoseCall && isPlainCall(one) && one.isLarger(due, trial);
   if (isLostCall(measure)) return "never";
   if (measure.hasAmount || measure.isCountedColumn) return null;
-  // It may note that the lost call was made, be the state of an inbox row, or count the attempts.
+  // The value may record that the lost call was made, be the state of an inbox row, or count the attempts.
   if (!isMore && evidence.measures.some(isLostCall) && evidence.hasTrace(trial.fault.member, trial)) return "answer";
   if (rows && evidence.mayBeLog(rows) && evidence.hasOtherEffect(rows)) return "answer";
   return isMore && measure.kind !== "count" ? "quantity-name" : null;
@@ -107,9 +118,9 @@ function doubtOfOneFact(evidence: Evidence, measure: Measure, trial: RelatedTria
   if (writers.length === 0) return "quantity-name";
   const isByAll = writers.length === alone.length;
   if (!measure.isLarger(trial, due)) return isByAll ? "plain-name" : "answer";
-  // One member may add to what only the other one could begin.
+  // One message may add to something that only the other message creates.
   if (!isByAll && measure.isEqual(evidence.declaredFor(measure) ?? due, trial)) return "answer";
-  // A member that writes it again when it is repeated may count its attempts.
+  // A value that every repeated message changes again may be an attempt counter.
   const isOnce = (once: RelatedTrial) =>
     evidence.trials.some(
       (one) => one.kind === "repeat" && `${one.sent}` === `${once.sent},${once.sent}` && measure.isEqual(one, once),
@@ -126,7 +137,7 @@ function doubtOfOrder(evidence: Evidence, measure: Measure, trial: RelatedTrial,
       ? "plain-name"
       : "quantity-name";
   }
-  // No clean trial shows what the accepted members leave without the refused one.
+  // No baseline shows the result of the accepted messages without the refused one.
   if (due.sent.length > doneIn(evidence, trial).length && hasFailedAttempt(trial) && !isMore) return "answer";
   // The rows may be a log of conflicts, or belong to an event that was rightly skipped.
   const isSkipped = shorterRuns(evidence, trial, due).some((one) => measure.isEqual(one, trial));
@@ -137,7 +148,10 @@ function doubtOfOrder(evidence: Evidence, measure: Measure, trial: RelatedTrial,
   return measure.isTypeOrState || mayNameWriter(evidence, measure, trial) ? "state-name" : "plain-name";
 }
 
-/** What one message of a flow writes and no other changes may be a state, or only say who did the work. */
+/**
+ * Whether the value may only record which message did the work. That is possible if one message sets it and no other
+ * changes it.
+ */
 function mayNameWriter({ members, sameFacts }: Evidence, measure: Measure, trial: RelatedTrial): boolean {
   if (!sameFacts || measure.kind !== "value" || measure.has("hours") || measure.hasAmount) return false;
   const writer = members[measure.inOrder.findIndex((value) => value !== undefined) - 1];

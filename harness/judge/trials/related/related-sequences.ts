@@ -1,11 +1,11 @@
-/** Says which clean sequences are right for a trial. That is all that the kind of a group and `sameFacts` mean. */
+/** Selects the baselines that a trial may match. This defines the meaning of a group's kind and of `sameFacts`. */
 import { isScheduledPair, type RelatedTrial, winnersOf } from "../../../model/run/related.ts";
 import type { Evidence } from "./related-evidence.ts";
 import { isHashed, type Measure } from "./related-measure.ts";
 
 type Ends = readonly RelatedTrial[];
 
-/** The clean trials that a trial may equal in this measure. A report names the first. None: there is no standard. */
+/** The baselines that a trial may equal in this measure. Reports name the first. Empty if none is comparable. */
 export function rightEnds(evidence: Evidence, measure: Measure, trial: RelatedTrial): Ends {
   const ofOrder = trial.kind === "clean" ? withoutRepeatedFact : declaredOrder;
   const scheduled = isScheduledPair(evidence) ? eitherOrder : oneRun;
@@ -20,7 +20,9 @@ export function rightEnds(evidence: Evidence, measure: Measure, trial: RelatedTr
   return find(evidence, measure, trial).filter((end) => measure.isComparable(end, trial));
 }
 
-/** The members that count. A request that was refused out of turn or under a fault, and left nothing, did not happen. */
+/**
+ * The messages that count as handled. Excludes one that was refused out of order or under a fault, and had no effect.
+ */
 export function doneIn(evidence: Evidence, trial: RelatedTrial): readonly string[] {
   return evidence.members.filter((one, index) => {
     const isOutOfTurn =
@@ -30,7 +32,7 @@ export function doneIn(evidence: Evidence, trial: RelatedTrial): readonly string
   });
 }
 
-/** `once` and `scheduled`: one clean run. A request that was refused for good leaves that, or nothing. */
+/** For `once` and `scheduled`: one fault-free run. A permanently refused request must have that effect, or none. */
 function oneRun(evidence: Evidence, measure: Measure, trial: RelatedTrial): Ends {
   const [nothing, once] = [evidence.clean([]), evidence.clean(evidence.members)];
   if (nothing === undefined || once === undefined) return [];
@@ -38,15 +40,15 @@ function oneRun(evidence: Evidence, measure: Measure, trial: RelatedTrial): Ends
   return [measure.hasAmount && !trial.isUnfinished ? nothing : once];
 }
 
-/** A pair of scheduled operations: both of its orders. The one that leaves more comes first. */
+/** For a pair of scheduled operations: the baselines of both orders, the larger result first. */
 function eitherOrder(evidence: Evidence, measure: Measure): Ends {
   const ends = [evidence.members, evidence.members.toReversed()].flatMap((order) => evidence.clean(order) ?? []);
   return ends.length < 2 ? [] : ends.sort((one, other) => measure.sizeIn(other) - measure.sizeIn(one));
 }
 
 /**
- * `race`: the clean trials that sent only its winners, and accepted them all. If no clean trial did, it is compared with
- * those that sent all its members. One order must fit all counts and sums. An overwritten value may come from any order.
+ * For `race`: the baselines that sent and accepted exactly the trial's winners, or else those that sent all its
+ * requests. One order must fit all counts and sums. An overwritten value may come from any order.
  */
 function sequenceOfWinners(evidence: Evidence, measure: Measure, trial: RelatedTrial): Ends {
   const sequencesOf = (members: readonly string[]): Ends =>
@@ -65,7 +67,7 @@ function sequenceOfWinners(evidence: Evidence, measure: Measure, trial: RelatedT
   return ends.toSorted((one, other) => distanceOf(one) - distanceOf(other)).slice(0, 1);
 }
 
-/** `same`: what a member does alone happens once. What no member does alone needs them all. */
+/** For `same`: an effect of any single message must happen once. Other effects are expected only after all messages. */
 function anyOneMember(evidence: Evidence, measure: Measure, trial: RelatedTrial): Ends {
   const setup = evidence.clean([]);
   if (measure.isDoneBySetup && setup) return [setup];
@@ -73,40 +75,51 @@ function anyOneMember(evidence: Evidence, measure: Measure, trial: RelatedTrial)
   const writers = alone.filter((one) => measure.isWrittenIn(one));
   const all = alone.length === evidence.members.length ? evidence.declaredFor(measure) : undefined;
   if (writers.length === 0) return all && (measure.kind !== "value" || measure.isWrittenIn(all)) ? [all] : [];
-  // Each member has a call of its own, and a repeat begins with the declared order.
+  // If each message makes its own call, a repeat trial must match the declared order, with which it begins.
   if (all && trial.kind === "repeat" && measure.hasDistinctCalls(all)) return [all];
   const ends = writers.some((one) => mayBeSkipped(evidence, measure, trial, one)) ? [...writers, ...alone] : writers;
-  // A word that the members do not agree on, such as a status, may become another one when all have come.
+  // If the messages set different words, such as a status, the word after all messages is valid too.
   const word = new Set(alone.map((one) => measure.valueIn(one))).size > 1 && all && measure.valueIn(all);
   return all && typeof word === "string" && !isHashed(word) ? [...ends, all] : ends;
 }
 
-/** One member does more than the others, and it was skipped. Its inbox row, or its own way to do the same, may be. */
+/**
+ * Whether a write that only one message makes may be missing, such as its inbox row or its own variant of the effect.
+ */
 export function mayBeSkipped(evidence: Evidence, measure: Measure, trial: RelatedTrial, writer: RelatedTrial): boolean {
   if (evidence.mayBeLog(measure) || writer.sent.some((member) => member in trial.refused)) return true;
   if (measure.kind === "value") return !measure.hasAmount;
   return measure.source === "call" && evidence.hasCallBeside(measure, trial);
 }
 
-/** `inOrder`: the declared order. Only what counts events may equal a shorter run, or else a lost update would pass. */
+/**
+ * For `inOrder`: the declared order. Only values that count events may match a shorter sequence, or else a lost update
+ * would pass.
+ */
 function declaredOrder(evidence: Evidence, measure: Measure, trial: RelatedTrial): Ends {
   const due = evidence.clean(doneIn(evidence, trial)) ?? evidence.clean(evidence.members);
   const isSkippable = measure.followsEvents || (measure.kind === "count" && measure.isNeverDue);
   return due === undefined ? [] : [due, ...(isSkippable ? shorterRuns(evidence, trial, due) : [])];
 }
 
-/** What a receiver sees if it skips the stale events of a trial: the newest one is still last. */
+/** The baselines that end with the newest event. They show the result if the receiver skips stale events. */
 export function shorterRuns(evidence: Evidence, trial: RelatedTrial, due: RelatedTrial): Ends {
   if (!hasStaleEvents(evidence, trial)) return [];
   return evidence.trials.filter(({ kind, sent }) => kind === "clean" && sent.at(-1) === due.sent.at(-1));
 }
 
-/** May an event have come after a newer one? Only a flow sends different events at once, and a fault keeps the order. */
+/**
+ * Whether an event may have arrived after a newer one. Only Stripe flows send different events concurrently, and fault
+ * trials keep the order.
+ */
 export function hasStaleEvents({ sameFacts }: Evidence, { kind }: RelatedTrial): boolean {
   return !["clean", "repeat", "fault"].includes(kind) && (kind !== "at-once" || sameFacts !== undefined);
 }
 
-/** `sameFacts`: even in the declared order, a message must not add what an earlier one about its fact has added. */
+/**
+ * For `sameFacts`: even in the declared order, a message must not repeat the effect of an earlier message about the
+ * same fact.
+ */
 function withoutRepeatedFact(evidence: Evidence, measure: Measure, trial: RelatedTrial): Ends {
   const { members, sameFacts = [] } = evidence;
   const { inOrder, columns } = measure;
@@ -123,7 +136,7 @@ function withoutRepeatedFact(evidence: Evidence, measure: Measure, trial: Relate
   const isOfSeveralFacts = writers.some((one) => writers.some((at) => one < at && !areOneFact(one, at)));
   const countsEvents = measure.grows && (isOfSeveralFacts || writers.length >= Math.max(3, members.length));
   if (measure.kind !== "count") return countsEvents && !measure.isCountedColumn ? [] : [due];
-  // Rows or calls that say something else record another thing.
+  // Rows or calls with different content are not duplicates.
   const news = measure.newsIn(trial, due).filter((one) => !one.has("envelope"));
   if (measure.source === "call") return measure.has("money") || (columns.length > 0 && news.length === 0) ? [due] : [];
   return news.some((one) => countsEvents || one.isCountedColumn || one.sizeIn(trial) > 0) ? [] : [due];

@@ -1,16 +1,22 @@
-/** Equal clean trials must leave the same. Finds the standard that they set, and the measures on which they differ. */
+/** Derives the expected values from identical baselines, and finds the measures on which those baselines disagree. */
 import { grouped } from "../../../core/grouped.ts";
 import type { RelatedGroup, RelatedTrial } from "../../../model/run/related.ts";
 import { CLOCK_VALUES_MIN, USUAL_TRIALS_MIN } from "../../../model/run/tolerances.ts";
 
 export interface Standards {
-  /** By the members that were sent, joined by spaces. Where equal trials differ, it has the usual value. */
+  /**
+   * The baselines, keyed by the sent messages joined with spaces. Where identical runs differ, each has the most
+   * frequent value.
+   */
   readonly clean: ReadonlyMap<string, RelatedTrial>;
-  /** After the setup, and after each member of the declared order. A beginning that was not sent adds nothing. */
+  /**
+   * The values after the setup and after each message of the declared order. A prefix that was not sent repeats the
+   * previous values.
+   */
   readonly beginnings: readonly Pick<RelatedTrial, "values">[];
-  /** A write is missing or repeated in one of two equal trials. */
+  /** The measures for which one of two identical baselines lacks or repeats a write. */
   readonly varying: ReadonlySet<string>;
-  /** Values such as ids and times, which differ without that. */
+  /** The measures that differ between identical baselines for other reasons, such as ids and times. */
   readonly noise: ReadonlySet<string>;
 }
 
@@ -22,9 +28,10 @@ export function standardsOf(group: RelatedGroup): Standards {
     trials.filter((trial) => trial.kind === "clean"),
     ({ sent }) => sent.join(" "),
   );
-  // With jobs, members that follow each other may race. The rules for one fact judge that.
+  // Skips sequences in `same` groups, because the jobs of consecutive messages may race. The rules for `same` judge
+  // those.
   const all = [...byMembers.values()].filter(([{ sent }]) => kind !== "same" || sent.length < 2);
-  // A column says nothing where its row is missing.
+  // Compares a column only in baselines that have the usual number of rows.
   const withUsualRows = (name: string, twins: Twins): readonly RelatedTrial[] => {
     const measure = measures[name];
     if (measure?.kind !== "value" || !(measure.place in measures)) return twins;
@@ -56,7 +63,10 @@ export function standardsOf(group: RelatedGroup): Standards {
   return { clean, beginnings, varying, noise };
 }
 
-/** Neighbouring trials share a text with a time in it, such as a signed session. A state would come back. */
+/**
+ * Detects a text that contains a time, such as a signed session. Consecutive trials may share it, but unlike a state,
+ * no earlier value returns.
+ */
 function holdsTime({ trials }: RelatedGroup, name: string): boolean {
   const found = trials.flatMap(({ values }) => values[name] ?? []);
   const turns = found.filter((value, at) => value !== found[at - 1]);
@@ -64,7 +74,10 @@ function holdsTime({ trials }: RelatedGroup, name: string): boolean {
   return areNewTexts && turns.length >= CLOCK_VALUES_MIN;
 }
 
-/** One trial has the value that other messages leave, or twice the amount of another. An id is never the same in several trials. */
+/**
+ * Whether identical baselines differ by a missing or repeated write: one has the value of another sequence, or twice
+ * the amount. Excludes ids, which never repeat across trials.
+ */
 function differByWrite({ trials }: RelatedGroup, name: string, twins: readonly RelatedTrial[]): boolean {
   const timesOf = (value: unknown): number => trials.filter(({ values }) => values[name] === value).length;
   const found = twins.map(({ values }) => values[name]);
@@ -76,7 +89,7 @@ function differByWrite({ trials }: RelatedGroup, name: string, twins: readonly R
   return (isRepeated || found.some(isUsual)) && found.some((value) => isOfOthers(value) || isHalf(value));
 }
 
-/** The most frequent value. That of the setup comes last, so that a frequent loss never becomes the standard. */
+/** The most frequent value. The setup's value ranks last, so that a frequent loss never becomes the expected result. */
 function usualOf({ trials }: RelatedGroup, name: string, twins: readonly RelatedTrial[]): number | string | undefined {
   const found = twins.map(({ values }) => values[name]);
   const sent = twins[0]?.sent ?? [];

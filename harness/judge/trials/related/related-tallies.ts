@@ -1,4 +1,4 @@
-/** Tells the ledger how each trial of a group differs from what the clean trials leave behind. */
+/** Converts the differences between a group's trials and their baselines into counts for the ledger. */
 
 import type { Question } from "../../../model/run/footprint.ts";
 import { dependencyLine, routeAt, routeListLine, safeLine } from "../../../model/run/outbound.ts";
@@ -14,7 +14,7 @@ import { isHashed, type Measure } from "./related-measure.ts";
 import { isProof } from "./related-proof.ts";
 import { differenceOf } from "./related-rule.ts";
 
-/** A message does not list a longer sequence twice. */
+/** A longer baseline is called "the clean sequence" in messages, so that they do not list it twice. */
 const MEMBERS_NAMED_MAX = 3;
 const SLOW_JOB = "work.comesBackMs (how long a job may take to retry the stored event)";
 const LONG_CLAIM = "work.comesBackMs (after how long a run takes an item that an earlier run gave up)";
@@ -26,12 +26,12 @@ const FAULTS = {
   "response-lost": "a lost response to",
 };
 
-/** By the marker of each trial that is judged. */
+/** The counts of each judged trial, by its marker. */
 export function talliesOf(evidence: GroupEvidence): ReadonlyMap<string, readonly Tally[]> {
   const trials = evidence.trials.filter((trial) => isJudged(evidence, trial));
   const byMeasure = comparedIn(evidence).map((measure) => {
     const tallies = trials.map((trial) => tallyOf(evidence, measure, trial));
-    // If the clean order of a flow fails, it is no standard for the others.
+    // If the baseline of a Stripe flow is itself wrong, the other trials are not compared with it.
     const isWrong =
       evidence.sameFacts &&
       !measure.isVarying &&
@@ -45,7 +45,7 @@ export function comparedIn(evidence: GroupEvidence): readonly Measure[] {
   return evidence.measures.filter((measure) => evidence.roleOf(measure).role !== "log");
 }
 
-/** A clean trial is judged if it has two messages about one fact, or differs from its twin. */
+/** A baseline is judged only if it has two messages about one fact, or differs from an identical baseline. */
 export function isJudged(evidence: GroupEvidence, trial: RelatedTrial): boolean {
   if (trial.kind !== "clean") return trial.kind !== "unknown-type" && trial.kind !== "idle";
   return hasOneFactTwice(evidence, trial) || evidence.measures.some((one) => twinDifference(evidence, one, trial));
@@ -79,7 +79,7 @@ export function answersFor(evidence: GroupEvidence, measure: Measure): Question[
   ];
 }
 
-/** What happened in a trial, with its fault unless its words name that. */
+/** Describes a trial, and adds its fault if the description does not mention it. */
 export function sentIn({ words, fault }: RelatedTrial): string {
   if (fault === undefined || words.includes(fault.place)) return words;
   return `${words}, with ${FAULTS[fault.id]} ${fault.place} in ${fault.member}`;
@@ -103,9 +103,10 @@ function tallyOf(evidence: GroupEvidence, measure: Measure, trial: RelatedTrial)
   const mayAwaitJob = isLacking && awaitsJob(evidence, trial);
   if ((isLacking && waitsForLaterRun(evidence, trial)) || (mayAwaitJob && evidence.group.hasBackgroundWork))
     return { ...place, ...WEIGHTS.awaited, isProof: false };
-  // An effect has two rows that differ. Only the owner knows whether that column makes them two things.
+  // If an effect has two rows that differ, asks about the differing column. Only the user knows whether they are
+  // duplicates.
   const [asked = measure] = measure.isCounted ? (difference.columns ?? []) : [];
-  // A job that looks seldom is not seen.
+  // A job that polls rarely may not have been observed.
   const mayBeClaimed = isLacking && trial.fault && evidence.kind === "scheduled" && !evidence.hasWaited;
   const permit = mayBeClaimed ? LONG_CLAIM : mayAwaitJob ? SLOW_JOB : permitOf(evidence, measure, isLacking);
   return {
@@ -118,7 +119,10 @@ function tallyOf(evidence: GroupEvidence, measure: Measure, trial: RelatedTrial)
   };
 }
 
-/** After a fault, a job makes the effect, or a row that may be the stored event is not as a clean trial leaves it. */
+/**
+ * Whether a job may still make the effect after a fault: the missing write is background work, or a row that may be the
+ * stored event differs from the baseline.
+ */
 function awaitsJob(evidence: GroupEvidence, trial: RelatedTrial): boolean {
   const due = evidence.clean(evidence.members.filter((one) => trial.sent.includes(one)));
   if (!trial.fault || due === undefined) return false;
@@ -130,7 +134,7 @@ function awaitsJob(evidence: GroupEvidence, trial: RelatedTrial): boolean {
   });
 }
 
-/** Equal messages have equal effects. */
+/** Compares a baseline with identical baselines, because equal messages must have equal effects. */
 function twinDifference(evidence: GroupEvidence, measure: Measure, trial: RelatedTrial): Difference | null {
   const due = measure.isVarying && trial.kind === "clean" && trial.sent.length > 0 && evidence.clean(trial.sent);
   return due && measure.isComparable(due, trial) && !measure.isEqual(due, trial) ? { due, needs: "answer" } : null;
@@ -141,9 +145,9 @@ function unallowedDifference(evidence: GroupEvidence, measure: Measure, trial: R
   const isRuled = trial.kind !== "clean" || hasOneFactTwice(evidence, trial);
   const found = (isRuled ? differenceOf(evidence, measure, trial) : null) ?? twinDifference(evidence, measure, trial);
   if (!measure.isSometimes) return found;
-  // The rule has allowed the further calls.
+  // `differenceOf` has already allowed the extra calls.
   if (measure.source === "call" && found === null) return null;
-  // The clean trials may all lack it. Then the trial that has least of it shows one write.
+  // The baselines may all lack this write. The trial with the smallest amount then defines one write.
   const writers = evidence.trials.filter((one) => measure.sizeIn(one) !== 0);
   const least = writers.find((one) => !writers.some((other) => measure.isLarger(one, other)));
   if (least === undefined || !measure.isLarger(trial, least)) return null;

@@ -55,7 +55,7 @@ export const recordEachCall: Repair = {
   },
 };
 
-/** A fault interrupted the call of a job, and its next try made that call again without a key. */
+/** Detects a job whose call a fault interrupted, and whose next try repeated the call without a key. */
 export function repeatedByJob(incident: Incident): Evidence | null {
   const finding = withoutKeys(incident);
   if (finding?.site?.isAwaited !== false || !finding.followsFault || (incident.effects?.length ?? 0) > 1) return null;
@@ -69,7 +69,9 @@ export function repeatedByJob(incident: Incident): Evidence | null {
   };
 }
 
-/** The calls of one operation had different values in a header for keys that the target file does not declare. */
+/**
+ * Detects calls of one operation with different idempotency keys, in a header that the target file does not declare.
+ */
 export function changedUndeclaredKey(incident: Incident): Evidence | null {
   const { effects: calls = [], allowed = 1 } = found(incident, "twice") ?? {};
   const keys = new Set(calls.map(({ undeclaredKey }) => undeclaredKey));

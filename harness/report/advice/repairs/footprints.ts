@@ -32,7 +32,7 @@ export const commitWritesTogether: Repair = {
     const rival = lacksJob && { rival: enqueueWithCommit };
     if (invariant === "totals-count-once")
       return effects?.length === 1 ? { facts: [retried, effectsFact(incident), missing], attempts, ...rival } : null;
-    // Any of the writes can be the one that Idemproof takes for the main one.
+    // Also handles a missing main write, because Idemproof may have chosen any of the writes as the main one.
     const others = otherWritesOf(talliesOf(history, first));
     const hasOthers = others.length > 0 && areInOneDatabase(incident, [...others, ...wrongSitesOf(incident)]);
     return hasOthers && failedAndSkipped(incident) ? { facts: [retried, missing], attempts, ...rival } : null;

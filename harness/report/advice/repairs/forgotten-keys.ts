@@ -209,7 +209,10 @@ function oncePerReplica(incident: Incident): Evidence | null {
   return { facts: [...repeatFacts(incident, pair), fact], attempts: pair };
 }
 
-/** Whatever a replica does with a used key, it cannot do better if it never finds the keys of the others. */
+/**
+ * Detects a used key at a replica that never sees the keys of other replicas. That explains any wrong handling of the
+ * key.
+ */
 function unknownElsewhere({ first, witnesses, successes, faults, controls, violation }: Incident): Evidence | null {
   const later = witnesses.find((one) => isBefore(first, one) && isElsewhere([first, one]));
   if (later === undefined || faults.length > 0 || !successes.includes(first)) return null;
@@ -221,7 +224,7 @@ function unknownElsewhere({ first, witnesses, successes, faults, controls, viola
   return { facts, attempts: [first, later] };
 }
 
-/** The service remembers keys for a while, although it writes none. */
+/** Adds advice about keys in memory, if the service remembers keys for a while but never writes one. */
 function inMemory(incident: Incident, found: Evidence | null, advice: string): Evidence | null {
   if (found === null || !writesNoKey(incident)) return found;
   return {
@@ -231,7 +234,7 @@ function inMemory(incident: Incident, found: Evidence | null, advice: string): E
   };
 }
 
-/** A control of the recipe shows what makes the service forget a key. */
+/** Builds the evidence when a control experiment shows what makes the service forget a key. */
 function proved(incident: Incident, control: string): Evidence | null {
   const { first, attempts, violation } = incident;
   const retry = attempts.at(-1);
@@ -243,7 +246,7 @@ function faultFreeRepeat(incident: Incident): Pair | null {
   return incident.history.faults.length + incident.faults.length === 0 ? repeatedAfterSuccess(incident) : null;
 }
 
-/** An operation that adds to a row leaves one effect, however often it executes. */
+/** Detects a retry that increments a total again while no write has the key. The row count stays 1 in that case. */
 function addedWithoutKey(incident: Incident): Evidence | null {
   const { history, violation, attempts, successes, first, faults } = incident;
   if (violation.harm !== "twice" || faults.length > 0 || !writesNoKey(incident)) return null;

@@ -164,7 +164,7 @@ function changedPayload({ successes, witnesses, faults, attempts, history, contr
   return hasRaced || !isBefore(owner, other) ? null : [owner, other];
 }
 
-/** Other keys got other responses, so only the record of its key can repeat this one. */
+/** Whether this response is unique to its key, so that only the key's record can reproduce it. */
 function isOfOneKey(history: History, owner: Recorded): boolean {
   const { key, endpoint } = owner.attempt;
   const others = history.attempts.filter(

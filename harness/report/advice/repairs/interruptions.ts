@@ -127,11 +127,11 @@ export const confirmAfterCommit: Repair = {
   },
 };
 
-/** A retry loop or a second worker repeated the write of one request. */
+/** Detects a write of a single request that a retry loop or a second worker repeated. */
 function repeatedAlone(incident: Incident): Evidence | null {
   const { attempts, successes, effects, faults, history, first } = incident;
   const fresh = freshSuccesses(incident);
-  // Retries that are sent to the job of the first request start no work.
+  // Retries that are referred to the first request's job start no new work.
   const hasOneJob = history.jobs.some((job) => fresh.every(({ attempt }) => job.attempts.includes(attempt.id)));
   const idle = hasOneJob || nameOneEffect(incident) ? fresh.slice(1) : [];
   // A request that raced can have executed before it sent a replay.
@@ -142,7 +142,7 @@ function repeatedAlone(incident: Incident): Evidence | null {
   );
   const isPart = incident.invariant === "totals-count-once";
   const isTwice = isPart ? incident.violation.harm === "twice" : (effects?.length ?? 0) > 1;
-  // Without a fault, or for a part of the operation, a replay may write too.
+  // Without a fault, or for a secondary write, a replay may have written too. Those cases need a single attempt.
   const isAlone = attempts.length === 1;
   // A job has repairs of its own.
   if (isAlone && isOfJob(incident)) return null;
@@ -161,7 +161,7 @@ function repeatedAlone(incident: Incident): Evidence | null {
   };
 }
 
-/** Only a call failed, so no commit was in doubt. */
+/** Specific advice for when only a call failed, so that no commit was in doubt. */
 function perTryText(incident: Incident): Pick<Evidence, "text"> | null {
   const { faults } = incident;
   const write = repeatedWriteOf(incident);
@@ -179,7 +179,9 @@ function failedAndRepeated(incident: Incident): Evidence | null {
   return { facts: [retryFact(pair), effectsFact(incident)], attempts: pair };
 }
 
-/** A duplicate came after the commit of the effect and before that of the key: past a lock, or during a fault there. */
+/**
+ * Detects a duplicate that arrived between the commits of the effect and of the key, despite a lock or during a fault.
+ */
 export function cameBetween(incident: Incident): Evidence | null {
   const { faults, effects, attempts, first, recipe, controls } = incident;
   if (keyCommitOf(incident).when !== "after" || (effects?.length ?? 0) < 2 || hasLostStore(incident)) return null;
@@ -215,7 +217,7 @@ export function failedAndSkipped(incident: Incident): Evidence | null {
   return hasOwnFault ? null : { facts: [retryFact([first, retry]), effectsFact(incident)], attempts: [first, retry] };
 }
 
-/** The first request was hit by a fault, and every success names the same one of the effects. */
+/** Whether a fault hit the first request, and all successes return the id of the same effect. */
 function nameOneEffect({ first, successes, effects, faults }: Incident): boolean {
   const ids = (effects ?? []).map(({ columns }) => columns["id"]);
   const named = /"id":\s*"?([\w-]+)/.exec(bodyOf(first))?.[1];
@@ -224,12 +226,12 @@ function nameOneEffect({ first, successes, effects, faults }: Incident): boolean
   return isAlone && faults.some((fault) => isDuring(fault, first));
 }
 
-/** The last request was refused because another payload has its key. */
+/** Whether the last request was refused because its key belongs to another payload. */
 function isRefusedForKey({ history, last, successes }: Incident): boolean {
   return isMismatch(history.contract, last) || (isRejected(history, last) && successes.length > 0);
 }
 
-/** A request failed, and its retry was refused as if the work were still to do. */
+/** Whether a request failed after its effect, and its retry was refused as if the work were still to do. */
 function isRefusedForOwnEffect({ first, last, effects }: Incident): boolean {
   return hasUnknownOutcome(first) && isBefore(first, last) && isSameRequest(first, last) && effects?.length === 1;
 }

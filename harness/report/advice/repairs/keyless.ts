@@ -1,4 +1,4 @@
-/** The repairs for actions without a key. The trials of the group are their experiment. */
+/** The repairs for actions without a key. The group's trials provide their evidence. */
 import { counted } from "../../../core/counted.ts";
 import type { RelatedEntry } from "../../../judge/ledger/related-entries.ts";
 import { hasSucceeded, symptomOf } from "../../failures/keyless-symptom.ts";
@@ -180,7 +180,7 @@ export const checkTheLimit: Repair = {
   },
 };
 
-/** Overlap alone is enough for the harm, and every sequence is free of it. */
+/** Builds an evidence check that holds if overlap alone causes the harm, and no sequential trial has it. */
 function byOverlap(harm: "twice" | "lost"): (incident: Incident) => Evidence | null {
   return (incident) => {
     const { entry, group } = trialsOf(incident);
@@ -193,7 +193,7 @@ function byOverlap(harm: "twice" | "lost"): (incident: Incident) => Evidence | n
   };
 }
 
-/** The failed trial, or one with its fault and its harm, that has no overlap. */
+/** The failed trial if it has no overlap, or else one without overlap that has the same fault and harm. */
 function faultedAlone(incident: Incident): RelatedEntry | undefined {
   const { entry, group } = trialsOf(incident);
   if (entry?.trial.fault === undefined) return undefined;

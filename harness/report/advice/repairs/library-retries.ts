@@ -65,7 +65,7 @@ export const repeatableRedisWrite: Repair = {
   evidence({ history, faults, attempts, first, violation }) {
     const fault = faults.find((one) => one.fault === "reply-lost" && isDuring(one, first));
     const doubled = talliesOf(history, first).filter(({ isProof, least }) => isProof && least > 1);
-    // A query of the owner does not say which store it reads.
+    // The store that a user-defined query reads is unknown.
     const isInRedis = doubled.every(({ site, source }) =>
       source === "table" ? site.startsWith(REDIS_TABLE) : source === "total" && attempts.length === 1,
     );
@@ -74,7 +74,10 @@ export const repeatableRedisWrite: Repair = {
   },
 };
 
-/** Without autocommit, the first statement of a transaction starts it again. */
+/**
+ * The next statement if the service continued without restarting the transaction. Without autocommit, repeating its
+ * first statement is a restart.
+ */
 function nextInSpiteOf(failed: TracedStatement, steps: readonly TracedStatement[]): TracedStatement | undefined {
   const own = steps.filter(({ connection }) => connection === failed.connection);
   const next = own[own.indexOf(failed) + 1];

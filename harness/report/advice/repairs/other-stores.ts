@@ -27,7 +27,7 @@ export const guardInOwnStore: Repair = {
       storeOf(incident, one) !== store && !areInOneDatabase(incident, [one, site]);
     if (others.some(isApart) || !tallies.some((one) => one.site === site)) return null;
     const right = tallies.find((one) => one.source === "table" && one.isProof && one.least === 1 && isApart(one.site));
-    // A query of the owner does not say which database it reads.
+    // The database that a user-defined query reads is unknown.
     const isQueryRight = history.effects.known && effects?.length === 1 && isPattern(site);
     if (right === undefined && !isQueryRight) return null;
     const attempts = [first, retry] as const;

@@ -6,7 +6,7 @@ import { isShed, isUnderLoad } from "../../../model/run/shed-load.ts";
 import { effectsFact } from "../executions.ts";
 import type { Repair } from "../repair.ts";
 
-/** With fewer shed requests, a short pause explains them. */
+/** The minimum share of rejected or timed-out requests that counts as overload. A short pause can explain fewer. */
 const SHED_SHARE_MIN = 0.01;
 
 const shedCount = oncePerHistory(({ attempts }) => attempts.filter(({ outcome }) => isShed(outcome)).length);

@@ -41,7 +41,7 @@ function repeatedOrLeft(incident: Incident): Evidence | null {
   return { facts: [fact], attempts: possibleExecutions(incident) };
 }
 
-/** A request was refused because another one has its key. It left a write, but not the main one. */
+/** Whether a request that was refused for its used key left a secondary write, but not the main one. */
 function hasOnlySideWrite({ violation, history, last, successes }: Incident): boolean {
   const main = talliesOf(history, last).find(({ isMain }) => isMain);
   return violation.kind === "effect-of-refused-request" && successes.length > 0 && main?.least === 0;

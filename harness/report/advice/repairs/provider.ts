@@ -129,11 +129,11 @@ export const retryThrottledCall: Repair = {
   },
 };
 
-/** Between two calls that took effect, the service read something from the provider that it had not read before. */
+/** Whether the service made a new kind of read at the provider between two calls that took effect. */
 function hasAsked({ history, last, calls }: Incident): boolean {
   const [one, again] = calls.filter(({ result }) => result === "executed");
   if (one === undefined || again === undefined) return false;
-  // In a trial every read is the operation's, also one that does not name it.
+  // In a minimised trial, every read belongs to the operation, even if it has no marker.
   const traced = history.trace?.steps.flatMap((step) => (step.type === "call" ? step : [])) ?? [];
   const reads = [...callsOf(history, last.attempt.reference), ...traced].filter(
     ({ result, dependency }) => result === "read" && dependency === one.dependency,

@@ -62,7 +62,8 @@ export const fenceStalledWork: Repair = {
     const reconciler = faults.find(({ fault, phase }) => fault === "delay" && phase === "reconciling");
     const isReconciled =
       reconciler !== undefined &&
-      // Later replays show whose response was stored. A recipe has lost them, and a client that stops sends none.
+      // Later replays would show which response was stored. Minimised failures, and clients that stop at a success,
+      // have no such replays.
       (incident.recipe !== null ||
         incident.successes.length === 1 ||
         new Set(incident.successes.map(bodyOf)).size > 1) &&
@@ -135,7 +136,7 @@ export const atomicClaim: Repair = {
   },
 };
 
-/** What the claim of this service lacks. */
+/** Describes what is missing in the way this service claims a key. */
 function gapOf(incident: Incident): { readonly fact?: string; readonly text?: string } {
   if (isFineWithout(incident.recipe, "second-replica"))
     return {
@@ -171,7 +172,7 @@ function gapOf(incident: Incident): { readonly fact?: string; readonly text?: st
   }
 }
 
-/** No fault stalled the first request. It was slow enough by itself. */
+/** Detects a takeover from a first request that was slow without any fault. */
 function tookOver(incident: Incident): Evidence | null {
   const passage = passageOf(incident);
   const pair = raced(incident);

@@ -6,7 +6,7 @@ import { faultWords } from "../faults.ts";
 import type { Incident } from "../incident.ts";
 import type { Evidence } from "../repair.ts";
 
-/** A call failed without a decline, and the client got a final refusal. */
+/** Detects a final refusal after a provider call that failed without a decline. */
 export function refusedForProvider({ history, faults, first, last, successes }: Incident): Evidence | null {
   const fault = faults.find((one) => one.fault === "processor" && one.operation === first.attempt.operation);
   const calls = callsOf(history, first.attempt.reference);

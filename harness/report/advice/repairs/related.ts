@@ -1,4 +1,4 @@
-/** The repairs for several messages about one object. The trials of the group are their experiment. */
+/** The repairs for several messages about one object. The group's trials provide their evidence. */
 import { oldStateOf, type RelatedEntry, relatedEntriesOf } from "../../../judge/ledger/related-entries.ts";
 import type { RelatedMeasure } from "../../../model/run/related.ts";
 import type { Incident } from "../incident.ts";

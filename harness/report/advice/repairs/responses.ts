@@ -95,7 +95,7 @@ export const refusalKeepsRecord: Repair = {
   },
 };
 
-/** The service knows the key, but has no response to replay. */
+/** Detects a service that recognises the key, but has no response to replay. */
 function refusedAsRepeat(incident: Incident): Evidence | null {
   const { history, attempts, first, last, successes, effects, faults, controls } = incident;
   if (effects?.length !== 1 || faults.length > 0 || !successes.includes(first) || !isBefore(first, last)) return null;
@@ -106,7 +106,7 @@ function refusedAsRepeat(incident: Incident): Evidence | null {
   return { facts: [fact, effectsFact(incident)], attempts: [first, last] };
 }
 
-/** The first response can be replayed only some time after it was sent. */
+/** Detects a response that becomes available for replay only some time after it was sent. */
 function refusedAtFirst({ history, attempts, first, last, successes, faults }: Incident): Evidence | null {
   if (faults.length + history.faults.length > 0 || !successes.includes(first) || !isBefore(first, last)) return null;
   if (!isRejected(history, last) && !isConflict(history.contract, last)) return null;

@@ -67,7 +67,7 @@ function confused(incident: Incident, likeness: Likeness, words: string): Eviden
   };
 }
 
-/** Every request with this key got a server error, and no key of its form has succeeded. */
+/** Detects a key that always gets a server error, while no key of its format has succeeded. */
 function unusable({ first, attempts, history, controls, invariant }: Incident): Evidence | null {
   if (invariant !== "duplicates-cause-no-server-error" || history.faults.length > 0) return null;
   const oddity = attempts.every((one) => statusOf(one) === 500) ? controls.oddityOf(first) : undefined;

@@ -1,4 +1,4 @@
-/** In which store a write lies. A transaction holds only the writes of one database. */
+/** Finds the store of each write. A transaction can hold only the writes of one database. */
 import type { PlainWrite } from "../../../model/run/plain-write.ts";
 import type { Tally } from "../../../model/run/tally.ts";
 import { isFile, isPattern } from "../../../model/run/writes.ts";
@@ -24,12 +24,12 @@ export function areInOneDatabase(incident: Incident, sites: readonly string[]): 
   return !sites.some(isPattern) && new Set(known).size <= 1;
 }
 
-/** The sites that the operation has written too often or not at all. */
+/** The tables and columns that the operation wrote too often or not at all. */
 export function wrongSitesOf({ history, last }: Incident): readonly string[] {
   return sitesOf(talliesOf(history, last).filter(({ isProof, least, most }) => isProof && (least > 1 || most === 0)));
 }
 
-/** The first of the wrong sites that no transaction of the main write can hold. */
+/** The first wrong table or column that cannot share a transaction with the main write. */
 export function siteOutside(incident: Incident): string | undefined {
   const tallies = talliesOf(incident.history, incident.last);
   const effect = writesOf(incident).find(({ isEffect }) => isEffect);
@@ -47,7 +47,10 @@ export function ownGuardOf(incident: Incident, site: string): string {
   return `Give the write to ${store} a unique id that is derived from the operation.`;
 }
 
-/** What it takes before one transaction can hold the key and the effect. Undefined: nothing, as far as is known. */
+/**
+ * Advice on what must change before one transaction can hold the key and the effect. Undefined if no change is known to
+ * be needed.
+ */
 export function keyMoveOf(incident: Incident): { readonly text: string; readonly first?: string } | undefined {
   const writes = writesOf(incident);
   const effect = writes.find(({ isEffect }) => isEffect);
@@ -66,7 +69,7 @@ function sitesOf(tallies: readonly Tally[]): readonly string[] {
   return tallies.flatMap(({ source, site }) => (source === "table" ? site : []));
 }
 
-/** A request that uses one store does not name it. */
+/** `write.database` is absent if the request uses only one store, which is then inferred. */
 function storeOfWrite({ history, last }: Incident, write: PlainWrite): string {
   if (write.database !== undefined) return write.database.startsWith("redis") ? REDIS : write.database;
   const sites = sitesOf(talliesOf(history, last));

@@ -83,14 +83,14 @@ export const claimJobOnce: Repair = {
   evidence: (incident) => afterOwnFault("twice", ["slow-worker"])(incident) ?? byTwoWorkers(incident),
 };
 
-/** The operation calls a dependency after its response. */
+/** Whether the operation calls a dependency after its response. */
 export function hasLateCall({ history, last }: Incident): boolean {
   return callsOf(history, last.attempt.reference).some((call) => usualSiteOf(history, call)?.isAwaited === false);
 }
 
 function ranTwice(incident: Incident): Evidence | null {
   const { violation, attempts, successes, first, recipe, controls } = incident;
-  // Then two workers may share a job, and only a trace can tell.
+  // If jobs repeat even without faults, two workers may share a job. Only a trace can tell.
   if (recipe === null && controls.repeatsJobsWithoutFault()) return null;
   const found =
     afterOwnFault("twice", ["kill-worker", "worker-error", "pause-worker"])(incident) ??
@@ -99,12 +99,12 @@ function ranTwice(incident: Incident): Evidence | null {
   return isOfJob(incident) ? { facts: [`${name(first)} had no retry, so its job ran twice.`], attempts } : null;
 }
 
-/** The request itself goes on after its response, so no job has lost what is missing. */
+/** Whether the missing write belongs to the request itself, which commits after its response, and not to a job. */
 function isLostByLateCommit({ history, first, violation }: Incident): boolean {
   return violation.harm === "lost" && endpointOf(history, first).isCommitLate === true;
 }
 
-/** The database refused a write of the job, although the fault was meant for a request. */
+/** Detects a refused write that hit the job, although the fault was meant for a request. */
 function refusedInJob(incident: Incident, harm: "lost" | "twice"): Evidence | null {
   const { history, violation, successes, first } = incident;
   if (violation.harm !== harm || successes[0] !== first || !isOfJob(incident) || isLostByLateCommit(incident))
@@ -146,7 +146,10 @@ function afterOwnFault(harm: "lost" | "twice", faults: readonly string[]): Repai
   };
 }
 
-/** A job may call before the response has arrived. Then the writes that follow the response show that there is a job. */
+/**
+ * Whether a fault hit a job's read call. The call may precede the response, so later writes also count as proof of a
+ * job.
+ */
 function hasFailedLateRead({ history, first }: Incident): boolean {
   const hasLateWrite = talliesOf(history, first).some(({ isLate }) => isLate);
   return callsOf(history, first.attempt.reference).some(

@@ -46,14 +46,14 @@ function seenText({ failed, tries }: { readonly failed: number; readonly tries: 
   return `seen ${["once", "twice"][failed - 1] ?? `${failed} times`}`;
 }
 
-/** Two routes may reach one defect through their own lines. */
+/** Adds the route's own source line if it differs, because two routes may reach one defect from different lines. */
 function withOwnLine(cause: ToldCause, name: string): string {
   const own = cause.others.find(({ route }) => route?.name === name && route.source)?.route?.source;
   const [text, ofLead] = [own, sourceOf(cause)].map((source) => source && sourceText(source.slice(0, 2)));
   return text === undefined || text === ofLead ? name : `${name} (${text})`;
 }
 
-/** For a failure of a journey. They have all that its message says. */
+/** The lines for a journey's failure. They replace its message, whose content they include. */
 export function routeFailureLines(cause: ToldCause, { got, expected, details }: FailedRoute): readonly Line[] {
   return [
     ...triggerLines(cause),

@@ -1,8 +1,8 @@
-/** The line of code that a failure names first. */
+/** Finds the main line of code to show for a failure. */
 import type { Source } from "../../../core/source-line.ts";
 import type { ToldCause } from "./told-causes.ts";
 
-/** That of the step which the repair is about, or else of the step that the trace points out. */
+/** The source of the step that the repair is about, or else of the step that the trace highlights. */
 export function sourceOf({ recipe, lead }: ToldCause): Source | undefined {
   const { advice, route, trace } = recipe?.failure ?? lead;
   const steps = trace?.rows.filter(({ kind }) => kind === "statement" || kind === "call") ?? [];

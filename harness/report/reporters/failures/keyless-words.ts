@@ -4,7 +4,7 @@ import type { ReportedViolation } from "../../report.ts";
 
 interface Words {
   readonly headline: string;
-  /** It follows the name of the invariant. */
+  /** The text that follows the name of the invariant. */
   readonly title: string;
 }
 

@@ -83,7 +83,7 @@ function untestedLines({ untested = [] }: Known): readonly string[] {
   });
 }
 
-/** One for each trial, with all that is new in it. */
+/** One line per trial, with everything that is newly wrong in it. */
 function newLines(known: Known): readonly string[] {
   const trials = grouped(known.new, (one) => (one.trial === undefined ? one : `${one.operation} ${one.trial}`));
   return [...trials.values()].map((all) => named({ ...all[0], wrong: all.map(({ wrong }) => wrong).join(", ") }));
@@ -95,7 +95,10 @@ const COARSE =
 const PERHAPS_KNOWN =
   "the known reports have these checks in other scenarios. If it is the same defect, add this report.json with a second --known";
 
-/** A race does not show in the same scenarios each time. */
+/**
+ * Whether each new violation's check is a known failure in another scenario. A race shows in different scenarios from
+ * run to run.
+ */
 function isKnownElsewhere(known: Known, scenarios: Report["scenarios"]): boolean {
   return known.new.every(({ invariant }) => {
     const isNewIn = (id: string): boolean =>

@@ -1,4 +1,4 @@
-/** The violation by which every format explains a cause, and the commands that repeat it. */
+/** Selects the violation that all formats show for a cause, and the commands that reproduce it. */
 
 import { shellWord } from "../../../core/shell-word.ts";
 import { splitId } from "../../parts/report-parts.ts";
@@ -7,7 +7,7 @@ import type { ToldCause } from "./told-causes.ts";
 
 export type Line = readonly [label: string, text: string];
 
-/** Its texts call requests as its trace does: `A2`, and not `duplicates-at-once#7`. */
+/** Replaces attempt ids in the texts with the trace's short labels: `A2` instead of `duplicates-at-once#7`. */
 export function shownFailure(cause: ToldCause): ReportedViolation {
   const violation = cause.recipe?.failure ?? cause.lead;
   const labels = new Map(Object.entries(violation.trace?.labels ?? {}));
@@ -15,7 +15,7 @@ export function shownFailure(cause: ToldCause): ReportedViolation {
   const names = [...labels.keys()]
     .sort((one, other) => other.length - one.length)
     .map((id) => id.replace(/\W/g, "\\$&"));
-  // One id may begin with another. A marker in quotes is a value of a body.
+  // Matches only whole ids, because one may be a prefix of another. Skips quoted markers, which are values in a body.
   const pattern = new RegExp(`(?<![\\w"/=-])(?:(?:the )?operation )?(${names.join("|")})(?![\\w"-])`, "g");
   const short = (text: string): string => text.replace(pattern, (all, id: string) => labels.get(id) ?? all);
   const { message, expected, actual, advice } = violation;
@@ -28,12 +28,15 @@ export function shownFailure(cause: ToldCause): ReportedViolation {
   };
 }
 
-/** Follows the name of the scenario. Beside a recipe, its requirement would suggest a trigger that the failure does not need. */
+/**
+ * The requirement to print after the scenario's name. Omitted for a minimised failure, where it would suggest an
+ * unneeded trigger.
+ */
 export function requirementText({ recipe, lead: { requirement } }: ToldCause): string {
   return recipe !== undefined || requirement === "" ? "" : `: ${requirement}`;
 }
 
-/** `target`: its name. Null: `again` does not know the violation. */
+/** `target` is the target's name, or null if the command `again` does not know the violation. */
 export function commandLines({ id, repeat, replay }: ReportedViolation, target: string | null): readonly Line[] {
   const [, program] = /^(.*?) replay /.exec(replay) ?? [];
   const debug = program && target && `${program} again ${shellWord(target)} --keep ${splitId(id)[1]}`;

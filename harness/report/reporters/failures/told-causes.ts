@@ -15,13 +15,15 @@ export interface ToldCause extends Minimising {
   readonly lead: ReportedViolation;
   /** Further examples. A report lists only the first violations of each invariant. */
   readonly others: readonly ReportedViolation[];
-  /** Reported, but it does not fail the run. */
+  /** The cause is reported, but does not fail the run. */
   readonly isAdvice: boolean;
-  /** `--known` covers all its listed violations. */
+  /** `--known` covers all listed violations of this cause. */
   readonly isKnown: boolean;
-  /** Every scenario that shows it. */
+  /** Every scenario that shows this cause. */
   readonly scenarios: readonly string[];
-  /** The name by which `again` knows it. Null: `again` keeps only the failures that fail a run. */
+  /**
+   * The target name to pass to `again`. Null if `again` cannot be used, since it keeps only failures that fail a run.
+   */
   readonly target: string | null;
   /** Only for a target file with several parts. */
   readonly part?: string;
@@ -34,7 +36,7 @@ export function toldCauses(report: Report): readonly ToldCause[] {
         .sort((one, other) => Number(one.lead.harm === undefined) - Number(other.lead.harm === undefined))
     : causesOf(report);
   const rankOf = (cause: ToldCause): number => (cause.isAdvice ? 2 : Number(cause.isKnown));
-  // The causes of several parts or shards are not in one order yet.
+  // Sorts by severity again, because the causes may come from several parts or shards.
   const harmOf = ({ lead: { route } }: ToldCause): number => (route ? severityOf(route) : 0);
   const byHarm = (one: ToldCause, other: ToldCause): number =>
     one.lead.route && other.lead.route ? harmOf(one) - harmOf(other) : 0;
@@ -68,7 +70,7 @@ function causesOf(report: Report): ToldCause[] {
   });
 }
 
-/** A queue has no client, and a message gets no response. */
+/** Describes a harm. Queues need other words, because a message has no client and no response. */
 function harmText(harm: Harm, { witnesses, kind, durationMs }: ReportedViolation): string {
   if (kind === "claim-outlasts-client") return `a key is ${blockedText(durationMs)}`;
   if (harm === "stuck" && kind === "blocked-message") return "other messages wait behind one that always fails";

@@ -19,7 +19,7 @@ export interface Paint {
 
 const PLAIN: Paint = { mark: String, fault: String, dim: String };
 const STATEMENT_CHARACTERS = { wanted: 100, most: 160 };
-/** The condition of a marked statement, or of one about the key, may be the wrong line. */
+/** Longer limits for a highlighted statement, or one about the key, because the defect may be in its condition. */
 const MARKED_CHARACTERS = { wanted: 150, most: 400 };
 const LOG_LINES_MAX = 8;
 const LOG_CHARACTERS_MAX = 160;
@@ -33,7 +33,7 @@ const ARROWS: Readonly<Record<TraceRow["kind"], string>> = {
   missing: "    ",
 };
 
-/** Each row that stays, and each run of folded rows as one list. */
+/** Returns visible rows individually, and consecutive collapsed rows as one list. */
 export function rowGroups({ rows }: ReportedTrace): readonly (NumberedRow | NumberedRow[])[] {
   const groups: (NumberedRow | NumberedRow[])[] = [];
   for (const [index, row] of rows.entries()) {
@@ -45,7 +45,7 @@ export function rowGroups({ rows }: ReportedTrace): readonly (NumberedRow | Numb
   return groups;
 }
 
-/** What a row shows in the column of its maker. */
+/** The text for the column that shows who executed a step. */
 export function makerOf({ kind, by }: TraceRow): string {
   return kind === "fault" || kind === "missing" ? by || kind : by;
 }
@@ -91,7 +91,7 @@ function rowText(row: TraceRow): string {
   return `${ARROWS[kind]}${shortText(row)}${after}`;
 }
 
-/** Of a long log, the lines at its first and its last error. */
+/** Formats the logs. A long log is cut to the lines around its first and last error. */
 export function logLines({ logs }: ReportedTrace): readonly string[] {
   return logs.flatMap(({ process, lines: all, omitted, file }) => {
     const distinct = all.filter((line, index) => line !== all[index - 1]);

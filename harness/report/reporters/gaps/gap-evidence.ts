@@ -1,4 +1,4 @@
-/** What a run saw the service do, as far as it tells which gap matters. A name only suggests: it changes no verdict. */
+/** Uses the service's observed behaviour to rank coverage gaps. Names serve only as hints, and change no verdict. */
 import { sqlWritesIn } from "../../remarks/watched.ts";
 import type { Report } from "../../report.ts";
 
@@ -10,22 +10,22 @@ const ACTING_ON_SOMETHING = /refund|capture|cancel|void|confirm|redeem|approve|r
 
 /** The SQL table in which the service keeps its keys. */
 export function keyTableIn({ watched }: Evidence): string | undefined {
-  // A column has the name of its table at the start, so the table comes first.
+  // Sorting puts the table first, because its column names begin with the table name.
   const names = sqlWritesIn(watched).flatMap(({ name, role }) => (role === "key record" ? name : []));
   return names.sort()[0];
 }
 
-/** A name that suggests an operation on something that exists. */
+/** Finds a name that suggests an operation on an existing object, such as a refund. */
 export function actingNameIn(evidence: Evidence): string | undefined {
   return namesIn(evidence).find((name) => ACTING_ON_SOMETHING.test(name));
 }
 
-/** Then Idemproof places faults between the statements, and needs no help from the service. */
+/** Whether Idemproof sees the service's statements. It can then inject faults between them without test hooks. */
 export function seesStatements({ watched, orders = [] }: Evidence): boolean {
   return orders.some(({ played }) => played > 0) || Boolean(watched?.tables.length);
 }
 
-/** The service wrote to MySQL or SQLite. */
+/** Whether the service wrote to MySQL or SQLite. */
 export function usesOtherDatabase({ watched, scenarios = [] }: Evidence): boolean {
   const hasRows = sqlWritesIn(watched).length > 0;
   return hasRows && scenarios.some(({ skipKind }) => skipKind === "no-postgres");

@@ -7,7 +7,7 @@ export type SkipKind = NonNullable<Report["scenarios"][number]["skipKind"]>;
 
 /** How much a gap matters. The three highest become the next steps of a run. */
 export const RANKS = {
-  /** The run saw something that is a harm unless the owner means it. */
+  /** The run saw behaviour that is harmful unless the user intends it. */
   suspect: 7,
   /** The run cannot see effects, or cannot inject faults. */
   blind: 6,
@@ -15,22 +15,22 @@ export const RANKS = {
   leftOut: 5,
   /** The run saw the service do something that it could not check. */
   seen: 4,
-  /** It can hide harm in any service. */
+  /** The gap can hide harm in any service. */
   likely: 3,
-  /** It can hide harm in many services. */
+  /** The gap can hide harm in many services. */
   possible: 2,
-  /** It can hide a broken promise. */
+  /** The gap can hide a broken promise. */
   minor: 1,
-  /** Nothing suggests that the service has this. It is never a next step. */
+  /** Nothing suggests that the service has this feature. It is never shown as a next step. */
   optional: 0,
 };
 
-/** The run left these out, and the target file cannot change that. */
+/** The skips that come from the run's options, and that the target file cannot change. */
 export const LEFT_OUT: readonly SkipKind[] = ["quick", "no-time", "no-objects", "rate-limit", "left-out", "bail"];
 
 interface GapTopic {
   readonly topic: string;
-  /** The flag, or the line of the target file, that adds the check. Left out: it does not apply to this service. */
+  /** The flag or the target file line that adds the check. Absent if the check does not apply to this service. */
   readonly fix?: string;
   /** What adds the check to a run with `--url`. */
   readonly flag?: string;
@@ -55,7 +55,7 @@ export const GAP_TOPICS: Readonly<Partial<Record<SkipKind, GapTopic>>> = {
             topic: "effects in a store that is not watched",
             fix: 'effects: { command: "<print the effects as JSON>" }',
           }
-        : // A question names that write, and its answer is the next step.
+        : // A question already asks about the unclear write, and answering it is the next step.
           watched?.footprints?.some(({ role }) => role === "unclear")
           ? { rank: RANKS.optional }
           : undefined,

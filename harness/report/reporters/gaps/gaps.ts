@@ -23,9 +23,9 @@ type SkipClass = "quick" | "leftOut" | "inapplicable" | "undescribed" | "impossi
 export interface Gaps {
   /** Checks that ran, or should have run, and prove nothing. Each reason appears once. */
   readonly inconclusive: readonly string[];
-  /** The most important one first. */
+  /** The gaps, most important first. */
   readonly ranked: readonly Gap[];
-  /** The same in words, each with the line that adds it. */
+  /** The `ranked` gaps as text, each with the line that adds the check. */
   readonly unchecked: readonly string[];
   /** Short names, such as `signatures`. */
   readonly inapplicable: readonly string[];
@@ -38,7 +38,7 @@ type Checks = Record<"scenarios" | "invariants", readonly Judged[]> &
   Evidence &
   Partial<Pick<Report, "ending" | "recipe">>;
 
-/** A time, or a count with its noun. A status such as the one in "got 401" is neither. */
+/** Matches a duration, or a count with its noun. Does not match a status, as in "got 401". */
 const MEASURES = /\b[\d.]+ (?:s|ms|µs)\b|\b\d+ of \d+\b|\b\d+ (attempt|burst|fault|key)s?\b/g;
 
 export function gapsOf(checks: Checks): Gaps {
@@ -76,7 +76,7 @@ export function gapsOf(checks: Checks): Gaps {
   const skips = { quick: 0, leftOut: 0, inapplicable: 0, undescribed: 0, impossible: 0 };
   for (const one of scenarios) if (one.verdict === "skip") skips[classOf(one, skipped, checks)] += 1;
   return {
-    // The scenarios repeat the reasons of their invariants.
+    // Lists invariants only if no scenario is inconclusive, because scenarios repeat their reasons.
     inconclusive: byReason(open.find((some) => some.length > 0) ?? []),
     ranked,
     unchecked: ranked.map(gapText),
@@ -113,7 +113,7 @@ export function gapText({ topic, fix }: Gap): string {
   return fix === undefined ? topic : `${topic} → ${fix}`;
 }
 
-/** Null: a receiver has no such entry. */
+/** Adapts a fix to the service. Returns null if the setting does not exist for a message receiver. */
 function fixFor(fix: string | undefined, checks: Checks): string | null | undefined {
   const own = fix !== undefined && checks.watched?.isReceiver ? receiverEntry(fix) : fix;
   return own && usesOtherDatabase(checks) ? own.replace("on: postgres", "on: <your database>") : own;

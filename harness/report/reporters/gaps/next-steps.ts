@@ -1,4 +1,7 @@
-/** The few steps that would add most to a run without a failure, ranked by what the run saw the service do. */
+/**
+ * Suggests the few changes that would most improve the coverage of a run without failures, ranked by the service's
+ * observed behaviour.
+ */
 
 import { fromParts, isJourneyRun, isKeylessRun } from "../../parts/report-parts.ts";
 import type { Report } from "../../report.ts";
@@ -8,7 +11,9 @@ import { type Gap, gapIn, gapsOf, gapText } from "./gaps.ts";
 
 const STEPS_MAX = 3;
 
-/** Steps that no skipped check leads to. Return one only if the report has evidence that it fits the service. */
+/**
+ * Suggestions that do not come from a skipped check. Each must have evidence in the report that it fits the service.
+ */
 const PROPOSALS: readonly ((report: Report) => readonly Gap[])[] = [leadSteps, relatedSteps, leaseSteps, keylessSteps];
 
 const RULES: Gap = {
@@ -34,14 +39,17 @@ export function nextSteps(report: Report, isNarrowed = false): readonly string[]
     .map(gapText);
 }
 
-/** An open question offers that entry of the target file already. */
+/** Whether an open question already suggests this setting. */
 function isAskedFor(fix: string, report: Report): boolean {
   const [, entry] = /^\w+\.(\w+:)/.exec(fix) ?? [];
   const lines = questionsOf(report).flatMap(({ choices }) => choices.map(({ line }) => line));
   return entry !== undefined && lines.some((line) => line.includes(entry));
 }
 
-/** A harm that the run has found, even if the run is unreliable, needs no line that makes it a failure. */
+/**
+ * Suggests settings that would make suspicious behaviour a failure. Skips harms that the run already found, even
+ * unreliably.
+ */
 function leadSteps({ watched, summary }: Report): readonly Gap[] {
   const found = Object.entries(summary ?? {}).flatMap(([harm, { state, scenarios }]) =>
     scenarios.length > 0 && ["broken", "inconclusive"].includes(state) ? harm : [],
@@ -51,7 +59,10 @@ function leadSteps({ watched, summary }: Report): readonly Gap[] {
     .map(({ topic, fix }) => ({ topic, fix, rank: RANKS.suspect }));
 }
 
-/** That scenario runs only if a retry took over the key of a lost request. So the service has a lease. */
+/**
+ * Suggests `contract.leaseMs` if `fault-during-takeover` ran. That scenario runs only after a retry took over a key,
+ * which proves a lease.
+ */
 function leaseSteps({ scenarios, invariants }: Report): readonly Gap[] {
   const hasLease = scenarios.some(({ id, attempts }) => id === "fault-during-takeover" && attempts > 0);
   const isUnnamed = invariants.some(({ id, skipKind }) => id === "single-takeover" && skipKind === "not-promised");
@@ -60,10 +71,10 @@ function leaseSteps({ scenarios, invariants }: Report): readonly Gap[] {
   return [{ topic, fix: "contract.leaseMs: 2s, and start the service with that lease", rank: RANKS.seen }];
 }
 
-/** Its scenarios skip nothing, so no skip leads to the other checks for actions without a key. */
+/** Suggests further checks for actions without a key. Their scenarios skip nothing, so no skip would suggest them. */
 function keylessSteps(report: Report): readonly Gap[] {
   const { groupKinds = [], tables = [], rules } = report.watched ?? {};
-  // What an interrupted run lacks is its own end.
+  // An interrupted run gets no suggestions, because it should first run to its end.
   if (!isKeylessRun(report) || isJourneyRun(report) || report.ending === "interrupted") return [];
   const hasOnce = groupKinds.includes("once");
   return [

@@ -3,7 +3,10 @@
 const SHARED = /^operations(?=\.<name>\.(slow|fails)\b|: )/;
 const ONLY_FOR_CLIENTS = /^(operations|callers)\b/;
 
-/** The same entry of the target file, or a line that starts with it, for a receiver. Null: it has no such entry. */
+/**
+ * Converts a setting, or a line that starts with it, for a message receiver. Returns null if receivers have no such
+ * setting.
+ */
 export function receiverEntry(entry: string): string | null {
   if (SHARED.test(entry)) return entry.replace(SHARED, "deliveries");
   return ONLY_FOR_CLIENTS.test(entry) ? null : entry;

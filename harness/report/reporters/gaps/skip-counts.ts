@@ -1,4 +1,4 @@
-/** Explains the count of skipped scenarios in the last line. Most of them are no gap. */
+/** Explains the number of skipped scenarios in the last line. Most skips are not coverage gaps. */
 import type { Report } from "../../report.ts";
 import { counted } from "../counted.ts";
 import { gapsOf } from "./gaps.ts";

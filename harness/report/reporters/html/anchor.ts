@@ -1,4 +1,4 @@
-/** The address of an attempt in the page. Ids of attempts contain `#`, which ends an address. */
+/** The HTML anchor of an attempt. Attempt ids contain `#`, which is not allowed in a URL fragment. */
 export function anchorOf(attempt: string): string {
   return attempt.replace(/[^\w.-]+/g, "-");
 }

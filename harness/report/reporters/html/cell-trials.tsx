@@ -1,4 +1,4 @@
-/** What a cell of the scorecard opens: its situation, its reason, and its trials, the worst first. */
+/** The details of a scorecard cell: its situation, its reason, and its trials, worst first. */
 import type { VNode } from "preact";
 import { sentence } from "../failures/told-causes.ts";
 import { MEANINGS, type ShownCell } from "../scorecard.ts";

@@ -8,7 +8,7 @@ import { promisedFound } from "./failures/promised-found.ts";
 import { MarkShape } from "./marks.tsx";
 import { pluralOf, storedOf } from "./nouns.ts";
 
-/** A reader could not count more diamonds at a glance. */
+/** The maximum number of diamond symbols, so that a reader can count them at a glance. */
 const MARKS_MAX = 5;
 
 export function Counts({ violation, story }: { violation: ReportedViolation; story: Story | null }): VNode {
@@ -42,7 +42,7 @@ function countedIn({ invariant }: ReportedViolation, { charges, effects }: Story
   return (isCharged ? charges : effects) ?? [];
 }
 
-/** What one of these effects is called. */
+/** The noun for one effect of this violation. */
 function nounOf(violation: ReportedViolation, story: Story): string {
   return story.route?.noun ?? (countedIn(violation, story) === story.charges ? "charge" : storedOf(story));
 }

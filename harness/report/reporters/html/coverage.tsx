@@ -13,7 +13,7 @@ import { leftOutOfRoutes } from "../route-limits.ts";
 import { notesOfRoutes } from "../route-rows.ts";
 import { isSaidIn, scorecardOf } from "../scorecard.ts";
 
-/** `gaps`: further ones, which come first. */
+/** `gaps` are additional gaps, which are listed first. */
 export function Coverage({ report, gaps = [] }: { report: Report; gaps?: readonly string[] }): VNode {
   const { unchecked, inapplicable } = gapsOf(report);
   const card = scorecardOf(report);

@@ -28,7 +28,7 @@ export function documentOf(title: string, content: VNode, moreStyle = ""): strin
 /** An element whose text must stay as it is, a tag, or the text between tags. */
 const PARTS = /<(pre|code|style|script|svg|title)\b.*?<\/\1>|<(?:[^>"]|"[^"]*")*>|[^<]+/gs;
 
-/** Messages put names into backticks, as in a terminal. Their text is already escaped. */
+/** Converts backticks in messages to `<code>` elements. The text is already escaped. */
 function withCode(html: string): string {
   return html.replace(PARTS, (part) => (part.startsWith("<") ? part : part.replace(/`([^`\n]+)`/g, "<code>$1</code>")));
 }

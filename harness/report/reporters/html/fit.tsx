@@ -1,4 +1,4 @@
-/** Harm apart from promises, and the best fitting contract, as the terminal prints them. */
+/** Shows harm separately from broken promises, and the best fitting contract, as in the terminal. */
 import type { VNode } from "preact";
 import type { Report } from "../../report.ts";
 import { FIT_TITLE, fitRows } from "../fit-rows.ts";

@@ -10,7 +10,7 @@ import { keylessWords } from "../failures/keyless-words.ts";
 import { callHeadline } from "./failures/call-words.ts";
 import { chargedOf, madeOf, pluralOf, timesOf } from "./nouns.ts";
 
-/** Null: the symptom of the trial decides. */
+/** Null means that the headline comes from the trial's symptom. */
 type Headline = string | null | ((violation: ReportedViolation, story: Story) => string);
 
 const HEADLINES: Readonly<Record<InvariantId, Headline>> = {
@@ -165,7 +165,7 @@ function otherResponse({ kind, header }: ReportedViolation, story: Story): strin
   return isCut(story) ? "A retry got only a part of the response" : "A retry got a different response";
 }
 
-/** The second response is the beginning of the first one. */
+/** Whether the second response is a truncated copy of the first. */
 export function isCut({ requests: [first, second] }: Story): boolean {
   if (first === undefined || second === undefined || second.answer.body === "") return false;
   return second.answer.bytes < first.answer.bytes && first.answer.body.startsWith(second.answer.body);

@@ -1,4 +1,4 @@
-/** The table of what the keyed routes do. */
+/** The table of how routes with an idempotency key behave. */
 import type { VNode } from "preact";
 import type { Report } from "../../report.ts";
 import { sentence } from "../failures/told-causes.ts";

@@ -78,11 +78,11 @@ interface TableProps {
   readonly label: string;
   readonly head: readonly string[];
   readonly rows: readonly (readonly ComponentChildren[])[];
-  /** So many columns at the left have text. The others have numbers. */
+  /** The number of text columns at the left. The other columns have numbers. */
   readonly textColumns?: number;
 }
 
-/** A longer table is folded. A soak can have hundreds of steps and faults. */
+/** A longer table is collapsed. A soak test can have hundreds of steps and faults. */
 export const ROWS_OPEN_MAX = 30;
 
 export function Figures(props: TableProps): VNode | null {

@@ -1,4 +1,4 @@
-/** The proof on a page. A long one is folded, and the whole follows in a closed section. */
+/** Shows the self-check on a page. A long table is summarised, and the full one follows in a collapsed section. */
 import type { VNode } from "preact";
 import { foldedProof, isFolded, PROOF_COLUMNS, type ProofBlock, placeText, proofCells } from "../proof-table.ts";
 

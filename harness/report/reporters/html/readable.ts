@@ -3,7 +3,7 @@
  * visible, so that no response can look like something else. Long text is cut, and says how much was left out.
  */
 
-/** Joiners belong to the spelling of some languages, and to emoji. */
+/** Matches invisible characters. Keeps zero-width joiners, which some languages and emoji need. */
 const HIDDEN = /[\p{Cs}\p{Co}\p{Cn}\u2028\u2029]|(?![\u200c\u200d])\p{Cf}|(?![\t\n])\p{Cc}/gu;
 
 /** A response may have thousands of headers. Our own objects are much smaller. */

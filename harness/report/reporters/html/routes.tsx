@@ -8,7 +8,7 @@ import { CellTrials } from "./cell-trials.tsx";
 import { Facts } from "./coverage.tsx";
 import { Scrollable } from "./scrollable.tsx";
 
-/** The cells share this limit, so that the page stays small. report.json has all trials. */
+/** The total number of trials shown in all cells, so that the page stays small. report.json has them all. */
 const TRIALS_MAX = 5_000;
 
 export function Routes({ report }: { report: Report }): VNode {
@@ -85,13 +85,13 @@ export function Routes({ report }: { report: Report }): VNode {
 interface RouteProps {
   readonly row: ScoreRow;
   readonly id: string;
-  /** The id of its worst failure. */
+  /** The id of the route's worst failure. */
   readonly cause: string | undefined;
   readonly columns: number;
   readonly trialsMax: number;
 }
 
-/** The style shows a row of trials while the address of the page names it, so this needs no script. */
+/** CSS shows a cell's trials while the URL fragment points to them (`:target`), so this needs no script. */
 function Route({
   row: { route, mark, footnote, cells, repeat, text },
   id,

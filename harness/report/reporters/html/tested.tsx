@@ -26,7 +26,7 @@ export function Tested({ report }: { report: Report }): VNode {
 }
 
 function testedBy(report: Report): readonly string[] {
-  // The requests of a race differ.
+  // Omits "equal" for races, whose requests differ.
   const of = report.watched?.groupKinds?.includes("race") ? "" : " of equal requests";
   const bursts = textsFromParts(report, ({ race }) =>
     race === null ? [] : [`${race.overlapped} of ${counted(race.bursts, "burst")}${of} overlapped.`],

@@ -28,7 +28,7 @@ const STATUSES: Readonly<Record<number, string>> = {
   504: "Gateway Timeout",
 };
 
-/** A command has no status of HTTP, and its words say how it ended. */
+/** Describes a response. A command has no HTTP status, so `words` says how it ended. */
 export function responseText({ answer: { status, words, failure } }: StoryRequest): string {
   if (failure && failure.reason !== "killed") return failure.kind === "refused" ? "refused" : "no response";
   return status === null || words !== String(status) ? words : statusText(status);
@@ -51,7 +51,7 @@ const NO_RESPONSE: Readonly<Record<string, string>> = {
 export function responseDetail({ answer: { failure }, invokedAt, completedAt }: StoryRequest): string {
   const after = completedAt === null ? "" : `after ${durationText(completedAt - invokedAt)}`;
   if (failure === undefined || failure.reason === "killed") return after;
-  // The error of a connection may go on with details.
+  // Drops the details that may follow a connection error.
   const [reason = ""] = failure.reason.split(": ");
   return `${NO_RESPONSE[reason] ?? reason} ${after}`.trim();
 }

@@ -174,7 +174,7 @@ function gaps(report: Report): string[] {
   ];
 }
 
-/** They make a run inconclusive, even if every invariant held. */
+/** Lists the inconclusive scenarios. They make a run inconclusive even if every invariant held. */
 function openScenarios({ scenarios }: Report): string[] {
   const open = scenarios.filter(({ verdict }) => verdict === "inconclusive");
   if (open.length === 0) return [];
@@ -184,7 +184,8 @@ function openScenarios({ scenarios }: Report): string[] {
 }
 
 /**
- * The reason only matters without a verdict. An invariant that held can have one from a scenario with nothing to check.
+ * Shows the reason only if the check neither passed nor failed. A passed check can have a reason from a scenario with
+ * nothing to check.
  */
 function wordsOn(
   verdict: Report["verdict"],

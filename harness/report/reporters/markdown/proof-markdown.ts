@@ -1,4 +1,4 @@
-/** The proof as Markdown tables. A long one is folded, and the whole follows in a closed section. */
+/** The self-check as Markdown tables. A long one is summarised, and the full one follows in a collapsed section. */
 
 import { printable } from "../printable.ts";
 import { foldedProof, isFolded, PROOF_COLUMNS, type ProofBlock, placeText, proofCells } from "../proof-table.ts";

@@ -1,4 +1,4 @@
-/** What the matrix says in the same way on a terminal and in Markdown. */
+/** The texts that the terminal and Markdown forms of the matrix share. */
 import type { Cell, Column } from "../../matrix/matrix.ts";
 
 export type Marks = Readonly<Record<Cell["state"], string>>;

@@ -1,9 +1,12 @@
-/** The brief report joins the footnotes of ticks that differ only in a list of names, such as those of fields. */
+/**
+ * Merges footnotes of passing cells that differ only in a list of names, such as field names. The brief report uses
+ * this.
+ */
 
 import { grouped } from "../../../core/grouped.ts";
 import type { Scorecard } from "../scorecard.ts";
 
-/** The list ends the first sentence. */
+/** Splits a footnote around the list of names at the end of its first sentence. */
 const AROUND_NAMES = /^((?:[^\s,.]+ ){4,}?)((?:[^\s,]+, )*[^\s,]+)(\. .*)$/;
 
 export function withFewFootnotes(card: Scorecard): Scorecard {

@@ -1,4 +1,4 @@
-/** The last line of a report on the terminal. Scripts read it, so its start and its end keep their form. */
+/** The last line of the terminal report. Scripts parse it, so the format of its start and end must stay stable. */
 
 import { exitCodes } from "../../../core/exit.ts";
 import { MERGE_DECIDES, shardFinding } from "../../parts/shard-report.ts";
@@ -7,7 +7,7 @@ import { resultOf } from "../failures/known-text.ts";
 import { type Colors, paint } from "./terminal-style.ts";
 
 export interface Waited {
-  /** From the start of the command to this line. Default: the time that the report has recorded. */
+  /** The time since the command started. Default: the duration in the report. */
   readonly waitedMs?: number | undefined;
 }
 
@@ -20,7 +20,7 @@ export function timeText({ durationMs }: { readonly durationMs: number }, { wait
   return `${(waitedMs / 1000).toFixed(1)} s`;
 }
 
-/** Its first word follows from the exit code. After Ctrl-C, a failure that was found stays a failure. */
+/** The exit code determines the first word. After Ctrl-C, the word is still `FAIL` if a failure was found. */
 export function lastLine(
   report: Pick<Report, "verdict" | "shard" | "known" | "failsOnLimits">,
   exitCode: number,

@@ -1,4 +1,4 @@
-/** The proof as aligned lines of text, for the terminal and for JUnit. */
+/** Formats the self-check results as aligned text, for the terminal and for JUnit. */
 import pc from "picocolors";
 import { printable } from "../printable.ts";
 import {
@@ -13,7 +13,7 @@ import {
 import type { Colors } from "./terminal-style.ts";
 
 const PLACE_CHARACTERS_MIN = 20;
-/** A longer name moves only its own row, so that the other rows do not wrap. */
+/** The maximum width of the name column. A longer name shifts only its own row, so the other rows do not wrap. */
 const PLACE_CHARACTERS_MAX = 56;
 const RESULT_CHARACTERS = 13;
 
@@ -35,7 +35,7 @@ export function proofLines(given: readonly ProofBlock[], colors: Colors = pc.cre
   ]);
 }
 
-/** The short form. Its last line says where the other places are. */
+/** The shortened table. If it omits places, its last line points to `--verbose`. */
 export function briefProofLines(blocks: readonly ProofBlock[], colors: Colors): readonly string[] {
   const lines = proofLines(foldedProof(blocks), colors);
   return isFolded(blocks) ? lines.with(-1, `${lines.at(-1)}  ${colors.dim("(--verbose names all)")}`) : lines;

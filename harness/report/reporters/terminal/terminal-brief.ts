@@ -37,13 +37,16 @@ import {
 } from "./terminal-summary.ts";
 import { fits, LINE_CHARACTERS_MAX } from "./wrapped.ts";
 
-/** Beside the tables and the open questions. Details fill a pass up to this length. */
+/** The line limit for a passing run, excluding tables and open questions. Details fill any unused lines. */
 const PASS_LINES_MAX = 6;
-/** For what the user must know even about a pass. They come on top if the footnotes leave no room. */
+/**
+ * The maximum number of important remarks for a passing run. They are shown even if footnotes have used up
+ * `PASS_LINES_MAX`.
+ */
 const PASS_REMARKS_MAX = 5;
-/** Further causes get one line each. */
+/** The maximum number of causes shown in full. Further causes get one line each. */
 const CAUSES_IN_FULL_MAX = 3;
-/** For a run that does not pass. */
+/** The maximum number of remark lines for a run that does not pass. */
 const REMARK_LINES_MAX = 12;
 
 const MASKED_NAMES_MAX = 6;
@@ -64,7 +67,7 @@ export function briefReport(given: Report, options: TerminalOptions): string {
   const lists = remarkLists(report, result, options, colors);
   const remarks = inTurns(lists, result === "pass" ? PASS_REMARKS_MAX : REMARK_LINES_MAX);
   const details = detailLines(report, colors);
-  // The line about what was watched takes one.
+  // Reserve one line for `watchedLine`.
   const free = PASS_LINES_MAX - 1 - [titles, remarks, end].flat().length;
   const packed = packedFootnoteLines(card);
   const isTight = result === "pass" && card.footnotes.length > free && packed.length <= free;
@@ -105,7 +108,10 @@ function titleLines(report: Report, card: Scorecard, colors: Colors): Lines {
   return fits(title + legend) ? [title + legend] : [title, legend];
 }
 
-/** `hidden`: how many remarks only `--verbose` has. If the names of the tables make the line too long, it counts them. */
+/**
+ * `hidden` is the number of remarks that only `--verbose` shows. If the table names make the line too long, their count
+ * is shown instead.
+ */
 function watchedLine(report: Report, hidden: number, colors: Colors): string {
   const checked = report.invariants.find(({ id }) => id === "ends-as-clean-sequence")?.checked;
   const trials = isJourneyRun(report) && checked ? ` (${counted(checked, "trial")})` : "";
@@ -132,15 +138,15 @@ function remarkLists(
   options: TerminalOptions,
   colors: Colors,
 ): readonly Lines[] {
-  // The rows of a journey say these things for each route.
+  // Journey runs omit these lines, because their scorecard rows give the same information per route.
   const ofOperations = (lines: Lines): Lines => (isJourneyRun(report) ? [] : lines);
   const tolerated = briefCauses(report).filter(
     ({ isAdvice, isKnown, lead }) => (isAdvice || isKnown) && !(isJourneyRun(report) && lead.route),
   );
-  // The summary prints the first reason itself.
+  // Skip the first reason if the summary prints it.
   const inconclusive = openBesideScorecard(report).slice(inconclusiveReason(report, result).length);
   const card = scorecardOf(report);
-  // Most next steps are lines of a target file, which a run with `--url` lacks.
+  // Omit the next steps for a run with `--url`. Most of them edit the target file, and such a run has none.
   const isDirect = report.recipe?.source.kind === "direct" && card.columns.length > 0;
   const steps = result === "fail" || isDirect ? [] : nextSteps(report, options.isNarrowed);
   return [
@@ -156,7 +162,7 @@ function remarkLists(
   ];
 }
 
-/** What excuses a difference, and is in no snapshot that the owner has reviewed. */
+/** Notes about differences that the run ignored without support from a snapshot that the user has reviewed. */
 function unreviewedOf({ routes = [], weakEvidence }: Report): Lines {
   const guessed = routes.map((one) => ({
     ...one,
@@ -178,9 +184,9 @@ function detailLines(report: Report, colors: Colors): Lines {
   ];
 }
 
-/** What the summary by harm and the proof add to the scorecard. */
+/** Lists the gaps that the harm summary and the self-check reveal, but the scorecard does not. */
 function unprovedLines(report: Report): Lines {
-  // The line about what was watched says if no effect was.
+  // `watchedLine` already says if no effects were watched.
   const ids = isResponsesOnly(report) ? ["rules"] : ["twice", "lost", "rules"];
   const harms = summaryRows(report).filter(({ id, state }) => state === "skip" && ids.includes(id));
   const places = proofOfRun(report).flatMap(({ rows }) => rows.filter(isUnproved).map(({ name }) => name));
@@ -192,7 +198,7 @@ function unprovedLines(report: Report): Lines {
   ];
 }
 
-/** The lines about the fit have the promises that the run only assumed. */
+/** Omits violations of promises that the run only assumed, because `fitLines` lists them. */
 function briefCauses(report: Report): readonly ToldCause[] {
   return toldCauses(report).filter((cause) => !isOnlyAssumed(report, cause));
 }
@@ -208,13 +214,13 @@ function failureLines(report: Report, options: TerminalOptions, colors: Colors):
   ];
 }
 
-/** One line, so that no limit hides a store. */
+/** Joins the unwatched stores into one line, so that the line limit cannot hide any of them. */
 function unwatchedLines(report: Report): Lines {
   const texts = new Set(remarksOf(report).flatMap(({ kind, text }) => (kind === "unwatched" ? text : [])));
   return texts.size === 0 ? [] : [remarkText({ kind: "unwatched", text: [...texts].join("; ") })];
 }
 
-/** The lists take turns until the room is full. */
+/** Selects up to `room` lines from the lists, round-robin. */
 function inTurns(lists: readonly Lines[], room: number): Lines {
   const all = lists.flatMap((lines) => lines.map((line, turn) => ({ line, turn })));
   const kept = all.toSorted((one, other) => one.turn - other.turn).slice(0, room);

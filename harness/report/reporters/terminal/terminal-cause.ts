@@ -1,4 +1,7 @@
-/** One cause of a failure for the terminal: its headline, its recipe, its trace, its repair, and the commands that repeat it. */
+/**
+ * Formats one failure cause for the terminal: its headline, trigger conditions, trace, repair, and the commands that
+ * reproduce it.
+ */
 import { escaped } from "../../../core/escaped.ts";
 import { lineText } from "../../../core/source-line.ts";
 import { variableOf } from "../../failures/curl.ts";
@@ -23,11 +26,11 @@ import { type Colors, MARKS, mark } from "./terminal-style.ts";
 export interface CauseOptions {
   /** Names of each caller's headers. The curl commands need their values. */
   readonly callerHeaders: Readonly<Record<string, readonly string[]>>;
-  /** The path of report.html. Left out if none is written. */
+  /** The path of report.html. Absent if the file is not written. */
   readonly page?: string;
-  /** A failure offers all its commands, and not only one. */
+  /** Whether to show all commands of a failure instead of only the main one. */
   readonly hasAllCommands?: boolean;
-  /** Left out for a client. */
+  /** Absent when a client is tested. */
   readonly stories?: readonly Story[];
 }
 

@@ -7,22 +7,25 @@ import { fits, hanging, LINE_CHARACTERS_MAX, wrapped } from "./wrapped.ts";
 
 /** The indent, the mark of the route, and a space. */
 const MARGIN = 4;
-/** A name may reach below the first heading, whose marks stand in its middle. */
+/**
+ * How many characters a route name may extend under the first column heading. There is room because the marks are
+ * centred.
+ */
 const OVERLAP = 2;
-/** A longer result of a key must not push its routes off the screen. */
+/** The maximum width of the result column in the key table, so that the routes column stays on screen. */
 const RESULT_CHARACTERS_MAX = 40;
 
-/** With `--verbose`, which has no limit for its lines. */
+/** The maximum width of the name column with `--verbose`, which does not limit line length. */
 const NAME_CHARACTERS_MAX = 56;
 
 interface Layout {
-  /** Between two headings. */
+  /** The number of spaces between two headings. */
   readonly gap: number;
   readonly repeat: "words" | "short";
 }
 
 const TIGHTEST: Layout = { gap: 1, repeat: "short" };
-/** The first that fits is used. */
+/** The first layout that fits the line width is used. */
 const LAYOUTS: readonly Layout[] = [{ gap: 2, repeat: "words" }, { gap: 1, repeat: "words" }, TIGHTEST];
 
 /** A name that is too long for any layout gets a line of its own, above its marks. */
@@ -61,7 +64,10 @@ function roomForNames(card: Scorecard, layout: Layout): number {
   );
 }
 
-/** With a gap on each side. A narrow gap would make two headings of `at once`. */
+/**
+ * Joins the headings, with a gap on each side. With a narrow gap, `at once` is hyphenated so that it does not look like
+ * two headings.
+ */
 function titlesOf({ columns }: Scorecard, { gap }: Layout): string {
   return ["", ...columns.map(({ title }) => (gap === 1 ? title.replaceAll(" ", "-") : title)), ""].join(
     " ".repeat(gap),
@@ -89,7 +95,7 @@ export function footnoteLines({ footnotes }: Scorecard, width = Infinity): reado
   return footnotes.flatMap((text, index) => hanging(`${String(index + 1).padStart(MARGIN - 1)} `, text, width));
 }
 
-/** For a pass that lacks room: short footnotes share a line. */
+/** Puts short footnotes on a shared line, to keep the report of a passing run short. */
 export function packedFootnoteLines(card: Scorecard): readonly string[] {
   const lines: string[] = [];
   for (const line of footnoteLines(card, LINE_CHARACTERS_MAX)) {

@@ -31,7 +31,7 @@ export function titleLine(report: Report, colors: Colors): string {
 const LABEL_CHARACTERS = 20;
 
 export function harmLines(report: Report, colors: Colors): readonly string[] {
-  // The lines about the fit list the promises.
+  // Omit the row of promises if `fitLines` lists them.
   const rows = summaryRows(report).filter(({ id }) => id !== "promises" || report.fit === undefined);
   return rows.map(({ state, label, text }) => `  ${mark(state, colors)} ${label.padEnd(LABEL_CHARACTERS)}${text}`);
 }
@@ -60,7 +60,7 @@ export function nextStepLines(report: Report, { isNarrowed }: { isNarrowed?: boo
   return steps.length === 0 ? [] : [colors.bold("to check next:"), ...steps];
 }
 
-/** What keeps the routes of a journey from passing, as far as the scorecard does not say it. */
+/** Explains why a journey's routes cannot pass, unless the scorecard already does. */
 export function obstacleLines(report: Report): readonly string[] {
   const { ending, scenarios } = report;
   if (scenarios.some(({ id, skipKind }) => id.endsWith("journey") && skipKind === "no-time"))
@@ -84,13 +84,15 @@ export function inconclusiveReason(
   return [`${counted(count, "scenario")} ${count === 1 ? "is inconclusive:" : "are inconclusive, such as"} ${reason}`];
 }
 
-/** Beside another result, a reason says what stays undecided. `result` is null for the cause of a failure. */
+/**
+ * If `result` is not `inconclusive`, the line says "partly inconclusive". Pass null if the reason explains a failure.
+ */
 export function reasonLine(reason: string, result: Verdict | null): string {
   if (result === null) return `failed because ${reason}`;
   return `${result === "inconclusive" ? "" : "partly "}inconclusive because ${reason}`;
 }
 
-/** A question stands above in full. */
+/** Replaces the text of a question with its name, because the report has already printed the question. */
 function withoutRepeat(reason: string, report: Report): string {
   const question = questionsOf(report).find(({ message }) => message === reason);
   return question === undefined ? reason : `the question about ${question.name} is open`;

@@ -36,7 +36,7 @@ const REPEATED_CHARACTERS_MAX = 80;
 
 export interface TerminalOptions extends CauseOptions, Ending {
   readonly color: boolean;
-  /** What decides the exit code. Default: the verdict after `--known`. */
+  /** The result that determines the exit code. Default: the verdict after applying `--known`. */
   readonly result?: Report["verdict"] | undefined;
   /** The user chose only some scenarios. */
   readonly isNarrowed?: boolean;
@@ -104,7 +104,7 @@ function scenarios(report: Report, colors: Colors): string[] {
   return [colors.bold("Scenarios"), ...lines, ...skips, ""];
 }
 
-/** Several scenarios often lack the same thing. */
+/** Replaces a repeated long reason with a reference to its first scenario. Scenarios often share a reason. */
 function shownOnce(reason: string, id: string, shownAt: Map<string, string>): string {
   const first = shownAt.get(reason);
   if (first === undefined) shownAt.set(reason, id);

@@ -1,8 +1,11 @@
-/** The width of the brief report, and how a longer text is broken. */
+/** Wraps text to the width of the brief report. */
 
 export const LINE_CHARACTERS_MAX = 100;
 
-/** People paste code in backticks, and what follows an arrow, so those stay whole. GitHub reads a line that starts with `::`. */
+/**
+ * Matches text that must not be split. Users copy code in backticks and the text after an arrow. No line may start with
+ * `::`, because GitHub Actions would read it as a command.
+ */
 const WORD = /→ .*|(?:`[^`]*`| +::|\S)+/g;
 
 export function wrapped(text: string, width: number): readonly string[] {
@@ -16,14 +19,14 @@ export function wrapped(text: string, width: number): readonly string[] {
   return lines;
 }
 
-/** Further lines begin below the start of the text. */
+/** Wraps `text` with a hanging indent as wide as `start`. */
 export function hanging(start: string, text: string, width: number): readonly string[] {
   return wrapped(text, width - start.length).map(
     (line, index) => (index === 0 ? start : " ".repeat(start.length)) + line,
   );
 }
 
-/** Colours take no room. */
+/** Whether the line fits the width, ignoring colour codes. */
 export function fits(line: string): boolean {
   return line.replace(/\p{Cc}\[\d+m/gu, "").length <= LINE_CHARACTERS_MAX;
 }

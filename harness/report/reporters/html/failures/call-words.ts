@@ -13,7 +13,7 @@ export function callHeadline({ finding, noun, dependency, effects }: StoryRoute,
   return `One ${thing} ${noun === "mail" ? "sent" : "made"} ${counted(effects, noun)}`;
 }
 
-/** Null: use the message of the violation. */
+/** The closing sentence about the calls. Null means that the violation's message is used. */
 export function callEnding({ finding, dependency, route, effects, allowed }: StoryRoute): string | null {
   return finding === "twice"
     ? `${dependency} executed ${route} ${timesOf(effects)}, instead of ${allowed === 1 ? "once" : timesOf(allowed)}`

@@ -1,4 +1,4 @@
-/** The other listed violations with the same cause, each with its own address. */
+/** The other listed violations with the same cause, each with its own anchor. */
 import type { VNode } from "preact";
 import type { ToldCause } from "../../failures/told-causes.ts";
 import { Scrollable } from "../scrollable.tsx";
@@ -36,7 +36,7 @@ export function Consequences({ cause: { lead, others } }: { cause: ToldCause }):
   );
 }
 
-/** A page has up to 290 of these. The whole text is in report.json. */
+/** Limits each excerpt, because a page has up to 290 of them. report.json has the full text. */
 const CHARACTERS_MAX = 160;
 
 function excerpt(text: string): string {

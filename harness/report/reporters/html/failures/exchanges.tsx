@@ -24,7 +24,10 @@ export function Exchanges({ story: { requests } }: { story: Story }): VNode {
   );
 }
 
-/** A history that is very long, or was read from a pipe, is not read again for its lines and headers. */
+/**
+ * `lines` is empty if the history is very long or came from a pipe. It is then not read again for line numbers and
+ * headers.
+ */
 function placeText({ lines = [] }: StoryRequest): string {
   if (lines.length === 0) return ". Some headers of its response are left out, see history.ndjson";
   return `, ${lines.length === 1 ? "line" : "lines"} ${lines.join(" and ")} of history.ndjson`;

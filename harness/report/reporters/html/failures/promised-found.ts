@@ -24,7 +24,7 @@ export function promisedFound(violation: ReportedViolation, story: Story | null)
   );
 }
 
-/** Null: the violation's own words are short enough. */
+/** Shorter texts for specific invariants. Returns null if the violation's own texts are short enough. */
 function special(
   { invariant, harm, kind, header, expected, actual }: ReportedViolation,
   story: Story,
@@ -65,7 +65,7 @@ function special(
   }
 }
 
-/** The figures of a violation in the words of the reader. Null: it has none. */
+/** Describes a violation's counts and durations in the user's terms. Returns null if it has none. */
 function fromFigures({ kind, count, durationMs, expected }: ReportedViolation, thing: string): PromisedFound | null {
   if (kind === "claim-outlasts-client") return { promised: expected, found: blockedText(durationMs) };
   if (durationMs !== undefined && kind !== "no-final-response")
@@ -81,7 +81,7 @@ function fromFigures({ kind, count, durationMs, expected }: ReportedViolation, t
   };
 }
 
-/** A quoted response becomes its status. */
+/** Shortens a quoted response to its status. */
 function withoutBody(text: string): string {
   const [, status] = /^(\d{3})(?: [{["<].*)?$/s.exec(text) ?? [];
   return status === undefined ? text : statusText(Number(status));

@@ -5,7 +5,7 @@ import { lineText, sourceText } from "../../../../core/source-line.ts";
 import type { ReportedTrace, TraceRow } from "../../../reported-trace.ts";
 import { foldText, makerOf, type NumberedRow, rowGroups, shortText } from "../../failures/trace-text.ts";
 
-/** More bars would take the room of the text. */
+/** More bars would leave too little room for the text. */
 const BARS_MAX = 6;
 
 /** The numbers of the first and the last row of a request. */
