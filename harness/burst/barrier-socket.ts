@@ -9,7 +9,7 @@ import type { Barrier } from "../model/run/event.ts";
 
 /** The number of bytes before the barrier that are kept to wake the target, one at a time. */
 export const WAKE_BYTES = 6;
-/** Of a larger chunk, only so much at each end is copied. No barrier lies between them. */
+/** For a large chunk, only this many bytes at each end are copied. The barrier is never in the middle. */
 const END_BYTES = 64 * 1024;
 
 export class BarrierSocket extends Duplex {
@@ -84,7 +84,9 @@ export class BarrierSocket extends Duplex {
     callback();
   }
 
-  /** With the bulk, if that belongs among these bytes. `after`: how many bytes of the request follow them. */
+  /**
+   * Sends `bytes`, and inserts `#bulk` if it belongs inside them. `after` is the number of request bytes that follow.
+   */
   #send(bytes: Buffer, after: number, callback?: (error?: Error | null) => void): void {
     const at = bytes.length + after - (this.#bulk?.after ?? 0);
     const hasBulk = this.#bulk !== undefined && at > 0 && at <= bytes.length;

@@ -35,7 +35,7 @@ export interface BurstRequest extends ClientAbort {
   readonly request: HttpRequest;
   /** A URL that leads to the replica by another route. */
   readonly url?: URL;
-  /** For anything that is not an HTTP request, such as a message. */
+  /** Opens a custom exchange for anything that is not an HTTP request, such as a message. */
   readonly open?: (options: ExchangeOptions) => Exchange;
 }
 
@@ -70,7 +70,7 @@ export async function burst(
   };
   const stop = (): void => {
     abortAll();
-    // A connection may still be waiting for a round trip, which blocks the burst too.
+    // Also close the HTTP/2 connections, because one that waits for a round trip would block the burst.
     connections[Symbol.dispose]();
   };
   options.signal?.addEventListener("abort", stop);

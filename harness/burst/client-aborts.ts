@@ -9,7 +9,7 @@ export interface ClientAbort {
 }
 
 export class ClientAborts implements Disposable {
-  /** By the index of the request. */
+  /** The timers by request index. */
   readonly #timers = new Map<number, NodeJS.Timeout>();
   readonly #completed = new Set<number>();
   #isOver = false;
@@ -27,7 +27,7 @@ export class ClientAborts implements Disposable {
     else void abortSince.then(begin);
   }
 
-  /** The request has completed. */
+  /** Call this method when the request has completed. */
   stop(index: number): void {
     this.#completed.add(index);
     clearTimeout(this.#timers.get(index));

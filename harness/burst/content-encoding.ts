@@ -6,7 +6,7 @@ export type Undecodable = "corrupt" | "oversized";
 
 type Decoder = (bytes: Buffer, limit: { readonly maxOutputLength: number }) => Buffer;
 
-/** Each encoding costs time. curl accepts as many. */
+/** The number of nested encodings is limited, because each costs time. curl has the same limit. */
 const ENCODINGS_MAX = 5;
 
 const DECODERS = new Map<string, Decoder | undefined>([
@@ -15,7 +15,7 @@ const DECODERS = new Map<string, Decoder | undefined>([
   // Some servers leave out the zlib header, and browsers accept that.
   ["deflate", (bytes, limit) => (hasZlibHeader(bytes) ? zlib.inflateSync : zlib.inflateRawSync)(bytes, limit)],
   ["br", zlib.brotliDecompressSync],
-  // Node.js has it since 22.15.
+  // Node.js supports zstd since 22.15.
   ["zstd", (zlib as { readonly zstdDecompressSync?: Decoder }).zstdDecompressSync],
 ]);
 

@@ -23,7 +23,7 @@ export interface Exchange {
   release(): void;
   /** Sends one more byte, to keep the target awake. The bytes behind the barrier are still held. */
   wake(): void;
-  /** The first half of `release`: one write and nothing else. A burst does all of these before any second half. */
+  /** The first half of `release`, which only writes. A burst calls it on all exchanges before it starts any timeout. */
   sendRest(): void;
   /** The second half of `release`. */
   startTimeout(): void;
@@ -34,7 +34,7 @@ export interface Exchange {
 
 export interface ExchangeOptions {
   readonly barrier: Barrier;
-  /** From the release to the end of the response. */
+  /** The time limit from the release to the end of the response. */
   readonly timeoutMs: number;
   /** Keeps the whole response up to this limit. Default: what the history records. */
   readonly bytesMax?: number;
@@ -99,7 +99,7 @@ function open(base: URL, connection: Socket, settlement: Settlement): Opening {
   return { done, isDone: () => isDone };
 }
 
-/** Some requests cannot be written, such as one with a line break in a header. */
+/** Returns an error if the request cannot be written, for example because a header has a line break. */
 function send(
   base: URL,
   request: HttpRequest,
@@ -117,8 +117,8 @@ function send(
       defaultPort: base.protocol === "https:" ? 443 : 80,
       method: request.method,
       path: added.prefix + joinPath(base, request.path),
-      // Idemproof closes the connection itself. A target that is told to close may respond to the headers alone and
-      // close at once. The rest of the request is then unread, so the connection is reset and the response is lost.
+      // Send `keep-alive`, although Idemproof closes the connection itself. With `close`, a target may respond to the
+      // headers alone and close at once. The unread rest of the request then causes a reset, and the response is lost.
       headers: exact
         ? [...exact.headers, "Connection", "keep-alive"]
         : {
@@ -176,6 +176,6 @@ async function untilAtBarrier(
 ): Promise<void> {
   const written = new Promise<void>((resolve) => client.once("finish", resolve));
   const atBarrier = Promise.all([opening.done, written]).then(() => socket.sendUpTo(barrier));
-  // An error here is also the outcome.
+  // Ignore the error here, because the outcome reports it too.
   await Promise.race([atBarrier, settlement.outcome]).catch(() => undefined);
 }

@@ -4,7 +4,7 @@
 import { Http2Connection } from "./http2-exchange.ts";
 import { urlOf } from "./replica-url.ts";
 
-/** A target sends its settings first of all. */
+/** The timeout for the HTTP/2 settings, which a target sends first. */
 const SETTINGS_MS = 1_000;
 
 interface Connected {
@@ -27,7 +27,7 @@ export class Http2Connections implements Disposable {
       [...this.#open.values()].map(async (connected) => {
         const [first] = connected.all;
         connected.streamsMax = Math.max(1, (await first?.streamsMax(SETTINGS_MS)) ?? Infinity);
-        // In that case the outcomes of the requests show how the target fails.
+        // Drop a failed connection. The requests then reconnect, and their outcomes show how the target fails.
         if (first?.hasEnded) connected.all.length = 0;
       }),
     );

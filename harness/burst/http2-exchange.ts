@@ -108,11 +108,11 @@ export class Http2Connection implements Disposable {
     });
   }
 
-  /** Some requests cannot be sent, such as one with a line break in a header. */
+  /** Returns an error if the request cannot be sent, for example because a header has a line break. */
   #open(request: HttpRequest, bytes: number): { readonly stream: ClientHttp2Stream } | { readonly error: Error } {
     const headers = Object.entries(request.headers)
       .filter(([name]) => !CONNECTION_HEADERS.has(name.toLowerCase()))
-      // The host of a request has another name here (RFC 9113 section 8.3.1).
+      // HTTP/2 uses `:authority` instead of `host` (RFC 9113 section 8.3.1).
       .map(([name, value]) => [name.toLowerCase() === "host" ? ":authority" : name, value]);
     this.#streams += 1;
     try {

@@ -5,7 +5,7 @@ import type { Headers, Micros, Outcome } from "../model/target/operation.ts";
 /** One attempt of a burst. Its times are those of Idemproof's clock. */
 export interface Flight {
   readonly attemptId: string;
-  /** Attempts with the same text race each other. It is their key. */
+  /** The idempotency key. Attempts with the same key race each other. */
   readonly race: string;
   readonly replica: number;
   readonly releasedAt: Micros;
@@ -49,7 +49,7 @@ export function receiptOf(
     releaseSpreadMicros: spread(released),
     arrivalSpreadMicros: atTarget ? spread(atTarget.map(({ from }) => from)) : null,
     closestMicros: closestIn(racesOf(spans)),
-    // The attempts of every key must have overlapped, so the key with the fewest counts.
+    // Use the key with the least overlap, because the attempts of every key must have overlapped.
     inFlight: Math.min(...racesOf(spans).map(mostAtOnce)),
     measuredBy: atTarget ? "target" : "client",
     replicas: [...new Set(flights.map(({ replica }) => replica))].sort((one, other) => one - other),
@@ -95,9 +95,9 @@ function microsIn(headers: Headers, name: string): number | null {
 }
 
 /**
- * The upper limit of how far each replica's clock is ahead of Idemproof's. The fastest request sets it. It converts the
- * end of a response to the clock of the target. The client's waiting time cannot replace it: when requests queue at the
- * target, that time includes the queue, and requests that ran one after another would seem to overlap.
+ * Returns an upper bound for how far each replica's clock is ahead of Idemproof's, taken from the fastest request. The
+ * bound converts the end of a response to the target's clock. The client's waiting time is no substitute, because it
+ * includes queueing at the target. Requests that ran one after another would then seem to overlap.
  */
 function clocksOf(arrivals: readonly Arrival[]): ReadonlyMap<number, number> {
   const clocks = new Map<number, number>();

@@ -1,4 +1,4 @@
-/** Reads and decompresses the body of a response. One limit holds before and after decompression. */
+/** Reads and decompresses the body of a response. The same size limit applies before and after decompression. */
 
 import { isUtf8 } from "node:buffer";
 import { createHash, type Hash } from "node:crypto";
@@ -6,7 +6,7 @@ import type { Body, Headers, Outcome } from "../model/target/operation.ts";
 import { outlineOf } from "./body-outline.ts";
 import { decoded } from "./content-encoding.ts";
 
-/** No order or payment API responds with more. */
+/** No order or payment API sends a larger response. */
 export const RESPONSE_BYTES_MAX = 4 * 1024 * 1024;
 /** The history keeps this much of a response. Longer responses are compared by their digest. */
 const RECORDED_BYTES_MAX = 16 * 1024;
@@ -15,7 +15,7 @@ const TAIL_BYTES = 4 * 1024;
 /** Prefix for a body that no client can read, so that it never equals a readable one. */
 const CORRUPT = Buffer.from("(not encoded as Content-Encoding says) ");
 
-/** Kept apart from the bodies, so that no history gets them. */
+/** The tails are stored outside the bodies, so that they are not written to the history. */
 const tails = new WeakMap<Body, string>();
 
 /** What is kept of a response above the limit. */
@@ -34,8 +34,8 @@ export class ResponseReader {
   #large: Large | undefined;
 
   /**
-   * With `bytesMax` the whole response is kept, up to this limit. By default the limits of the history hold.
-   * `takesAnySize`: a larger response, such as an export, is read too. Only its digest and its two ends are kept.
+   * With `bytesMax`, the whole response is kept up to that limit. By default, the history's limits apply. With
+   * `takesAnySize`, a larger response such as an export is also read, but only its digest, start, and end are kept.
    */
   constructor(bytesMax?: number, takesAnySize = false) {
     this.#readMax = bytesMax ?? RESPONSE_BYTES_MAX;
@@ -56,7 +56,7 @@ export class ResponseReader {
     return this.#bytes;
   }
 
-  /** Call it when the whole body was added. */
+  /** Call this method after the whole body has been added. */
   outcome(status: number, headers: Headers): Outcome {
     const [only] = this.#chunks;
     const bytes = only !== undefined && this.#chunks.length === 1 ? only : Buffer.concat(this.#chunks);
@@ -79,7 +79,7 @@ export class ResponseReader {
     this.#large = large;
   }
 
-  /** A compressed one stays so, and has no text. */
+  /** A large compressed body is not decompressed, and has no text. */
   #largeBody({ hash, head, tail }: Large, headers: Headers): Body {
     const isPlain = (headers["content-encoding"] ?? "identity") === "identity";
     const body = { text: isPlain ? head.toString() : "", bytes: this.#bytes, digest: hash.digest("hex") };

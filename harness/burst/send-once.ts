@@ -3,7 +3,7 @@ import type { HttpRequest, Outcome } from "../model/target/operation.ts";
 import { type Exchange, openExchange } from "./exchange.ts";
 
 export interface SendOptions {
-  /** From the release to the end of the response. */
+  /** The time limit from the release to the end of the response. */
   readonly timeoutMs: number;
   /** Keeps the whole response up to this limit. Default: what the history records. */
   readonly bytesMax?: number;

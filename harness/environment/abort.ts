@@ -1,6 +1,6 @@
 /** Settles like the promise, or rejects at once when the signal is aborted. The reaper ends the abandoned work. */
 export async function unlessAborted<Value>(signal: AbortSignal, promise: Promise<Value>): Promise<Value> {
-  // Abandoned work may still fail.
+  // Avoid an unhandled rejection if abandoned work fails later.
   promise.catch(() => undefined);
   signal.throwIfAborted();
   let stop: () => void = () => undefined;

@@ -9,7 +9,7 @@ export interface Backends {
   readonly database: Backend;
   /** Default: the URL in IDEMPROOF_TOXIPROXY_URL, or embedded. */
   readonly toxiproxy?: Backend;
-  /** Starts the target also where no sandbox protects the servers and files that its project names. */
+  /** Start the target even if no sandbox protects the servers and files that its project refers to. */
   readonly skipAddressCheck?: boolean;
 }
 

@@ -14,11 +14,11 @@ import { type CommandOptions, type Names, targetCommand } from "./start/target-c
 
 /** The name of the log with the output of all runs. */
 export const COMMANDS_LOG = "commands";
-/** A run may take this long even if replicas and requests are quicker. */
+/** The minimum timeout of a command, even if replicas and requests have shorter ones. */
 const LIMIT_MS = 60_000;
 /** The end of the output that the history keeps. */
 const OUTPUT_CHARACTERS = 2_000;
-/** A run is waited for at least this long, and for so many times as long as its first run took. */
+/** The wait for a command's next statement: `times` the duration of its first run, and at least `leastMs`. */
 const PATIENCE = { leastMs: 5_000, times: 4 };
 
 interface Options extends CommandOptions {
@@ -36,13 +36,13 @@ export class Commands {
   readonly #names: readonly Names[];
   readonly #log: string;
   readonly #runs = new Set<Run>();
-  /** By command. No statement of a first run is held. */
+  /** The duration of each command's first run, in which no statement is held. */
   readonly #firstRunMs = new Map<string, number>();
   #count = 0;
   #lastOutput = "";
   #lastRun: Promise<void> | undefined;
 
-  /** `names`: those of each replica. */
+  /** `names` holds the placeholder values of each replica. */
   constructor(reaper: Reaper, options: Options, names: readonly Names[]) {
     this.#reaper = reaper;
     this.#options = options;
@@ -54,7 +54,7 @@ export class Commands {
     return [...this.#runs].map(({ process }) => process);
   }
 
-  /** The command starts at the release. After an abort or the time limit it is killed. */
+  /** The command starts when the exchange is released. It is killed after an abort or a timeout. */
   exchange(command: string, replica: number, timeoutMs: number): Exchange {
     const stop = new AbortController();
     const settlement = new Settlement(() => stop.abort());
@@ -64,12 +64,12 @@ export class Commands {
         .catch((error: Error): Outcome => ({ kind: "refused", reason: error.message }))
         .then((outcome) => settlement.settle(outcome));
     };
-    // A run starts a program as a replica does, and then works as a request does.
+    // A command needs the start-up time of a replica plus the time of a request.
     const limit = { timeoutMs: Math.max(LIMIT_MS, this.#options.start.readyMs + timeoutMs) };
     return exchangeOf(settlement, limit, { atBarrier: Promise.resolve(), wake: () => undefined, sendRest: start });
   }
 
-  /** Starts the test of a journey. For it, `${port}` is that of the recorder, so that no request goes past. */
+  /** Starts a journey's test. Its `${port}` is the recorder's port, so that every request is recorded. */
   async startTest(command: string, recorder: URL, variables: Names): Promise<{ process: KeptProcess; log: string }> {
     const { start, logs } = this.#options;
     const [ofReplica = {}] = this.#names;
@@ -79,7 +79,7 @@ export class Commands {
     return { process: await this.#reaper.start(targetCommand(options, command, names, log)), log };
   }
 
-  /** A run that takes no step for this long is not starting. It waits for something, such as the lock on a file. */
+  /** If a command sends nothing for this long, it is no longer starting up but blocked, for example by a file lock. */
   patienceMs(command: string): number {
     return Math.max(PATIENCE.leastMs, PATIENCE.times * (this.#firstRunMs.get(command) ?? 0));
   }
@@ -100,12 +100,12 @@ export class Commands {
 
   async #run(command: string, replica: number, stop: AbortSignal): Promise<Outcome> {
     const [number, from] = [++this.#count, performance.now()];
-    // A file of its own, because two runs at once would mix their lines.
+    // Each run gets its own log, because concurrent runs would mix their lines.
     const log = join(this.#options.logs, `command-${number}.log`);
     const process = await this.#reaper.start(targetCommand(this.#options, command, this.#names[replica] ?? {}, log));
     const run = { replica, process };
     this.#runs.add(run);
-    // A signal fails only if the reaper has ended, and the run reports that.
+    // Ignore a failed signal. It fails only if the reaper has ended, which is reported elsewhere.
     const kill = (): void => void process.signal("SIGKILL").catch(() => undefined);
     stop.addEventListener("abort", kill);
     if (stop.aborted) kill();

@@ -2,13 +2,13 @@
 import { resolve } from "node:path";
 import type { TargetFile } from "../model/target/target.ts";
 
-/** The file, with the routes of each `openapi`. `directory`: that of the target file. */
+/** Adds the routes of each `openapi` document to the file. `directory` is the folder of the target file. */
 export async function withDocuments(file: TargetFile, directory: string): Promise<TargetFile> {
   if (file.dependencies === undefined) return file;
   const dependencies = { ...file.dependencies };
   for (const [name, one] of Object.entries(dependencies)) {
     if (one.openapi === undefined) continue;
-    // Its libraries take long to load.
+    // Import this module only when needed, because its libraries are slow to load.
     const { documentedAt } = await import("./openapi/routes.ts");
     dependencies[name] = { ...(await documentedAt(resolve(directory, one.openapi))), ...one };
   }

@@ -54,7 +54,7 @@ import { Workers } from "./work/workers.ts";
 interface OpenOptions extends EnvironmentOptions {
   /** Shared by the environments of one run. */
   readonly preparation?: Preparation;
-  /** The processes of the target wait for it. */
+  /** The target's processes start only after this function has resolved. */
   readonly beforeReplicas?: () => Promise<unknown>;
   readonly onFirstReplica?: () => void;
   readonly sqliteControlsBelow?: (folders: readonly string[]) => Promise<SqliteControls | undefined>;
@@ -117,12 +117,12 @@ async function startAll(reaper: Reaper, target: Target, options: OpenOptions): P
   const served = await withDocuments(withForwardPorts(file, ports), target.directory);
   const starting = startServers(reaper, served, stack, options);
   const install = async (): Promise<void> => {
-    // A server that cannot start must not wait for a download.
+    // Wait for the servers first, so that their failure is not delayed by a download.
     if (file.start?.install !== undefined) await starting;
     await preparation.install(reaper, target, options);
   };
   const [servers, sandbox] = await settleAll([starting, Sandbox.open(reaper, target, options, install)]);
-  // Without a sandbox, it has not run yet.
+  // Without a sandbox, the installation has not run yet.
   await install();
   options.signal.throwIfAborted();
   const given = {
@@ -159,7 +159,7 @@ async function startTarget(
   const names = {
     ...namesOf(servers),
     ...options.ports,
-    // A restore of an SQLite file pauses the replicas through that folder.
+    // Journeys always need a scratch folder, because restoring an SQLite file pauses the replicas through it.
     ...((usedNames(start).has("scratch") || file.journeys) && { scratch: await reaper.makeDirectory(SCRATCH_PREFIX) }),
   };
   const linked = await replicaRoutes(servers, start.replicas);
@@ -238,7 +238,7 @@ async function startTarget(
   const scratch = stack === null ? names.scratch : undefined;
   if (scratch !== undefined) await reaper.removeAtEnd(socketOf(scratch));
   const sqliteFile = controls.database === undefined ? sqliteFileOf(file) : undefined;
-  // The file of a journey may leave its database where the service puts it.
+  // A journey's target file need not name its SQLite database, so these folders are searched for it.
   const ownFolders =
     file.journeys && !controls.database
       ? [scratch ?? [], options.sandbox?.serviceCopy ? shared.directory : []].flat()

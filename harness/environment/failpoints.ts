@@ -1,7 +1,7 @@
 /**
- * The server that a target asks at its failpoints. When an operation under a fault passes a phase, the process asks
- * what to do and waits for the response. So every fault can fire exactly there, and Idemproof knows that it did. In
- * production the target has no address to ask.
+ * The server that a target calls at its failpoints. When an operation under a fault reaches a phase, the process asks
+ * what to do and waits for the response. So a fault fires at exactly that phase, and Idemproof knows that it fired. In
+ * production, the target has no such address.
  */
 import { createServer, type IncomingMessage, type Server } from "node:http";
 import { z } from "zod";
@@ -20,8 +20,8 @@ const passSchema = z.object({
 });
 
 /**
- * Runs while the process waits, and returns what the process then does. `place` says where it waits, if that is more
- * than its phase.
+ * Runs while the process waits, and returns what the process should do. `place` says where it waits, if more than the
+ * phase is known.
  */
 export type Injection = (replica: number | null, place?: string, worker?: string) => Promise<Directive>;
 
@@ -36,7 +36,7 @@ interface Armed extends Omit<Placed, "pass"> {
   readonly strike: Injection;
 }
 
-/** A question has some hundred bytes. */
+/** A failpoint request normally has a few hundred bytes. */
 const QUESTION_BYTES_MAX = 16 * 1024;
 
 export class Failpoints implements AsyncDisposable {
@@ -57,7 +57,7 @@ export class Failpoints implements AsyncDisposable {
 
   static async open(): Promise<Failpoints> {
     const server = createServer();
-    // A process that was paused for seconds keeps its connection.
+    // Use a long timeout, so that a process that was paused for seconds keeps its connection.
     server.keepAliveTimeout = 60_000;
     await listenLocally(server);
     return new Failpoints(server);

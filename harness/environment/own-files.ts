@@ -18,18 +18,21 @@ export function isRunFolder(folder: string): boolean {
   return has(RUN_MARKS.claim) && CLAIM_LINE.test(textOf(join(folder, RUN_MARKS.claim)));
 }
 
-/** Such as `reports`, unless the user keeps files there too. */
+/** Whether a folder, such as `reports`, contains only run directories and no files of the user. */
 export function holdsOnlyRuns(folder: string): boolean {
   const isOfRuns = (name: string): boolean => holdsOnlyRuns(join(folder, name));
   return isRunFolder(folder) || orElse(() => readdirSync(folder).every(isOfRuns), false);
 }
 
-/** A report directory with nothing else in it. The user may also have chosen the folder of the project. */
+/**
+ * Whether this is a report directory with nothing else in it. The user may have chosen the project's own folder for
+ * reports.
+ */
 export function isBareRunFolder(folder: string): boolean {
   return isRunFolder(folder) && orElse(() => readdirSync(folder).every((name) => IN_A_REPORT.test(name)), false);
 }
 
-/** The user has sent the output of this run, or of an earlier one, to that file. */
+/** Whether the user redirected the output of this run, or of an earlier one, to this file. */
 export function isSavedOutput(path: string): boolean {
   if (STREAMS.includes(path)) return true;
   return OUTPUT_NAME.test(path) && !/\/(node_modules|site-packages)\//.test(path) && OUTPUT_LINE.test(textOf(path));

@@ -16,7 +16,7 @@ export interface Restartable {
 export interface RestartableServer {
   /** Kills the server (SIGKILL), and resolves when it is ready again. */
   readonly restart: () => Promise<void>;
-  /** The same, but what `start` resolves to takes the place of the server. */
+  /** Like `restart`, but starts the new server with `start`. */
   readonly replaceBy: (start: () => Promise<KeptProcess>) => Promise<void>;
   /** Ends the server with this signal, does the work, and starts the server again. */
   readonly whileStopped: (signal: NodeJS.Signals, work: () => Promise<void>) => Promise<void>;

@@ -35,17 +35,20 @@ export interface ServiceFolder {
 export interface RunningTarget {
   readonly urls: readonly URL[];
   readonly http2Urls: readonly URL[];
-  /** The replicas of the second start, without the key layer. Often empty. */
+  /** The baseline replicas, which run without the idempotency layer. Often empty. */
   readonly baselineUrls: readonly URL[];
-  /** For a bench. Left out like `folder`. A text says why there is no such replica. */
+  /**
+   * Starts replicas whose statements a benchmark counts, or resolves to the reason why it cannot. Absent if `folder`
+   * is.
+   */
   readonly startCounted?: () => Promise<CountedReplicas | string>;
   /** The URLs of the replicas through Toxiproxy. Empty when the client has no links. */
   readonly clientLinks: readonly URL[];
-  /** One for each replica, between it and its stores. Empty: no statement can be held. */
+  /** One proxy for each replica, in front of its stores. Empty if no statement can be held. */
   readonly storeProxies: readonly StoreProxy[];
   /** The URLs of the environment's databases, by their names in the target file. */
   readonly databases: Readonly<Record<string, string>>;
-  /** The names of those whose whole server ends with the run. */
+  /** The names of the databases whose servers belong to this run and end with it. */
   readonly ownServers?: readonly string[];
   /** What `--database` has chosen. */
   readonly databaseBackend?: Backend | undefined;
@@ -53,13 +56,16 @@ export interface RunningTarget {
   readonly containerFiles?: ContainerFiles;
   /** The services of a compose stack that look like stores of other kinds, such as MongoDB. */
   readonly unknownStores?: readonly string[];
-  /** The same for a service outside of a stack, each with its sign: `MongoDB (MONGO_URL)`. */
+  /** Unsupported stores of a service outside a stack, each with its evidence: `MongoDB (MONGO_URL)`. */
   readonly otherServers?: readonly string[];
   /** Left out if Idemproof did not start the target, or started it in containers. */
   readonly folder?: ServiceFolder | undefined;
-  /** The replicas and workers have had it since their start. */
+  /** The hook that finds source lines, if the replicas and workers started with it. */
   readonly lineHook?: LineHook;
-  /** For processes that start later. Left out like `folder`, with `lineHook`, and with `start.lines: false`. */
+  /**
+   * Adds the line hook to processes that start later. Absent without `folder`, with `lineHook`, or with `start.lines:
+   * false`.
+   */
   readonly hookLines?: () => Promise<LineHook>;
   /** What `${name}` stands for in this environment, such as `scratch` and `postgres.port`. */
   readonly names: Readonly<Record<string, string>>;
@@ -68,11 +74,11 @@ export interface RunningTarget {
   readonly processor: Processor | null;
   /** The mocks. Left out if the target file names no dependencies. */
   readonly dependencies?: Dependencies;
-  /** Null: the target has no failpoints. */
+  /** Null if the target has no failpoints. */
   readonly failpoints: Failpoints | null;
-  /** Null: the target takes no messages from a queue. */
+  /** Null if the target consumes no queue. */
   readonly broker: Broker | null;
-  /** Failpoints for operations without their own. Null: no statement can be held. */
+  /** Failpoints at statements, for operations that declare none. Null if no statement can be held. */
   readonly statements: StatementFailpoints | null;
   /** Left out if Idemproof did not start the target. */
   readonly workers?: Workers;
@@ -88,7 +94,7 @@ export interface RunningTarget {
   readonly pauses?: Disposable;
   /** For the reports: what the sandbox has blocked so far, in any environment. Left out without a sandbox. */
   readonly sandboxNotes?: () => readonly string[];
-  /** Null: Idemproof did not start the target. */
+  /** Null if Idemproof did not start the target. */
   readonly supervision: Supervision | null;
   /** Restarts wait for the ready request of this `start`. `init` finds that request only after the first start. */
   readonly useReadyOf?: (start: NonNullable<TargetFile["start"]>) => void;
@@ -109,9 +115,9 @@ interface LateLinks {
 /** A download or a build of Toxiproxy. */
 export interface Fetching<Result> {
   readonly ended: Promise<Result>;
-  /** How far it is. */
+  /** Describes the progress. */
   state(): string;
-  /** Says that the run waits for it. */
+  /** Signals that the run is now waiting for the result. */
   hurry(): void;
 }
 
@@ -143,7 +149,9 @@ export function endedProcessOf(running: RunningTarget): string | null {
   return running.environmentEnded() ?? running.ended();
 }
 
-/** Where the commands and SQLite paths of the ground truth start. `directory`: the folder of the target file. */
+/**
+ * The base folder for the commands and SQLite paths of the ground truth. `directory` is the folder of the target file.
+ */
 export function probeDirectory(directory: string, { folder }: Pick<RunningTarget, "folder">): string {
   return folder?.copy?.targetDirectory ?? directory;
 }

@@ -16,7 +16,7 @@ export interface ServerOptions extends Partial<Backends> {
   readonly showsChanges?: boolean;
   /** For `load`: the mocks of dependencies get a thread of their own, so that they do not delay the generator. */
   readonly isLoad?: boolean;
-  /** A replica is ready when it gives any response, because no path that shows it is known yet. */
+  /** Any response counts as ready, because the service's readiness path is not known yet. */
   readonly takesAnyResponse?: boolean;
   /** For `init`: the start fails as soon as a replica is seen to listen on another port than its own, or a command of `start.beside` keeps failing. */
   readonly endsAtOtherPort?: boolean;
@@ -27,7 +27,7 @@ export interface ServerOptions extends Partial<Backends> {
   readonly logs: string;
   readonly secrets: readonly string[];
   readonly signal: AbortSignal;
-  /** The run is over, so a download or build of Toxiproxy is given up. */
+  /** Aborted when the run is over, to cancel a download or build of Toxiproxy. */
   readonly over?: AbortSignal;
   /** Called with what Idemproof waits for, for the progress line. */
   readonly onStep: (step: string) => void;

@@ -1,4 +1,4 @@
-/** What Idemproof starts beside a target, such as a database: what its start needs, and what it is once it runs. */
+/** The options and the result of starting a server for a target, such as a database. */
 import type { SecureContext } from "node:tls";
 import type { DatabaseControls, StoreControls } from "../model/run/controls.ts";
 import type { Snapshots } from "./databases/snapshots.ts";
@@ -18,7 +18,7 @@ export interface RunningServer {
   readonly url: string;
   /** The server is the user's. The run owns only the database of the URL. */
   readonly isShared?: boolean;
-  /** For a server that takes any password. Many applications refuse an empty one. */
+  /** Set for a server that accepts any password, because many applications refuse an empty one. */
   readonly password?: string;
   /** For a server that accepts TLS with a certificate of ours. */
   readonly tls?: ServerTls;
@@ -34,6 +34,6 @@ export interface RunningServer {
 
 export interface ServerTls {
   readonly authorityFile: string;
-  /** With it, a proxy ends TLS in place of the server, and so can read the statements. */
+  /** Lets a proxy terminate TLS for the server, so that it can read the statements. */
   readonly context: () => SecureContext;
 }

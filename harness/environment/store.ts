@@ -1,4 +1,7 @@
-/** What Idemproof needs from a kind of store. It gets the list of stores as an option, and names none of them. */
+/**
+ * The interface through which an environment uses a kind of store. The environment gets the stores as an option and
+ * imports none.
+ */
 import { kindOf } from "../core/placeholder.ts";
 import type { DatabaseControls, StoreControls } from "../model/run/controls.ts";
 import type { LockWait } from "../model/run/lock-wait.ts";
@@ -24,7 +27,7 @@ export interface StartedStore {
   endpointOf(url: string): StoreEndpoint;
   /** The wire protocol, for the store proxy. */
   dialect(): Promise<DialectClass>;
-  /** Without it, a statement that takes long counts as blocked. */
+  /** Reports lock waits. Without it, a slow statement counts as blocked. */
   lockMonitor?(url: string, signal: AbortSignal): Promise<LockMonitor>;
   readonly statements?: StatementReader;
 }
@@ -39,7 +42,7 @@ export interface StoreFaults {
 
 export interface StoreEndpoint {
   readonly address: Address;
-  /** The store proxy can read the traffic. It cannot with TLS to a server of the user. */
+  /** Whether the store proxy can read the traffic. It cannot read TLS to a user-provided server. */
   readonly isReadable: boolean;
   /** The client refuses the same server at another address, such as that of a link. */
   readonly checksCertificate: boolean;

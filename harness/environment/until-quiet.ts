@@ -1,15 +1,15 @@
 /**
- * The wait for work that nothing announces: it ends after a silence. The statements and calls of a target pass through
- * this process, so the time in which this process was blocked is no silence.
+ * Waits until background work has been quiet for a while. Time in which this process was blocked does not count as
+ * quiet, because the target's statements and calls pass through it.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 
 const LOOK_EVERY_MS = 20;
-/** A longer sleep was held up, and counts only this much. */
+/** A sleep that took longer was blocked, and counts only this much. */
 const SLEEP_MS_MAX = 100;
 
 export interface QuietWait {
-  /** The silence that ends the wait. It begins with the wait at the earliest. */
+  /** The quiet time that ends the wait. It counts from the start of the wait at the earliest. */
   quietMs(): number;
   /** When the work was last seen, by `performance.now()`. Each new value begins the silence again. */
   activeAt?(): number | Promise<number>;
@@ -18,7 +18,7 @@ export interface QuietWait {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** False: there was no such silence within the limit. Rejects when the signal is aborted. */
+/** Resolves to false if the work did not become quiet within the limit. Rejects when the signal is aborted. */
 export async function untilQuiet({ quietMs, activeAt, withinMs = Infinity, signal }: QuietWait): Promise<boolean> {
   const end = performance.now() + withinMs;
   let lastAt = await activeAt?.();

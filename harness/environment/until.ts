@@ -1,7 +1,7 @@
-/** A short wait that ends by evidence, and has a limit. */
+/** Polls a condition, up to a time limit. */
 import { setTimeout as sleep } from "node:timers/promises";
 
-/** False: the limit came first. */
+/** Resolves to false if the limit is reached first. */
 export async function until(isTrue: () => boolean | Promise<boolean>, withinMs: number, everyMs = 3): Promise<boolean> {
   for (const end = performance.now() + withinMs; ; await sleep(everyMs)) {
     if (await isTrue()) return true;

@@ -1,9 +1,9 @@
 /**
- * Where the URL of a PostgreSQL server leads. Its parameters `host` and `port` override the same parts before the path,
- * and a host that begins with a slash is the folder of a Unix socket (PostgreSQL documentation, "Connection URIs").
+ * Finds the address in a PostgreSQL URL. The query parameters `host` and `port` override the URL's own host and port. A
+ * host that begins with a slash is the folder of a Unix socket (PostgreSQL documentation, "Connection URIs").
  */
 
-/** As `net.connect` takes it. */
+/** An address in the form that `net.connect` accepts. */
 export type Address = { readonly host: string; readonly port: number } | { readonly path: string };
 
 const DEFAULT_PORT = 5432;
@@ -15,7 +15,7 @@ export function addressOf(url: string): Address {
   return host.startsWith("/") ? { path: `${host}/.s.PGSQL.${port}` } : { host, port };
 }
 
-/** The same database by another address. */
+/** Returns the URL of the same database with another host and port. */
 export function atAddress(url: string, host: string, port: number): string {
   const moved = new URL(url);
   // `searchParams` would write spaces as "+", which libpq does not read.
@@ -42,7 +42,7 @@ export function checksCertificate(url: string, modeOfEnvironment = process.env["
   return asksForTls(url, modeOfEnvironment) && new URL(url).searchParams.get("sslmode") !== "no-verify";
 }
 
-/** Host and port, or the socket. The rest of the URL may be a secret. */
+/** Returns only the host and port, or the socket path, because the rest of the URL may be secret. */
 export function placeOf(url: string): string {
   const address = addressOf(url);
   if ("path" in address) return address.path;

@@ -7,7 +7,7 @@ import { GROUND_TRUTH_CHARACTERS_MAX, tooManyRows } from "./reading.ts";
 /** Enough for the excerpt in a message. */
 const STDERR_CHARACTERS_MAX = 10_000;
 
-/** A command that is given up ends with all its children. */
+/** After a timeout or an abort, the command and all its children are killed. */
 export async function outputOf(command: string, cwd: string, signal: AbortSignal, timeoutMs: number): Promise<string> {
   signal.throwIfAborted();
   // A process group of its own, so that a signal also reaches the children of the shell.

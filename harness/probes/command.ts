@@ -6,7 +6,7 @@ import { outputOf } from "./command-output.ts";
 import { csvRecords } from "./csv.ts";
 import { GROUND_TRUTH_ROWS_MAX, type Reading, tooManyRows } from "./reading.ts";
 
-/** The names of the columns, and one row too many. */
+/** One extra line for the column names, and one to detect too many rows. */
 const LINES_MAX = GROUND_TRUTH_ROWS_MAX + 2;
 
 export interface CommandPlace {
@@ -44,7 +44,7 @@ function jsonRows(text: string): Reading {
       `the command printed ${excerpt(text)}, expected JSON objects, or CSV with the names of its columns`,
     );
   }
-  // Without rows, JSON has no columns to check.
+  // Assume the expected columns, because empty JSON names none.
   const columns = found.length === 0 ? ["operation", "key", "state"] : Object.keys(found[0] ?? {});
   return { columns, rows: found };
 }

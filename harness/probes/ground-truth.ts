@@ -44,7 +44,7 @@ export interface GroundTruthOptions {
   readonly secrets: readonly string[];
   /** Aborted when the run must stop. Readings then reject. */
   readonly signal: AbortSignal;
-  /** Gives rows the markers of their operations. Default: they have them. */
+  /** Adds the markers of their operations to rows. By default, the rows are assumed to have them already. */
   readonly ofOperations?: (source: "effects" | "totals", rows: readonly Effect[]) => readonly Effect[];
   readonly isOurs: (reference: string) => boolean;
   readonly isOurKey: (key: string) => boolean;
@@ -71,7 +71,10 @@ export class GroundTruthProbe {
     return PROBES.some((name) => file[name] !== undefined) || Boolean(processor);
   }
 
-  /** Only if the effects come from the list of a running service. It costs requests there, and it may lag. */
+  /**
+   * Set only if the effects come from the list endpoint of a running service. Reading it costs requests, and it may lag
+   * behind the writes.
+   */
   get list(): PagedList | undefined {
     return listOf(this.#options.file.effects);
   }
@@ -80,19 +83,19 @@ export class GroundTruthProbe {
     return this.list?.lagMs ?? 0;
   }
 
-  /** The target has acknowledged this operation. The last reading waits for its effect. */
+  /** Records that the target has acknowledged this operation, so that the last reading waits for its effect. */
   expect(reference: string): void {
     this.#acknowledged.add(reference);
   }
 
-  /** This effect was in the ground truth. Every complete reading must have it. */
+  /** Records that this effect was in the ground truth. Every later complete reading must contain it. */
   remember(reference: string): void {
     this.#seen.add(reference);
   }
 
   /**
-   * The target responds before it finishes. The last reading also waits for effects that the target did not
-   * acknowledge.
+   * Records that the target responds before it finishes its work. The last reading then also waits for unacknowledged
+   * effects.
    */
   expectLate(): void {
     this.#isLate = true;
@@ -137,8 +140,9 @@ export class GroundTruthProbe {
   }
 
   /**
-   * The last reading of a run. Waits until the ground truth is quiet and has the acknowledged effects. `pauseMs`: how long
-   * a worker may take for its next job. It is not quiet while a worker still catches up.
+   * Takes the last reading of a run. Waits until the ground truth stops changing and has the acknowledged effects.
+   * `pauseMs` is how long a worker may take to start its next job. The result is not `quiet` if a worker is still
+   * catching up.
    */
   async readAtTheEnd(withinMs: number, pauseMs = 0): Promise<GroundTruthReading> {
     const { file, signal } = this.#options;
@@ -164,7 +168,7 @@ export class GroundTruthProbe {
     return isList ? { partial: failure, ...last } : { effects: null, records: null, quiet: false, failure };
   }
 
-  /** The key in a record that is only a part of the key that was sent, or null. */
+  /** Returns a stored key that is only a part of the key that was sent, or null if there is none. */
   async storedPartOf(sent: string): Promise<string | null> {
     const { rows = [] } = (await this.#readings(READ_MS)).get("records") ?? {};
     const stored = rows.map((row) => recordOf(row).key);

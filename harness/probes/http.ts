@@ -22,7 +22,10 @@ export interface HttpGroundTruth {
   readonly columns: Readonly<Record<string, string>>;
 }
 
-/** Which pages are read. `unannounced`: also those that no page points to. `whole`: also those with old rows. */
+/**
+ * Which pages to read. `unannounced` also tries pages that no other page points to. `whole` also reads pages with old
+ * rows.
+ */
 export type Extent = "announced" | "unannounced" | "whole";
 
 interface Sending {

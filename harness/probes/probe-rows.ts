@@ -31,8 +31,8 @@ export function checkedRows(name: ProbeName, { columns, rows }: Reading): readon
       `found the columns ${columns.join(", ")}, expected ${missing.join(" and ")} among them`,
     );
   }
-  // A pointer that finds no value in any row is wrong. A pointer that finds none in some rows may be right: they are
-  // not ours.
+  // A pointer that finds no value in any row is wrong. If only some rows lack the value, they may belong to other
+  // clients.
   const empty = needed.filter((column) => rows.length > 0 && rows.every((row) => row[column] === undefined));
   if (empty.length > 0) throw new SourceFailed(name, `found no ${empty.join(" and ")} in any row`);
   return rows;

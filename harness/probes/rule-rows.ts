@@ -11,7 +11,10 @@ const COLUMNS_MAX = 20;
 const VALUE_CHARACTERS_MAX = 200;
 const REDACTED = "[redacted]";
 
-/** `fields`: `redact` of the target file. A column is personal data if it is named like the end of one of its pointers. */
+/**
+ * `fields` is `redact` from the target file. A column counts as personal data if its name matches the end of one of
+ * these pointers.
+ */
 export function ruleRowOf(row: Row, secrets: readonly string[], fields: readonly string[] = []): RuleRow {
   const personal = fields.filter((field) => !isPattern(field)).flatMap(namesOf);
   const shown = (name: string, value: unknown): string | null => {
@@ -19,7 +22,7 @@ export function ruleRowOf(row: Row, secrets: readonly string[], fields: readonly
     if (isSecretName(name, false)) return REDACTED;
     const text = textOf(value);
     if (personal.includes(plainName(name))) return hashed(text);
-    // Secrets go first: once cut, they cannot be recognized.
+    // Redact before truncating, because a truncated secret cannot be recognised.
     const clean = redacted(withoutSecretFields(withHashesAt(text, fields)), secrets);
     return clean.length > VALUE_CHARACTERS_MAX ? `${clean.slice(0, VALUE_CHARACTERS_MAX)}…` : clean;
   };
@@ -27,7 +30,7 @@ export function ruleRowOf(row: Row, secrets: readonly string[], fields: readonly
   return Object.fromEntries(columns.map(([name, value]) => [redacted(name, secrets), shown(name, value)]));
 }
 
-/** `number` and `cardnumber` for `/card/number`. */
+/** For example, returns `cardnumber` and `number` for `/card/number`. */
 function namesOf(pointer: string): readonly string[] {
   const steps = stepsOf(pointer).filter((step) => !/^\d+$/.test(step));
   return steps.map((_, index) => plainName(steps.slice(index).join("")));
@@ -37,7 +40,7 @@ function plainName(name: string): string {
   return name.toLowerCase().replaceAll(/[_\s-]/g, "");
 }
 
-/** A column may hold JSON, such as a stored response. */
+/** Redacts secret fields in a column that holds JSON, such as a stored response. */
 function withoutSecretFields(text: string): string {
   const document = parseJson(text);
   if (typeof document !== "object" || document === null) return text;

@@ -1,10 +1,10 @@
-/** Ends the scenarios of a run early enough for the whole command to keep `--budget`, or at once for `--bail`. */
+/** Stops the scenarios early enough for the whole command to finish within `--budget`, or at once for `--bail`. */
 import type { InvariantId } from "../model/run/invariant.ts";
 import type { Scenario } from "../model/run/scenario.ts";
 import type { Skip } from "../model/run/skip-kind.ts";
 import type { Stage } from "./stage.ts";
 
-/** After the last scenario, a run reads the ground truth, stops the target, and writes its reports. */
+/** Time reserved after the last scenario to read the ground truth, stop the target, and write the reports. */
 const WIND_DOWN_MS = 1_500;
 const LOOK_EVERY_MS = 50;
 
@@ -55,7 +55,7 @@ export class Budget {
   }
 }
 
-/** The worst harm first. */
+/** The invariants, grouped by the harm that a violation does. The worst harm comes first. */
 const OF_HARM: readonly (readonly InvariantId[])[] = [
   [
     "at-most-one-effect",
@@ -68,7 +68,7 @@ const OF_HARM: readonly (readonly InvariantId[])[] = [
   ["every-key-resolves", "refusal-is-true"],
 ];
 
-/** For a run that may end before its last scenario. Lower ranks run first. */
+/** Ranks a scenario by the harm that it can find, in case the run ends early. Lower ranks run first. */
 export function harmRankOf({ exercises }: Scenario): number {
   const rank = OF_HARM.findIndex((ids) => ids.some((id) => exercises.includes(id)));
   return rank < 0 ? OF_HARM.length : rank;

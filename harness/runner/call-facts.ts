@@ -5,7 +5,9 @@ import { CALL_PHASES, siteOf } from "../model/run/outbound.ts";
 import type { Endpoint } from "../model/run/scenario.ts";
 import type { TargetFile, TargetOperation } from "../model/target/target.ts";
 
-/** Most services call after the claim, and write the effect afterwards. */
+/**
+ * The phases that precede the calls. Most services claim the key, call their dependencies, and then write the effect.
+ */
 const BEFORE_CALLS = ["before-claim", "taking-over", "claimed"];
 
 export function withCalls(given: Endpoint, plan: CallPlan | undefined): Endpoint {
@@ -35,7 +37,10 @@ export function callFactsOf(
   return { isDownstream: true, mainCall: plan.main, ...compensated };
 }
 
-/** A run learns this from the calls of a request. A dry run assumes one call to the first dependency. */
+/**
+ * The call plan of a dry run, which assumes one call to the first dependency. A real run learns the plan from a
+ * request.
+ */
 export function usualCallPlan({ dependencies = {} }: TargetFile): CallPlan {
   const [dependency = ""] = Object.keys(dependencies);
   const site = { dependency, route: "POST /*", noun: "call", count: 1, isAwaited: true, isNamed: true };

@@ -1,4 +1,4 @@
-/** Waits before the last reading until no more calls come. It waits longer while an operation lacks one. */
+/** Before the final read, waits until calls to dependencies stop. Waits longer while an expected call is missing. */
 import { grouped } from "../core/grouped.ts";
 import type { Dependencies } from "../environment/dependencies/dependencies.ts";
 import type { Owner } from "../environment/dependencies/owners.ts";
@@ -8,14 +8,16 @@ import type { Stage } from "./stage.ts";
 
 /** The calls are over when none has come for this long. Background jobs get more time. */
 const QUIET_MS = { awaited: 250, late: 2_000 };
-/** Calls that the samples did not explain may never end. */
+/** Limit for the wait for calls that the samples did not explain, because they may never stop. */
 const UNKNOWN_BACKLOG_MS = 10_000;
 const LOOK_EVERY_MS = 500;
 
-/** `fuzz` reads after each batch. An operation gets its long wait only once. */
+/**
+ * The operations that already had the long wait. Without this set, `fuzz` would wait for them again after each batch.
+ */
 const waitedFor = new WeakSet<Owner>();
 
-/** False: calls kept coming, or nothing is known of how long they take. */
+/** Returns false if calls kept coming, or if their delay is unknown. */
 export async function untilCallsEnd({ target, signal }: Stage, dependencies: Dependencies): Promise<boolean> {
   const { log, plans, late } = dependencies;
   if (plans.late === null) {
@@ -39,7 +41,10 @@ export async function untilCallsEnd({ target, signal }: Stage, dependencies: Dep
   return isSettled;
 }
 
-/** The acknowledged operations that may lack a call. Those with one key count as one, as the target may take them. */
+/**
+ * The acknowledged operations that may lack a call. Operations that share a key count as one, because the target may
+ * treat them as one.
+ */
 function owingOwners({ log, plans, facts }: Dependencies): readonly Owner[] {
   const footprints = plans.lesson?.footprints() ?? {};
   const calls = grouped(settledCalls(log, plans.awaited), ({ tie }) => tie?.owner.reference);

@@ -1,4 +1,6 @@
-/** Divides a recipe into what Idemproof must play, because it has a fault, and the requests that a person can send. */
+/**
+ * Splits the steps that reproduce a failure into faults, which Idemproof must run, and requests that a person can send.
+ */
 import type { AttemptPlan, Step } from "../model/run/scenario.ts";
 import { attemptsIn } from "./sending/planned-attempts.ts";
 

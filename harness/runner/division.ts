@@ -20,7 +20,7 @@ export type Division = readonly (readonly Task[])[];
 
 interface Weighed {
   readonly task: Task;
-  /** Tasks of one lane wait for each other. Lanes run at the same time. */
+  /** Tasks in one lane run in sequence. Different lanes run in parallel. */
   readonly lane: string;
   readonly ms: number;
 }
@@ -29,7 +29,8 @@ interface Weighed {
 const SKIPPED_MS = 1;
 
 export function divideScenarios(target: Target, all: readonly Scenario[], size: RunSize, count: number): Division {
-  // Only a recording shows the routes. Each shard makes its own, and tests a share of them.
+  // The routes are known only after recording. So each shard records the journeys itself and tests a share of the
+  // routes.
   if (target.file.journeys) return Array.from({ length: count }, () => all.map(({ id }) => ({ scenario: id })));
   const weighed = all.map((scenario): Weighed => {
     const context = expectedContext(target, sizeFor(all, size), scenario);
@@ -41,7 +42,7 @@ export function divideScenarios(target: Target, all: readonly Scenario[], size: 
   return balanced(weighed, count);
 }
 
-/** The starts of one operation stay together, because only together do they exercise the scenario's invariants. */
+/** All start states of an operation go to one shard, because the scenario's invariants need all of them. */
 export function divideInterleavings(target: Target, all: readonly Scenario[], size: RunSize, count: number): Division {
   const weighed = all.flatMap((scenario): readonly Weighed[] => {
     const plan = planOf(scenario, expectedContext(target, size, scenario));
@@ -59,7 +60,7 @@ function expectedContext(target: Target, size: RunSize, scenario: Scenario): Pla
   return { ...context, canSkewClock: context.canKill };
 }
 
-/** The longest task comes first. It goes to the shard with the least work in its lane, then with the least in all. */
+/** Assigns the longest task first, to the shard with the least work in the task's lane. Total work breaks a tie. */
 function balanced(weighed: readonly Weighed[], count: number): Division {
   const shards = Array.from({ length: count }, () => ({
     tasks: new Set<Task>(),

@@ -14,7 +14,10 @@ export interface End {
   readonly keepsFailures?: true;
 }
 
-/** If the environment failed, no result counts. Also, a target may exit after its last response. */
+/**
+ * Corrects the ending if the environment failed, which invalidates all results, or if the target exited after its last
+ * response.
+ */
 export async function endingOf(stages: Stages, finished: End): Promise<End> {
   const losses = await Promise.all(stages.map(({ running }) => lossOf(running)));
   const lost = losses.find((loss) => loss !== null) ?? null;
@@ -25,7 +28,10 @@ export async function endingOf(stages: Stages, finished: End): Promise<End> {
 
 const LOOK_EVERY_MS = 50;
 
-/** Reports since when a part of the environment has been down. A part that a fault stops on purpose comes back soon. */
+/**
+ * The returned function stops the watch and says since when a part of the environment has been down, or null. A part
+ * that came back, as after a fault, does not count.
+ */
 export function watchLosses(stages: Stages): () => Micros | null {
   const [{ now }] = stages;
   let whole = now();

@@ -7,19 +7,17 @@ import type { Target } from "../model/target/target.ts";
 import { speaksOfWork } from "../model/target/target-work.ts";
 import type { RunSize } from "./plan-context.ts";
 
-/**
- * More environments wait for leases at the same time. But each must be started, which a short run has less time for.
- */
+/** More environments can wait for more leases in parallel. A quick run uses fewer, because each takes time to start. */
 const FAULTY_ENVIRONMENTS_MAX = { usual: 3, quick: 2 };
 /**
- * A service whose first replica is ready within this time gets one more. For others, and on a busy machine, it costs
- * more than it saves. Faults in jobs mostly wait, so they are worth a longer start.
+ * If the first replica starts within this time, the run gets an extra environment. With a slower start, it would cost
+ * more time than it saves. The limit is higher with jobs, because their faults spend most time waiting.
  */
 const CHEAP_START_MS = { usual: 2_000, withJobs: 8_000 };
 
 interface EnvironmentNames {
   readonly names: readonly StageName[];
-  /** It starts only if the first replica of the run was ready in time. */
+  /** An extra environment, which starts only if the run's first replica was ready within `withinMs`. */
   readonly spare?: { readonly name: StageName; readonly withinMs: number };
 }
 
@@ -33,13 +31,14 @@ export function environmentNames(
   const most = faultyEnvironmentsMax(target, size);
   const names = stageNames(target, scenarios, most);
   const name = stageNames(target, scenarios, most + 1)[names.length];
-  // Most waits for a lease need two replicas. A server of the user's has a limited number of connections.
+  // Most scenarios that wait for a lease need two replicas. A user-provided server is ruled out, because its
+  // connections are limited.
   const isUseful = most > 1 && (file.start?.replicas ?? 0) > 1 && startsOnItsOwn(target, backends);
   if (name === undefined || !isUseful) return { names };
   return { names, spare: { name, withinMs: CHEAP_START_MS[speaksOfWork(file) ? "withJobs" : "usual"] } };
 }
 
-/** The start of one environment touches no other: they share no server of the user's, and no `prepare`. */
+/** Whether environments start independently: they share no user-provided server, and there is no `prepare` command. */
 export function startsOnItsOwn({ file: { start } }: Target, backends: Partial<Backends> = {}): boolean {
   return start !== undefined && start.prepare === undefined && serversIn(backends).every(({ kind }) => kind !== "url");
 }
@@ -51,12 +50,13 @@ function faultyEnvironmentsMax({ file }: Target, { takesTurns, interleavings }: 
 }
 
 function stageNames(target: Target, scenarios: readonly Scenario[], faultyMax: number): readonly StageName[] {
-  // Two environments would take each other's messages. A group needs the only requests in flight to be its own.
+  // Use one environment. On a shared broker, two would consume each other's messages. A group of related requests must
+  // not overlap with other requests.
   if (usesGivenBroker(target.file) || target.isRelated) return ["faulty-1"];
   const faulty = scenarios.filter((scenario) => scenario.faulty);
-  // One environment runs all scenarios with links.
+  // All scenarios with network faults run in one environment, so they count as one.
   const useful = Math.min(faulty.length, faulty.filter(({ usesLinks }) => !usesLinks).length + 1);
-  // A target that Idemproof does not start exists once, and only the links of its clients can get faults.
+  // A target that Idemproof does not start has only one instance. Faults can affect only its client connections.
   const length = Math.min(useful, target.file.start === undefined ? 1 : faultyMax);
   const names = Array.from({ length }, (_, index) => `faulty-${index + 1}` as const);
   return length === 0 || faulty.length < scenarios.length ? ["calm", ...names] : names;

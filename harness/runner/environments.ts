@@ -25,14 +25,16 @@ import type { Progress } from "./progress.ts";
 
 export interface EnvironmentsOptions {
   readonly size: RunSize;
-  /** Where Idemproof takes its parts from. */
+  /** Where the servers of the environments come from. */
   readonly backends?: Partial<Backends>;
   readonly directory: string;
   readonly signal: AbortSignal;
   readonly progress: Progress;
-  /** No scenario holds a statement, so the run need not learn how: that refuses statements of the target. */
+  /**
+   * No scenario holds a statement. The run can then skip learning the statements, during which it would refuse some.
+   */
   readonly isPlain?: boolean;
-  /** For `init`, which does not know yet whether the service starts rightly. */
+  /** Options for `init`, which does not know yet whether the service starts correctly. */
   readonly firstStart?: Pick<EnvironmentOptions, "takesAnyResponse" | "beforeData" | "endsAtOtherPort">;
 }
 
@@ -40,11 +42,11 @@ type Opened = readonly [StageName, Environment];
 
 export interface Environments extends AsyncDisposable {
   readonly first: Opened;
-  /** Resolves when they have all started, and rejects with the first failure. */
+  /** Resolves when all other environments have started, and rejects with the first failure. */
   readonly others: Promise<readonly Opened[]>;
   /** Aborts with the first failure of a start. */
   readonly failed: AbortSignal;
-  /** Starts one more, which its caller must stop. Left out if it would share something with the first. */
+  /** Starts another environment, which the caller must stop. Absent if environments would share a resource. */
   readonly openAnother?: (target: Target, signal: AbortSignal) => Promise<Opened>;
 }
 
@@ -55,7 +57,7 @@ export async function openEnvironments(
   secrets: readonly string[],
   { directory, backends, size, signal: interrupted, progress, isPlain, firstStart }: EnvironmentsOptions,
 ): Promise<Environments> {
-  // Toxiproxy may still be on its way when the run is over.
+  // Signals the end of the run, because Toxiproxy may still be being fetched then.
   const over = new AbortController();
   const abandoned = new AbortController();
   const { signal, orFail } = failingTogether(AbortSignal.any([interrupted, abandoned.signal]));
@@ -89,7 +91,7 @@ export async function openEnvironments(
       usesStoreProxy: stage === "calm" ? needsProxy : usesStoreProxy,
     });
     const opened = orFail(environment).then((one): Opened => [stage, one]);
-    // `others` or `first` has its error.
+    // The error is reported through `others` or `first`.
     opened.catch(() => undefined);
     opening.push(opened);
   };
@@ -105,7 +107,7 @@ export async function openEnvironments(
   let isStarting = true;
   const openOthers = async (): Promise<readonly Opened[]> => {
     for (const [index, stage] of otherNames.entries()) {
-      // What is to run once before the replicas may not run twice at once.
+      // Wait for the earlier environments, because two `prepare` commands must not run at the same time.
       if (target.file.start?.prepare !== undefined) await Promise.allSettled(opening);
       open(stage, turnOf(index));
     }
@@ -153,7 +155,7 @@ export async function openEnvironments(
   }
 }
 
-/** Which proxies some environment gets. `needsProxy`: every one gets the store proxy. */
+/** The proxies that at least one environment needs. With `needsProxy`, every environment gets the store proxy. */
 export function proxiesOf({ file, isRelated }: Target, scenarios: readonly Scenario[], isPlain = false) {
   const apart = scenarios.filter(({ faulty }) => faulty);
   const needsProxy = isRelated === true || (!isPlain && Object.values(file.operations).some(needsStatements));

@@ -15,7 +15,7 @@ import { STORES } from "../stores/list.ts";
 import { usualCallPlan } from "./call-facts.ts";
 import type { EnvironmentParts } from "./plan-context.ts";
 
-/** A run learns this from the statements of a request. Here it is what most services show. */
+/** The phases that most services have. A real run learns them from the statements of a request. */
 const USUAL_STATEMENTS = {
   phasesOf: () => ["before-claim", "claimed", "before-effect", "before-commit", "committed", "replaying"],
   slowMsOf: () => 250,
@@ -51,7 +51,7 @@ export function expectedParts(file: TargetFile): EnvironmentParts {
   };
 }
 
-/** Each request writes once to each database. */
+/** Assumes that each request writes once to each database. */
 function usualHabits({ operations }: TargetFile, databases: readonly Database[]): Map<string, Habits> {
   const places = databases.map(({ name, store }, transaction): LearnedPlace => {
     const faults = ["write-refused", store.faults.store?.includes("evict") ? "reply-lost" : "deadlock"] as const;

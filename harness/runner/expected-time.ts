@@ -12,10 +12,10 @@ const SLOW_MS = 250;
 const RESTARTS = ["kill-replica", "stop-replica", "redeploy", "skewed-clock", "store-restarts", "database-crash"];
 const RESTART_MS = 700;
 const FAULT_MS = 100;
-/** Clients stop waiting for a longer lease. */
+/** Clients do not wait for a lease that is longer than this. */
 const LEASE_MS_MAX = 10_000;
 const INTERLEAVING_MS = 200;
-/** For limits without a count. */
+/** The assumed numbers of interleavings, if the limits give no counts. */
 const INTERLEAVINGS = { fresh: 32, finished: 8, orphaned: 8 };
 
 export function expectedMs(steps: readonly Step[], context: PlanContext): number {

@@ -1,7 +1,7 @@
-/** A replica that does not start again after a fault is a loss of the target. The environment is still whole. */
+/** A replica that fails to restart after a fault counts as a lost target, not as a failed environment. */
 import { Failure } from "../core/fail.ts";
 
-/** The earlier lines of its log are mostly those of the process that the fault ended. */
+/** Only the end of the log is shown. Earlier lines mostly come from the process that the fault killed. */
 const LINES_SHOWN = 3;
 
 /** The message is one line, because it becomes a reason of the verdict. */

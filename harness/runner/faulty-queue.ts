@@ -7,11 +7,11 @@ import { harmRankOf } from "./budget.ts";
 import type { Progress } from "./progress.ts";
 import type { Stage } from "./stage.ts";
 
-/** Only this environment has links, because Toxiproxy slows down every statement. */
+/** Only this environment routes connections through Toxiproxy, which slows down every statement. */
 export const LINKED_STAGE: StageName = "faulty-1";
 
 const LOOK_EVERY_MS = 50;
-/** The other environments get this long to end their last scenarios, before a build may compete with them. */
+/** How long the other environments get to finish their scenarios before a Toxiproxy build may compete for the CPU. */
 const LAST_SCENARIOS_MS = 10_000;
 
 export interface Turn {
@@ -21,11 +21,11 @@ export interface Turn {
 
 type Choice = (scenario: Scenario) => boolean;
 
-/** What one environment does of the queue. Default: everything, by rank. */
+/** Which scenarios an environment takes from the queue. Default: all of them, by rank. */
 interface Role {
-  /** These come first, whatever their rank. */
+  /** These scenarios run first, whatever their rank. */
   readonly prefers?: Choice;
-  /** Other environments run these. */
+  /** These scenarios are left to other environments. */
   readonly leaves?: Choice;
 }
 
@@ -58,7 +58,7 @@ export class FaultyQueue {
     const stop = (): void => {
       isFetching = false;
     };
-    // `open` throws the error.
+    // Ignore a failed fetch here, because `open` throws the error.
     lateLinks.fetching.ended.then(stop, stop);
     yield* this.#take(stage, ({ usesLinks }) => isFetching && !usesLinks, role);
     if (!this.#waiting.some((scenario) => this.#needsToxiproxy({ stage, scenario }))) return stage;
@@ -95,9 +95,9 @@ export function rankOf({ usesStoreProxy, isLong, usesLinks, exercises, runsFirst
 }
 
 /**
- * Faults in jobs come first: no earlier job is in their way, and leases end while the other scenarios run. The long ones
- * lead, unless the run may end early. Without a sign of any job they come last, so that a slow worker has had the time to
- * show itself.
+ * Faults in jobs run first: no earlier job delays them, and their leases expire during the other scenarios. Long
+ * scenarios lead, unless the run may end early. If no job is expected, they run last, so that a slow worker has time to
+ * appear.
  */
 export function rankOfWork({ isLong }: Scenario, isExpected: boolean, mayEndEarly: boolean): number {
   if (!isExpected) return Number.MAX_SAFE_INTEGER;
@@ -106,10 +106,10 @@ export function rankOfWork({ isLong }: Scenario, isExpected: boolean, mayEndEarl
 }
 
 /**
- * Shares out the faulty environments of a run with jobs. The last one learns the jobs, which takes seconds. The one before
- * it runs interleavings meanwhile: they leave no job behind that comes back later. Both then take the faults in jobs.
- * Any others run only the remaining scenarios, whose jobs a fault in a job would have to wait for. `fromLast`: 0 for the
- * last environment.
+ * Assigns roles to the faulty environments of a run with jobs. `fromLast` is 0 for the last environment.
+ * - The last one learns the jobs, which takes seconds, and then runs faults in jobs.
+ * - The one before it first runs interleavings, which leave no job to be retried later, and then faults in jobs.
+ * - All others run the remaining scenarios, whose jobs would delay a fault in a job.
  */
 export function roleWithJobs(fromLast: number, isLearned: () => boolean): Role {
   if (fromLast === 0) return {};

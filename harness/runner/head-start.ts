@@ -2,7 +2,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { deferred } from "../environment/deferred.ts";
 
-/** A slow start would leave the other cores idle for longer than the calibration takes. */
+/**
+ * Limit for the head start. Without it, a slow start would leave the other cores idle for longer than the calibration
+ * takes.
+ */
 const HEAD_START_MS = 2_000;
 
 /** Options of `Environment.open`. */
@@ -33,7 +36,10 @@ export class HeadStart {
     return this.#firstReplica.promise;
   }
 
-  /** Replicas start one after the other, so the first environment leaves a core to the next. `index`: 0 for that one. */
+  /**
+   * The turn of a later environment. The one with `index` 0 may start after the first replica: replicas start one at a
+   * time, which leaves a core free.
+   */
   turnOf(index: number): StartTurn {
     const { promise } = index === 0 ? this.#firstReplica : this.#ended;
     return { beforeReplicas: () => Promise.race([promise, this.#overdue]) };

@@ -5,20 +5,20 @@ import { callsSoFar } from "./record-calls.ts";
 import type { Stage } from "./stage.ts";
 
 /**
- * Returns events like those of the last reading, or null if the ground truth cannot be read now. No fault may be at
- * work in the environment: a request for the ground truth could use it up.
+ * Returns the same kinds of events as the final read, or null if the ground truth cannot be read now. No fault may be
+ * active, because the read could trigger it.
  */
 export async function readInterim(stage: Stage): Promise<readonly Event[] | null> {
   const { name, groundTruth, running, state, target, now } = stage;
   if (groundTruth.list) return null;
   const books = groundTruth.exists ? await groundTruth.read() : null;
   if (books?.failure || running.environmentEnded() !== null) return null;
-  // Reading the tables costs far more than the query.
+  // Read the tables only if there is no `effects` query, because they cost far more to read.
   const reading = target.file.effects === undefined && name === "calm" ? await state.tables?.readSoFar() : undefined;
   const outbound = callsSoFar(stage);
   const where = { at: now(), stage: name };
   const events: Event[] = [];
-  // Key records expire, so the last reading may not have what this one shows.
+  // Omit the key records. They expire, so the final read might not confirm them.
   if (books)
     events.push({ type: "observed", ...where, scenario: null, books: { ...books, records: null, quiet: true } });
   if (outbound) events.push({ type: "calls", ...where, outbound });

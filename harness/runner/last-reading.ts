@@ -18,7 +18,7 @@ export async function readGroundTruth(stage: Stage, { waitsForBusyTables = true 
   try {
     // An interrupted run does not wait until the ground truth stops changing.
     if (signal.aborted) return;
-    // Each group has read what its objects left behind.
+    // Groups of related requests have already read their own effects.
     if (!target.isRelated) await readEffects(stage, waitsForBusyTables);
     await recordSettledRules(stage);
   } catch (error) {

@@ -29,7 +29,10 @@ export function watchMachine({ journal, now }: Pick<Stage, "journal" | "now">): 
   };
 }
 
-/** Only Linux reports the current number. A load average is a minute late. */
+/**
+ * Only Linux reports the current number of runnable threads. The load average is no substitute, because it lags by a
+ * minute.
+ */
 function runnableThreads(): number {
   return existsSync(LOAD_FILE) ? Number(/(\d+)\//.exec(readFileSync(LOAD_FILE, "latin1"))?.[1] ?? 0) : 0;
 }

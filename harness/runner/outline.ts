@@ -12,18 +12,18 @@ export interface Outline {
   readonly target: string;
   /** Requests for each operation. Retries and interleavings are not counted. */
   readonly requests: Readonly<Record<string, number>>;
-  /** Only with `--url`: what the run never exceeds. Each request that writes may create one object. */
+  /** The upper limits of a run with `--url`. Each writing request may create one object. */
   readonly bound?: Bound;
   readonly faults: Readonly<Record<string, number>>;
   readonly scenarios: readonly string[];
-  /** Their requests and faults are known only after a recording. */
+  /** The names of the journeys. Their requests and faults are known only after recording. */
   readonly journeys?: readonly string[];
   readonly skipped: readonly { readonly id: string; readonly reason: string }[];
 }
 
 const NOT_KNOWN_YET = "it runs only if the first requests of a run show the step at which it injects its fault";
 
-/** Assumes a machine that has everything, such as Toxiproxy. */
+/** Lists what a run would do, assuming that all tools, such as Toxiproxy, are available. */
 export function outlineOf(
   given: Target,
   scenarios: readonly Scenario[],

@@ -1,5 +1,6 @@
 /**
- * A plan may know facts from the target file without its texts, what the environment can do, and the size of the run.
+ * Builds the input for planning a scenario: facts from the target file, the environment's capabilities, and the run's
+ * size.
  */
 
 import { randomOf } from "../core/random.ts";
@@ -31,13 +32,15 @@ export interface RunSize extends LoadLimits {
   readonly samples: number;
   /** The largest burst. */
   readonly concurrency: number;
-  /** A quick run of all scenarios: of the long ones it includes only the core. Reports store it under this name. */
+  /**
+   * True for a quick run, which includes only the core of the long scenarios. Reports store the flag under this name.
+   */
   readonly takesTurns?: boolean | undefined;
   /** Which interleavings are run. Default: a fixed number of those with the fewest switches. */
   readonly interleavings?: InterleavingLimits | undefined;
   /** The run ends by this time, by the clock of `performance.now`. */
   readonly scenariosUntil?: number | undefined;
-  /** False: the target was seen to refuse a marker that it already has, even with a new key. */
+  /** False if the target refused a marker that it already had, even with a new key. */
   readonly repeatsReference?: boolean;
   /** The operations after the first one that were seen to accept a used marker. */
   readonly repeaters?: readonly string[];
@@ -49,7 +52,7 @@ export interface RunSize extends LoadLimits {
   readonly isRedisDatabase?: boolean | undefined;
 }
 
-/** What plans ask of a running target. A dry run describes these parts without starting them. */
+/** The parts of a running target that planning reads. A dry run describes them without starting them. */
 export interface EnvironmentParts
   extends Pick<RunningTarget, "urls" | "http2Urls" | "controls" | "links" | "databases"> {
   readonly storeProxies: { readonly length: number };
@@ -59,7 +62,7 @@ export interface EnvironmentParts
   readonly statements: Pick<StatementFailpoints, "phasesOf" | "slowMsOf" | "canFail" | "habits"> | null;
 }
 
-/** Bursts that run beside the largest one: a pair, and enough requests to fill an ordinary connection pool. */
+/** Burst sizes in addition to the largest one: a pair, and enough requests to fill an ordinary connection pool. */
 const SMALLER_BURSTS = [2, 10];
 
 export function planContextOf(
@@ -128,7 +131,7 @@ export function planContextOf(
         return count === 0 ? [] : [[name, count]];
       }),
     ),
-    // A journey has none before it is recorded, and its plan reads none.
+    // A journey has no endpoints before it is recorded, and its plan does not read them.
     endpoints: file.journeys ? (endpoints as [Endpoint]) : nonEmpty(endpoints),
     contract,
     ...(target.isRelated && { groups: groupOutlinesOf(file).map(({ kind }) => kind) }),
@@ -145,7 +148,7 @@ function wayOf({ deliveries }: Target["file"], name: string): Endpoint["delivery
   return delivery.queue === undefined ? "webhook" : "queue";
 }
 
-/** One switch shows most races. The counts apply to each pair of requests. */
+/** Most races need only one switch between the two requests. The counts apply to each pair of requests. */
 const INTERLEAVING_LIMITS = {
   usual: { switchesMax: 2, counts: { fresh: 32, finished: 8, orphaned: 8 } },
   quick: { switchesMax: 1, counts: { fresh: 16, finished: 2, orphaned: 0 } },

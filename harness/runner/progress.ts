@@ -8,14 +8,14 @@ export interface CellCount {
 
 /** Receives the progress of a run, to show it to the user. */
 export interface Progress {
-  /** `withinMs`: the longest time that it can take, if that is known. */
+  /** Announces a step. `withinMs` is its maximum duration, if known. */
   step(text: string, withinMs?: number): void;
   scenario(number: number, of: number, title: string): void;
-  /** For a journey, in place of `scenario`. */
+  /** Reports the progress of a journey. It replaces `scenario` there. */
   cells?(count: CellCount, text: string): void;
   /** The time from now on counts for this phase of the run. */
   phase?(title: string): void;
-  /** Called often while the run waits. The text says for what, and how far that is. */
+  /** Called often while the run waits. The text names what it waits for, and the progress. */
   waiting?(text: string): void;
   /** Called often during a long computation. `share`: how much of it is done, from 0 to 1. */
   computing?(text: string, share: number): void;

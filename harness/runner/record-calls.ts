@@ -1,4 +1,4 @@
-/** Writes the calls of an environment into the history, tied to their operations and without secrets. */
+/** Writes an environment's dependency calls into the history, matched to their operations and without secrets. */
 import { grouped } from "../core/grouped.ts";
 import type { Dependencies } from "../environment/dependencies/dependencies.ts";
 import { candidatesOf, type SettledCall, settledCalls } from "../environment/dependencies/settled-calls.ts";
@@ -11,8 +11,8 @@ import { undoingsOf, untilRefunded } from "./refunds-end.ts";
 import type { Stage } from "./stage.ts";
 
 /**
- * Waits until the calls have ended, and returns the function that records them. `isWorking`: the work after the responses
- * still writes to tables. If it has also made a call since the wait, that silence was only a slow backlog.
+ * Waits until the calls have ended, and returns a function that records them. Pass `isWorking` if background work still
+ * writes to tables. If that work has also made a new call, the calls are recorded as not settled.
  */
 export async function awaitCalls(stage: Stage): Promise<(isWorking: boolean) => void> {
   const { name, journal, now, running } = stage;
@@ -32,13 +32,16 @@ export async function awaitCalls(stage: Stage): Promise<(isWorking: boolean) => 
   };
 }
 
-/** Redis may hold the job of a missing refund. If it lost its keys before that refund is overdue, no verdict would be left. */
+/**
+ * Waits for pending refunds before a fault erases Redis keys. Redis may hold a refund's job, and after that fault a
+ * missing refund could not be judged.
+ */
 export async function untilRefundsAreDue(stage: Stage): Promise<void> {
   const { dependencies } = stage.running;
   if (dependencies) await untilRefunded(stage, dependencies, () => callsSoFar(stage)?.calls ?? []);
 }
 
-/** The calls up to now. Null: this run judges no calls. */
+/** The calls so far, or null if this run does not judge calls. */
 export function callsSoFar(stage: Stage): Outbound | null {
   const { dependencies } = stage.running;
   const lesson = dependencies?.plans.lesson;
@@ -72,7 +75,7 @@ function outboundOf(
   const uncertain = untied.flatMap((call) => [
     ...candidatesOf(call).map(({ reference }) => reference),
     ...call.names.filter((name) => log.owners.byReference.has(name)),
-    // Several operations may have its key.
+    // Several operations may share the key that the call contains.
     ...call.names.flatMap((name) => log.owners.names.ownersOfWord(name).byKey.map(({ reference }) => reference)),
   ]);
   const compensation = undoingsOf(stage, dependencies);
@@ -108,7 +111,7 @@ export function outboundCallOf(
     dependency,
     route,
     noun: noun ?? "read",
-    // Two keys may differ only in a secret.
+    // Add a digest to a redacted key, because two keys may differ only in a secret.
     key: key === null || clean(key) === key ? key : `${clean(key)} (${digestOf(key)})`,
     result,
     ...(made.id !== undefined && { id: clean(made.id) }),

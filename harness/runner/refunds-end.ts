@@ -7,15 +7,18 @@ import type { CompensationReading, OutboundCall } from "../model/run/outbound.ts
 import type { Stage } from "./stage.ts";
 
 const LOOK_EVERY_MS = 250;
-/** Without `work.comesBackMs`, a job or a reconciler gets this long for its next try. Only a missing refund waits for it. */
+/**
+ * The default for `work.comesBackMs`: how long a job or reconciler may take to retry. The run waits this long only if a
+ * refund is missing.
+ */
 const RETRY_MS = 10_000;
 
-/** A refund that has not come after so long a silence of its operation will not come. */
+/** A refund counts as missing when its operation has been inactive for this long. */
 export function refundPatienceMs({ target }: Stage, { late }: Dependencies): number {
   return late.patienceMs + (target.file.work?.comesBackMs ?? RETRY_MS);
 }
 
-/** Undefined: no operation has `compensated`. */
+/** Returns undefined if no operation has `compensated`. */
 export function undoingsOf({ target }: Stage, { plans }: Dependencies): CompensationReading | undefined {
   const all = Object.keys(target.file.operations).flatMap((endpoint) => {
     const { undoings } = plans.of(endpoint)?.compensation ?? {};

@@ -97,7 +97,10 @@ export function runFactsOf(stage: Stage, options: FactsOptions): RunFacts {
   };
 }
 
-/** `writes`: what a request commits before it responds. One that responds before its own commit has queued nothing. */
+/**
+ * `writes` are the writes that a request commits before it responds. A request that commits after its response is not
+ * assumed to use a queue.
+ */
 function lateWorkOf(
   { target, running }: Stage,
   { success }: TargetOperation,

@@ -33,7 +33,7 @@ export function sizeFor(scenarios: readonly Scenario[], size: RunSize): RunSize 
   return scenarios.length > 1 ? size : { ...size, takesTurns: false };
 }
 
-/** These invariants take their evidence from duplicates that were told to wait. */
+/** These invariants can be checked only if duplicates get conflict responses. */
 const NEED_CONFLICTS: readonly InvariantId[] = [
   "conflict-only-while-in-flight",
   "conflict-invites-retry",

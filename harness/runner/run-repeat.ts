@@ -10,7 +10,7 @@ import type { Stage } from "./stage.ts";
 
 const CUT_SHORT = "it needed a repeat, and the time of --budget was over: raise --budget";
 
-/** `stage`: the one in which the scenario ran. */
+/** `stage` is the environment in which the scenario first ran. */
 export async function runRepeat(stage: Stage, scenario: ScenarioFacts, repeat: Repeat, budget: Budget): Promise<void> {
   const { id, title, repeats = [] } = scenario;
   const { journal, now, state, running, background } = stage;
@@ -23,7 +23,7 @@ export async function runRepeat(stage: Stage, scenario: ScenarioFacts, repeat: R
     budget.signal.throwIfAborted();
   } catch (error) {
     if (!budget.signal.aborted && !(error instanceof Spent)) throw error;
-    // It stays inconclusive: a skip would let the run pass.
+    // Keep the scenario inconclusive, because a plain skip would let the run pass.
     const cause =
       error instanceof Spent
         ? { reason: `${repeat.reason}, and ${error.message}`, kind: error.kind }
@@ -33,7 +33,7 @@ export async function runRepeat(stage: Stage, scenario: ScenarioFacts, repeat: R
   }
 }
 
-/** A longer hold must not cost the request its lease. */
+/** How much longer a slow request is held in a repeat. The hold must end well before the request's lease expires. */
 function extraHoldMs({ target: { file, contract }, running }: Stage): number {
   if (contract.leaseMs === "undocumented") return REPEAT_HOLD_MS;
   const slowMs = Math.max(...Object.keys(file.operations).map((name) => running.statements?.slowMsOf(name) ?? 0));

@@ -24,14 +24,17 @@ import type { Stage, TrialWatch } from "./stage.ts";
 import { overhear } from "./trace/overheard.ts";
 import { WorkLesson } from "./work/work-lesson.ts";
 
-/** One of them is `calm`, unless every scenario is `faulty`. The others run the faulty scenarios. */
+/**
+ * The environments of a run. The one named `calm` is fault-free, and is absent if every scenario is `faulty`. The
+ * others run the faulty scenarios.
+ */
 export type Stages = readonly [Stage, ...Stage[]];
 
 /** Follows the scenarios of a run, and may end them. */
 export interface ScenarioWatch {
-  /** Left out if no failure ends the run. */
+  /** Aborts when a failure ends the run. Absent without `--bail`. */
   readonly bail?: AbortSignal | undefined;
-  /** Called when a scenario has ended. The next one in its lane waits for it. */
+  /** Called when a scenario has ended. The next scenario in its lane waits for this call. */
   after(stage: Stage): Promise<void>;
   /** Judges the groups of a scenario that has not ended. */
   groupsOf?(stage: Stage, scenario: string): Pick<TrialWatch, "harmIn" | "fail" | "isUnknown">;
@@ -44,7 +47,10 @@ interface Setting {
   readonly progress: Progress;
 }
 
-/** With `--bail`, these scenarios run before the background scenarios, which would make them several times slower. */
+/**
+ * With `--bail`, scenarios with at least this `yield` run before the background scenarios, which would slow them down
+ * severalfold.
+ */
 const OPENING_YIELD = 10;
 
 const ENDED_EARLY = "left out, because the run ended early";
@@ -134,7 +140,7 @@ async function runWaiting(
   const opening = watch?.bail && !hasCap ? faultFree.filter((scenario) => (scenario.yield ?? 0) >= OPENING_YIELD) : [];
   const background = faultFree.filter((scenario) => scenario.isBackground && !opening.includes(scenario));
   const others = faultFree.filter((scenario) => !scenario.isBackground && !opening.includes(scenario));
-  // Scenarios that share replicas would together exceed a limit.
+  // With a limit on requests in flight, use one lane, because parallel scenarios would together exceed it.
   const isLimited = size.inFlightMax !== undefined;
   const faultFreeLanes = isLimited
     ? [byHarm([...others, ...background])]
@@ -168,7 +174,7 @@ async function runOne(stage: Stage, scenario: Scenario, plan: Plan, budget: Budg
     if (STORE_LOSSES.includes(scenario.id)) await untilRefundsAreDue(stage);
     using _ = overhear(stage, scenario.id, plan);
     stage.state.played.set(scenario.id, await play(stage, scenario, plan));
-    // Requests of its last step may have been aborted.
+    // The budget may have aborted requests of the scenario's last step.
     budget.signal.throwIfAborted();
   } catch (error) {
     if (budget.signal.aborted)
@@ -212,7 +218,7 @@ async function allOrNone(
   if (failures.length > 0) throw failures[0];
 }
 
-/** Every waiting client listens to this signal. Node would report so many listeners as a leak. */
+/** Removes the signal's listener limit. Every waiting client listens to it, which Node would report as a leak. */
 export function manyListeners(signal: AbortSignal): AbortSignal {
   setMaxListeners(0, signal);
   return signal;

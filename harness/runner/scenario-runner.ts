@@ -39,7 +39,7 @@ export async function play(stage: Stage, scenario: Scenario, steps: readonly Ste
   finish();
   return async (patient, { remedy, reason, operations }) => {
     journal.record({ type: "scenario", at: now(), id, state: "repeated", remedy, reason });
-    // The links of the environment may have been opened for the first try.
+    // Keep the first try's running target, because its Toxiproxy links may have been opened for that try.
     runner = new Runner({ ...patient, running: stage.running }, id, runner);
     await runner.attempts.retry(operations);
     if (remedy === "run-again") await runner.runAll(steps);
@@ -60,7 +60,7 @@ class Runner {
   readonly #sender: Sender;
   readonly #isRepeat: boolean;
 
-  /** `earlier`: the last try. The operations of this one get fresh names. */
+  /** `earlier` is the runner of the previous try. The operations of this try get fresh names. */
   constructor(stage: Stage, scenario: string, earlier?: Runner, builder = new AttemptBuilder(stage, scenario)) {
     this.#stage = stage;
     this.#scenario = scenario;
@@ -102,7 +102,7 @@ class Runner {
   async run(steps: readonly Step[]): Promise<void> {
     for (const step of steps) {
       this.#stage.signal.throwIfAborted();
-      // Under a fault a replica may be unable to start.
+      // Wait for restarts only while no fault is active, because a fault may prevent a replica from starting.
       if (!this.#placedFaults.areAtWork) await this.#stage.running.supervision?.settled();
       this.#sender.checkTarget();
       await this.#step(step);
@@ -167,7 +167,8 @@ class Runner {
   async #during(step: Extract<Step, { do: "during" }>): Promise<void> {
     const { afterSuccessOf, fault } = step;
     if (afterSuccessOf !== undefined && !this.attempts.hasSuccess(afterSuccessOf)) return;
-    // Only a further attempt can reach this fault, so the client forgets its success.
+    // Forget the operation's success, so that the client sends another attempt. Only that attempt can trigger this
+    // fault.
     if (fault.at !== undefined) this.#sender.succeeded.delete(this.#builder.namesOf(fault.at.operation).operation);
     return this.#faults.run(step);
   }

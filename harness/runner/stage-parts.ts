@@ -1,4 +1,4 @@
-/** What is needed to reach the target of one environment and its ground truth. The members of a `Stage` build on it. */
+/** The base of a `Stage`: everything needed to reach the target of one environment and to read its ground truth. */
 import type { RunningTarget } from "../environment/running-target.ts";
 import type { Journal } from "../history/journal.ts";
 import type { StageName } from "../model/run/event.ts";

@@ -25,7 +25,7 @@ import type { StageParts } from "./stage-parts.ts";
 import type { TableWatch } from "./tables/table-watch.ts";
 
 export interface Stage extends StageParts {
-  /** Clients that still wait for a key after their scenario. */
+  /** Clients that keep retrying after their scenario has ended. */
   readonly background: BackgroundClients;
   /** The jobs that the target has accepted. */
   readonly jobs: Jobs;
@@ -34,19 +34,22 @@ export interface Stage extends StageParts {
   readonly state: StageState;
   /** Called after the steps of a scenario, and before the check that the target has recovered from its faults. */
   readonly afterSteps?: () => Promise<void>;
-  /** A person watches the service, so that check sends no requests. */
+  /** Skips the recovery check, so that a person who watches the service sees no extra requests. */
   readonly skipsRecovery?: true;
   /** Left out if groups are judged only at their end. */
   readonly trialWatch?: TrialWatch;
   /** Left out by commands that test no journey. `tools` is a `TrialTools`, whose type cannot be imported here. */
   runJourneys?(step: Extract<Step, { do: "related" }>, tools: { readonly stage: Stage }): Promise<void>;
-  /** What its trials may ask the judge. */
+  /** The questions that the trials of a journey may ask the judge. */
   readonly routeJudge?: RouteJudge;
   /** Loads the part of `recordings/` that the replay of a suite needs. */
   readonly loadSuiteLinker?: () => Promise<SuiteLinker>;
   /** Starts one more environment, and stops it after the work. Left out if two environments would share something. */
   readonly withAnother?: (signal: AbortSignal, work: (stage: Stage) => Promise<void>) => Promise<void>;
-  /** For such an environment. It keeps its ids apart from those of the first one, which runs the same scenario. */
+  /**
+   * Set in an environment from `withAnother`. It keeps ids distinct from those of the first one, which runs the same
+   * scenario.
+   */
   readonly idPrefix?: string;
 }
 
@@ -54,15 +57,18 @@ export interface Stage extends StageParts {
 export interface TrialWatch {
   /** The first failure ends the run. */
   readonly bails: boolean;
-  /** `phase`: the time from now on counts for it. */
+  /** Reports progress. If `phase` is given, the time from now on is attributed to it. */
   tell(progress: string, phase?: string): void;
-  /** Each later line of progress has this count. */
+  /** Sets the source of the cell count that later progress lines show. */
   countWith?(count: () => CellCount): void;
-  /** The harm that the judge finds in this record. `other`: no second effect that is new, or the record was not judged. */
+  /**
+   * The harm that the judge finds in a group. `other` means that it found no new duplicate effect, or could not judge
+   * the group.
+   */
   harmIn(group: RelatedGroup): "none" | "twice" | "other";
-  /** The second effect in this record is certain. On a checkpoint, so is any other failure. */
+  /** Reports a confirmed duplicate effect in this group. For a journey, it reports any confirmed failure. */
   fail(group: RelatedGroup): void;
-  /** On a checkpoint: the route has known failures and no new one so far, and they do not cover this. */
+  /** For a journey route that has only known failures so far: whether this failure is not among them. */
   isUnknown?(route: string, trial: TrialIdentity, wrong: readonly string[]): boolean;
   /** A quick run has left out the remaining trials of a group that failed. */
   endEarly(): void;
@@ -75,11 +81,17 @@ export type Again = (stage: Stage, repeat: Repeat) => Promise<void>;
 interface StageState {
   /** When the target last responded, in any scenario. */
   respondedAt: Micros;
-  /** It did not recover from a fault. Further checks would take as long and show the same. */
+  /**
+   * The target did not recover from a fault. Further recovery checks are skipped, because they would only show that
+   * again.
+   */
   isBroken: boolean;
   /** A replica did not start again after a fault. */
   hasFailedRestart?: true;
-  /** The probes of a recovery check failed together and succeeded alone. Later checks send them alone from the start. */
+  /**
+   * The probes of a recovery check failed concurrently but succeeded one at a time. Later checks send them one at a
+   * time.
+   */
   hasCollidingProbes?: true;
   /** By id: the scenarios that have run to their end here. */
   readonly played: Map<string, Again>;

@@ -1,13 +1,13 @@
-/** After a signal, the reports come first: they wait neither for a step that hangs nor for the servers to stop. */
+/** After an interrupt, reports are written without waiting for a hanging step or for the servers to stop. */
 import { addAbortListener } from "node:events";
 
-/** All steps of a run share this time after its signal. Most end within a tenth of it. */
+/** The total time that all steps get after an interrupt. Most need less than a tenth of it. */
 const STEPS_MS = 2_000;
 
 const deadlines = new WeakMap<AbortSignal, Promise<void>>();
 const shutdowns = new Set<Promise<unknown>>();
 
-/** Waits for the work, but not beyond the time that the steps have after the signal. */
+/** Waits for `work`, but at most `STEPS_MS` after the signal is aborted. */
 export async function unlessOverdue(work: Promise<unknown>, signal: AbortSignal): Promise<void> {
   const deadline =
     deadlines.get(signal) ??
@@ -16,7 +16,7 @@ export async function unlessOverdue(work: Promise<unknown>, signal: AbortSignal)
   await Promise.race([work, deadline]);
 }
 
-/** Disposes of the servers, and waits for that only until the signal. */
+/** Wraps the servers so that disposal stops waiting for their shutdown when the signal is aborted. */
 export function stoppedBesideReports(servers: AsyncDisposable, signal: AbortSignal): AsyncDisposable {
   return {
     async [Symbol.asyncDispose]() {

@@ -6,11 +6,11 @@ import { lockedBy } from "./statement.ts";
 /** Tables or keys. `*` stands for all. */
 export interface Access {
   readonly reads: ReadonlySet<string>;
-  /** What it changes or locks, or whose locks it releases. */
+  /** The tables that the step changes or locks, or whose locks it releases. */
   readonly locks: ReadonlySet<string>;
   /** Tables where another session's lock would have changed the step's result, although the step took no lock. */
   readonly avoids: ReadonlySet<string>;
-  /** What others see changed from this step on. */
+  /** The tables whose changes become visible to other sessions at this step. */
   readonly publishes: ReadonlySet<string>;
 }
 
@@ -43,7 +43,10 @@ export function asOneName(access: Access, name: string): Access {
   };
 }
 
-/** The access of a write that has changed nothing. A trigger may have done more than that shows. */
+/**
+ * Returns the access of a write that changed nothing. If it may lock any table, it is kept, because a trigger may have
+ * made changes.
+ */
 export function withoutChanges(access: Access): Access {
   return access.locks.has(ALL) ? access : { reads: access.reads, locks: NONE, avoids: access.locks, publishes: NONE };
 }

@@ -29,7 +29,7 @@ export function together(statements: readonly Statement[]): Statement {
   };
 }
 
-/** Does it need a step of its own? A setting or a `begin` can go with its neighbour. */
+/** Whether a statement needs its own step. A setting or a `begin` can be sent with a neighbouring statement. */
 export function isStep({ kind }: Statement): boolean {
   return kind !== "none" && kind !== "begin";
 }
@@ -46,7 +46,10 @@ export function stepGroups<One extends { readonly statement: Statement }>(batch:
   return groups;
 }
 
-/** For `Step.whole`. The database runs these statements one after another, and others can come between them. */
+/**
+ * Returns the value for `Step.whole`. The database runs these statements one after another, so other sessions can run
+ * between them.
+ */
 export function wholeOf(statements: readonly Statement[]): string | undefined {
   if (statements.some(({ text }) => /^(call|do \?|do language|begin not atomic)/.test(text))) return "a procedure";
   return statements.filter(({ kind }) => kind === "read" || kind === "write").length > 1 ? "a batch" : undefined;

@@ -5,7 +5,7 @@ import { idOf, type MadeMove, type Move, type MoveId } from "./move.ts";
 import { MirroredTrace, type Traced } from "./trace.ts";
 
 export interface Cost {
-  /** How often the scheduler leaves a request that could have continued. */
+  /** How often the scheduler switches away from a request that could have continued. */
   readonly switches: number;
   /** How often a statement overtakes one that the same request has sent in parallel. */
   readonly reorderings: number;
@@ -25,19 +25,25 @@ export interface Branch extends Visit {
   readonly taken: Move;
   readonly delayed: Move;
   /**
-   * The branch changes to the other request without a switch, because the last one cannot continue or none has begun.
+   * Whether changing to the other request costs no switch, because the last request cannot continue or none has begun.
    */
   readonly isFree: boolean;
-  /** The request of the delayed move has other statements in flight. */
+  /** Whether the request of the delayed move has other statements in flight. */
   readonly isParallel: boolean;
-  /** 0: between a read and a write of one table. 1: before another write or a commit. 2: before a read. */
+  /**
+   * The priority, lowest first. It is 0 between a read and a write of one table, 1 before another write or a commit,
+   * and 2 before a read.
+   */
   readonly urgency: number;
 }
 
-/** An ORM loads the relations of a row with many parallel reads. To reorder more than these counts twice. */
+/**
+ * An ORM loads the relations of a row with many parallel reads. A reordering among more than this many reads costs
+ * twice as much.
+ */
 const FEW_READS = 3;
 
-/** `from`: the number of planned moves. The scheduler chose the others at no further `cost`. */
+/** `from` is the number of planned moves. The scheduler chose the later moves without adding to `cost`. */
 export function branchesOf(
   moves: readonly MadeMove[],
   from: number,
@@ -76,7 +82,9 @@ export function branchesOf(
   return { visits, branches };
 }
 
-/** A move has the same result earlier, unless it overtakes one that it conflicts with. */
+/**
+ * Predicts a move at the earlier position `index`. Its result stays the same unless it overtakes a conflicting move.
+ */
 function earlier(moves: readonly MadeMove[], index: number, move: MadeMove): Traced {
   const { access, possibleAccess = access, isEmpty } = move;
   if (possibleAccess === access && !isEmpty) return move;
@@ -87,7 +95,7 @@ function earlier(moves: readonly MadeMove[], index: number, move: MadeMove): Tra
     : move;
 }
 
-/** `group`: what was ready when this move arrived. */
+/** `group` has the moves that were ready when this move arrived. */
 function reorderingsOf(move: Move, ready: readonly Move[], group: readonly Move[]): number {
   const overtaken = ready.slice(0, ready.indexOf(move)).filter(({ side }) => side === move.side);
   if (overtaken.length === 0) return 0;
@@ -99,7 +107,7 @@ export function idsOf(moves: readonly MadeMove[]): readonly MoveId[] {
   return pointsOf(moves).map(({ made, ready }) => idOf(made, ready));
 }
 
-/** Wherever both requests could continue, the one that did. */
+/** Returns which request continued at each point where both could. */
 export function sidesOf(moves: readonly MadeMove[]): readonly Side[] {
   return pointsOf(moves)
     .filter(({ made, ready }) => made.polling === null && ready.some(({ side }) => side !== made.side))
@@ -113,7 +121,7 @@ export function switchesIn(moves: readonly MadeMove[]): number {
   }).length;
 }
 
-/** `ready`: the moves that were possible there, sorted by when they were made. */
+/** Pairs each move with all moves that were possible at that point, in the order in which they were made. */
 function pointsOf(
   moves: readonly MadeMove[],
 ): readonly { readonly made: MadeMove; readonly ready: readonly MadeMove[] }[] {

@@ -3,7 +3,11 @@
 /** A statement that uses `table` in this way also uses `other`. `*` stands for any table. Names are in lower case. */
 export interface TableLink {
   readonly table: string;
-  /** `reads`: a read of one reads the other. `writes`: likewise. `locks`: a write of one can wait for the other. */
+  /**
+   * `reads`: reading `table` also reads `other`.
+   * `writes`: writing `table` also writes `other`.
+   * `locks`: writing `table` can wait for a lock on `other`.
+   */
   readonly use: "reads" | "writes" | "locks";
   readonly other: string;
 }
@@ -12,7 +16,7 @@ export interface Catalogue {
   readonly links: readonly TableLink[];
   /** Functions of the application that can run several statements. */
   readonly functions: readonly string[];
-  /** By default, a transaction reads all tables as they were at its first statement. */
+  /** Whether a transaction by default reads all tables as they were at its first statement. */
   readonly usesSnapshots: boolean;
 }
 

@@ -10,43 +10,49 @@ import type { Wire } from "./wire.ts";
 /** A statement of a batch, or a whole command. */
 export interface Part {
   readonly statement: Statement;
-  /** Its text with its values. */
+  /** The statement's text with its values. */
   readonly identity: string;
-  /** What the real store can do to it. Default: nothing. */
+  /** The faults that a real store can cause for this statement. Default: none. */
   readonly faults?: readonly StatementFault[];
-  /** Tables or keys that it would change for others at once, with no commit as a step of its own. */
+  /** The tables or keys whose changes other sessions would see at once, without a separate commit step. */
   publishes(): readonly string[];
   /** Resolves when the store has responded. A write outside of a transaction stays uncommitted. */
   execute(): Promise<StepResult>;
-  /** What runs inside it without a chance to switch. */
+  /** Describes what runs inside this part without any chance to switch requests, such as "a procedure". */
   whole?(): string | undefined;
 }
 
 /** What a client sends before it waits for a response. */
 export interface Command extends Part {
-  /** Sends it unchanged. `onResult` gets the result when the store has responded. */
+  /** Sends the command unchanged. `onResult` gets the result when the store has responded. */
   pass(onResult?: (result: StepResult) => void): void;
-  /** What the scheduler executes instead, such as the first part of a batch, which sets `nextPart`. Null: the command itself. */
+  /**
+   * Returns the part that the scheduler executes instead of the command, or null to execute the command itself. For
+   * example, the first part of a batch, which sets `nextPart`.
+   */
   split?(): Part | null;
-  /** The client gets an error instead. A refused commit ends its transaction. Default: there is no space left. */
+  /**
+   * Sends the client an error instead of executing the command. A refused commit ends its transaction. The default
+   * error says that no space is left.
+   */
   refuse(refusal?: Refusal): Promise<StepResult>;
 }
 
 export interface Dialect {
-  /** The number by which the store names this session when it reports lock waits. Null: the store reports none. */
+  /** The session's id in the store's reports of lock waits, or null if the store reports none. */
   readonly pid: number | null;
   readonly isInTransaction: boolean;
   /** Has the store responded to everything that was sent? */
   readonly isQuiet: boolean;
-  /** The client has announced that it ends the session. */
+  /** Whether the client has announced the end of the session. */
   readonly hasSaidGoodbye: boolean;
-  /** The second half of a write that was executed outside of a transaction. */
+  /** The pending commit of a write that the client sent outside a transaction. */
   readonly splitCommit: Pick<Command, "execute" | "refuse"> | null;
   /** The next part of a split batch. It follows `splitCommit`. */
   readonly nextPart?: Part | null;
-  /** False: the next statement begins a transaction that the client ends. */
+  /** If false, the next statement begins a transaction that the client must end. */
   readonly isAutocommit?: boolean;
-  /** The client has asked for an isolation level with one snapshot for a whole transaction. */
+  /** Whether the client has asked for an isolation level with one snapshot per transaction. */
   readonly usesSnapshots?: boolean;
   /** The commands that these bytes complete. Other messages, such as those of a login, go to the store at once. */
   clientSent(bytes: Buffer): Iterable<Command>;

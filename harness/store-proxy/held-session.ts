@@ -10,17 +10,20 @@ export interface Step {
   readonly publishes: readonly string[];
   /** Equal for a statement that is sent again with equal values, as a poll is. */
   readonly identity: string;
-  /** The second half of a write outside of a transaction. */
+  /** Whether this step is the separate commit of a write that the client sent outside a transaction. */
   readonly isSplitCommit: boolean;
-  /** A further statement of a batch that the proxy has split. */
+  /** Whether this step is a later statement of a batch that the proxy has split. */
   readonly isPart?: boolean;
-  /** What runs inside this step without a chance to switch, such as "a procedure call". */
+  /** Describes what runs inside this step without any chance to switch requests, such as "a procedure". */
   readonly whole?: string | undefined;
-  /** It can fix what its transaction reads from then on. `by-default`: only if the database is set up that way. */
+  /**
+   * Set if this step can take its transaction's snapshot. `by-default` means only if the database's default isolation
+   * level uses snapshots.
+   */
   readonly snapshot?: "taken" | "by-default" | undefined;
-  /** What the real store can do to it. */
+  /** The faults that a real store can cause for this step. */
   readonly faults?: readonly StatementFault[] | undefined;
-  /** Since when it is held, on the clock of `performance.now()`. */
+  /** When the proxy began to hold the step, from `performance.now()`. */
   readonly heldAt: number;
 }
 
@@ -39,14 +42,23 @@ export interface HeldSession {
   readonly database: string;
   /** The database that it has logged in to. One server may have several. */
   readonly login?: string | undefined;
-  /** The number by which the store names this session when it reports lock waits. Null: the store reports none. */
+  /** The session's id in the store's reports of lock waits, or null if the store reports none. */
   readonly pid: number | null;
   readonly held: Step | null;
-  /** Does it keep its locks until the scheduler releases a step? A timer's session continues by itself. */
+  /**
+   * Whether the session keeps its locks until the scheduler releases a step. A background job's session continues by
+   * itself.
+   */
   readonly isPaused: boolean;
-  /** Do commands wait behind its step that other requests may have sent? Most clients of Redis share one connection. */
+  /**
+   * Whether more commands, possibly of other requests, are queued behind the step. Most Redis clients share one
+   * connection between requests.
+   */
   readonly keepsOthersWaiting: boolean;
-  /** It logs in, or waits for the response to something like `begin`. A step is likely to follow. */
+  /**
+   * Whether the session is logging in, or is waiting for the response to a command such as `begin`. A step is then
+   * likely to follow.
+   */
   readonly isPreparing?: boolean;
   readonly isEnded: boolean;
   /** Does the next statement belong to the same transaction as the last one? */
@@ -67,29 +79,35 @@ export type SentStatement = Pick<Step, "statement" | "identity"> & Partial<Pick<
 
 /** Listens to statements. It holds nothing, so it works beside the scheduler and beside faults. */
 export interface StatementTap {
-  /** A statement goes to the store. The returned function gets its result. Undefined: the result is of no interest. */
+  /**
+   * Called when a statement goes to the store. Return a function to receive its result, or undefined to ignore the
+   * result.
+   */
   sent(session: HeldSession, sent: SentStatement): ((result: StepResult) => void) | undefined;
   /** `lacksResponse`: the client was still waiting for a response. */
   ended(session: HeldSession, lacksResponse: boolean): void;
 }
 
 export interface SessionEvents {
-  /** Does the replica send this by itself, so that it passes a closed store proxy? */
+  /** Whether this is a background statement of the replica, which even a closed store proxy does not hold. */
   readonly isBackground: (statement: Statement, identity: string) => boolean;
   readonly isClosed: () => boolean;
   /** Is each statement of a batch a step of its own? */
   readonly splitsBatches: () => boolean;
-  /** Do the replies to commands that came together go back together, so that a cut loses all of them? */
+  /** Whether the replies to pipelined commands are sent together, so that closing the connection loses all of them. */
   readonly joinsReplies: () => boolean;
   readonly tap: () => StatementTap | undefined;
-  /** `store`: its name in the target file. */
+  /** `store` is the store's name in the target file. */
   readonly onLogin?: (store: string, database: string) => void;
   readonly onHeld: (step: Step) => void;
-  /** `isLost`: the store ended it by itself, as after a long idle time, or the client stopped waiting for a step. */
+  /**
+   * `isLost` is true if the store ended the session, as after an idle timeout, or if the client stopped waiting for a
+   * step.
+   */
   readonly onEnded: (session: HeldSession, isLost: boolean) => void;
 }
 
-/** How many rows a statement has found or changed. Null: its result does not say that. */
+/** Returns how many rows a statement found or changed, or null if its result has no count. */
 export function rowsIn(result: string): number | null {
   const [, tagged, counted] = /^[A-Z]+(?: \d+)? (\d+)$|^(\d+) rows/.exec(result) ?? [];
   const rows = tagged ?? counted;

@@ -47,7 +47,7 @@ export class InterleavingSearch {
     this.#footprints = [first, symmetry === "everywhere" ? first : new Footprint()];
   }
 
-  /** Null: all were run. */
+  /** Returns null if all interleavings have been run. */
   next(): Interleaving | null {
     const first = this.#first;
     this.#first = null;
@@ -58,12 +58,13 @@ export class InterleavingSearch {
     return { plan: [...ids.slice(0, index), id], switches, reorderings };
   }
 
-  /** Records the moves of an interleaving that was run. `planned`: how many of them its plan made. */
+  /** Records the moves of an interleaving that was run. `planned` is the number of moves that came from its plan. */
   learn(interleaving: Interleaving, moves: readonly MadeMove[], planned = interleaving.plan.length): void {
     for (const { side, footprint } of moves) this.#footprints[side].add(footprint);
     const { visits, branches } = branchesOf(moves, planned, interleaving, this.#symmetry === "everywhere");
     if (interleaving === FIRST && !this.#hasRepeatedFirst && branches.some((one) => this.#isWasted(one))) {
-      // Now the scheduler knows which parallel reads are harmless. It releases them first, so they need no branch.
+      // Repeat the first interleaving. The scheduler now knows which parallel reads are harmless and releases them
+      // first, so they need no branch.
       this.#hasRepeatedFirst = true;
       this.#first = FIRST;
       return;
@@ -102,7 +103,10 @@ export class InterleavingSearch {
     return taken.side === delayed.side && this.isHarmless(taken) && !this.isHarmless(delayed);
   }
 
-  /** A step without a conflict can just as well go first. The same switch then follows it, at the same cost. */
+  /**
+   * Delaying a step without a conflict is unnecessary. The step can go first, followed by the same switch at the same
+   * cost.
+   */
   #isNeeded({ delayed: { side, footprint }, isParallel, isFree }: Branch): boolean {
     if (isFree || conflicts(footprint, this.#footprints[otherSide(side)])) return true;
     return isParallel && conflicts(footprint, this.#footprints[side]);
@@ -114,7 +118,7 @@ export class InterleavingSearch {
     const place = `${levelOf(branch)} ${branch.delayed.side} ${branch.delayed.name}`;
     const before = this.#places.get(place) ?? 0;
     this.#places.set(place, before + 1);
-    // A reordering alone shows little before a switch follows it.
+    // A reordering gets the lowest priority, because it reveals little until a switch follows it.
     const urgency = branch.taken.side === branch.delayed.side ? URGENCIES - 1 : branch.urgency;
     this.#queue.push({ branch, rank: before * URGENCIES + urgency });
   }

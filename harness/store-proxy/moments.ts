@@ -8,11 +8,11 @@ import { type Position, shortName } from "./statement-watch.ts";
 export interface SeenStatement {
   readonly name: string;
   readonly statement: Statement;
-  /** The client's key is among its values. */
+  /** Whether the client's idempotency key is among the statement's values. */
   readonly hasKey: boolean;
-  /** From here on others see what was written. In Redis that is every write. */
+  /** Whether this statement makes writes visible to other sessions. In Redis, every write does. */
   readonly isPublished: boolean;
-  /** The commit of a write outside of a transaction. */
+  /** Whether this is the separate commit of a write outside a transaction. */
   readonly isSplitCommit: boolean;
 }
 
@@ -20,13 +20,13 @@ export interface SeenStatement {
 export interface Moment {
   readonly position: Position;
   readonly name: string;
-  /** Which of the request's statements of this name, from 1. */
+  /** Which occurrence of this statement name in the request, counted from 1. */
   readonly pass: number;
-  /** Others can see the claim, or the key is kept elsewhere. */
+  /** Whether other requests can see the claim of the key, or the key is stored elsewhere. */
   readonly isPublished: boolean;
-  /** The request sends nothing after it. */
+  /** Whether this is the request's last statement. */
   readonly isLast: boolean;
-  /** For people, such as "after `insert into ledger`". */
+  /** A description for reports, such as "after `insert into ledger`". */
   readonly words: string;
 }
 
@@ -41,7 +41,7 @@ export function momentsOfFirstUse(seen: readonly SeenStatement[], effectTables: 
   if (first === undefined) return new Map();
   const last = writes.at(-1);
   const effect = writes.find((index) => seen[index]?.statement.writes.some((name) => effectTables.includes(name)));
-  // Otherwise the key is claimed elsewhere, such as in Redis, before the first write here.
+  // If no write contains the key, it is claimed elsewhere, such as in Redis, before the first write here.
   const isClaimedHere = writes.some((index) => seen[index]?.hasKey);
   const claimed = published.find((index) => index < (effect ?? seen.length - 1)) ?? first;
   const isAlone = seen[claimed + 1]?.isSplitCommit ?? false;
@@ -66,7 +66,7 @@ export function momentsOfFirstUse(seen: readonly SeenStatement[], effectTables: 
   );
 }
 
-/** A retry of a finished operation reads its response. */
+/** Finds the moment at which a retry of a finished operation reads the stored response. */
 export function momentsOfReplay(seen: readonly SeenStatement[]): Moments {
   const last = momentAt(
     seen,

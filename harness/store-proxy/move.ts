@@ -12,17 +12,19 @@ export interface Move {
   readonly text: string;
   readonly arrival: number;
   readonly access: Access;
-  /** The access that it can have at another point. It differs for a write that has changed nothing. */
+  /**
+   * The access that the move could have at another point. It differs from `access` for a write that changed nothing.
+   */
   readonly possibleAccess?: Access;
-  /** It was a read that found nothing. */
+  /** Whether the move was a read that found nothing. */
   readonly isEmpty?: boolean;
   /** For the commit of a write that has only locked rows: the `arrival` of that write. */
   readonly unlocks?: number;
-  /** Its access in names that are the same in every interleaving. */
+  /** The move's access, with names that are the same in every interleaving. */
   readonly footprint: Access;
-  /** The tables that its text changes. */
+  /** The tables that the statement writes, according to its text. */
   readonly writes: readonly string[];
-  /** The index of the first move in whose place it could have been released. */
+  /** The index of the earliest point at which this move could have been released. */
   readonly since: number;
 }
 
@@ -45,20 +47,20 @@ export function nameOf({ statement, publishes }: Pick<Step, "statement" | "publi
     .slice(0, 6);
 }
 
-/** `ready`: the moves that can be made at the same point, with this one. */
+/** `ready` has all moves that are possible at the same point, including `move`. */
 export function idOf(move: Move, ready: readonly Move[]): MoveId {
   const alike = alikeIn(ready, move);
   return `${move.side}-${move.name}${alike.length > 1 ? `-${alike.indexOf(move)}-${alike.length}` : ""}`;
 }
 
-/** Null: it is not ready yet, or one of the same name is still missing. */
+/** Returns null if the move is not ready yet, or if a parallel move with the same name has not arrived. */
 export function moveWithId<One extends Move>(id: MoveId, ready: readonly One[]): One | null {
   const [, name = "", index = "0", count = "1"] = id.split("-");
   const alike = alikeIn(ready, { side: sideOf(id), name });
   return alike.length < Number(count) ? null : (alike[Number(index)] ?? null);
 }
 
-/** The same move with what its result has shown. */
+/** Narrows a move's access according to its result. */
 export function afterResult<One extends Move>(move: One, hasChangedNothing: boolean, hasFoundNothing: boolean): One {
   const narrowed = (access: Access): Access => (hasChangedNothing ? withoutChanges(access) : access);
   const access = narrowed(move.access);

@@ -19,10 +19,11 @@ const POLL_STEPS_MAX = 4;
 const ROUNDS = { equal: 2, changing: 3, habit: 20 };
 
 /**
- * The side that repeats the same statements with the same results while the other one is paused, or null.
+ * Returns the side that repeats the same statements with the same results while the other side is paused, or null.
  *
- * An ORM may load a row several times without waiting for anything. `habits` has the texts that a request repeated
- * before the other one had changed anything, and this function adds to it. Null: every repetition is a poll.
+ * An ORM may load a row several times without waiting for anything. So this function collects in `habits` the
+ * statements that a request repeated before the other request changed anything. If `habits` is null, every repetition
+ * is a poll.
  */
 export function pollingSide(steps: readonly FinishedStep[], habits: Set<string> | null): Side | null {
   const side = steps.at(-1)?.side;
@@ -34,7 +35,8 @@ export function pollingSide(steps: readonly FinishedStep[], habits: Set<string> 
   if (round.length === 0) return null;
   const locked = steps.flatMap((one) => (one.side === side ? [] : lockedBy(one.statement)));
   if (locked.length === 0) for (const { statement } of round) habits?.add(statement.text);
-  // A loop over the lines of a purchase repeats a text too. It changes rows, or reads what the other request leaves alone.
+  // A loop over the lines of a purchase also repeats a statement. Unlike a poll, it changes rows or reads tables that
+  // the other request does not touch.
   const waitsForOther = round.some(({ statement }) => locked.includes("*") || publishes(locked, statement));
   if (equal.length === 0 && (round.some(hasChangedRows) || !waitsForOther)) return null;
   const isHabit = round.every(({ statement }) => habits?.has(statement.text));

@@ -1,4 +1,7 @@
-/** What an SQL database can do to a statement. A fault that no server causes there would test code that never runs. */
+/**
+ * Decides which faults an SQL database can cause for a statement. Injecting any other fault would test code that never
+ * runs in production.
+ */
 import type { StatementFault } from "../model/run/statement-fault.ts";
 import type { Statement } from "./statement.ts";
 
@@ -18,7 +21,8 @@ export function sqlFaults(statement: Statement, level?: SnapshotLevel): readonly
     return level === "serializable" ? ["write-refused", "serialization-failure"] : ["write-refused"];
   const writes = mayWrite(statement);
   const waitsForRows = writes || WAITS_FOR_ROWS.test(text);
-  // At `repeatable read` only a row that another transaction has changed causes it, and a plain insert meets none.
+  // At `repeatable read`, a serialization failure needs a row that another transaction has changed. A plain insert
+  // touches no such row.
   const meetsRows = waitsForRows && (!text.startsWith("insert") || text.includes("on conflict"));
   const usesTables = writes || statement.reads.length > 0;
   const faults = {

@@ -12,11 +12,11 @@ import { readOrClose } from "./unreadable.ts";
 import { type Upstream, Wire } from "./wire.ts";
 
 export interface ProxiedStore {
-  /** Its name in the target file, such as `postgres.eu`. */
+  /** The store's name in the target file, such as `postgres.eu`. */
   readonly name: string;
   readonly upstream: Upstream;
   readonly dialect: DialectClass;
-  /** With it, the proxy ends the TLS of a client that asks for it. */
+  /** If set, the proxy terminates TLS for clients that ask for it. */
   readonly tls?: (() => SecureContext) | undefined;
 }
 
@@ -34,12 +34,18 @@ export class ProxiedSession implements HeldSession {
   #held: Step | null = null;
   /** What the held step executes, unless it is a split commit. */
   #heldPart: Part | null = null;
-  /** The open transaction has made a plain read. Its snapshot is taken by then at the latest. */
+  /** Whether the open transaction has made a plain read. If so, it already has its snapshot. */
   #hasRead = false;
-  /** The step that the store is executing. `isLeft`: the proxy was opened meanwhile, so no `deliver` will come. */
+  /**
+   * The step that the store is executing. `isLeft` means that the proxy was opened meanwhile, so `deliver` will not be
+   * called.
+   */
   #working: { readonly resolve: (result: StepResult) => void; isLeft: boolean } | null = null;
   #isBackground = false;
-  /** The open transaction is that of a worker, which has looked for a job as it does while the replica is idle. */
+  /**
+   * Whether the open transaction belongs to a worker. A worker is recognised by the job query that it also sends while
+   * the replica is idle.
+   */
   #isWorker = false;
   #isEnded = false;
 
@@ -226,7 +232,7 @@ export class ProxiedSession implements HeldSession {
     this.#events.onHeld(this.#held);
   }
 
-  /** Returns the client's command or the split commit. Null: a further part of a batch was held. */
+  /** Returns the client's command or the split commit, or null if a later part of a batch was held. */
   #takeHeld(): Pick<Command, "execute" | "refuse"> | null {
     const { isSplitCommit, isPart, statement } = this.#some(this.#held);
     if (this.#heldPart !== null) this.#lock(this.#heldPart);
@@ -264,7 +270,10 @@ export class ProxiedSession implements HeldSession {
   }
 }
 
-/** Redis executes such commands in one go and replies in one packet. A client that lacks all replies sends all again. */
+/**
+ * Redis executes pipelined commands together and replies in one packet. A client that gets none of the replies resends
+ * all commands.
+ */
 function isPipeline(sent: readonly Command[]): boolean {
   const losesReply = sent.some(({ faults }) => faults?.includes("reply-lost"));
   return sent.length > 1 && losesReply && !sent.some(({ statement }) => statement.waitsInStore);

@@ -1,7 +1,7 @@
 /** The functions and tables of a database server that no request can change. Any other name may mean anything. */
 import type { SqlNames } from "./sql-names.ts";
 
-/** They use nothing but their arguments, their session, and the clock. */
+/** Functions that use only their arguments, their session, and the clock. */
 const PLAIN_FUNCTIONS = new Set(
   (
     "abs age array_agg array_append array_length array_lower array_position array_remove array_to_json " +
@@ -25,13 +25,16 @@ const PLAIN_FUNCTIONS = new Set(
     "ucase unhex unnest upper uuid uuid_generate_v4 uuid_to_bin varchar varying version"
   ).split(" "),
 );
-/** They describe the schema. */
+/** Functions that describe the schema. */
 const CATALOGUE_FUNCTION =
   /^(pg_get_\w+|pg_\w+_is_visible|pg_(typeof|has_role|my_temp_schema|is_other_temp_schema|encoding_to_char)|has_(table|column|any_column|schema|database)_privilege|to_reg(class|type|proc|namespace)|format_type|(col|obj|shobj)_description|information_schema\.\w+)$/;
-/** Drivers often leave the schema out. The prefix is not enough: an application can have a table `pg_search_documents`. */
+/**
+ * Catalogue tables are listed by name, because drivers often omit the schema. The prefix `pg_` is not enough, because
+ * an application can have a table `pg_search_documents`.
+ */
 const CATALOGUE_TABLE =
   /^((pg_catalog|information_schema)\.\w+|pg_(am|attrdef|attribute|class|collation|constraint|database|depend|description|enum|extension|index|indexes|inherits|matviews|namespace|opclass|proc|range|roles|sequence|settings|tables|type|views))$/;
-/** These show what other requests do. */
+/** Catalogue tables that show what other requests do. */
 const ACTIVITY_TABLE = /\.(pg_locks|pg_stat_activity|pg_prepared_xacts|processlist|innodb_trx)$/;
 
 export function isPlainFunction(qualified: string): boolean {

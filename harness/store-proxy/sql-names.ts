@@ -5,7 +5,10 @@ export interface SqlNames {
   readonly reads: readonly string[];
   readonly writes: readonly string[];
   readonly calls: readonly string[];
-  /** What `with` defines. These are among `reads` too, because one can have the name of the table that it reads. */
+  /**
+   * The names that `with` defines. They are also in `reads`, because a subquery can have the same name as the table
+   * that it reads.
+   */
   readonly subqueries: readonly string[];
 }
 
@@ -58,7 +61,7 @@ export function sqlNames(text: string): SqlNames {
   return names;
 }
 
-/** `claimed as (…)` and `claimed (key) as (…)`. */
+/** Recognises `claimed as (…)` and `claimed (key) as (…)`. */
 function definesSubquery(tokens: readonly string[], at: number): boolean {
   if (!/^(with|recursive|,)$/.test(tokens[at - 1] ?? "")) return false;
   let end = tokens[at + 1] === "(" ? at + 2 : at;
@@ -69,7 +72,7 @@ function definesSubquery(tokens: readonly string[], at: number): boolean {
 function isCall(tokens: readonly string[], at: number, { list }: Level): boolean {
   const [before = "", token = ""] = [tokens[at - 1], tokens[at]];
   if (tokens[at + 1] !== "(" || !NAME.test(token) || KEYWORDS.has(token)) return false;
-  // A type with its size, or an alias with its columns.
+  // Exclude a type with its size, and an alias with its columns.
   return !/^(::|as|ordinality)$/.test(before) && !(list !== null && before === ")");
 }
 
@@ -94,7 +97,7 @@ function listOpenedBy(tokens: readonly string[], at: number, { isQuery, list }: 
       // `update a join b` can change both.
       return list ?? "reads";
     case "using":
-      // After a join it names columns.
+      // After a join, `using` names columns and not tables.
       return isQuery && list !== "reads" ? "reads" : null;
     case "table":
       return "reads";

@@ -11,9 +11,9 @@ import type { StoreProxy } from "./store-proxy.ts";
 export interface Passing {
   readonly step: Step;
   readonly replica: number;
-  /** Its text without values. A commit is named after the last write before it. */
+  /** The statement's text without values. A commit is named after the last write before it. */
   readonly name: string;
-  /** The request that sent it. Null: nothing in the statement identifies a request. */
+  /** The request that sent the statement, or null if nothing in it identifies a request. */
   readonly owner: string | null;
 }
 
@@ -27,11 +27,11 @@ export interface WatchHooks {
   readonly ownerOf: (values: string) => string | null;
   /** A weaker guess, for a transaction without an owner so far. */
   readonly likelyOwnerOf: (values: string) => string | null;
-  /** Also what a process sends by itself is watched, such as a poll. */
+  /** If set, background statements such as polls are also watched. */
   readonly holdsBackground?: true;
-  /** Resolves when the statement, or after it its response, may continue. Null: at once. */
+  /** Resolves when the statement (`before`) or its response (`after`) may continue. Return null to continue at once. */
   readonly decide: (passing: Passing, position: Position, result?: StepResult) => Promise<Decision> | null;
-  /** Called in place of the decision about a response that is an error. */
+  /** Called instead of `decide` if the response is an error. */
   readonly failed?: (passing: Passing) => void;
 }
 
@@ -59,7 +59,8 @@ export class StatementWatch {
   /** Watches every statement until the returned function is called. */
   begin(): () => void {
     this.#users += 1;
-    // The scheduler of interleavings may have closed and opened the proxies since then.
+    // Always watch again, because the interleaving scheduler may have closed and reopened the proxies since the last
+    // call.
     this.#stop = this.#watch.map((watch) => watch());
     let isOver = false;
     return () => {
@@ -84,7 +85,7 @@ export class StatementWatch {
       : session.refuse(decision === "refuse" ? undefined : decision));
     if (result.hasFailed) this.#hooks.failed?.(passing);
     else {
-      // What was executed can no longer be refused.
+      // An executed statement cannot be refused, so any decision except `go` closes the connection.
       const after = (await this.#hooks.decide(passing, "after", result)) ?? "go";
       if (after !== "go") session.cut();
     }
@@ -101,14 +102,17 @@ export class StatementWatch {
     const { kind } = statement;
     const text = SQL.test(statement.text) ? statement.text : commandName(statement.text);
     const name = kind === "commit" ? `${COMMIT_OF}${transaction.lastWrite ?? ""}` : text;
-    // A function, such as that of a lock, says less about a transaction than a table does.
+    // Prefer a table write as the name, because it describes a transaction better than a function call such as a lock.
     if (kind === "write" && (statement.writes.length > 0 || transaction.lastWrite === null))
       transaction.lastWrite = text;
     return { step, replica, name, owner: transaction.owner };
   }
 }
 
-/** A Redis command has values behind its key. A client sends a script whole on a new connection, and later by its hash. */
+/**
+ * Drops the values after a Redis command's key. `evalsha` counts as `eval`, because a client sends a whole script on a
+ * new connection and only its hash later.
+ */
 function commandName(text: string): string {
   return text
     .replace(/^evalsha /, "eval ")

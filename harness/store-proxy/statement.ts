@@ -18,15 +18,17 @@ export interface Statement {
   readonly kind: StatementKind;
   readonly reads: readonly string[];
   readonly writes: readonly string[];
-  /** It calls a function or uses words whose effect the text does not show. */
+  /** Whether the statement has a function call or syntax whose effect is unknown. */
   readonly touchesAll: boolean;
-  /** It takes a lock that another statement can wait for: a write, `for update`, an advisory lock. */
+  /**
+   * Whether the statement takes a lock that another can wait for, as a write, `for update`, or an advisory lock does.
+   */
   readonly locks: boolean;
   /** The functions that it calls and whose effect is unknown, without their schemas. */
   readonly calls?: readonly string[];
-  /** `reads` and `writes` are keys, which differ from one operation to the next. */
+  /** Set if `reads` and `writes` are keys, which differ between operations. */
   readonly namesKeys?: true;
-  /** It waits in the store until something arrives, as a worker does. */
+  /** Set if the command blocks in the store until data arrives, as when a worker waits for a job. */
   readonly waitsInStore?: true;
 }
 
@@ -38,32 +40,32 @@ const SETTINGS = /^(set(?! @\w| statement )|show|reset|discard|deallocate|listen
 const BEGIN = /^(begin(?! not atomic)|start transaction)\b/;
 const COMMITS = /^(commit|end)\b/;
 const ROLLBACK = /^(rollback|abort)\b(?!.*\bto\b)/;
-/** Marks inside a transaction. They publish nothing. */
+/** Savepoint statements, which make nothing visible to other sessions. */
 const SAVEPOINT = /^(savepoint|release|rollback\b.*\bto)\b/;
 
 const QUERY = /^[( ]*(select|with|values|table)\b|^set @/;
 const CHANGE = /^(insert|update|delete|merge)\b/;
 const ROW_LOCK = /\bfor (no key |key )?(update|share)\b|\block in share mode\b/;
 
-/** Statements are few and sent often. */
+/** A cache, because a service sends the same few statements often. */
 const known = new Map<string, Statement>();
 const KNOWN_MAX = 2_000;
-/** A longer text is not remembered. */
+/** A longer statement is not cached. */
 export const KNOWN_CHARACTERS_MAX = 16 * 1024;
-/** For a statement without its texts. A parser needs a hundred times as much memory. */
+/** The length limit for a statement without its string literals. A parser needs a hundred times as much memory. */
 const PARSED_CHARACTERS_MAX = 256 * 1024;
 const SHOWN_CHARACTERS = 200;
 
-/** It conflicts with everything. */
+/** Returns a statement that conflicts with everything. */
 export function unknownStatement(text: string): Statement {
   return { ...NOTHING, text, kind: "write", touchesAll: true, locks: true };
 }
 
-/** Null: the SQL can be read. `bare`: gives it without its texts. */
+/** Returns null if the SQL is short enough to parse. `bare` removes the string literals from SQL. */
 export function overlongStatement(sql: string, bare: (sql: string) => string = withoutTexts): Statement | null {
   if (sql.length <= PARSED_CHARACTERS_MAX) return null;
   if (Buffer.byteLength(sql) < READ_BYTES_MAX && bare(sql).length <= PARSED_CHARACTERS_MAX) return null;
-  // A text that the cut leaves open would show its value.
+  // Stop at a string literal that the truncation left unclosed, so that its value is not shown.
   const [start = ""] = plainText(bare(sql.slice(0, SHOWN_CHARACTERS))).split(/['$]/);
   return unknownStatement(`${start}… (too long to read)`);
 }
@@ -104,12 +106,15 @@ export function statementOf(
   return { text, kind: locks ? "write" : "read", reads, writes, touchesAll, locks, calls };
 }
 
-/** The session's search path can make `keys` and `app.keys` one table. */
+/** Removes schemas, because the session's search path can make `keys` and `app.keys` the same table. */
 function withoutSchemas(names: readonly string[]): readonly string[] {
   return [...new Set(names.map((name) => name.slice(name.lastIndexOf(".") + 1)))];
 }
 
-/** Names in quotes, texts of three kinds, and comments. Each may contain what looks like another one. */
+/**
+ * Matches the start of a quoted name, a comment, or one of three kinds of string. Each may contain text that looks like
+ * another.
+ */
 const OPENERS = /["']|\be'|(?<![\w$])\$(?:[a-z_]\w*)?\$|--|\/\*/gi;
 
 function endOfPart(sql: string, open: string, from: number): number {
@@ -118,7 +123,7 @@ function endOfPart(sql: string, open: string, from: number): number {
   return afterMark(sql, open === "/*" ? "*/" : open, from + open.length);
 }
 
-/** The same SQL with `?` for each text. Some clients write values into the SQL. */
+/** Replaces each string literal with `?`, because some clients write values into the SQL. */
 export function withoutTexts(sql: string): string {
   return withQuotedParts(sql, OPENERS, endOfPart, (part) => {
     if (part.startsWith('"')) return part.slice(1, -1);

@@ -1,6 +1,6 @@
 /**
- * The store proxy of one replica, with a listener for each store. Open, it forwards bytes unchanged. Closed, it holds
- * every statement until it is released.
+ * The store proxy of one replica, with a listener for each store. An open proxy forwards bytes unchanged. A closed
+ * proxy holds every statement until it is released.
  */
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Server } from "node:net";
@@ -11,7 +11,7 @@ import type { Statement } from "./statement.ts";
 export class StoreProxy implements AsyncDisposable {
   /** Set while a trace is recorded. */
   tap: StatementTap | undefined;
-  /** Set while a reply is to be lost. */
+  /** Set while a lost reply is being injected. The replies to a pipeline are then sent together. */
   joinsReplies = false;
   /** The databases that the service has logged in to, by the name of their store. */
   readonly logins = new Map<string, Set<string>>();
@@ -66,7 +66,7 @@ export class StoreProxy implements AsyncDisposable {
     return (listener.address() as AddressInfo).port;
   }
 
-  /** The steps are released by the scheduler of an interleaving, not by a `watcher`, which only observes them. */
+  /** Whether the interleaving scheduler releases the steps, and not a `watcher`. */
   get isScheduled(): boolean {
     return this.#isClosed && this.#watcher === null;
   }
@@ -89,7 +89,10 @@ export class StoreProxy implements AsyncDisposable {
     return this.#hasLostSession;
   }
 
-  /** Holds every statement from now on. One with a name of `keyNames` is held even if a timer sends the same text. */
+  /**
+   * Holds every statement from now on. A statement that contains one of `keyNames` is held even if a background job
+   * sends the same text.
+   */
   close(keyNames: readonly string[] = [], { splitsBatches = false } = {}): void {
     this.#splitsBatches = splitsBatches;
     this.#isOfRequest = (identity) => mentions(identity, keyNames);
@@ -119,7 +122,7 @@ export class StoreProxy implements AsyncDisposable {
     };
   }
 
-  /** Remembers what passes, until `stopLearning`, as statements that no request sends. */
+  /** Records all statements until `stopLearning` as background statements, which no request sends. */
   learnBackground(): void {
     this.#isLearning = true;
   }
@@ -128,7 +131,7 @@ export class StoreProxy implements AsyncDisposable {
     this.#isLearning = false;
   }
 
-  /** The replica has sent statements before any request. */
+  /** Whether the replica has sent statements before any request. */
   get hasBackground(): boolean {
     return this.#background.size > 0;
   }
@@ -164,7 +167,7 @@ export class StoreProxy implements AsyncDisposable {
   #isBackground({ text, writes, waitsInStore }: Statement, identity: string): boolean {
     if (this.#isLearning) this.#background.add(text);
     if (this.#isLearning) for (const table of writes) this.backgroundWrites.add(table);
-    // A worker that waits for a job would never end its step.
+    // A blocking command counts as background, because a worker that waits for a job would never finish its step.
     return (waitsInStore === true || this.#background.has(text)) && !this.#isOfRequest(identity);
   }
 

@@ -14,12 +14,12 @@ interface Change {
   readonly hash: number;
 }
 
-/** A sum of a few such hashes is still an exact number. */
+/** Hashes are short, so that the sum of a few is still a safe integer. */
 const HASH_BYTES = 6;
 const HASHES = 2 ** (8 * HASH_BYTES);
 
 class Trace {
-  /** Reads are not among them, since the hash of a read already says which changes came before it. */
+  /** The moves except plain reads. A read's hash already covers the changes before it. */
   #changes: Change[] = [];
   /** How many moves of each id were made. */
   readonly #counts = new Map<string, number>();
@@ -66,7 +66,7 @@ export class MirroredTrace {
     this.#mirror = isMirrored ? new Trace() : null;
   }
 
-  /** `side`: that of the move, as the signature sees it. */
+  /** The returned `side` is swapped if the signature is that of the mirror image. */
   after(id: string, move: Traced): { readonly state: number; readonly side: Side } {
     const [state, mirrored = Infinity] = [this.#plain.after(id, move), this.#mirror?.after(mirror(id), move)];
     return state <= mirrored ? { state, side: move.side } : { state: mirrored, side: otherSide(move.side) };

@@ -1,6 +1,4 @@
-/**
- * A connection of a replica, the connection to the store that belongs to it, and the responses kept back between them.
- */
+/** Pairs a replica's connection with its connection to the store, and buffers the responses that are held back. */
 import { connect, type Socket } from "node:net";
 import { type SecureContext, TLSSocket } from "node:tls";
 
@@ -8,15 +6,15 @@ import { type SecureContext, TLSSocket } from "node:tls";
 export type Upstream = { readonly host: string; readonly port: number } | { readonly path: string };
 
 interface WireOptions {
-  /** Left out: the client cannot have TLS. */
+  /** If omitted, the client cannot use TLS. */
   readonly tls?: (() => SecureContext) | undefined;
-  /** The client has named this database in its login. */
+  /** Called with the database that the client names in its login. */
   readonly loggedIn?: (database: string) => void;
   readonly clientSent: (bytes: Buffer) => void;
   readonly storeSent: (bytes: Buffer) => void;
   /**
-   * `byStore`: the store ended its connection first. A reset means the same: it is the reaction to a statement that was
-   * in transit when the store ended the session.
+   * `byStore` is true if the store closed its connection first. A reset also counts, because it happens when a
+   * statement is in transit while the store ends the session.
    */
   readonly ended: (byStore: boolean) => void;
 }
@@ -25,7 +23,7 @@ export class Wire {
   #client: Socket;
   readonly #store: Socket;
   readonly #options: WireOptions;
-  /** Null: responses pass at once. */
+  /** The responses that are held back, or null if responses are forwarded at once. */
   #kept: Buffer[] | null = null;
   /** Responses that have passed, and wait for the rest of their pipeline. */
   #joined: Buffer[] | null = null;
@@ -104,7 +102,7 @@ export class Wire {
     if (joined.length > 0) this.#client.write(Buffer.concat(joined));
   }
 
-  /** What was kept back is lost. */
+  /** Closes both connections, and discards the responses that were held back. */
   cut(): void {
     this.#kept = null;
     this.#client.uncork();

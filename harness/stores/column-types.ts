@@ -5,7 +5,7 @@ export interface TypedColumn {
   readonly name: string;
   /** As the database spells it, such as `numeric(10,2)`. */
   readonly type: string;
-  /** It is a foreign key. */
+  /** The column is a foreign key. */
   readonly isReference: boolean;
 }
 

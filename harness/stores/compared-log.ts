@@ -26,7 +26,7 @@ export interface TableRows {
 export interface RowSource extends AsyncDisposable {
   /** Why the database has no better log, as the beginning of a sentence. */
   readonly reason: string;
-  /** As of one moment: up to `limit` rows of each table that is not in `skipped`. */
+  /** Reads a consistent snapshot with up to `limit` rows of each table that is not in `skipped`. */
   read(limit: number, skipped: readonly string[]): Promise<readonly TableRows[]>;
 }
 
@@ -87,7 +87,7 @@ export class ComparedLog implements ChangeLog {
       await sleep(PAUSE_MS + PAUSE_PER_READING * tookMs, undefined, { signal, ref: false }).catch(() => undefined);
       if (signal.aborted) return;
       const from = performance.now();
-      // A fault may have stopped the database. The next reading has these changes too.
+      // Ignore errors, because a fault may have stopped the database. The next read will include these changes.
       tookMs = await this.position().then(
         () => performance.now() - from,
         () => 0,

@@ -15,7 +15,7 @@ export interface FolderStore {
   readonly store: RestorableStore;
   /** What the service has changed so far that is not restored, in sentences. */
   unrestored(): readonly string[];
-  /** The same for what is restored, but not compared. */
+  /** Sentences about what is restored but not compared. */
   uncompared?(): readonly string[];
 }
 
@@ -40,7 +40,7 @@ type Places = Pick<RunningTarget, "folder" | "names" | "otherServers">;
 
 export function folderStores({ folder, names, otherServers }: Places, options: Options): readonly FolderStore[] {
   const scratch = names["scratch"] && realOf(names["scratch"]);
-  // The server that `init` proposes has its files there.
+  // Skip `mongodb`, where the MongoDB server that `init` proposes keeps its files.
   const hasMongo = otherServers?.some((server) => server.startsWith("MongoDB"));
   const inScratch = scratch
     ? ownFolder("scratch", new DataFiles(scratch, hasMongo ? [join(scratch, "mongodb")] : []), scratch, options)
@@ -60,7 +60,7 @@ export function folderStores({ folder, names, otherServers }: Places, options: O
   ];
 }
 
-/** For a compose stack. */
+/** The file stores of a compose stack. */
 export async function containerStores(
   { containerFiles }: Pick<RunningTarget, "containerFiles">,
   options: Options,
@@ -96,7 +96,7 @@ function ownFolder(name: string, watch: DataFiles, scratch: string | undefined, 
   ];
 }
 
-/** Its store is always empty, and changes nothing. */
+/** Only watches the user's own folder, to report writes to it. It is never read into a checkpoint or restored. */
 function usersFolder(watch: DataFiles, options: Options): FolderStore {
   const [written, first] = [new Set<string>(), new Set(watch.first)];
   const read: RestorableStore["read"] = async () => {

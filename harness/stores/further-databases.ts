@@ -5,21 +5,21 @@ import { readJoined, writeJoined } from "./joined-state.ts";
 import { namedStore } from "./named-store.ts";
 
 export interface DatabaseList extends AsyncDisposable {
-  /** Without the database of the URL, and without those of the server itself. */
+  /** The names of the databases, except the URL's own database and the system databases. */
   names(): Promise<readonly string[]>;
-  /** A text says why it cannot be restored. */
+  /** Opens a database, or returns the reason why it cannot be restored. */
   open(name: string): Promise<RestorableStore | string>;
 }
 
-/** Each takes a connection from the service. */
+/** The number is limited, because each database needs a connection that the service could otherwise use. */
 const DATABASES_MAX = 20;
 
 export class FurtherDatabases implements RestorableStore {
-  /** In sentences. */
+  /** Sentences about the databases that are not restored. */
   readonly unrestored: string[] = [];
   readonly #list: DatabaseList;
   readonly #owners: Map<string, string>;
-  /** Null: it cannot be restored. */
+  /** The stores by name. Null means that the database cannot be restored. */
   readonly #stores = new Map<string, Promise<RestorableStore | null>>();
 
   /** `owners`: as for `namedStore`. */
@@ -64,7 +64,7 @@ export class FurtherDatabases implements RestorableStore {
   }
 }
 
-/** The user of the main database may have no rights in another one. */
+/** Reads once to check access, because the main database's user may have no rights in another database. */
 async function readOnce(store: RestorableStore | string): Promise<RestorableStore | string> {
   if (typeof store === "string") return store;
   try {

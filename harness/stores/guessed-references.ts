@@ -1,4 +1,6 @@
-/** Many schemas declare no foreign keys: `order_id` and `order` refer to `orders`. */
+/**
+ * Guesses foreign keys from column names, because many schemas declare none: `order_id` and `order` refer to `orders`.
+ */
 import { baseNameOf } from "../model/run/writes.ts";
 import type { TableShape } from "../probes/tables/change-log.ts";
 

@@ -32,7 +32,7 @@ export function sqlAt(url: string, context?: FileContext): SqlAccess {
   return sql;
 }
 
-/** A text says why the store has no log. */
+/** Opens a change log, or returns the reason why the store has none. */
 export async function changeLogAt(url: string, options: ChangeLogOptions): Promise<ChangeLog | string> {
   if (!url.startsWith(SQLITE_PREFIX)) return storeAt(url)?.changeLog?.(url, options) ?? "the store has none";
   return (await import("./sqlite/change-log.ts")).openChangeLog(pathOf(url, { directory: ".", names: {} }), options);

@@ -1,23 +1,23 @@
 /**
- * Bounds the times of commits in a log that has no exact times. A commit lies between the last question for the end of
- * the log that did not find it, and its arrival.
+ * Gives time bounds to commits in a log without exact times. The end of the log is polled. A commit happened after the
+ * last poll that did not include it, and before it arrived.
  */
 
-/** For commits while no request begins or ends. */
+/** The polling interval, which covers commits while no request begins or ends. */
 const MARK_EVERY_MS = 100;
 
-/** Whatever has a higher position was committed after this time. */
+/** One poll. Every commit with a higher position happened after `askedMs`. */
 interface Mark {
   readonly position: bigint;
   readonly askedMs: number;
 }
 
 export class LogMarks implements Disposable {
-  /** In order, from the last one before the next commit. */
+  /** The marks in order, starting with the last one before the next commit. */
   readonly #marks: Mark[] = [];
   #passed = 0;
   #waiting = 0;
-  /** Null: the log is not open. */
+  /** Null while the log is not open. */
   #ask: (() => Promise<unknown>) | null = null;
   #timer: NodeJS.Timeout | undefined;
 
@@ -33,10 +33,10 @@ export class LogMarks implements Disposable {
   }
 
   mark(): void {
-    // One question is under way, and the next one will be asked after this moment.
+    // Skip if one poll is running and another is queued, because the queued one starts after this moment.
     if (this.#waiting >= 2 || this.#ask === null) return;
     this.#waiting += 1;
-    // A fault may have stopped the server. The bounds are then wider.
+    // Ignore errors, because a fault may have stopped the server. The bounds are then wider.
     void this.#ask()
       .catch(() => undefined)
       .then(() => this.#waiting--);

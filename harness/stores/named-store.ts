@@ -1,10 +1,16 @@
-/** Makes a store one of several: its names are unique among them, its errors name it, and its calls take turns. */
+/**
+ * Wraps one of several stores. The wrapper makes table names unique across stores, names the store in errors, and runs
+ * calls one at a time.
+ */
 import { messageOf } from "../core/fail.ts";
 import { SerialQueue } from "../environment/serial-queue.ts";
 import type { RestorableStore, StoreState } from "../model/run/store-state.ts";
 import { TooManyRows } from "./row-budget.ts";
 
-/** `owners` is shared by the stores. The first store with a name keeps it, and each other one puts its prefix before it. */
+/**
+ * All stores share `owners`. The first store that uses a table or counter name keeps it. Other stores add their prefix
+ * to that name.
+ */
 export function namedStore(
   name: string,
   store: RestorableStore,
@@ -31,7 +37,7 @@ export function namedStore(
   return {
     read: async () => {
       const state = renamed(await inTurn("read", () => store.read()), shown);
-      // A long test has thousands of checkpoints, and most of them change nothing.
+      // Reuse unchanged maps, because a long test has thousands of checkpoints and most of them change nothing.
       last = {
         ...state,
         tables: orEqual(state.tables, last?.tables),

@@ -1,8 +1,14 @@
-/** Reads the commands of one client of Redis that no store proxy has passed, and makes the steps that the proxy would. */
+/**
+ * Turns the commands of a Redis client that does not use the store proxy into the same steps that the proxy would
+ * produce.
+ */
 import type { Statement } from "../store-proxy/statement.ts";
 import { readCommand, transaction } from "./redis/command.ts";
 
-/** The result takes the words of each command in turn. A transaction is one statement, at its `exec`. */
+/**
+ * Call the returned function with the words of each command, in order. A transaction becomes one statement at its
+ * `exec`.
+ */
 export function redisCommandReader(): (words: readonly string[]) => readonly Statement[] {
   let queued: Statement[] | null = null;
   return (words) => {

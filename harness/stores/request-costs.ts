@@ -10,16 +10,16 @@ export interface CostMeter extends AsyncDisposable {
   measure(times: number, request: Work, before: Work, after: Work): Promise<Costs>;
 }
 
-/** `reason`: why this server cannot count. */
+/** A meter, or the reason why the server cannot count costs. */
 export type OpenedMeter = { readonly meter: CostMeter } | { readonly reason: string };
 
 export interface CommandCounter extends AsyncDisposable {
-  /** The figure of the report that it gives. */
+  /** The cost in the report that this counter measures. */
   readonly cost: Cost;
   calls(): Promise<Calls>;
 }
 
-/** Null: the target does not use that store, or the store cannot count. */
+/** A meter is null if the target does not use that store, or if the store cannot count. */
 export interface Meters {
   readonly database: CostMeter | null;
   readonly counter: CommandCounter | null;

@@ -6,7 +6,10 @@ import { differingIds, isSameRow, type Rows, withEdits } from "../model/run/laye
 import type { Row, StoreState, TableState } from "../model/run/store-state.ts";
 import { areSameRows, rowsOf, tableOf } from "../model/run/table-state.ts";
 
-/** Limit for a lock of the service that is in the way. Its statements wait meanwhile, so it may never be released. */
+/**
+ * How long a restore waits for a lock of the service. The service's statements are held meanwhile, so the lock may
+ * never be released.
+ */
 export const RESTORE_LOCK_MS = 2_000;
 /** A table up to this size is written whole, so that a query without `order by` gives its rows in the same order. */
 export const SMALL_TABLE_ROWS = 300;
@@ -22,7 +25,7 @@ export interface Rewrite {
   readonly added: readonly Row[];
 }
 
-/** Null: the table is as wanted. */
+/** Returns null if the table already has the wanted rows. */
 export function rewriteOf(present: TableState | undefined, wanted: TableState | undefined): Rewrite | null {
   if (present === wanted) return null;
   if (
@@ -40,7 +43,7 @@ export function rewriteOf(present: TableState | undefined, wanted: TableState | 
   return ids.length === 0 ? null : { removed: among(present), added: among(wanted) };
 }
 
-/** Which tables get a log of their writes. A small database gets none, because a scan of it is as fast. */
+/** Chooses the tables that get a write log. A small database gets none, because scanning it is equally fast. */
 export function worthWatching<Table>(unwatched: readonly Table[], rowsIn: (table: Table) => number): readonly Table[] {
   const large = unwatched.filter((table) => rowsIn(table) > SMALL_TABLE_ROWS);
   return large.reduce((sum, table) => sum + rowsIn(table), 0) > SCANNED_ROWS_MAX ? large : [];
@@ -50,7 +53,7 @@ export function worthWatching<Table>(unwatched: readonly Table[], rowsIn: (table
 export class SharedRows {
   readonly #last = new Map<string, Rows>();
 
-  /** The same rows, but maybe in another order. */
+  /** Returns rows equal to `fetched`, possibly in a different order. */
   of(table: string, fetched: Rows): Rows {
     if (fetched.size <= SMALL_TABLE_ROWS) return fetched;
     const last = this.#last.get(table) ?? fetched;
@@ -67,7 +70,10 @@ export class SharedRows {
   }
 }
 
-/** For a store that keeps exact bytes beside its rows: each row as it was read, and what the caller has made of it. */
+/**
+ * Maps each row that the caller has edited to its edited version. This is for stores that keep the exact bytes
+ * separately from the rows.
+ */
 export function editedRows(read: StoreState["tables"], given: StoreState["tables"]): ReadonlyMap<Row, Row> {
   const edited = new Map<Row, Row>();
   for (const [name, table] of read) {
@@ -96,7 +102,10 @@ export interface TablePart {
   readonly isOwnQueue?: boolean;
 }
 
-/** `exact` has the row objects of the parts. In `tables`, each table of `before` with equal rows stays. */
+/**
+ * Joins the parts into tables. `exact` uses the row objects of the parts. `tables` reuses each table of `before` whose
+ * rows are equal.
+ */
 export function tablesOf(parts: readonly TablePart[], before: StoreState["tables"]): JoinedTables {
   const [exact, tables] = [new Map<string, TableState>(), new Map<string, TableState>()];
   for (const [name, own] of grouped(parts, ({ table }) => table)) {

@@ -3,9 +3,9 @@ import { getHeapStatistics } from "node:v8";
 import { escaped } from "../core/escaped.ts";
 import { Failure } from "../core/fail.ts";
 
-/** For one database. Its first checkpoint then takes about ten seconds. */
+/** The limit for one database. At this size, the first checkpoint takes about ten seconds. */
 export const ROWS_MAX = 1_000_000;
-/** The rest is for the run itself, and for garbage. */
+/** The share of the heap for checkpoints. The rest is for the run itself, and for garbage. */
 const HEAP_SHARE = 0.6;
 /** What a row takes in memory, as measured. Its text is there twice: in its cells, and in the index for searches. */
 const COST = { rowBytes: 260, cellBytes: 40, textTimes: 2 };
@@ -21,7 +21,7 @@ export interface TableSize {
   characters(): Promise<number>;
 }
 
-/** No trial can run, so it ends a run as a failing test does. */
+/** No trial can run after this error, so it ends the run as a failing test does. */
 export class TooManyRows extends Failure {}
 
 /** All environments of a run share one heap. */
@@ -30,7 +30,10 @@ const open = new Set<RowBudget>();
 export class RowBudget implements Disposable {
   readonly #tables = new Map<string, { readonly rows: number; readonly bytes: number }>();
 
-  /** Call it with the tables that are about to be fetched. Throws a `TooManyRows` that names the limit and the fix. */
+  /**
+   * Call this method with the tables that are about to be fetched. If they are too large, it throws a `TooManyRows`
+   * that names the limit and the fix.
+   */
   async admit(sizes: readonly TableSize[]): Promise<void> {
     open.add(this);
     const grown = sizes.filter(({ name, rows }) => {

@@ -7,7 +7,7 @@ interface Offset {
   readonly most: number;
 }
 
-/** `Date.now()` has whole milliseconds, so further questions would gain little. */
+/** `Date.now()` has whole milliseconds, so more queries would hardly improve on this precision. */
 const CLOSE_ENOUGH_MS = 1.5;
 const QUESTIONS_MAX = 20;
 
@@ -20,7 +20,10 @@ export class ServerClock {
     this.#ask = ask;
   }
 
-  /** Clocks drift and are set, so call it before and after the times that `bounds` gets. */
+  /**
+   * Measures the offset. Clocks drift and get adjusted, so call this method before and after the times passed to
+   * `bounds`.
+   */
   async compare(): Promise<void> {
     let [least, most] = [Number.NEGATIVE_INFINITY, Number.POSITIVE_INFINITY];
     for (let asked = 0; asked < QUESTIONS_MAX && most - least > CLOSE_ENOUGH_MS; asked += 1) {
@@ -32,7 +35,7 @@ export class ServerClock {
     this.#offsets = [...this.#offsets.slice(-1), { least, most }];
   }
 
-  /** What `Date.now()` was at this time of the server. */
+  /** Returns the earliest and latest value that `Date.now()` may have had at this server time. */
   bounds(serverMs: number): Pick<Commit, "fromMs" | "atMs"> {
     const offsets = this.#offsets.flatMap(({ least, most }) => [least, most]);
     return {

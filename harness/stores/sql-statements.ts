@@ -1,4 +1,4 @@
-/** Reads SQL that no store proxy has passed, and gives it the text that the proxy would. */
+/** Parses SQL that did not go through a store proxy, and normalises its text as the proxy would. */
 import { readStatement, type Statement } from "../store-proxy/statement.ts";
 import { mysqlStatements } from "./mysql/statements.ts";
 import { sqliteStatements } from "./sqlite/statements.ts";

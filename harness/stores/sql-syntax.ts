@@ -2,9 +2,9 @@
 export interface SqlSyntax {
   /** Lists each readable column, as `owner`, `name`, and `type`. Names are written as SQL needs them. */
   readonly columns: string;
-  /** The transaction that wrote a row. */
+  /** SQL for the transaction that wrote a row. */
   readonly transaction: string;
-  /** `key` as the name of a column. */
+  /** How to write `key` as a column name. */
   readonly key: string;
   asText(column: string): string;
   /** The text at a JSON pointer of a JSON column. */

@@ -12,24 +12,24 @@ import type { CommandCounter, OpenedMeter } from "./request-costs.ts";
 import type { SqlSyntax } from "./sql-syntax.ts";
 
 export interface Store extends StartedStore {
-  /** How its URLs begin, without the colon. Messages name the first one. */
+  /** The URL schemes, without the colon. Messages show the first one. */
   readonly schemes: readonly [string, ...string[]];
-  /** The words of a command with which a person connects. */
+  /** Returns the command line with which a user can connect to the store. */
   clientCommand(url: URL): readonly string[];
-  /** Does it hold a table or a key, or is another client connected? */
+  /** Whether the store has a table or a key, or another client is connected. */
   isInUse(url: string, signal: AbortSignal): Promise<boolean>;
-  /** Shows a run every committed change, as rows of tables. A text says why this server has no log. */
+  /** Opens a log of all committed changes as table rows, or returns the reason why this server has none. */
   changeLog?(url: string, options: ChangeLogOptions): Promise<ChangeLog | string>;
   /**
-   * For checkpoints, and only for a database that the run owns. A text says why it cannot be restored, and the fix.
-   * `logsWrites`: it may keep a log of the writes to large tables outside of that database.
+   * Opens the database for checkpoints. The run must own it. A string result says why it cannot be restored, and how to
+   * fix that. `logsWrites` allows a log of writes to large tables, stored outside that database.
    */
   restorable?(url: string, signal: AbortSignal, logsWrites?: boolean): Promise<RestorableStore | string>;
-  /** The same for the other databases there, and only for a server that the run owns. */
+  /** Opens the server's other databases for checkpoints. The run must own the server. */
   databaseList?(url: string, signal: AbortSignal): Promise<DatabaseList>;
   /**
-   * Null: no table forces row security, or the user of the URL obeys it already. A text says that the user bypasses it
-   * on a server whose users the run may not change.
+   * Returns null if no table forces row security, or if it already applies to the URL's user. Returns a message if the
+   * user bypasses it and the run may not change users.
    */
   rowSecurity?(url: string, mayChangeUsers: boolean, signal: AbortSignal): Promise<RowSecurity | string | null>;
   /** For a store that a query of the target file can read. */
@@ -40,35 +40,38 @@ export interface Store extends StartedStore {
   costMeter?(url: string, roundTrips?: () => number): Promise<OpenedMeter>;
   /** Counts commands for a bench, beside the costs in the target's database. */
   commandCounter?(url: string): Promise<CommandCounter>;
-  /** Measures the key records for a bench. Null: `records` of the target file shows that they are elsewhere. */
+  /**
+   * Measures the key records for a bench. Returns null if `records` in the target file shows that they are in another
+   * store.
+   */
   growth?(url: string, records: TargetFile["records"]): StoreGrowth | null;
   /** The size of these tables or keys, for a bench that has found the key records by itself. */
   sizeOf?(url: string, place: string): Promise<StoreBytes & { readonly records: number }>;
 }
 
-/** Takes the rights that bypass row security from the user of the service. Its disposal gives them back. */
+/** Removes the privileges that bypass row security from the service's user. Disposal restores them. */
 export interface RowSecurity extends AsyncDisposable {
-  /** Those that force it. */
+  /** The tables that force row security. */
   readonly tables: readonly string[];
-  /** Of another user, who keeps all rights. */
+  /** The URL for another user, who keeps all privileges. */
   readonly url: string;
-  /** It also acts on the sessions that are open. */
+  /** Switches enforcement on or off, also for sessions that are already open. */
   enforce(isOn: boolean): Promise<void>;
 }
 
 export interface SqlAccess {
   readonly query: QueryReader;
   readonly syntax: SqlSyntax;
-  /** A statement after which the server ends queries that take longer. Left out if `query` sees to that. */
+  /** Returns a statement that sets the server's query timeout. Omitted if `query` sets the timeout itself. */
   readonly timeLimit?: (ms: number) => string;
 }
 
 export interface ChangeLogOptions {
   readonly signal: AbortSignal;
-  /** The database, or the whole server, ends with the run. Only then may the log leave something in it. */
+  /** Whether the database, or the whole server, is removed after the run. Only then may the log leave objects in it. */
   readonly isOwnDatabase: boolean;
   readonly isOwnServer: boolean;
-  /** For a load: the log keeps nothing that grows with the changes, in memory or in the database. */
+  /** Set for a load run. The log then keeps nothing that grows with the changes, in memory or in the database. */
   readonly isEndless?: boolean;
   /** For a store without tables: words of requests that a key may have in its name (`requestWords`). */
   readonly values?: readonly string[];

@@ -3,7 +3,7 @@ import type { StoredRow } from "../probes/tables/change-log.ts";
 import { sqlText } from "./written-row.ts";
 
 interface Spelling {
-  /** As SQL needs it. */
+  /** The table name, quoted for SQL. */
   readonly table: string;
   name(column: string): string;
 }

@@ -1,9 +1,9 @@
 /** A row that the service wrote. */
 export interface WrittenRow {
-  /** As SQL names it. */
+  /** The table name as written in SQL. */
   readonly table: string;
   readonly isNew: boolean;
-  /** Equal for rows that were committed together. Null: unknown. */
+  /** The same for rows that were committed together, or null if unknown. */
   readonly transaction: string | null;
   readonly cells: readonly Cell[];
 }
@@ -15,7 +15,7 @@ export interface Cell {
   readonly text: string | null;
 }
 
-/** Without the quotes of SQL. */
+/** Removes SQL quotes from a name. */
 export function bare(name: string): string {
   return name.replace(/^(["`])(.*)\1$/s, "$2");
 }

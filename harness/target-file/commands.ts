@@ -1,4 +1,4 @@
-/** Operations with a `command`: their rules, and the request that stands in for the one that they lack. */
+/** Validates operations that have a `command`, and gives them a placeholder request. */
 
 import { isMap } from "../core/json.ts";
 import { namesIn } from "../core/placeholder.ts";
@@ -10,12 +10,12 @@ import type { Mistake } from "./mistake.ts";
 import { usesCompose } from "./rules/compose-rules.ts";
 import { namesForBodies } from "./rules/placeholder-rules.ts";
 
-/** A command is always scheduled. Beside `once`, that would be a second mistake. */
+/** Marks commands as scheduled, except those with `once`, where that would cause a second validation error. */
 export function withScheduledCommands(value: unknown): unknown {
   return withCommands(value, (one) => (one["once"] === undefined ? { scheduled: true, ...one } : one));
 }
 
-/** For the schema, which asks every operation and every step for a request. */
+/** Adds a placeholder request to each command, because the schema requires one for every operation and step. */
 export function withAnyRequests(value: unknown): unknown {
   const withRequest = (one: Json): Json => ({ ...one, request: { path: "/" } });
   const withSteps = (one: Json): Json => withEach(one, "setup", isCommand, withRequest);
@@ -38,7 +38,7 @@ function withEach(owner: Json, key: string, isMeant: (one: Json) => boolean, cha
   return { ...owner, [key]: Object.fromEntries(changed) };
 }
 
-/** Whatever shows the request of such an operation then shows its command. */
+/** Uses the command as the request's path, so that any output that shows the request shows the command. */
 export function withCommandsAsRequests(file: TargetFile): TargetFile {
   const method = RUN as TargetOperation["request"]["method"];
   const operations = Object.entries(file.operations).map(([name, one]) => [
@@ -48,11 +48,11 @@ export function withCommandsAsRequests(file: TargetFile): TargetFile {
   return { ...file, operations: Object.fromEntries(operations) };
 }
 
-/** Paths start at the operation. */
+/** The paths of the mistakes are relative to the operation. */
 export function commandRules(file: Json, name: string): readonly Mistake[] {
   const operation = mapIn(file, ["operations", name]);
   const allowed = ["command", "setup", ...(operation["scheduled"] === false ? [] : ["scheduled"])];
-  // The schema reports an unknown key.
+  // Skip unknown keys, because the schema reports them.
   const others = Object.keys(operation).filter((key) => key in operationSchema.shape && !allowed.includes(key));
   const problems = [problemOfStart(file), ...placeholderProblems(file, name, String(operation["command"]))];
   return [
@@ -84,7 +84,7 @@ function placeholderProblems(file: Json, name: string, command: string): readonl
   });
 }
 
-/** For a step of a `setup` that has a `command`. */
+/** Validates a setup step that has a `command`. */
 export function stepCommandProblems(file: Json, owner: Path, step: Json): readonly string[] {
   const { once, scheduled } = mapIn(file, owner);
   if (owner[0] !== "operations" || (once === undefined && !scheduled))

@@ -81,7 +81,7 @@ export function takesOnlyMessages(file: Json): boolean {
   return deliveries.length > 0 && deliveries.every((one) => isMap(one) && one["queue"] !== undefined);
 }
 
-/** What is wrong with the way by which a message reaches the target. */
+/** Validates how a message reaches the target: by webhook or by queue. */
 function waysOf(file: Json, { webhook, queue, id, sign }: Json): readonly string[] {
   if ((webhook === undefined) === (queue === undefined)) {
     const amount = webhook === undefined ? "neither `webhook` nor `queue`" : "both `webhook` and `queue`";
@@ -106,7 +106,7 @@ function waysOf(file: Json, { webhook, queue, id, sign }: Json): readonly string
   ];
 }
 
-/** Every request of a target has its key at one place. */
+/** All deliveries must have their id in the same place, because a target has only one key placement. */
 function placesOfIds(deliveries: readonly unknown[]): readonly Mistake[] {
   const places = new Set(deliveries.flatMap((one) => (isMap(one) ? [placeOf(one["id"])] : [])));
   if (places.size <= 1) return [];

@@ -1,6 +1,6 @@
 /**
- * The secrets in the env files of a service. It may load them by itself, and repeat one in its log or in a response.
- * Settings stay readable: a history without `eur` or the name of a table could not be judged.
+ * Finds the secrets in a service's env files. The service may load them itself, and repeat one in its log or a
+ * response. Ordinary settings are not redacted, because the judge needs values such as `eur` or a table name.
  */
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { resolve } from "node:path";
@@ -11,7 +11,7 @@ import type { TargetFile } from "../model/target/target.ts";
 import { assignmentsIn, ENV_FILE, SAMPLE } from "./text/env-text.ts";
 import { decodedText } from "./text/text-encoding.ts";
 
-/** A shorter value also occurs by chance. */
+/** Shorter values are not redacted, because they also occur by chance. */
 const CHARACTERS_MIN = 6;
 /** Any value of such a variable is a secret, even a plain word. */
 const SECRET_NAME = /(pass(word|wd|phrase)?|pwd?|secret|token|salt|pepper|mnemonic|(^|_)pin)(_?\d+)?$/;
@@ -19,10 +19,10 @@ const LIKELY_NAME = /key|token|pass|auth|sign|hmac|hash|salt|cred|private|licen[
 const SETTING_NAME = /(^|_)(id|name|host|header|prefix|table|path|file|dir|ttl|model|version|bucket|queue|topic)$/;
 /** Words, a number with its unit, a host, a path, or an e-mail address. */
 const SETTING = /^([a-z_ ,:-]+|[A-Z_]+|\d+[a-z]*|[a-z\d.@-]+\.[a-z]+(:\d+)?|[\d.:]+|\.*\/[a-z\d/._-]*)$/;
-/** Letters and digits take turns, as they do in no word. */
+/** Matches alternating letters and digits, which do not occur in words. */
 const RANDOM = /\d[a-z]+\d|[a-z]\d+[a-z]/i;
 const RANDOM_CHARACTERS_MIN = 12;
-/** The passwords of tutorials are also words of statements and messages. */
+/** Common tutorial passwords are not redacted, because they are also words in statements and messages. */
 const USUAL = /^(postgres(ql)?|mariadb|rabbitmq|password|secret|example|default|development|testing)$/i;
 const NAMED_FILE =
   /(?:--env-file(?:-if-exists)?[= ]|\bsource |\bdotenv -[ef] |dotenv_config_path\W{1,3}?(?=[\w./]))([\w./-]+)/gi;
@@ -32,10 +32,11 @@ export function envFileSecrets(file: TargetFile, directory: string): readonly st
   const variables = texts.flatMap(assignmentsIn).map(([name, value]) => ({ name: snakeCased(name), value }));
   const secrets = [
     ...variables.flatMap(({ name, value }) => [...(isSecret(name, value) ? [value] : []), ...partsOf(value)]),
-    // A private key without quotes is no single assignment.
+    // Search the whole text too, because an unquoted private key is not parsed as one assignment.
     ...texts.flatMap((text) => text.match(/-----BEGIN.*?-----END/gs) ?? []).flatMap(partsOf),
   ];
-  // The judge needs the words of the requests, and a password is often the name of its database.
+  // These texts are never redacted. The judge needs the words of the requests, and a password often equals its
+  // database's name.
   const readable = JSON.stringify([
     file.name,
     file.operations,
@@ -80,19 +81,19 @@ function namesIn(folder: string): readonly string[] {
   try {
     return readdirSync(folder);
   } catch {
-    // It is a file, or a folder that the service cannot read either.
+    // The path is a file, or a folder that the service cannot read either.
     return [];
   }
 }
 
 function textAt(path: string): string {
   try {
-    // `.env` may be a virtual environment, or the pipe of a password manager.
+    // Read only regular files, because `.env` may be a virtual environment or a password manager's pipe.
     const bytes = statSync(path).isFile() ? readFileSync(path) : Buffer.alloc(0);
     const text = decodedText(bytes);
     return (typeof text === "string" ? text : String(bytes)).replaceAll(/\r\n?/g, "\n");
   } catch {
-    // The service cannot read it either.
+    // The service cannot read this file either.
     return "";
   }
 }

@@ -7,12 +7,12 @@ import type { Mistake } from "./mistake.ts";
 
 export interface Filled {
   readonly value: unknown;
-  /** What the variables hold. None of it may appear in any output. */
+  /** The values of the variables. They must not appear in any output. */
   readonly secrets: readonly string[];
   readonly mistakes: readonly Mistake[];
 }
 
-/** `$${env:NAME}` is the text itself. */
+/** `$${env:NAME}` is an escape for the literal text. */
 const VARIABLE = /(?<!\$)\$\{env:([^}]*)\}/g;
 
 export function withEnvironment(input: unknown, env: Readonly<Record<string, string | undefined>>): Filled {
@@ -41,7 +41,7 @@ export function withEnvironment(input: unknown, env: Readonly<Record<string, str
   return { value, secrets: [...secrets], mistakes };
 }
 
-/** Logs would show the command. */
+/** Commands must not contain `${env:NAME}`, because logs show them. */
 function isCommand(path: Path): boolean {
   if (path[0] === "command") return true;
   const isStep = ["install", "migrate", "prepare", "seed", "beside"].includes(String(path[1]));
@@ -54,6 +54,6 @@ function wrong(name: string, value: string | undefined): string | null {
   if (!value)
     return `found \${env:${name}}, but the variable ${name} is empty or not set: run \`export ${name}=…\` first`;
   if (value.length >= SECRET_CHARACTERS_MIN) return null;
-  // It would have to be removed from every place where these letters occur by chance.
+  // A short value would have to be redacted wherever its letters occur by chance.
   return `found \${env:${name}} with fewer than ${SECRET_CHARACTERS_MIN} characters, expected a longer value: such a short text cannot be hidden in reports. If it is no secret, write it into the file`;
 }

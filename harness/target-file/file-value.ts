@@ -14,13 +14,13 @@ export function valueIn(input: unknown, path: Path): unknown {
   return value;
 }
 
-/** The map at a path. An empty one if there is something else: the schema reports that. */
+/** Returns the map at a path, or an empty map for any other value. The schema reports a wrong type. */
 export function mapIn(input: unknown, path: Path): Json {
   const value = valueIn(input, path);
   return isMap(value) ? value : {};
 }
 
-/** The list at a path. An empty one if there is something else: the schema reports that. */
+/** Returns the list at a path, or an empty list for any other value. The schema reports a wrong type. */
 export function listIn(input: unknown, path: Path): readonly unknown[] {
   const value = valueIn(input, path);
   return Array.isArray(value) ? value : [];

@@ -1,4 +1,6 @@
-/** A form is a body with other brackets. With its fields as the body, every rule and every variation works for it too. */
+/**
+ * Uses the fields of a form as the request's body, so that every rule and variation for bodies also works for forms.
+ */
 
 import { isMap } from "../core/json.ts";
 import { type Json, mapIn, valueIn } from "./file-value.ts";
@@ -17,14 +19,14 @@ function withForm(operation: unknown): unknown {
   return { ...operation, request: { ...request, body: request["form"] } };
 }
 
-/** Both a form and a body. */
+/** Rejects a request that has both a form and a body. */
 export function formRules(operation: Json): readonly Mistake[] {
   const { form, body } = mapIn(operation, ["request"]);
   if (form === undefined || body === undefined || JSON.stringify(form) === JSON.stringify(body)) return [];
   return [{ path: ["request", "form"], isName: true, problem: "found `body` too, expected only one of the two" }];
 }
 
-/** The same for what callers send. */
+/** Rejects a caller's login or setup request that has both a form and a body. */
 export function callerFormRules(file: Json): readonly Mistake[] {
   return Object.keys(mapIn(file, ["callers"])).flatMap((caller) => {
     const setup = Object.keys(mapIn(file, ["callers", caller, "setup"])).map((name) => ["setup", name]);

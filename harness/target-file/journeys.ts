@@ -1,4 +1,4 @@
-/** The rules of `journeys`, and the command that plays a `file`. A run then knows only commands. */
+/** Validates `journeys`, and turns each `file` into a command that plays it. A run then handles only commands. */
 import { statSync } from "node:fs";
 import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -14,7 +14,7 @@ const EXAMPLE = "smoke: { command: node smoke.mjs }";
 const NO_START =
   "found journeys and no `start`, expected `start` instead of `urls`: a journey restores the database, so the run must own it. For a service that runs already, write `operations`";
 
-/** `directory`: that of the target file. */
+/** `directory` is the folder of the target file. */
 export function journeyRules(file: unknown, directory: string): readonly Mistake[] {
   if (!isMap(valueIn(file, ["journeys"]))) return [];
   const all = Object.entries(mapIn(file, ["journeys"]));
@@ -62,7 +62,7 @@ function isFile(path: string): boolean {
   try {
     return statSync(path).isFile();
   } catch {
-    // The rule names the path.
+    // The caller reports the path as missing.
     return false;
   }
 }
@@ -72,7 +72,7 @@ export function withPlayers(file: TargetFile, directory: string): TargetFile {
   const journeys = Object.entries(file.journeys).map(([name, one]) => {
     if (one.file === undefined) return [name, one];
     const words = [process.execPath, PLAYER, ...[one.file].flat().map((path) => resolve(directory, path))];
-    // What the service preloads is not meant for the player.
+    // Clear NODE_OPTIONS, so that the player does not load the service's preloaded modules.
     return [name, { ...one, command: `NODE_OPTIONS= exec ${words.map(shellWord).join(" ")}` }];
   });
   return { ...file, journeys: Object.fromEntries(journeys) };

@@ -1,4 +1,6 @@
-/** The key `known` of a target file. Commands that only have a report read and add it without the rest of the file. */
+/**
+ * Reads and adds the key `known` of a target file, for commands that have only a report and do not load the whole file.
+ */
 import { isDeepStrictEqual } from "node:util";
 import { isMap as isYamlMap, parseDocument } from "yaml";
 import { isMap } from "../core/json.ts";
@@ -7,13 +9,13 @@ import { YamlSource } from "./text/yaml-source.ts";
 
 const COMMENT = "# accepted failures; only new ones fail a run";
 
-/** Empty if the text is no map. */
+/** Returns an empty object if the text is not a YAML map. */
 export function keysIn(text: string): Readonly<Record<string, unknown>> {
   const { value } = new YamlSource(withoutHiddenMarks(text));
   return isMap(value) ? value : {};
 }
 
-/** Keeps every other byte. Undefined: the file has a form in which the key cannot be added safely. */
+/** Adds the key and keeps every other byte. Returns undefined if the key cannot be added safely. */
 export function withKnownKey(bytes: Buffer, path: string): Buffer | undefined {
   const isUtf8 = Buffer.from(bytes.toString()).equals(bytes);
   const encoding = bytes[0] === 0xff || bytes[1] === 0 ? "utf16le" : isUtf8 ? "utf8" : "latin1";

@@ -25,12 +25,12 @@ const CHARACTER_NAMES: Readonly<Record<string, string>> = {
   "000D": "a line break",
 };
 
-/** A value in the words of a message, cut if it is long. */
+/** Formats a value for an error message, and truncates it if it is long. */
 export function found(value: unknown): string {
   if (value === undefined) return "nothing";
   if (value === null) return "an empty value (null)";
   const plain = typeof value === "number" ? String(value) : (JSON.stringify(value, withoutSecrets) ?? String(value));
-  // It looks like an ordinary space.
+  // Escape a non-breaking space, because it looks like an ordinary space.
   return shortened(plain.replaceAll("\u00a0", "\\u00a0"));
 }
 
@@ -53,7 +53,7 @@ export function foundSecret(text: string): string {
   return `a text with ${CHARACTER_NAMES[code] ?? "the character"} (U+${code}) at position ${index + 1}`;
 }
 
-/** Secrets go first: once escaped or cut, they cannot be recognized. */
+/** Redacts secrets before escaping and truncation, after which they could not be recognised. */
 function withoutSecrets(name: string, value: unknown): unknown {
   if (SECRET_PLACE.test(name)) return "[redacted]";
   return typeof value === "string" ? withoutEnvironment(value).replace(URL_PASSWORD, "$1[redacted]@") : value;

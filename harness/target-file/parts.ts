@@ -12,7 +12,7 @@ export type FilePart = Pick<
   DescribedTarget,
   "file" | "alsoHas" | "hasGroups" | "hasJourneys" | "isRelated" | "onlyMembers" | "sharesEffects"
 > & {
-  /** The file has operations too, and a setup of the deliveries is sent as they are. */
+  /** Set if the file also has operations, and the setup of the deliveries is sent in the same way as they are. */
   readonly setsUpAsClient?: boolean;
 };
 
@@ -59,7 +59,8 @@ export function partOf({ journeys, ...whole }: TargetFile, written: unknown, ask
   }
   if (Object.keys(whole.operations).length === 0)
     return { file: withDeliveries(whole, deliveries, written), ...others };
-  // The callers, the contract, and the key records are those of the operations. Only a setup needs the first two.
+  // The file's callers, contract, and key records describe its operations. Deliveries need the callers and the contract
+  // only for a setup.
   const { callers, records: _, ...shared } = whole;
   const hasSetup = Object.values(deliveries).some(({ setup }) => setup !== undefined);
   const first = hasSetup ? Object.fromEntries(Object.entries(callers).slice(0, 1)) : { anyone: { headers: {} } };
@@ -81,7 +82,10 @@ function deliveriesAlone(whole: TargetFile): Readonly<Record<string, Delivery>> 
   return Object.fromEntries(entries);
 }
 
-/** Every member is an operation there, so that its secrets are known. The groups wait for jobs themselves. */
+/**
+ * Turns every member into an operation, so that its secrets are found. Removes `pending`, because groups wait for jobs
+ * themselves.
+ */
 function withGroups(whole: TargetFile): TargetFile {
   const { records: _, ...file } = whole;
   const all = Object.entries({ ...operationsOf(whole.deliveries ?? {}), ...whole.operations });

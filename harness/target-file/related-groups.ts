@@ -19,7 +19,7 @@ export function groupsWith(file: unknown, member: string): readonly string[] {
   return groupNamesIn(file).filter((group) => membersOf(file, group).includes(member));
 }
 
-/** Undefined: the file has no operation or delivery of this name. */
+/** Returns undefined if the file has no operation or delivery with this name. */
 export function pathOfMember(file: unknown, member: string): Path | undefined {
   return SECTIONS.map((section) => [section, member]).find((path) => isMap(valueIn(file, path)));
 }
@@ -31,7 +31,7 @@ export function setupOfGroup(file: unknown, group: string): Json {
   return Object.fromEntries(steps.filter(([name], index) => steps.findIndex(([first]) => first === name) === index));
 }
 
-/** As `setupOfGroup`. An operation that meets only itself may also need the steps of a race in which it takes part. */
+/** Like `setupOfGroup`. The only member of a group may also need the steps of another group that it belongs to. */
 export function wholeSetupOf(file: unknown, group: string): Json {
   const own = setupOfGroup(file, group);
   const [member, other] = membersOf(file, group);
@@ -56,7 +56,10 @@ export function sharedValuesOf(file: unknown, member: string): readonly string[]
   return groupsWith(file, member).flatMap((group) => valuesOfSetup(setupOfGroup(file, group)));
 }
 
-/** It has no key: it is the only member of a group, or has a group of its own. */
+/**
+ * Whether the operation has no idempotency key and races only against itself: it is `once`, `scheduled`, or the only
+ * member of a `same` group.
+ */
 export function meetsOnlyItself(file: unknown, operation: string): boolean {
   const { once, scheduled } = mapIn(file, ["operations", operation]);
   const isAlone = (group: string): boolean => listIn(file, ["related", group, "same"]).length === 1;
@@ -64,8 +67,9 @@ export function meetsOnlyItself(file: unknown, operation: string): boolean {
 }
 
 /**
- * An operation is also tested alone if its own `setup` gives all that it needs. Without one, it must need no step and no
- * earlier member of a group, and the file must name a contract for its key.
+ * Whether an operation is tested only in its groups. It is also tested alone if its own `setup` provides all that it
+ * needs. Without a setup, it must need no shared step and no earlier member, and the file must name a contract for its
+ * key.
  */
 export function isOnlyMember(file: unknown, operation: string): boolean {
   if (meetsOnlyItself(file, operation)) return true;
@@ -82,7 +86,8 @@ export function isOnlyMember(file: unknown, operation: string): boolean {
 }
 
 /**
- * The steps with which a delivery is tested alone. Null: it needs an older event, or only announces its setup, so only its group tests it.
+ * Returns the setup steps for testing a delivery alone. Returns null if only its group can test it, because it needs an
+ * earlier event or only reports on its setup.
  */
 export function setupOfDelivery(file: unknown, delivery: string): Json | null {
   const groups = groupsWith(file, delivery);

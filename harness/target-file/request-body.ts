@@ -14,7 +14,7 @@ export function bodyText(operation: Json): string {
   return typeof body === "string" ? body : (JSON.stringify(body) ?? "");
 }
 
-/** Is it a pattern that finds a value in the body? */
+/** Whether `pattern` is a valid pattern that finds a value in the body. */
 export function matchesBody(operation: Json, pattern: string): boolean {
   return isPattern(pattern) && isValidPattern(pattern) && fieldIn(bodyText(operation), pattern) !== undefined;
 }

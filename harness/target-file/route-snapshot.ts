@@ -29,13 +29,13 @@ const EXAMPLE = "such as `POST /orders: once`";
 
 interface Snapshot {
   readonly answers: Record<string, RouteAnswer>;
-  /** By `plainRoute`. */
+  /** The saved effects, keyed by `plainRoute`. */
   readonly saved: Record<string, readonly RepeatEffect[]>;
-  /** Left out by earlier releases. */
+  /** Missing in snapshots that earlier releases wrote. */
   logs?: readonly string[];
   /** Only for a suite: the routes with a request that does not replay. */
   notReplayed?: readonly string[];
-  /** Each begins with the number of its line. */
+  /** Each problem begins with its line number. */
   readonly problems: string[];
 }
 
@@ -60,7 +60,7 @@ export function withSnapshots(file: TargetFile, directory: string): { file: Targ
   return { file: { ...file, journeys: Object.fromEntries(journeys) }, mistakes };
 }
 
-/** Undefined: there is no such file. */
+/** Returns undefined if the file does not exist. */
 export function snapshotTextAt(path: string): string | undefined {
   if (!existsSync(path)) return undefined;
   const text = statSync(path).isFile() ? decodedText(readFileSync(path)) : null;
@@ -85,7 +85,7 @@ export function parseSnapshot(text: string): Snapshot {
   return snapshot;
 }
 
-/** People also write one name, several with commas, or nothing. Returns what is wrong. */
+/** Accepts a list, one name, comma-separated names, or nothing. Returns the problem, if any. */
 function addLogs(snapshot: Snapshot, value: unknown): string | undefined {
   const names: readonly unknown[] = typeof value === "string" ? value.split(",") : [value ?? []].flat();
   if (snapshot.logs !== undefined) return "found logs a second time, expected one line with all names";

@@ -5,7 +5,7 @@ import { type Json, mapIn, type Path, valueIn } from "./file-value.ts";
 export interface StartText {
   readonly path: Path;
   readonly text: string;
-  /** A shell reads it, so it may also hold the shell's own variables. */
+  /** Whether a shell runs the text, which may then also contain shell variables. */
   readonly isCommand: boolean;
 }
 
@@ -38,7 +38,7 @@ function textsAt(file: Json, paths: readonly Path[], isCommand: boolean): readon
   });
 }
 
-/** The placeholders that a replica learns by its command, its variables, or its config files. */
+/** Returns the placeholders that a replica receives through its command, variables, or config files. */
 export function namesGivenToReplicas(file: Json): ReadonlySet<string> {
   const others: Path = ["install", "migrate", "prepare", "seed", "beside"];
   const texts = startTexts(file).filter(({ path }) => !others.includes(path[1] ?? ""));

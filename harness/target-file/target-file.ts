@@ -40,7 +40,7 @@ import { unusedKeyWarnings } from "./unused-keys.ts";
 
 /** The first mistakes are the ones to correct first. */
 const MISTAKES_LISTED_MAX = 50;
-/** Only a run can find their mistakes. */
+/** The positions of these keys are kept, because only a run can find mistakes in their queries. */
 const QUERIES = ["effects", "totals", "records"];
 
 /**
@@ -55,7 +55,7 @@ export async function readTarget(path: string): Promise<DescribedTarget> {
   if (source.value === undefined) throw failureOf(file, problems);
   const target = check(source.value, dirname(resolve(file)), part);
   for (const mistake of [...foldedRules(source), ...("mistakes" in target ? target.mistakes : [])]) {
-    // A name with such a space is unknown because of the space, which was listed before.
+    // Skip a name with a non-breaking space, because that space was already reported.
     if (String(mistake.path.at(-1)).includes("\u00a0")) continue;
     problems.push(source.placed(mistake));
   }
@@ -92,7 +92,7 @@ function check(
   const filled = withEnvironment(withDottedKeys(withLongContract(templated.value)), process.env);
   const { secrets, mistakes: missing } = filled;
   keepSecret(secrets);
-  // A placeholder is no URL, and the schema would say so too.
+  // Stop here, because the schema would report each unfilled placeholder again, for example as an invalid URL.
   if (missing.length > 0) return { mistakes: missing };
   const isExact = targetFileSchema.safeParse(withAnyRequests(filled.value)).success;
   const unfilled = withScheduledCommands(withForms(isExact ? filled.value : asMeant(filled.value, targetForm())));
@@ -163,13 +163,13 @@ export function withLongContract(input: unknown): unknown {
 
 let form: Form | undefined;
 
-/** Made at the first mistake, since most files have none. */
+/** Builds the form at the first mistake, because most files have none. */
 function targetForm(): Form {
   form ??= formOf(targetFileSchema);
   return form;
 }
 
-/** A rule may find what the schema has found too. */
+/** Removes duplicates, because a rule and the schema may find the same mistake. */
 function withoutRepetitions(mistakes: readonly Mistake[]): readonly Mistake[] {
   const firstOf = new Map<string, Mistake>();
   for (const mistake of mistakes) {

@@ -8,7 +8,7 @@ import { withoutHiddenMarks } from "./text/file-text.ts";
 const ABOUT =
   " The suite reaches these routes, but some or all of their requests get no trial. A new such route makes a run inconclusive.";
 
-/** `isComplete`: the suite has no other such routes, so their entries go. */
+/** If `isComplete` is set, `gaps` lists all such routes of the suite, and all other entries are removed. */
 export function withUnreplayed(text: string, gaps: readonly RouteGap[], isComplete: boolean): string {
   const { notReplayed: listed = [] } = parseSnapshot(text);
   const added = gaps.filter(({ route }) => !listed.map(plainRoute).includes(plainRoute(route)));

@@ -1,11 +1,11 @@
-/** A key that no part of its file uses would look like a check that holds. So each command warns about it. */
+/** Warns about keys that no part of the file uses, because such a key would look like a check that passes. */
 import { isMap } from "../core/json.ts";
 import type { Part } from "./parts.ts";
 
 interface Use {
   readonly key: string;
   readonly parts: readonly Part[];
-  /** Why the other parts do without it. */
+  /** Why the other parts do not use the key. */
   readonly why: string;
 }
 
@@ -25,7 +25,7 @@ const USES: readonly Use[] = [
   { key: "explore", parts: DESCRIBED, why: "`explore` does not cover journeys" },
 ];
 
-/** `parts`: those that the file has. */
+/** `parts` lists the parts that the file has. */
 export function unusedKeyWarnings(written: unknown, parts: readonly Part[]): readonly string[] {
   const has = (key: string): boolean =>
     key.split(".").reduce((value, name) => (isMap(value) ? value[name] : undefined), written) !== undefined;

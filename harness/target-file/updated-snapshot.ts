@@ -1,4 +1,4 @@
-/** Brings the text of a snapshot up to date. It touches only the lines that change, and never an answer. */
+/** Updates the text of a snapshot. It edits only the lines that change, and never a user's answer. */
 import { isMap, isNode, parseDocument, stringify } from "yaml";
 import { listItem } from "../model/run/writes.ts";
 import { lostSafety, plainRoute, type RepeatEffect, repeatInWords } from "../model/target/journeys.ts";
@@ -15,15 +15,15 @@ const ABOUT_LOGS = `# A difference in these logs fails nothing, unless it is a q
 
 export interface SeenRoute {
   readonly route: string;
-  /** One for each way in which the journey uses the route. Empty: it was not tested. */
+  /** One effect for each way in which the journey uses the route. Empty if the route was not tested. */
   readonly effects: readonly RepeatEffect[];
   /** A comment for a new line. */
   readonly remark?: string | undefined;
 }
 
 /**
- * `isComplete`: the journey has no other routes, so their lines go. `logs` is written only if the file has no such line,
- * because the owner may have removed a name.
+ * If `isComplete` is set, `seen` lists all routes of the journey, and the lines of other routes are removed. `logs` is
+ * written only if the file has no such line, because the user may have removed a name.
  */
 export function updatedSnapshot(
   old: string | undefined,

@@ -21,7 +21,7 @@ export class Broker implements AsyncDisposable {
   readonly #sent = new SentMessages((queue) => this.#publisher.purge(queue));
   /** By name, and then by queue: two queues can get the same message. */
   readonly #messages = new Map<string, Map<string, PublishedMessage>>();
-  /** When a delivery ended last. */
+  /** When the most recent delivery ended. */
   #progressAt = 0;
   readonly #ofWorkers: Listener[] = [];
   #listeners: readonly Listener[] = [];
@@ -58,7 +58,7 @@ export class Broker implements AsyncDisposable {
     return Object.assign(new URL(this.url), { host: `127.0.0.1:${listener.port}` }).href;
   }
 
-  /** For checkpoints. A text says why the queues must not be drained, and the fix. */
+  /** The broker's state for checkpoints. If the queues must not be drained, returns the reason and the fix instead. */
   restorable(): SentMessages | string {
     if (this.url !== process.env[VARIABLE]) return this.#sent;
     return `the broker in ${VARIABLE} may hold other messages: unset the variable, so that the run starts its own`;
@@ -101,7 +101,7 @@ export class Broker implements AsyncDisposable {
     };
   }
 
-  /** Later deliveries of this message pass unseen. A load would otherwise remember all of its messages. */
+  /** Stops tracking a message. Without this, a load would keep all its messages in memory. */
   forget({ headers, body }: HttpRequest): void {
     this.#messages.delete(nameOf(headers["message-id"] ?? "", body));
   }
@@ -117,7 +117,10 @@ export class Broker implements AsyncDisposable {
     return Listener.open(address, onDelivery, () => this.#sent.follower(isWorker));
   }
 
-  /** A message may wait behind others. It is late when no consumer has finished any message for this long. */
+  /**
+   * Times out only when no consumer has finished any message for `timeoutMs`, because a message may be queued behind
+   * others.
+   */
   #startTimeout(settlement: Settlement, timeoutMs: number): void {
     const from = performance.now();
     let timer: NodeJS.Timeout | undefined;
@@ -134,7 +137,7 @@ export class Broker implements AsyncDisposable {
     const byQueue = this.#messages.get(nameOf(delivery.messageId, delivery.body));
     // A message that comes back from a retry queue may have another routing key.
     const message = byQueue?.get(delivery.routingKey) ?? byQueue?.values().next().value;
-    // Others may use the queue too.
+    // Idemproof did not publish this message. Other publishers may use the queue too.
     if (message === undefined) return this.#sent.delivered(delivery);
     return message.deliver(replica, delivery, () => {
       this.#progressAt = performance.now();
@@ -142,7 +145,10 @@ export class Broker implements AsyncDisposable {
   }
 }
 
-/** The id may be in the body, and copies of one message may be sent with different bodies. */
+/**
+ * Identifies a message by both id and body. The id may be only in the body, and copies with one id may have different
+ * bodies.
+ */
 function nameOf(messageId: string, body: string): string {
   return `${messageId}\n${body}`;
 }

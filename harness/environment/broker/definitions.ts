@@ -1,4 +1,4 @@
-/** What a broker of the environment knows when it starts: its virtual hosts, and the usual user `guest`. */
+/** The initial definitions of a broker: its virtual hosts, and the default user `guest`. */
 import { createHash } from "node:crypto";
 
 const USER = "guest";

@@ -34,7 +34,7 @@ interface Coming {
 class Channel {
   /** By the tags of consumers: whether their messages need no acknowledgement. */
   readonly isAutomatic = new Map<string, boolean>();
-  /** Consumers that have no tag yet, and single messages that were asked for. */
+  /** The auto-acknowledge flags of `consume` and `get` requests that the broker has not answered yet. */
   readonly consuming: boolean[] = [];
   readonly getting: boolean[] = [];
   coming: Coming | null = null;
@@ -62,7 +62,7 @@ export class DeliveryWatch {
     const channel = this.#channel(number);
     if (type === FRAME.method) {
       const method = methodOf(payload);
-      // From the broker, these two confirm what the consumer has published on the same channel.
+      // Ignore `ack` and `reject` from the broker. They confirm messages that the consumer has published.
       if (method !== null && method.name !== "ack" && method.name !== "reject") this.#follow(number, channel, method);
       channel.coming?.frames.push(frame);
       return channel.coming === null ? [frame] : [];
@@ -90,7 +90,7 @@ export class DeliveryWatch {
     if (method !== null) this.#follow(channel, this.#channel(channel), method);
   }
 
-  /** The connection is closed. */
+  /** Call this method when the connection is closed. */
   end(): void {
     for (const channel of this.#channels.values()) settle(channel, [...channel.unsettled.keys()], "lost");
     this.#channels.clear();

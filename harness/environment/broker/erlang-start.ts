@@ -9,7 +9,7 @@ const APPLICATIONS =
  * batches, on all cores. If it fails, RabbitMQ loads them as usual.
  */
 const LOAD_MODULES = [
-  // RabbitMQ starts a second Erlang for a moment, which needs none of them.
+  // Unset the flags, because RabbitMQ briefly starts a second Erlang VM that needs none of these modules.
   'os:unsetenv("ERL_AFLAGS"),',
   "catch [code:ensure_modules_loaded(proplists:get_value(modules, Keys))",
   `|| File <- ${JSON.stringify(APPLICATIONS.map((name) => `${name}.app`))},`,
@@ -19,6 +19,6 @@ const LOAD_MODULES = [
 export const FAST_START = {
   // Erlang puts these arguments first, so they run before RabbitMQ boots.
   ERL_AFLAGS: `-eval '${LOAD_MODULES}'`,
-  // Unbound: the broker shares the cores with the databases and the replicas.
+  // Do not bind schedulers to cores, because the broker shares them with the databases and the replicas.
   RABBITMQ_SCHEDULER_BIND_TYPE: "u",
 } as const;

@@ -23,7 +23,7 @@ export interface Frame {
 export class FrameSplitter {
   readonly #waiting = new ByteQueue();
 
-  /** The frames that are complete with these bytes. */
+  /** Adds bytes, and yields the frames that are now complete. */
   *add(chunk: Buffer): Iterable<Frame> {
     this.#waiting.push(chunk);
     for (;;) {
@@ -51,7 +51,7 @@ export function methodFrame(channel: number, payload: Buffer): Buffer {
 }
 
 function frameOf(bytes: Buffer): Frame {
-  // The first letter of the greeting is not a frame type.
+  // The protocol header also passes through here. Its first byte matches no frame type, so readers ignore it.
   return {
     type: bytes.readUInt8(0),
     channel: bytes.readUInt16BE(1),

@@ -7,7 +7,7 @@ import { listenLocally, portOf } from "../network/port.ts";
 import { DeliveryWatch, type OnDelivery } from "./delivery-watch.ts";
 import { type Frame, FrameSplitter } from "./frames.ts";
 
-/** Called for each connection. Its result gets each frame of the client. */
+/** Called for each connection. The returned function receives each frame that the client sends. */
 type Follower = () => (frame: Frame) => void;
 
 export class Listener implements AsyncDisposable {

@@ -64,11 +64,11 @@ export function methodOf(payload: Buffer): Method | null {
   }
 }
 
-/** In the exchange without a name, the routing key is the name of a queue. */
+/** Where a message goes. For the default exchange, whose name is empty, the routing key is a queue name. */
 export interface Destination {
   readonly exchange: string;
   readonly key: string;
-  /** A message follows. Otherwise the queue is declared. */
+  /** True for `basic.publish`, and false for `queue.declare`. */
   readonly isPublished: boolean;
 }
 

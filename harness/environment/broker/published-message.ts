@@ -1,6 +1,6 @@
 /**
- * One message that was published, perhaps several times. Its copies are equal, so it is unknown which of them a replica
- * gets. What counts is how many are still to be acknowledged or rejected.
+ * A message that was published one or more times. Its copies are identical, so only the number that still await an
+ * acknowledgement or a rejection is known, not which copy a replica gets.
  */
 import type { Settlement } from "../../burst/settlement.ts";
 import type { Outcome } from "../../model/target/operation.ts";
@@ -11,27 +11,29 @@ export interface SeenDelivery {
   readonly isRedelivered: boolean;
 }
 
-/** Called before the replica has the message. It returns what is called with the end of the delivery. */
+/** Called before the replica gets the message. The returned function is called when the delivery ends. */
 export type OnSeen = (delivery: SeenDelivery) => (outcome: Outcome) => void;
 
 /**
- * The broker chooses the replica. A message for another one is removed and published again, because a return to the
- * queue would count against the queue's delivery limit. This happens at most this often, since that replica may not be
- * there.
+ * If the broker picks the wrong replica, the message is removed and published again. Requeuing it would count against
+ * the queue's delivery limit. This repeats at most this often, because the wanted replica may be down.
  */
 const REPUBLISHED_MAX = 5;
 
 export class Copy {
   readonly settlement: Settlement;
   readonly onSeen: OnSeen;
-  /** The replica that should get it first. Null: any. */
+  /** The replica that should get the copy first, or null for any replica. */
   readonly replica: number | null;
   readonly publish: () => void;
   republished = 0;
   deliveries = 0;
-  /** The replica that has it now, or null while it is in the queue. */
+  /** The replica that holds the copy now, or null while it is in the queue. */
   heldBy: number | null = null;
-  /** The sender no longer waits for it. Without this, a message that always fails would come back forever. */
+  /**
+   * The sender has stopped waiting, so the copy is removed. Otherwise a message that always fails would be redelivered
+   * forever.
+   */
   isWithdrawn = false;
 
   constructor(settlement: Settlement, onSeen: OnSeen, replica: number | null, publish: () => void) {
@@ -43,9 +45,9 @@ export class Copy {
 }
 
 export class PublishedMessage {
-  /** Those that no replica has acknowledged or rejected. */
+  /** The copies that no replica has acknowledged or rejected. */
   readonly #open: Copy[] = [];
-  /** Comes once more if its acknowledgement did not reach the broker. */
+  /** The last delivered copy. The broker redelivers it if the acknowledgement was lost. */
   #last: Copy;
 
   constructor(first: Copy) {
@@ -100,7 +102,7 @@ export class PublishedMessage {
       fresh.find((copy) => copy.replica === replica) ??
       fresh[0] ??
       returned ??
-      // The broker can deliver it again before the environment sees that its consumer is gone.
+      // The broker can redeliver a copy before the proxy notices that its consumer is gone.
       this.#open.find(({ heldBy }) => heldBy !== replica) ??
       this.#last
     );

@@ -10,7 +10,7 @@ export interface Published {
   readonly body: string;
 }
 
-/** The queue is gone, or only its own connection may use it. */
+/** The AMQP error codes for a queue that does not exist or is exclusive to another connection. */
 const OUT_OF_REACH = [404, 405];
 
 export class Publisher implements AsyncDisposable {
@@ -34,8 +34,8 @@ export class Publisher implements AsyncDisposable {
   }
 
   static async open(url: string): Promise<Publisher> {
-    // Otherwise TCP holds a message back until the one before it is confirmed, and the messages of a burst no longer
-    // arrive together.
+    // Without `noDelay`, TCP holds a message until the previous one is acknowledged, so a burst would not arrive
+    // together.
     const connection = await connect(url, { noDelay: true });
     return new Publisher(connection, await connection.createConfirmChannel());
   }
@@ -68,7 +68,7 @@ export class Publisher implements AsyncDisposable {
   /** Removes the messages that no consumer has. It uses its own channel, because the broker closes one after an error. */
   async purge(queue: string): Promise<void> {
     const channel = await this.#connection.createChannel();
-    // The call reports the same error.
+    // Ignore the event, because `purgeQueue` rejects with the same error.
     channel.on("error", () => undefined);
     try {
       await channel.purgeQueue(queue);
@@ -79,7 +79,7 @@ export class Publisher implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    // The broker may have ended before.
+    // Ignore errors, because the broker may already have stopped.
     await this.#connection.close().catch(() => undefined);
   }
 }

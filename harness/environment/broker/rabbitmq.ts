@@ -14,18 +14,18 @@ import { startOnFreePort } from "../start/start-on-free-port.ts";
 import { definitionsOf } from "./definitions.ts";
 import { FAST_START } from "./erlang-start.ts";
 
-/** It needs some seconds of processor time, which a busy machine may not have at once. */
+/** RabbitMQ needs several seconds of CPU time to start, which can take much longer on a busy machine. */
 const READY_MS = 90_000;
 const IMAGE = "rabbitmq:4-alpine";
 export const VARIABLE = "IDEMPROOF_AMQP_URL";
 
-/** Does the target take its messages from a broker that was there before? */
+/** Whether the target consumes from an existing broker that the user provides. */
 export function usesGivenBroker({ deliveries = {} }: TargetFile): boolean {
   return Boolean(process.env[VARIABLE]) && Object.values(deliveries).some(({ queue }) => queue !== undefined);
 }
 
 export interface RabbitmqOptions extends ServerOptions {
-  /** Each of them has queues of its own. */
+  /** Each virtual host has its own queues. */
   readonly virtualHosts: readonly string[];
 }
 
@@ -61,7 +61,7 @@ async function starter(reaper: Reaper, logs: string, options: RabbitmqOptions): 
   );
 }
 
-/** Debian's command runs the broker only as a user of its own. The program behind it takes any user. */
+/** Debian's wrapper runs the broker only as its own system user. The real program in this folder runs as any user. */
 const DEBIAN = "/usr/lib/rabbitmq/lib";
 
 async function findProgram(): Promise<string | null> {
@@ -103,7 +103,7 @@ async function installed(
     RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: "-kernel inet_dist_use_interface {127,0,0,1}",
   };
   const common = { directory, secrets, stopSignal: "SIGKILL" } as const;
-  // Erlang would start this process by itself, and leave it behind.
+  // Start `epmd` through the reaper. If Erlang started it, it would keep running after the run.
   await reaper.start({ ...common, file: "epmd", args: [], env, log: join(logs, "epmd.log") });
   return async (port) => {
     const ports = { RABBITMQ_NODE_PORT: String(port), RABBITMQ_DIST_PORT: String(await freePort()) };

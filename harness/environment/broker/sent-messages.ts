@@ -21,17 +21,17 @@ interface Sent {
 
 /** Replies, and the heartbeats and commands of Celery's workers. */
 const BOOKKEEPING = /^amq\.(gen-|rabbitmq\.reply-to)|^celeryev|\.pidbox/;
-/** A service may declare a queue for each request. */
+/** Limit for tracked queues, because a service may declare a queue for each request. */
 const QUEUES_MAX = 1_000;
 
 export class SentMessages implements RestorableStore {
   readonly #purge: (queue: string) => Promise<void>;
   readonly #queues = new Set<string>();
-  /** The tables whose messages the service takes itself. */
+  /** The exchanges and queues, as table names, whose messages the service itself consumes. */
   readonly #consumed = new Set<string>();
   /** Since the last restore: the messages that no consumer has acknowledged. */
   #open: Sent[] = [];
-  /** Those that a consumer held at a restore. A purge misses them, so they are removed if they come again. */
+  /** Messages that a consumer held during a restore. A purge misses them, so they are removed when redelivered. */
   #stale: readonly Sent[] = [];
   /** Null until the first reading, so that a load keeps no messages. */
   #tables: StoreState["tables"] | null = null;
@@ -42,7 +42,7 @@ export class SentMessages implements RestorableStore {
 
   async read(): Promise<StoreState> {
     this.#tables ??= new Map();
-    // A message elsewhere is for another service, or waits in a retry queue.
+    // Only messages that the service consumes are due. Others are for another service, or wait in a retry queue.
     const isDue = this.#open.some(({ table }) => this.#consumed.has(table));
     return {
       tables: this.#tables,
@@ -77,12 +77,12 @@ export class SentMessages implements RestorableStore {
     this.#noteOwnQueue(sent);
     return (ending) => {
       sent.isHeld = false;
-      // A rejected message may come back from a dead-letter queue.
+      // Forget a message only when it is acknowledged, because a rejected one may return from a dead-letter queue.
       if (ending === "acknowledged") this.#forget(sent);
     };
   }
 
-  /** For one connection. Call the result with each frame that the process sends. */
+  /** Returns a function for one connection. Call it with each frame that the process sends. */
   follower(isOfWorker: boolean): (frame: Frame) => void {
     const byChannel = new Map<number, Coming>();
     return ({ type, channel, payload }) => {
@@ -109,7 +109,7 @@ export class SentMessages implements RestorableStore {
     this.#stale = this.#stale.filter((one) => one !== sent);
   }
 
-  /** What one worker passes to another, such as a retry, is a step of a job and no row. */
+  /** Removes the row of a message from one worker to another, such as a retry. It is a step of a job, not an effect. */
   #noteOwnQueue({ table, rowOfWorker }: Sent): void {
     const rows = rowsOf(this.#tables?.get(table));
     this.#tables &&= new Map(this.#tables).set(table, {

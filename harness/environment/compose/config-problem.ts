@@ -2,7 +2,7 @@
 import { fixLine } from "../start/likely-fix.ts";
 import { unsetFix } from "./unset-variables.ts";
 
-/** Compose goes on to quote the line, which may hold a secret. */
+/** Captures only the start of the error. Compose then quotes the line, which may hold a secret. */
 const ENV_FILE_LINE = /failed to read (.+?): line (\d+): (unterminated quoted value|unexpected character|[a-z ]+)/;
 const MISSING = /couldn't find env file: (.+)|env file (.+?) not found|open (.+?): no such file or directory/;
 

@@ -3,9 +3,9 @@ import { accessSync, constants } from "node:fs";
 import type { StackContainer } from "./stack-container.ts";
 
 export interface Volume {
-  /** On this machine. */
+  /** The path on this machine. */
   readonly source: string;
-  /** In a container. */
+  /** The path in a container. */
   readonly target: string;
 }
 
@@ -24,7 +24,7 @@ export class ContainerFiles {
     this.#project = project;
   }
 
-  /** Only root sees those of a usual engine, and only on the machine of the engine. */
+  /** The volumes that this process can write to. With a usual engine, that requires root on the engine's machine. */
   async volumes(): Promise<readonly Volume[]> {
     const mounts = (await Promise.all(this.#containers.map((one) => one.writableMounts()))).flat();
     const own = mounts.filter(({ Name = "", Source }) => Name.startsWith(`${this.#project}_`) && isInReach(Source));
@@ -33,7 +33,9 @@ export class ContainerFiles {
     ];
   }
 
-  /** Resolves to the function that ends it. A search takes too long for each checkpoint. */
+  /**
+   * Watches for changed files until the returned function is called. The search is too slow to run at each checkpoint.
+   */
   async watch(): Promise<() => Promise<void>> {
     const [fromMs, volumes] = [Date.now(), await this.volumes()];
     const search = (ms: number) => Promise.all(this.#containers.map((one) => recentFiles(one, volumes, ms)));
@@ -47,7 +49,7 @@ export class ContainerFiles {
   }
 }
 
-/** The time and the size of each, by its path. */
+/** The modification time and size of each recently changed file, by path. */
 async function recentFiles(
   container: StackContainer,
   restored: readonly Volume[],
@@ -58,7 +60,7 @@ async function recentFiles(
   );
   const script = `command -v find && command -v stat || exit; find "$@" -xdev -type f -mmin -${Math.ceil(ms / MINUTE_MS)} -exec stat -c '%y %s %n' {} +; exit 0`;
   const command = ["sh", "-c", script, "sh", "/", ...mounts.map(({ Destination }) => Destination)];
-  // A container that has ended runs no command, and neither does one without a shell. The engine still knows its new files.
+  // The command fails if the container has stopped or has no shell. Then ask the engine for the changed files.
   const found = await container.exec(command, undefined, "0").catch(() => null);
   if (found?.code !== 0) return new Map((await container.changedPaths()).map((path) => [path, ""]));
   return new Map([...found.output.matchAll(/^(\d[^/\n]*)(\/.*)$/gm)].map(([, mark = "", path = ""]) => [path, mark]));

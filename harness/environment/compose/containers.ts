@@ -43,7 +43,7 @@ export class Containers {
     context.onStep("creating the containers");
     const file = await writeIsolatedFile(context, this.#plan, this.units);
     await createStack(context, file);
-    // The failure of a relay reaches the first service that needs it.
+    // Start the relays early. A failure is thrown when the first service needs the relay.
     for (const unit of this.units) if (unit.relay !== null) this.relayOf(unit).catch(() => undefined);
     await unlessAborted(context.signal, this.#copyFolders());
   }

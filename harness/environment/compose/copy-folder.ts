@@ -85,7 +85,7 @@ async function extract(
   paths: readonly string[],
   target: string,
 ): Promise<void> {
-  // macOS would add a file with the attributes of each file.
+  // Stop `tar` on macOS from adding an attribute file for each file.
   const env = { ...ownEnvironment(), COPYFILE_DISABLE: "1" };
   const tar = spawn("tar", ["-cf", "-", "--no-xattrs", "--no-recursion", "--null", "-T", "-"], {
     cwd,
@@ -96,7 +96,7 @@ async function extract(
   const all = Promise.all([text(tar.stderr), once(tar, "close"), container.extract(tar.stdout, target)]);
   const [errors, [, signal]] = await all.finally(() => tar.kill());
   if (signal !== null) throw new Error(`tar ended with ${signal} before it had copied ${cwd}`);
-  // A running copy of the stack may change or delete files meanwhile.
+  // Ignore warnings about changed or deleted files, because another copy of the stack may be running.
   const problem = errors
     .split("\n")
     .find((line) => line !== "" && !/changed|shrank|removed|No such file|previous errors/i.test(line));

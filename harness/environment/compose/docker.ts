@@ -51,7 +51,7 @@ export async function createStack({ env, project, secrets, signal }: DockerConte
   const created = new DockerComposeEnvironment(dirname(file), basename(file))
     .withProjectName(project)
     .withEnvironment({ ...env, DOCKER_CONTEXT: "" })
-    // The reaper removes the stack. Ryuk would need an image of its own.
+    // The reaper removes the stack. Ryuk, the cleanup container of testcontainers, would need an extra image.
     .withAutoCleanup(false)
     .withClientOptions({ commandOptions: ["--no-start"] })
     .up()

@@ -32,7 +32,7 @@ export interface StoreSearch {
 
 type Kind = Pick<FoundStore, "id" | "title" | "kind">;
 
-/** Those that the service under test names come first. */
+/** The stores that the service under test uses come first. */
 export async function findStores(search: StoreSearch): Promise<readonly FoundStore[]> {
   const { project, service: tested, declared } = search;
   const kinds: Kind[] = [{ id: "amqp", title: "RabbitMQ", kind: rabbitmqService }];
@@ -66,7 +66,10 @@ function declaredKind(kinds: readonly Kind[], service: string, text: string): Ki
   throw new Failure("usage", `start.compose.stores.${service}: expected ${ids}, a URL of one of them, or none`);
 }
 
-/** A migration or a backup often uses the image of a store with another command. */
+/**
+ * Whether the service runs this kind of store. The image is not enough: migrations and backups often use it with
+ * another command.
+ */
 function runs({ project, configs }: StoreSearch, name: string, kind: ComposeStore): boolean {
   const { image = "", command, entrypoint } = project.services[name] ?? {};
   const { Cmd, Entrypoint } = configs[name] ?? {};
@@ -109,7 +112,7 @@ export function imageVariables({ Env }: ImageConfig): Variables {
   return Object.fromEntries((Env ?? []).map((line) => [line.replace(/=.*/s, ""), line.replace(/^[^=]*=/, "")]));
 }
 
-/** Without the name of a driver, as in `jdbc:postgresql:` and `postgresql+asyncpg:`. */
+/** The URLs in the variables, with driver names such as `jdbc:` and `+asyncpg` removed. */
 export function urlsIn(variables: Variables): readonly { readonly variable: string; readonly url: URL }[] {
   return Object.entries(variables).flatMap(([variable, value]) => {
     const text = value.replace(/^(jdbc|r2dbc):/, "").replace(/^(\w+)\+\w+:/, "$1:");

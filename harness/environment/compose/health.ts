@@ -24,7 +24,7 @@ interface Check {
   readonly limitMs: number;
 }
 
-/** Null: neither the file nor the image has a check. */
+/** Returns null if neither the compose file nor the image defines a health check. */
 export function healthCheckOf({ project, images }: Pick<Plan, "project" | "images">, name: string): Check | null {
   const own = project.services[name]?.healthcheck ?? {};
   const ofImage = images[name]?.config.Healthcheck ?? {};

@@ -1,5 +1,6 @@
 /**
- * Builds and pulls the images of a stack, once for a run. A build gets a tag of the run, never a tag of the developer.
+ * Builds and pulls the images of a stack, once per run. Builds get tags of their own, so the developer's tags never
+ * change.
  */
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -63,7 +64,10 @@ export async function provideImages(
   return Object.fromEntries(await Promise.all(images));
 }
 
-/** The first service with the same build, or the service that builds the image that this one names. */
+/**
+ * The service that builds this service's image: the first with the same `build`, or the one that builds the named
+ * `image`.
+ */
 export function builderOf({ name: project, services }: Project, name: string): string | undefined {
   const recipeOf = ({ build, platform }: Service): string => JSON.stringify([build, platform]);
   const all = Object.entries(services).filter(([, { build }]) => build !== undefined);

@@ -17,14 +17,17 @@ import { directNameOf, type Unit } from "./units.ts";
 /** Where a container has the certificates and start-up files of our HTTPS proxy. */
 export const PROXY_FOLDER = "/idemproof-proxy";
 
-/** Idemproof sets these keys, or does their work itself. Labels would show our containers to a running Traefik. */
+/**
+ * The keys that are removed from each service, because Idemproof sets them or does their work. Labels would expose our
+ * containers to a running Traefik.
+ */
 const REMOVED = new Set(
   `annotations attach build cgroup_parent container_name depends_on deploy develop env_file expose external_links
   extra_hosts healthcheck ipc label_file labels links logging mac_address models network_mode networks pid ports
   post_start pre_start pre_stop profiles pull_policy restart scale stdin_open tty use_api_socket uts volumes
   volumes_from`.split(/\s+/),
 );
-/** These belong to the container that owns the network namespace. */
+/** These keys must be set on the container that owns the network namespace. */
 const OF_NAMESPACE = ["hostname", "domainname", "dns", "dns_opt", "dns_search", "sysctls"];
 
 /**
@@ -57,7 +60,10 @@ export async function writeIsolatedFile(context: DockerContext, plan: Plan, unit
 
 type Definition = { readonly volumes?: readonly Mount[]; readonly [key: string]: unknown };
 
-/** A new container fills an empty volume from its image. The engine fails if two containers do that at once. */
+/**
+ * Orders services that share a volume. A new container fills an empty volume from its image, and the engine fails if
+ * two do so at once.
+ */
 export function inTurnForVolumes(services: readonly [string, Definition][]): readonly [string, Definition][] {
   const filledBy = ({ volumes = [] }: Definition) =>
     volumes.flatMap(({ type, source }) => (type === "volume" ? (source ?? []) : []));
@@ -113,7 +119,8 @@ function servicesOf(context: DockerContext, plan: Plan, unit: Unit): readonly [s
 }
 
 /**
- * The first process of a container ignores SIGTERM unless it has a handler, so each stop would wait for its time limit.
+ * Whether to add an init process. A container's first process ignores SIGTERM unless it has a handler, so each stop
+ * would time out.
  */
 function needsInit({ project, compose, images }: Plan): boolean {
   const { init, entrypoint, command } = project.services[compose.service] ?? {};
@@ -142,7 +149,7 @@ function mountFor({ action, mount }: PlannedMount, directory: string): readonly 
   }
 }
 
-/** The library that skews the clock of a replica. Only that fault loads it. */
+/** Mounts libfaketime. A replica loads it only during the skewed-clock fault. */
 function clockMounts({ relay }: Plan): readonly Mount[] {
   const library = relay.sharesFiles ? skewedClock()?.["LD_PRELOAD"] : undefined;
   return library === undefined ? [] : [{ type: "bind", source: library, target: CLOCK_LIBRARY, read_only: true }];

@@ -1,12 +1,12 @@
-/** A service that downloads packages when it starts fails in an isolated stack. This says why. */
+/** Adds a hint to the error of a service that cannot download packages because its stack is isolated. */
 import { Failure } from "../../core/fail.ts";
 
-/** In the output of the service. */
+/** Matches network errors in the service's output. */
 const NO_NETWORK = /ENOTFOUND|EAI_AGAIN|EHOSTUNREACH|unreachable|name resolution|no such host|UnknownHost|not resolve/i;
 const HINT =
   "The compose stack cannot reach other machines. If it must install packages, and uses no database outside the stack, set start.compose.outbound: true";
 
-/** The failure of one environment also ends the others, and must get the hint only once. */
+/** Marks a failure that already has the hint. One failure ends all environments, and each would add the hint again. */
 class HintedFailure extends Failure {}
 
 export function withIsolationHint(error: unknown): unknown {

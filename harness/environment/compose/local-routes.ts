@@ -1,7 +1,7 @@
 /**
- * The addresses that a relay takes over in the network namespace of its service. The names of stores lead there, so the
- * application's own connection settings reach our proxies. Addresses of this machine lead to our stack too, and never
- * to the developer's running copy.
+ * The addresses that a relay intercepts in its service's network namespace. Store host names resolve to them, so the
+ * application reaches our proxies with its own settings. Addresses of this machine also lead to our stack, never to the
+ * developer's running copy.
  */
 import type { FoundStore } from "./find-stores.ts";
 import { hostNamesOf, type Project, portsOf, type Service, variablesOf } from "./project.ts";

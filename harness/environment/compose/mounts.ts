@@ -20,7 +20,10 @@ export interface MountOwner {
   readonly dataPaths: readonly string[];
 }
 
-/** A read-only mount does not stop a connection to a socket, such as that of the engine or of a database. */
+/**
+ * System folders are never mounted. Even a read-only mount allows connecting to a socket, such as Docker's or a
+ * database's.
+ */
 const SYSTEM_FOLDER =
   /^\/(tmp|var|var\/lib\/docker(\/.*)?|(var\/)?run(\/(?!media\/|desktop\/).*)?|(proc|sys|dev)(\/.*)?)?$/;
 const DATA_PATH = /^\/(data|bitnami|var\/lib)(\/[^/]+)?(\/data)?$/;
@@ -36,7 +39,8 @@ export function planMounts(
     const mounts = mountsOf(project, name).map((mount) => asBind(project, mount));
     return [name, mounts.map((mount) => ({ mount, action: actionFor(mount, ownerOf(name)) }))] as const;
   });
-  // Services that share a folder must still share it.
+  // If one service gets a replacement for a folder, services that mount it read-only get the same one, so that they
+  // still share it.
   const binds = planned.flatMap(([, mounts]) => mounts).filter(({ mount }) => mount.type === "bind");
   const shared = ({ mount, action }: PlannedMount): PlannedMount => {
     const actions = binds.filter((one) => one.mount.source === mount.source).map((one) => one.action);
@@ -68,7 +72,7 @@ function mountsOf(project: Project, name: string): readonly Mount[] {
   return [...new Map(all.map((mount) => [mount.target, mount])).values()];
 }
 
-/** A named volume can be a folder of this machine. */
+/** Treats a named volume as a bind mount if it points to a folder of this machine. */
 function asBind({ volumes = {} }: Project, mount: Mount): Mount {
   const { o = "", device = "" } = (mount.type === "volume" && volumes[mount.source ?? ""]?.driver_opts) || {};
   if (!o.includes("bind") || !isAbsolute(device)) return mount;
@@ -131,7 +135,7 @@ function factsOf(path: string): Stats | undefined {
   try {
     return statSync(path);
   } catch {
-    // It is missing, or it belongs to the user of a database.
+    // The path is missing, or only a database's system user may read it.
     return undefined;
   }
 }

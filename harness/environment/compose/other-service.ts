@@ -11,7 +11,7 @@ import { isAwaited, type Project, portsOf, type Service } from "./project.ts";
 const PAUSE_MS = { first: 250, max: 2_000 };
 /** After this many failures in a row, a service counts as broken. Earlier ones may mean that a dependency is not ready. */
 const FAILURES_MAX = 3;
-/** A service that has run so long has started. */
+/** A service counts as started after it has run for this long. */
 const STABLE_MS = 1_000;
 const ONE_OFF_NAME = /migrat|flyway|liquibase|alembic|dbmate|(^|[-_.])(seed(er)?|init|setup|schema)($|[-_.])/;
 const ONE_OFF_COMMAND = /(^|[\s/:])(migrate|alembic upgrade|db push|db upgrade)\b/;
@@ -20,7 +20,10 @@ export function restartsAfterFailure({ restart = "no", deploy }: Service): boole
   return restart !== "no" || (deploy?.restart_policy !== undefined && deploy.restart_policy.condition !== "none");
 }
 
-/** Many files start a migration without a condition, and rely on luck. */
+/**
+ * Guesses whether a service is a one-off task. Many compose files start a migration without making other services wait
+ * for it.
+ */
 export function looksOneOff(project: Project, name: string): boolean {
   const service = project.services[name] ?? {};
   const lastCommand = (service.command ?? []).join(" ").replace(/.*(&&|;|\n(?=.))/s, "");
@@ -53,7 +56,7 @@ export class OtherService {
     this.#isOneOff = isAwaited(project, name) || looksOneOff(project, name);
     this.#start = start;
     this.#process = first;
-    // A start fails when the environment is removed meanwhile.
+    // Ignore errors, because a restart fails while the environment is being removed.
     this.#supervise().catch(() => undefined);
   }
 
@@ -73,7 +76,7 @@ export class OtherService {
     return this.#process.exit?.code === 0 && !restarts;
   }
 
-  /** Resolves when it has ended with exit code 0. If it `mayStay`, it also resolves when the time is over. */
+  /** Resolves when the service has exited with code 0. With `mayStay`, it also resolves at the time limit. */
   async completed(limitMs: number, mayStay: boolean): Promise<void> {
     const end = this.#firstStartedAt + limitMs;
     while (!this.isDone) {
@@ -86,7 +89,7 @@ export class OtherService {
     }
   }
 
-  /** Call it when all that the service may need is up. Throws if the service keeps ending. */
+  /** Call this method when all the service's dependencies are up. Throws if the service keeps exiting. */
   async settled(): Promise<void> {
     const before = this.#failures;
     const isStable = (): boolean =>
@@ -98,7 +101,7 @@ export class OtherService {
     this.#isUp = true;
   }
 
-  /** Faults end workers too, so they start again whatever their restart policy is, as `start.beside` does. */
+  /** Restarts the service whatever its restart policy is, as `start.beside` does, because faults also kill workers. */
   async #supervise(): Promise<void> {
     for (let pauseMs = PAUSE_MS.first; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MS.max)) {
       const { code } = await this.#process.exited;

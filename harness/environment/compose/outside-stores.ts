@@ -12,8 +12,8 @@ const STORE_HOST =
   /(^|_)(DB|DATABASE|PG|POSTGRES|POSTGRESQL|MYSQL|MARIADB|REDIS|RABBITMQ|AMQP|MONGO|MONGODB)_?(HOST|ADDR)$/;
 
 /**
- * An isolated stack cannot reach such a store, so a warning explains the errors that follow. With `outbound` it could,
- * so the run is refused. `replaced` gives the variables of a service that `start.env` replaces.
+ * Warns about a store outside the stack, which an isolated stack cannot reach. With `outbound` it is reachable, so the
+ * run is refused. `replaced` gives a service's variables that `start.env` overrides.
  */
 export function checkOutsideStores(
   project: Project,

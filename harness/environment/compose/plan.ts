@@ -34,7 +34,7 @@ export interface Plan extends ComposeTarget {
   /** The stores of the application. */
   readonly stores: readonly FoundStore[];
   readonly mounts: Readonly<Record<string, readonly PlannedMount[]>>;
-  /** Undefined: the service only takes messages from a queue. */
+  /** The port of the service's API. Undefined if the service only consumes messages from a queue. */
   readonly port: number | undefined;
 }
 
@@ -58,7 +58,7 @@ export async function makePlan(
     stores: kinds,
   });
   const isOwn = (name: string): boolean => isApplication({ project, compose }, name) || images[name]?.isBuilt === true;
-  // The database of another product, such as a login server, holds no effects and gets no faults.
+  // Leave out the database of another product, such as a login server. It holds no effects and gets no faults.
   const stores = found.filter(({ service, name, id }) => {
     const clients = names.filter((client) => client !== service && uses(project, client, service));
     return name === id || service in compose.stores || clients.some(isOwn);
@@ -140,7 +140,10 @@ export function isApplication({ project, compose }: Services, name: string): boo
   return originOf(name) === originOf(compose.service);
 }
 
-/** The part of `start.env` for a service. Any service gets the mock of a dependency, if it has that variable. */
+/**
+ * The variables of `start.env` for a service. A service outside the application gets only mock addresses, for variables
+ * that it already has.
+ */
 export function variablesFor(plan: Services & Pick<Plan, "start">, name: string): Variables {
   if (isApplication(plan, name)) return plan.start.env;
   const own = variablesOf(plan.project.services[name] ?? {});

@@ -128,7 +128,7 @@ function config({ file = [], envFile = [], profiles = [] }: Source, cwd: string,
   });
 }
 
-/** A compose file with these exact values. Compose would otherwise interpolate them again. */
+/** Serialises a project and escapes each `$`, so that Compose does not interpolate the values again. */
 export function composeText(project: object): string {
   return JSON.stringify(project).replaceAll("$", () => "$$");
 }

@@ -35,7 +35,7 @@ export async function relayImage(context: DockerContext, run: string): Promise<R
   return { service: { image, entrypoint: ["node"], command }, sharesFiles: false };
 }
 
-/** Null: the program does not run in a container. */
+/** Returns null if this machine's Node.js does not run in a container. */
 async function ownNode(context: DockerContext, run: string): Promise<Service | null> {
   const libraries = [...new Set((await outputOf("ldd", [process.execPath]))?.match(/(?<=\s)\/\S+/g))];
   const files = [process.execPath, ...libraries];

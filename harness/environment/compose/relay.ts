@@ -12,7 +12,7 @@ import type { StackContainer } from "./stack-container.ts";
 import { type Endpoint, type RelayRequest, SOCKET_IN_RELAY, Tunnel } from "./tunnel.ts";
 
 const BETWEEN_PROBES_MS = 50;
-/** The system cuts a longer path. */
+/** The operating system truncates a longer socket path. */
 const SOCKET_PATH_MAX = 100;
 
 export class Relay {
@@ -49,7 +49,7 @@ export class Relay {
     }
   }
 
-  /** Leads connections to `at` in the namespace to `to` on this machine. */
+  /** Forwards connections from `at` in the namespace to `to` on this machine. */
   async leadOut(at: Endpoint, to: Endpoint): Promise<void> {
     const route = `${at.host}:${at.port}`;
     const isNew = !this.#routes.has(route);
@@ -57,14 +57,14 @@ export class Relay {
     if (isNew) await this.#demand({ do: "listen", at, route }, route);
   }
 
-  /** Leads connections to `at` in the namespace to another service. */
+  /** Forwards connections from `at` in the namespace to another service. */
   forward(at: Endpoint, to: Endpoint): Promise<void> {
     return this.#demand({ do: "forward", at, to }, `${at.host}:${at.port}`);
   }
 
   /**
-   * Leads a loopback port of this machine to the first of `candidates` that accepts connections. The port is open only
-   * from then until `process` ends, so that a client is refused as it would be by a process.
+   * Forwards a loopback port of this machine to the first of `candidates` that accepts connections. The port is open
+   * only while `process` listens, so clients are refused as they would be by a local process.
    */
   async leadIn(port: number, candidates: readonly Endpoint[], process: KeptProcess): Promise<void> {
     while (process.exit === null && this.process.exit === null) {

@@ -9,7 +9,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { TOOL_LIMIT } from "../machine/program.ts";
 
 const ROUNDS_MAX = 50;
-/** The engine may still be creating something for a command that was killed. */
+/** Removal is repeated, because the engine may still be creating something for a command that was killed. */
 const BETWEEN_ROUNDS_MS = 300;
 
 const [, , label = "", project = "", run = "", buildLog = "", began = ""] = process.argv;
@@ -52,7 +52,7 @@ function removeBuildLeftovers(): void {
       .filter((id) => id !== "" && log.includes(`${prefix}${id}\n`));
   if (!log.includes(" ---> ")) return;
   for (const id of inLog(["ps", "--all"], " ---> Running in ")) docker(["rm", "--force", "--volumes", id]);
-  // An older image came from the cache, and belongs to the developer.
+  // Remove only images built in this run. An older one came from the cache and belongs to the developer.
   for (const id of inLog(["images", "--filter=dangling=true"], " ---> "))
     if (Date.parse(docker(["inspect", "--format={{.Created}}", id]).trim()) > Number(began)) docker(["rmi", id]);
 }

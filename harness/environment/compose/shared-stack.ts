@@ -18,7 +18,7 @@ import { Stack } from "./stack.ts";
 /** A busy engine needs about a second for each container. */
 const REMOVE_MS = 120_000;
 const SECRET_NAME = /PASS|SECRET|TOKEN|KEY$/i;
-/** To hide a shorter text would make the logs unreadable. */
+/** Shorter secrets are not redacted, because that would make the logs unreadable. */
 const SECRET_LENGTH_MIN = 6;
 
 export class SharedStack {
@@ -26,7 +26,7 @@ export class SharedStack {
   #found: Promise<readonly [Project, Docker]> | null = null;
   #plan: Promise<Plan> | null = null;
 
-  /** `folder` is where the paths of `start.compose` begin. */
+  /** The paths in `start.compose` are relative to `folder`. */
   async open(reaper: Reaper, target: ComposeTarget, folder: string, options: EnvironmentOptions): Promise<Stack> {
     const { logs, signal, onStep, stage, stores, database } = options;
     if (database !== undefined && database.kind !== "embedded")
@@ -38,7 +38,7 @@ export class SharedStack {
     this.#found ??= settleAll([readProject(target.compose, folder), findDocker()]);
     const [whole, docker] = await unlessAborted(signal, this.#found);
     const project = `${this.#run}-${stage}`;
-    // First, so that a run that is killed at any moment leaves nothing behind.
+    // Register the cleanup first, so that a run that is killed at any moment leaves nothing behind.
     await reaper.runAtEnd({
       file: process.execPath,
       args: [
@@ -72,7 +72,7 @@ export class SharedStack {
   }
 }
 
-/** The longest first, because one may contain another. */
+/** The project's secrets, longest first, because one may contain another. */
 function secretsIn({ services, secrets = {} }: Project): readonly string[] {
   const variables = Object.values(services).flatMap((service) => Object.entries(variablesOf(service)));
   const texts = [

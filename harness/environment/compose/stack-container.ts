@@ -16,7 +16,7 @@ const LAST_LINES_MS = 1_000;
 const EXEC_MS = 30_000;
 
 export interface ExecResult {
-  /** Null: the command timed out. */
+  /** Null if the command timed out. */
   readonly code: number | null;
   readonly output: string;
 }
@@ -26,7 +26,7 @@ export class StackContainer {
   readonly #context: DockerContext;
   readonly log: string;
   readonly #container: EngineContainer;
-  /** As Compose created it. */
+  /** The container's configuration as Compose created it. */
   #original: ContainerFacts | null = null;
   #added: Variables = {};
 
@@ -37,7 +37,7 @@ export class StackContainer {
     this.#container = context.engine.getContainer(this.name);
   }
 
-  /** `added` are variables beside those of the compose file. */
+  /** `added` are variables in addition to those of the compose file. */
   async start(added: Variables = {}): Promise<KeptProcess> {
     return (await this.#launch(added, false)).process;
   }
@@ -56,11 +56,11 @@ export class StackContainer {
     return (await this.#container.inspect()).Mounts.filter(({ RW }) => RW);
   }
 
-  /** Those that differ from the image, outside of all mounts. */
+  /** The paths outside all mounts that differ from the image. */
   async changedPaths(): Promise<readonly string[]> {
     const paths = ((await this.#container.changes()) ?? []).map(({ Path }) => Path);
     const folders = new Set(paths.map((path) => path.replace(/\/[^/]*$/, "")));
-    // That folder changes with each temporary file.
+    // Skip `/tmp` itself, because it changes with each temporary file.
     return paths.filter((path) => !folders.has(path) && path !== "/tmp");
   }
 
@@ -106,7 +106,7 @@ export class StackContainer {
     const output = new PassThrough();
     const errors = isMerged ? output : new PassThrough();
     this.#context.engine.modem.demuxStream(stream, output, errors);
-    // Our end of a hijacked connection stays open after the engine has closed its end.
+    // Close our end of the hijacked connection, which otherwise stays open after the engine closes its end.
     stream.once("end", () => stream.destroy());
     const end = (): void => void [output, errors].map((one) => one.end());
     once(stream, "close").then(end, end);
@@ -136,7 +136,7 @@ export class StackContainer {
     return process;
   }
 
-  /** A signal reaches only the first process of a container. A pause freezes all of them. */
+  /** Maps SIGSTOP and SIGCONT to pause and unpause, because a signal reaches only the first process of a container. */
   async #send(name: NodeJS.Signals): Promise<unknown> {
     if (name === "SIGSTOP") return this.#container.pause();
     if (name === "SIGCONT") return this.#container.unpause();
@@ -144,7 +144,7 @@ export class StackContainer {
     return this.#container.kill({ signal });
   }
 
-  /** The variables of a container cannot change. Its volumes stay. */
+  /** Recreates the container, because variables cannot be changed in place. Its volumes are kept. */
   async #recreate(added: Variables): Promise<void> {
     this.#original ??= await this.#container.inspect();
     const { Config, HostConfig, NetworkSettings } = this.#original;

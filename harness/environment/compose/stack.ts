@@ -201,7 +201,7 @@ export class Stack implements ReplicaContainers {
     return healthy;
   }
 
-  /** Compose has refused cycles. */
+  /** Whether `name` depends on `other`, directly or indirectly. The recursion ends, because Compose refuses cycles. */
   #needs(name: string, other: string): boolean {
     if (this.plan.stores.some(({ service }) => service === name)) return false;
     const direct = Object.keys(this.plan.project.services[name]?.depends_on ?? {});

@@ -11,7 +11,7 @@ import type { FoundStore } from "./find-stores.ts";
 import type { Relay } from "./relay.ts";
 import type { StackContainer } from "./stack-container.ts";
 
-/** A server that listens and still refuses every login after this time has other credentials. */
+/** If a listening server refuses every login for this long, the credentials are wrong. */
 const LOGIN_MS = 30_000;
 
 export async function startStore(
@@ -26,7 +26,8 @@ export async function startStore(
   let listening: Promise<void> = Promise.resolve();
   const start = async (): Promise<KeptProcess> => {
     const process = await container.start();
-    // Official images run their init scripts with a server that other containers cannot reach.
+    // Connect from another container. Official images run their init scripts on a temporary server that it cannot
+    // reach.
     listening = (await relay).leadIn(port, [{ host: await container.address(), port: store.port }], process);
     listening.catch(() => undefined);
     return process;
@@ -40,7 +41,7 @@ export async function startStore(
   const urls = [...new Set((await loginsOf(store, container)).map((login) => urlOf(store.id, login, port)))];
   let url = "";
   const logIn = async (): Promise<void> => {
-    // All of them: MySQL 8 accepts a password without TLS only after one full login.
+    // Try every login, because MySQL 8 accepts a user's password without TLS only after one full login.
     const tries = await Promise.allSettled(urls.map(kind.check));
     url = urls[tries.findIndex(({ status }) => status === "fulfilled")] ?? "";
     if (url !== "") return;

@@ -26,7 +26,10 @@ type Kind = (typeof KINDS)[number];
 
 /** A frame starts with its kind (1 byte), the id of its connection or request (4), and the length of its body (4). */
 const HEAD_BYTES = 9;
-/** Each end sends it first. Bytes before it are ignored: the body of the attach request can reach the relay's input. */
+/**
+ * Each end sends this greeting first. Earlier bytes are ignored, because the body of the attach request can reach the
+ * relay's input.
+ */
 const GREETING = "idemproof-tunnel\n";
 const SOCKET_OPTIONS = { noDelay: true, allowHalfOpen: true };
 /** A burst opens hundreds of connections at once. */
@@ -68,7 +71,7 @@ export class Tunnel {
     return server;
   }
 
-  /** Resolves to whether the relay could do it. */
+  /** Resolves to whether the relay carried out the request. */
   request(request: RelayRequest): Promise<boolean> {
     if (this.#isClosed) return Promise.resolve(false);
     const id = this.#newId();
@@ -167,7 +170,7 @@ function forwarder(to: Endpoint): Server {
   });
 }
 
-/** The relay's end. It prefers the socket file, which spares each frame the way through the engine. */
+/** Runs the relay's end of the tunnel. It prefers the socket file, so that frames need not pass through the engine. */
 export async function serve(): Promise<void> {
   const socket = connect(SOCKET_IN_RELAY).on("error", () => undefined);
   const [input, output] = await once(socket, "connect").then(

@@ -11,14 +11,14 @@ export interface Unit {
   /** Its name in our compose file, such as `api.0`. */
   readonly name: string;
   readonly service: string;
-  /** Null: it is not a replica of the service under test. */
+  /** The replica's number, or null if the container is not a replica of the service under test. */
   readonly replica: number | null;
-  /** It may run jobs, so its statements pass a store proxy too. */
+  /** The container may run jobs, so its statements also pass through a store proxy. */
   readonly isWorker: boolean;
-  /** Its calls to a dependency with a fixed `host` go to our HTTPS proxy. */
+  /** The container's calls to a dependency with a fixed `host` go to our HTTPS proxy. */
   readonly usesProxy: boolean;
   readonly local: LocalRoutes;
-  /** The name of its relay container. Null: it needs only the stack's network. */
+  /** The name of its relay container, or null if it needs only the stack's network. */
   readonly relay: string | null;
 }
 
@@ -57,7 +57,7 @@ export function unitsOf(plan: Plan): readonly Unit[] {
   });
 }
 
-/** Leads to the service itself, also where its usual names lead to a relay. */
+/** A host name that always resolves to the service itself, even where its usual names resolve to a relay. */
 export function directNameOf({ project }: Plan, service: string): string {
   return `idemproof-service-${Object.keys(project.services).indexOf(service)}`;
 }

@@ -3,10 +3,10 @@ import { warn } from "../../core/warning.ts";
 
 const UNSET = /required variable \\?"?(\w+)\\?"? is missing|The \\?"(\w+)\\?" variable is not set/g;
 
-/** A run reads the file several times. */
+/** The warnings already printed. A run reads the compose file several times. */
 const told = new Set<string>();
 
-/** `stderr` is that of `docker compose config`. Null: it names no such variable. */
+/** `stderr` comes from `docker compose config`. Returns null if it names no unset variable. */
 export function unsetFix(stderr: string): string | null {
   const names = [...new Set([...stderr.matchAll(UNSET)].map(([, required, other]) => required ?? other))];
   if (names.length === 0) return null;

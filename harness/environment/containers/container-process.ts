@@ -8,7 +8,10 @@ import { messageOf } from "../../core/fail.ts";
 import { type ContainerRequest, type ContainerResponse, LABEL, REQUEST_VARIABLE } from "./container.ts";
 import { type Engine, engine, testcontainers } from "./testcontainers.ts";
 
-/** Each check is a process in the container. testcontainers alone would check four times a second. */
+/**
+ * Check less often than the four times a second of testcontainers, because each check starts a process in the
+ * container.
+ */
 const HEALTH_CHECK = { interval: 500, timeout: 2_000, retries: 1_000 };
 const STARTUP_MS = 120_000;
 
@@ -45,7 +48,7 @@ async function start({ server, label }: ContainerRequest, containers: Engine): P
     .withLogConsumer((stream) => stream.pipe(process.stdout));
   try {
     const started = await container.start();
-    // The name may stand for an address of the other family, at which nothing listens.
+    // Use the IPv4 address, because `localhost` may resolve to IPv6, where nothing listens.
     const host = started.getHost().replace(/^localhost$/, "127.0.0.1");
     return { id: started.getId(), host, port: started.getMappedPort(port) };
   } catch (error) {
@@ -72,7 +75,7 @@ function hasImage(containers: Engine, image: string): Promise<boolean> {
     );
 }
 
-/** Idemproof reads the file as soon as it exists, so the file gets its name when it is complete. */
+/** Writes the file atomically, because Idemproof reads it as soon as it exists. */
 function answer(given: ContainerResponse): void {
   const path = join(order.directory, "answer.json");
   writeFileSync(`${path}.part`, JSON.stringify(given));

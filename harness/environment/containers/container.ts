@@ -21,7 +21,7 @@ const BETWEEN_LOOKS_MS = 25;
 
 /** The label of every container that a run starts. Its value is unique to the run. */
 export const LABEL = "idemproof.run";
-/** Tells the container's process what to start. Other users could read a password in an argument. */
+/** The variable that tells the helper process what to start. An argument would expose the password to other users. */
 export const REQUEST_VARIABLE = "IDEMPROOF_CONTAINER";
 
 export interface ContainerServer {
@@ -59,7 +59,7 @@ export interface StartedContainer {
   readonly process: KeptProcess;
 }
 
-/** `logs` is the folder in which the reaper says what it could not remove. */
+/** `logs` is the folder for the reaper's log of what it could not remove. */
 export async function startContainer(
   reaper: Reaper,
   logs: string,
@@ -68,7 +68,7 @@ export async function startContainer(
 ): Promise<StartedContainer> {
   const directory = await reaper.makeDirectory("idemproof-container-");
   const label = randomUUID();
-  // First, so that a run that is killed at any moment leaves no container behind.
+  // Register the cleanup first, so that a run that is killed at any moment leaves no container behind.
   await reaper.runAtEnd({
     file: process.execPath,
     args: [fileURLToPath(new URL("./remove-containers-process.js", import.meta.url)), label, directory],
@@ -95,14 +95,14 @@ export async function startContainer(
 
 function environmentIn(directory: string): Record<string, string> {
   const name = "TESTCONTAINERS_RYUK_DISABLED";
-  // testcontainers leaves a lock file in the temporary directory.
+  // Set `TMPDIR`, because testcontainers leaves a lock file there.
   return { ...ownEnvironment(), [name]: process.env[name] ?? "true", TMPDIR: directory };
 }
 
 async function responseOf(started: KeptProcess, directory: string, signal: AbortSignal): Promise<ContainerResponse> {
   const end = performance.now() + START_MS;
   for (;;) {
-    // Before the look, since a process may respond and end between the two.
+    // Check for an exit before reading the file. Otherwise the process could respond and exit between the two checks.
     const hasEnded = started.exit !== null;
     const text = await readFile(join(directory, "answer.json"), "utf8").catch(() => "");
     if (text !== "") return JSON.parse(text) as ContainerResponse;

@@ -8,7 +8,7 @@ export interface DockerRunOptions {
   /** The name of the server, as a part of the container's name. */
   readonly server: string;
   readonly env: Readonly<Record<string, string>>;
-  /** The folder in which the reaper says what it could not remove. */
+  /** The folder for the reaper's log of what it could not remove. */
   readonly logs: string;
 }
 
@@ -19,7 +19,7 @@ export async function dockerRun(
   args: readonly string[],
 ): Promise<{ readonly file: string; readonly args: readonly string[] }> {
   const name = `idemproof-${server}-${randomUUID()}`;
-  // `docker run` ends its container when it is asked to end. When it is killed, the container continues.
+  // Remove the container explicitly. `docker run` stops it on a normal stop signal, but not when it is killed.
   const remove = ["rm", "--force", "--volumes", name];
   const otherwise = `a container; run: docker ${remove.join(" ")}`;
   await reaper.runAtEnd({ file: "docker", args: remove, env, log: join(logs, "left-behind.log"), otherwise });
@@ -30,7 +30,7 @@ export async function hasImage(image: string): Promise<boolean> {
   return (await outputOf("docker", ["image", "inspect", image])) !== null;
 }
 
-/** Runs that command. Its output goes to the log with the name of the server. */
+/** Starts the command from `dockerRun`. Its output goes to a log named after the server. */
 export async function startDockerRun(
   reaper: Reaper,
   options: DockerRunOptions & { readonly secrets: readonly string[] },

@@ -26,7 +26,8 @@ export interface EngineSearch {
 export function correctSearch(entry: string): EngineSearch {
   const load = createRequire(entry);
   const folder = join(dirname(entry), "container-runtime");
-  // After a failure testcontainers tries the usual sockets, and the run would start on another engine.
+  // With `DOCKER_HOST`, disable the other strategies. After a failure, testcontainers would try the usual sockets and
+  // use another engine.
   if (process.env["DOCKER_HOST"]) {
     const others = readdirSync(join(folder, "strategies")).filter((name) => /-strategy\.js$/.test(name));
     for (const name of others.filter((one) => one !== NAMED_HOST)) {
@@ -40,7 +41,7 @@ export function correctSearch(entry: string): EngineSearch {
   const { resolveHost } = resolver;
   resolver.resolveHost = (...given) => {
     search.hasResponse = true;
-    // Inside a container it asks for the default bridge, and gives up an engine that has none. A stack needs none.
+    // Inside a container, testcontainers rejects an engine without a default bridge. A stack does not need that bridge.
     return resolveHost(...given).catch(() => "localhost");
   };
   return search;

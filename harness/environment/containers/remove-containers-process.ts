@@ -17,7 +17,7 @@ try {
   process.exitCode = 1;
 }
 
-/** By label, because a run may be killed before it knows the id of its container. */
+/** Finds the containers by label, because a run may be killed before it knows their ids. */
 async function removeAll(run: string): Promise<void> {
   const containers = await engine();
   const found = await containers.listContainers({ all: true, filters: { label: [`${LABEL}=${run}`] } });

@@ -1,7 +1,7 @@
 /**
- * The package testcontainers, where it is installed. It is an optional peer dependency: with its own dependencies it is
- * a sixth as large as everything else together, and only containers need it. This file declares the parts that Idemproof
- * uses, because the package may be missing when the project is built.
+ * Loads testcontainers if it is installed. It is an optional peer dependency, because it would add a sixth to the
+ * install size and only containers need it. This file declares the types that Idemproof uses, because the package may
+ * be missing at build time.
  */
 import { createRequire } from "node:module";
 import { join } from "node:path";
@@ -116,7 +116,7 @@ const VERSION = "11.14";
 
 let search: EngineSearch | undefined;
 
-/** Looks beside this package, where the command was called, and in `NODE_PATH`. */
+/** Searches next to this package, in the working directory, and in `NODE_PATH`. */
 export async function testcontainers(): Promise<Testcontainers> {
   for (const place of [import.meta.url, pathToFileURL(join(process.cwd(), "package.json"))]) {
     const path = resolved(place);

@@ -1,6 +1,6 @@
 /**
- * Prepares the data once for all servers of one kind on a machine. It takes a second of processor time. Unpacking its
- * result takes a tenth of that. Three of them at once on two cores would be a third of the start of a quick run.
+ * Caches an initialised data folder for all servers of one kind on a machine. `initdb` takes a second of CPU time, and
+ * unpacking its result a tenth of that. Three `initdb` runs on two cores would be a third of a quick run's start.
  */
 import { createHash } from "node:crypto";
 import { existsSync } from "node:fs";
@@ -34,7 +34,7 @@ export class ClusterTemplate {
 }
 
 interface Kept {
-  /** Null: the result could not be cached. */
+  /** Null if the result could not be cached. */
   readonly archive: string | null;
   /** The cluster that ran `initdb`. Its data is already there. */
   readonly maker: ClusterMaker | null;
@@ -52,7 +52,7 @@ async function keep(cluster: ClusterMaker): Promise<Kept> {
     if (code !== 0) throw new Error("tar has failed");
     return file;
   };
-  // Without a writable home directory each cluster takes a second longer.
+  // Ignore a failure to cache, as without a writable home directory. Each cluster then takes a second longer.
   return { archive: await cache(reaper, archive, pack).catch(() => null), maker: cluster };
 }
 
@@ -60,12 +60,12 @@ async function isUnpacked(cluster: ClusterMaker, archive: string): Promise<boole
   const code = await codeOf(cluster, ["-xpf", archive, "-C", dirname(cluster.data)]);
   if (code === 0) return true;
   await rm(cluster.data, { recursive: true, force: true });
-  // The archive may be damaged, and the next run makes a new one. After an interruption it may be whole.
+  // Delete an archive that may be damaged, so that the next run recreates it. Keep it if `tar` was only interrupted.
   if (code !== null) await rm(archive, { force: true });
   return false;
 }
 
-/** Null: the process was ended, or there is no `tar`. */
+/** The exit code of `tar`, or null if it was killed or is not installed. */
 async function codeOf(cluster: ClusterMaker, args: readonly string[]): Promise<number | null> {
   try {
     return (await (await cluster.tar(args)).exited).code;

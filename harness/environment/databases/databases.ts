@@ -14,7 +14,7 @@ export interface StartedDatabase extends Database {
   readonly server: RunningServer;
 }
 
-/** In the order of the list of stores. */
+/** Returns the databases in the order of `options.stores`. */
 export async function startDatabases(
   names: readonly string[],
   reaper: Reaper,
@@ -39,7 +39,7 @@ export async function startDatabases(
   return settleAll(starting);
 }
 
-/** By the names in the target file. */
+/** The URL of each database, by its name in the target file. */
 export function urlsOf(databases: readonly Database[]): Record<string, string> {
   return Object.fromEntries(databases.map(({ name, url }) => [name, url]));
 }

@@ -6,7 +6,7 @@ import { accepts } from "../network/port.ts";
 export interface GivenServer {
   /** The environment variable. */
   readonly variable: string;
-  /** In messages, such as "Redis". */
+  /** The server's name in messages, such as "Redis". */
   readonly title: string;
   readonly protocols: readonly string[];
   readonly port: number;

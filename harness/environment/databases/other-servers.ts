@@ -25,7 +25,10 @@ const PORT = /:(\d{4,5})(?=[/,?;]|$)/;
 /** The remote port and the inode of an established connection. */
 const CONNECTION = /:([\dA-F]{4}) 01 (?:\S+ +){5}(\d+)/g;
 
-/** Such as `MongoDB (MONGO_URL)`. Never a value, which may hold a password. `group`: the processes of a replica. */
+/**
+ * Returns descriptions such as `MongoDB (MONGO_URL)`, never values, which may hold a password. `group` is a replica's
+ * process group.
+ */
 export async function otherServersOf(start: TargetStart, group: number): Promise<readonly string[]> {
   const found = new Map<string, string>();
   for (const [name, value] of Object.entries(start.env ?? {})) {
@@ -33,14 +36,14 @@ export async function otherServersOf(start: TargetStart, group: number): Promise
     const kind = KINDS.find((one) => one.schemes.test(scheme) || one.port === port);
     if (kind !== undefined) found.set(kind.title, name);
   }
-  // Without entries in `allow`, the sandbox blocks and reports every such connection.
+  // Skip the search if the sandbox allows nothing, because it then blocks and reports every such connection.
   const ports = start.sandbox === true ? [] : await usualPortsOf(group);
   for (const { title, port } of KINDS)
     if (port !== null && ports.includes(port) && !found.has(title)) found.set(title, `a connection to port ${port}`);
   return [...found].map(([title, sign]) => `${title} (${sign})`);
 }
 
-/** Empty on a system without `/proc`. */
+/** The well-known store ports to which the process group is connected. Empty on a system without `/proc`. */
 async function usualPortsOf(group: number): Promise<readonly number[]> {
   const texts = await Promise.all(
     ["tcp", "tcp6"].map((name) => readFile(`/proc/net/${name}`, "latin1").catch(() => "")),

@@ -1,8 +1,8 @@
-/** What a session of a database is doing. A slow start shows its progress there. */
+/** What a database session is doing. It is used to show the progress of a slow start. */
 
 export interface SessionStatement {
   readonly text: string;
-  /** The same as long as this statement runs. Null: it has ended, or waits for a lock. */
+  /** An id that stays the same while this statement runs. Null if the statement has ended or waits for a lock. */
   readonly runningId: string | null;
 }
 

@@ -9,7 +9,7 @@ export interface Snapshots {
   /** Everything that must be equal where a snapshot is restored, such as the server's version. */
   readonly madeFrom: readonly unknown[];
   save(file: string): Promise<void>;
-  /** As `save`, but the connections of paused clients stay open. False: that is not possible now. */
+  /** Like `save`, but the connections of paused clients stay open. Resolves to false if that is not possible now. */
   readonly saveLive?: (file: string) => Promise<boolean>;
   /** Replaces all data. */
   restore(file: string): Promise<void>;

@@ -1,7 +1,10 @@
 /** The SQLite file in which a run may inject faults. A file outside `${scratch}` is the user's, and is only read. */
 import type { TargetFile } from "../../model/target/target.ts";
 
-/** With its `${names}`. A file that only `start` names must prove that it is SQLite. */
+/**
+ * The path still has its `${names}`. With `isGuess`, only `start` mentions the file, so it must be checked to be
+ * SQLite.
+ */
 export function sqliteFileOf(file: TargetFile): { readonly path: string; readonly isGuess: boolean } | undefined {
   const { effects, totals, records, tables, start } = file;
   const named = [effects, totals, records, tables]

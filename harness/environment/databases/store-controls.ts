@@ -1,6 +1,6 @@
 /**
- * The faults of all databases of a target as one set. Any of them may hold the keys, so a fault reaches each that supports it,
- * unless its step names one.
+ * Combines the fault controls of all databases of a target. Any database may hold the keys, so a fault hits all that
+ * support it, unless its step names one.
  */
 import { settleAll } from "../../core/settle-all.ts";
 import type { Controls, Cure, DatabaseControls, Injection, StoreControls } from "../../model/run/controls.ts";

@@ -8,7 +8,7 @@ export interface UsedDatabase {
   readonly further?: string;
 }
 
-/** A migration tool logs in there to see whether its database exists. */
+/** System databases, which are ignored. A migration tool logs in to them to see whether its database exists. */
 const OF_SERVER = ["postgres", "template1", "mysql", "information_schema"];
 
 export function usedDatabases({ databases, storeProxies, workers }: RunningTarget): readonly UsedDatabase[] {

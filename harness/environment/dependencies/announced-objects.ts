@@ -24,13 +24,13 @@ const IMPLIED: Readonly<Record<string, Fields>> = {
   "customer.subscription.deleted": { status: "canceled" },
 };
 
-/** A long load announces more objects than it can keep. */
+/** Limit for stored objects, because a long load announces too many to keep. The oldest are dropped. */
 const OBJECTS_MAX = 100_000;
 
 export class AnnouncedObjects {
   #byId = new Map<string, Fields>();
 
-  /** `body`: that of a delivery. Anything but a Stripe event is ignored. */
+  /** Stores the object in a delivery's body. Anything other than a Stripe event is ignored. */
   add(body: string): void {
     const event = parseJson(body);
     const [type, object] = [valueAt(event, "/type"), valueAt(event, "/data/object")];
@@ -59,7 +59,7 @@ export class AnnouncedObjects {
       const execute: Handler["execute"] = async (lookup): Promise<Executed> => {
         const { reply } = (await own?.execute(lookup)) ?? {};
         const known = (reply?.status === 200 ? parseJson(String(reply.body)) : {}) as Fields;
-        // An expanded object stays.
+        // Do not replace an expanded object with its id.
         const changed = Object.entries(fields).filter(([name, value]) => valueAt(known[name], "/id") !== value);
         return { result: "executed", reply: jsonReply(200, { ...known, ...Object.fromEntries(changed) }) };
       };

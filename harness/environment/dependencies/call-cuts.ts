@@ -1,4 +1,4 @@
-/** Cuts the next call of a kind, whichever operation of a load makes it. */
+/** Makes the next call to a route fail during a load, whichever operation makes it. */
 import { RecentMap } from "../../core/recent-map.ts";
 import { type CallPosition, siteOf } from "../../model/run/outbound.ts";
 import { isMarker } from "./names.ts";
@@ -6,7 +6,7 @@ import type { SeenCall } from "./seen-call.ts";
 
 export interface CallCut {
   readonly site: string;
-  /** Its place among the calls of one operation to this route, from 1. Default: any. */
+  /** Which of an operation's calls to this route fails, from 1. Default: any. */
   readonly nth?: number;
   readonly position: CallPosition;
   /** The call fails only after `release`, so that its process can be killed first. */
@@ -16,11 +16,11 @@ export interface CallCut {
 
 export type CutCaller = Pick<SeenCall, "replica" | "worker">;
 
-/** More operations than have a job at work. */
+/** How many operations are tracked. It exceeds the number that can have a running job at once. */
 const OPERATIONS_MAX = 20_000;
 
 export class CallCuts {
-  /** By route and by the name of the operation. */
+  /** The number of calls, by route and operation. */
   readonly #counts = new RecentMap<string, number>(OPERATIONS_MAX);
   #armed: { readonly cut: CallCut; fire(caller: CutCaller | null): void } | null = null;
   #release = (): void => undefined;

@@ -17,12 +17,12 @@ const SDK_RETRIES = { count: 3, withinMs: 2_500 };
 
 interface Instruction {
   readonly reference: string;
-  /** Default: the call that its endpoint's faults usually target. */
+  /** The route to hit. Default: the endpoint's usual call. */
   readonly site: string | undefined;
   readonly nth: number | undefined;
   readonly left: ProcessorBehaviour[];
   fired?: FiredFault;
-  /** When it last made a call fail. */
+  /** When this instruction last made a call fail. */
   cutAt: number;
   /** The call that its SDK may retry, and how many of these retries still fail. */
   outage?: { readonly call: SeenCall; left: number } | undefined;
@@ -30,7 +30,7 @@ interface Instruction {
   failsReadAt?: string | undefined;
 }
 
-/** `worker`: the process that made the call, if that is no replica and has addresses of its own. */
+/** Injects the fault. `worker` names the calling process, if it is not a replica and has its own mock addresses. */
 type Strike = (replica: number | null, place: string, worker?: string) => Promise<Directive>;
 
 interface Armed extends Placed {
@@ -49,20 +49,22 @@ export class CallFaults {
   readonly plans = new CallPlans();
   /** Left out if the target has no dependencies. */
   late: LateCalls | undefined;
-  /** Each call waits for it before it arrives. */
+  /** If set, each call waits for this function before the mock handles it. */
   gate: ((call: SeenCall) => Promise<void>) | undefined;
-  /** Decides about each call, and then about its response, in place of all other faults. */
+  /** If set, decides the fate of each call and then of its response. All other faults are bypassed. */
   decide: ((call: SeenCall, position: CallPosition) => Promise<Passage>) | undefined;
   readonly #instructions = new Set<Instruction>();
   readonly #armed = new Set<Armed>();
   readonly #forced = new WeakMap<SeenCall, ProcessorBehaviour>();
 
-  /** For `decide`: how the mock treats this call when it arrives. */
+  /** Sets how the mock treats this call. Call it from `decide`. */
   force(call: SeenCall, behaviour: ProcessorBehaviour): void {
     this.#forced.set(call, behaviour);
   }
 
-  /** Says how to treat the next calls of an operation. The cure says whether there was such a call. */
+  /**
+   * Sets how to treat an operation's next calls. The returned function heals the fault and reports whether it fired.
+   */
   async instruct(
     reference: string,
     behaviours: readonly ProcessorBehaviour[],
@@ -108,7 +110,7 @@ export class CallFaults {
     return behaviour;
   }
 
-  /** An outage that began at an earlier call makes this one fail, before its effect. */
+  /** Whether this call fails, without effect, because of an outage that began at an earlier call. */
   isDown(call: SeenCall): boolean {
     for (const instruction of this.#instructions) {
       const isOwn = call.guess?.owner.reference === instruction.reference;
@@ -133,7 +135,7 @@ export class CallFaults {
     if (armed === undefined) return "go";
     call.isFired = true;
     call.cut = position;
-    // The runner reports a fault that could not be injected.
+    // Let the call pass if the injection fails. The runner reports that error.
     const directive = await armed
       .strike(call.replica, `${position} ${siteOf(call)}`, call.worker)
       .catch((): Directive => ({ do: "go" }));
@@ -150,7 +152,10 @@ export class CallFaults {
     }
   }
 
-  /** An SDK repeats the same call soon. Another call, or a response, shows that the application has seen the error. */
+  /**
+   * Whether this call is an SDK's automatic retry, which must fail too. A different call or a response shows that the
+   * application has seen the error.
+   */
   #takesRetry(instruction: Instruction, call: SeenCall): boolean {
     const { outage, cutAt } = instruction;
     if (outage === undefined) return false;
@@ -162,7 +167,7 @@ export class CallFaults {
       outage.left -= 1;
       return true;
     }
-    // Calls that were sent together with the failed one arrive a moment after it.
+    // Do not end the outage for calls that were sent in parallel with the failed one, which arrive a moment later.
     if (call.at - outage.call.at > AWAITED_MS) instruction.outage = undefined;
     return false;
   }

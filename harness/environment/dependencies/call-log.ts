@@ -23,9 +23,9 @@ export class CallLog {
   readonly #isKept: boolean;
   readonly #isLate: (site: string) => boolean;
   readonly #secrets: readonly string[];
-  /** Decides whether a call without a name may be tied to the operation that runs alone. */
+  /** Decides whether a call that names no operation may be attributed to the only running operation. */
   takesAlone: (call: Arrival) => boolean = () => false;
-  /** Calls of these routes do not end a quiet time. */
+  /** Calls to background routes are ignored when waiting for the calls to stop. */
   isBackground: (site: string) => boolean = () => false;
   #open = 0;
   #lastAt = -Infinity;
@@ -45,7 +45,7 @@ export class CallLog {
   }
 
   add(given: Arrival): SeenCall {
-    // The path of a webhook can be a secret, and routes appear in faults, steps, and reports.
+    // Redact the route, because a webhook path can be a secret and routes appear in faults, steps, and reports.
     const arrival = { ...given, route: redacted(given.route, this.#secrets) };
     const at = performance.now();
     const call: SeenCall = {
@@ -79,7 +79,10 @@ export class CallLog {
     this.#lastLateAt = call.at;
   }
 
-  /** A request waits for this call. A background job or a call after the response is not a step of an interleaving. */
+  /**
+   * Whether a request waits for this call. Only such calls are steps of an interleaving, unlike those of background
+   * jobs.
+   */
   isOfRequest(call: SeenCall): boolean {
     return !this.#isLate(siteOf(call)) && call.flights.some(({ owner }) => owner === call.guess?.owner);
   }

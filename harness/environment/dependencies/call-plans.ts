@@ -9,7 +9,7 @@ export interface CallPlan {
   readonly points?: readonly CallPoint[];
   /** The route that the scenarios of the processor target. Left out if the operation calls `${processor}`. */
   readonly usual?: string;
-  /** The phases around that call which the operation does not have as failpoints. */
+  /** The fault phases around the `usual` call, except those that the operation declares as failpoints. */
   readonly phases: readonly string[];
   readonly main?: MainCall;
   readonly compensation?: Compensation;
@@ -17,9 +17,9 @@ export interface CallPlan {
   readonly secondOperation?: Payload;
 }
 
-/** How the calls after the response come. */
+/** What is known about the calls that follow a response. */
 export interface LateTraits {
-  /** The longest time for which such a call was due, and none came. */
+  /** The longest observed wait for such a call. */
   delayMs: number;
   /** Routes whose calls name no operation. */
   readonly unnamed: Set<string>;
@@ -28,18 +28,18 @@ export interface LateTraits {
 }
 
 export interface Lesson {
-  /** Null: no call followed a response. */
+  /** Null if no call followed a response. */
   readonly late: LateTraits | null;
-  /** When it ended, by the clock of `performance.now`. Earlier calls are not judged. */
+  /** The `performance.now` time at which learning ended. Earlier calls are not judged. */
   readonly endedAt: number;
-  /** By endpoint. Background jobs may add to them during the run. */
+  /** The expected calls of each endpoint. Background jobs may add to them during the run. */
   footprints(): Readonly<Record<string, readonly CallSite[]>>;
 }
 
 export class CallPlans {
-  /** Null: this run judges no calls. */
+  /** Null if this run does not judge calls. */
   lesson: Lesson | null = null;
-  /** Null: no call is known to follow a response. */
+  /** Null if no call is known to follow a response. */
   late: LateTraits | null = null;
   /** Whether the response waits for the call, by route. */
   readonly awaited = new Map<string, boolean>();
@@ -61,7 +61,7 @@ export class CallPlans {
     return this.awaited.get(site) === false;
   }
 
-  /** Without a route, it asks for the usual call of any endpoint. */
+  /** Whether calls to `site` follow the response. Without `site`, it checks the usual call of every endpoint. */
   mayComeLate(site: string | undefined): boolean {
     const sites = site === undefined ? [...this.#byEndpoint.values()].flatMap(({ usual }) => usual ?? []) : [site];
     return sites.some((one) => this.isLate(one));

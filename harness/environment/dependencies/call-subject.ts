@@ -1,4 +1,4 @@
-/** What a call to the team's own mock is about. Calls with nothing in common are taken to be independent. */
+/** Finds the objects that a call to the user's own mock refers to. Calls that share none are treated as independent. */
 import { unescape as unescaped } from "node:querystring";
 import { bodyFields, type Fields, fieldText, formFields } from "../../model/client/request-fields.ts";
 import { digestOf } from "../processor/keyed-request.ts";
@@ -8,7 +8,7 @@ import type { SeenCall } from "./seen-call.ts";
 const NAMING_FIELD = /([/_-](id|ids\/\d+|ref|reference|key|number|email|account|sku)|[a-z](Id|ID|Ref|Reference))$/;
 const REFERENCE =
   /ref(erence)?(_?(id|no|number))?$|external|idempot|metadata|(order|request|transaction|correlation)_?(id|no|number)$/i;
-/** It has a digit, and is no time, amount, or sentence. */
+/** Matches a likely id: a value with a digit that is not a time, an amount, or a sentence. */
 const LONG_ID = /^(?!\d{4}-\d\d-\d\d|[\d.]+$)(?=.*\d)[\w.:@-]{8,200}$/;
 
 export interface Subject {
@@ -17,11 +17,11 @@ export interface Subject {
   readonly isWrite: boolean;
   /** Equal for calls that differ only in their provider key. */
   readonly digest: string;
-  /** Equal for calls that differ only in their names. */
+  /** Equal for calls that differ only in their ids. */
   readonly form: string;
   /** The ids in its path, its query, and its body. */
   readonly names: readonly string[];
-  /** Those of the names that the service seems to have chosen for a new object. */
+  /** The ids that the service seems to have chosen itself for a new object. */
   readonly references: readonly string[];
   readonly hasIdInPath: boolean;
 }
@@ -46,15 +46,15 @@ export function subjectOf({ route, noun, digest }: SeenCall, { path, query }: In
   };
 }
 
-/** By JSON pointer. */
+/** The ids in a response, by JSON pointer. */
 export function namesInReply({ body }: Reply): ReadonlyMap<string, string> {
   return namesIn(bodyFields(String(body), ""));
 }
 
-/** Can the write change the response to the call? `names`: those of the write and of its response. */
+/** Whether `write` can change the response to `call`. `names` are the ids in the write and in its response. */
 export function bearsOn(write: Subject, names: ReadonlySet<string>, call: Subject): boolean {
   if (write.digest === call.digest || call.names.some((name) => names.has(name))) return true;
-  // A list, or an object whose name is a word.
+  // A read without ids fetches a list or an object named by a word. Any write at or below its path can change it.
   return !call.isWrite && call.names.length === 0 && `${write.path}/`.startsWith(`${call.path}/`);
 }
 

@@ -10,12 +10,12 @@ import { type Incoming, jsonReply, type Reply } from "../processor/processor-ser
 import { documentedHandler } from "./documented-routes.ts";
 import { type Executed, type Handler, newId, type Preset } from "./preset.ts";
 
-/** Longer than the target's own clients wait. */
+/** The timeout for a forwarded call. It is longer than the timeouts of the target's own clients. */
 const FORWARD_MS = 30_000;
 
 type Target = Pick<Incoming, "method" | "path">;
 
-/** Null: neither the file nor the preset has this route. */
+/** Returns null if neither the target file nor the preset has this route. */
 export function handlerOf(file: DependencyFile, preset: Preset, request: Incoming, text: string): Handler | null {
   const ofPreset = preset.handlerFor(request, text);
   const handler =
@@ -41,7 +41,7 @@ export function isRead({ method, headers }: Incoming, text: string): boolean {
   return /^\s*(query\b[^{]*)?\{/.test(graphql ?? "");
 }
 
-/** Whether a route of the target file means this recorded route, which has no ids. */
+/** Whether a route pattern of the target file matches a recorded route, in which ids are already masked. */
 export function covers(pattern: string, route: string): boolean {
   const targetOf = (text: string): Target => ({ method: text.replace(/ .*/s, ""), path: text.replace(/^\S* ?/, "") });
   return (
@@ -56,12 +56,15 @@ function matches(pattern: string, { method, path }: Target): boolean {
   return new RegExp(`^${parts.join(".*")}$`).test(`${method} ${path}`);
 }
 
-/** `noun` is that of the preset. A route that moves money there also does so with a fixed response. */
+/**
+ * Handles a route listed in `respond`. `noun` comes from the preset, so a route that moves money there still counts as
+ * such.
+ */
 function fixedHandler(file: DependencyFile, request: Incoming, noun: string): Handler | null {
   const [pattern, response] = responseTo(file, request) ?? [];
   if (pattern === undefined || response === undefined) return null;
   const execute = (): Executed => fixedReply(response, newId("id"));
-  // `POST /*` stands for many routes, and each has its own count.
+  // For a wildcard such as `POST /*`, use the real route, so that each route is counted separately.
   return {
     route: pattern.includes("*") ? routeOf(request) : pattern,
     noun: movesMoney({ noun }) ? noun : "call",

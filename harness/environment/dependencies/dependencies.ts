@@ -1,4 +1,6 @@
-/** Starts the mocks of one environment. Each replica gets addresses of its own, so each call shows its replica. */
+/**
+ * Starts the mocks of one environment. Each replica gets its own addresses, so that the sender of each call is known.
+ */
 
 import type { Server, Socket } from "node:net";
 import type { DependencyFacts } from "../../model/run/outbound.ts";
@@ -35,7 +37,7 @@ export class Dependencies implements Disposable {
   readonly late: LateCalls;
   /** One store proxy for each replica. It makes the replica's calls steps of an interleaving. */
   storeProxies: readonly StoreProxy[] = [];
-  /** Only for a load. The mocks are there, and none here. */
+  /** Set only for a load, whose mocks run in this separate thread. */
   thread: StandInThread | undefined;
   readonly standIns: readonly StandIn[];
   readonly #servers: Server[] = [];
@@ -67,7 +69,7 @@ export class Dependencies implements Disposable {
       return opened;
     }
     const hosts = opened.standIns.flatMap(({ file }) => file.host ?? []);
-    // Loading its library takes a noticeable time, and most targets need no TLS.
+    // Load the certificate library only if needed. It is slow to load, and most targets need no TLS.
     const hasTls = opened.standIns.some(({ file }) => usesTls(file));
     const tls = hasTls && (await (await import("../processor/test-authority.ts")).testCertificates(hosts));
     const bundle = tls && (await writeProxyFiles(await reaper.makeDirectory("idemproof-proxy-"), tls.authority, hosts));
@@ -80,7 +82,10 @@ export class Dependencies implements Disposable {
     return Object.fromEntries(this.standIns.map(({ name, facts }) => [name, facts]));
   }
 
-  /** Gives a worker addresses of its own, so that its calls show it. In a load, the services of a compose file share theirs. */
+  /**
+   * Gives a process its own mock addresses, so that its calls can be identified. In a load, compose services share
+   * their addresses.
+   */
   async openFor(caller: Caller): Promise<Names> {
     const known = this.#names.get(caller);
     if (known !== undefined) return known;
@@ -97,14 +102,16 @@ export class Dependencies implements Disposable {
     return names;
   }
 
-  /** What `${dependency.NAME}` and `${proxy}` stand for. Null: in any process that is not a replica. */
+  /**
+   * The values of `${dependency.NAME}` and `${proxy}` for a process. Pass null for a process without its own addresses.
+   */
   namesOf(caller: Caller): Names {
     return this.#names.get(caller) ?? {};
   }
 
-  /** The target is about to get this event of its target file. */
+  /** Tells the mocks that the target is about to get this event from its target file. */
   announce(body: string): void {
-    // A failure of the thread ends the load with its own message.
+    // Ignore the error here, because a failed thread ends the load with its own message.
     this.thread?.ask("announce", body).catch(() => undefined);
     for (const { file, announced } of this.standIns) if (file.preset === "stripe") announced.add(body);
   }

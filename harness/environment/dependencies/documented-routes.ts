@@ -14,7 +14,7 @@ const UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i;
 const NUMBERS = { from: 100_000_000, to: 1_000_000_000 };
 let lastNumber = randomInt(NUMBERS.from, NUMBERS.to);
 
-/** `text`: the body of the call. Null: the document has no such route. */
+/** `text` is the body of the call. Returns null if the document has no such route. */
 export function documentedHandler(
   { documented = [] }: DependencyFile,
   request: Incoming,
@@ -55,7 +55,7 @@ function executed({ status, type, body }: DocumentedRoute, sent: Fields, isRead:
       return Object.fromEntries(Object.entries(value).map(([field, one]) => [field, fitted(one, field)]));
     const own = Object.hasOwn(sent, name) ? sent[name] : undefined;
     if (typeof own === typeof value) return own;
-    // A parameter of the path is a text.
+    // Path parameters are strings, so convert one if the example has a number.
     if (typeof value === "number" && /^\d+$/.test(String(own))) return Number(own);
     if (isRead || !ID.test(name) || !/string|number/.test(typeof value)) return value;
     const id = idLike(value);

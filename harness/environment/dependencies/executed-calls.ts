@@ -13,19 +13,22 @@ import type { Handler, Restore } from "./preset.ts";
 import type { SeenCall } from "./seen-call.ts";
 
 interface Effect {
-  /** Of its ids. A replay gets the same. */
+  /** The seed of the effect's ids, so that a replay gets the same ids. */
   readonly seed: string;
   readonly digest: string;
 }
 
 export class ExecutedCalls implements RestorableStore {
-  /** Only for a mock of the team. */
+  /** Set only if calls are forwarded to the user's own mock. */
   readonly forwarded: ForwardedCalls | undefined;
   readonly #save: () => Restore;
   #tables: StoreState["tables"] = new Map();
-  /** How many calls have made ids, by route. So the calls of one route do not change the ids of another. */
+  /**
+   * How many calls have generated ids. It is counted per route, so that calls to one route do not change the ids of
+   * another.
+   */
   #counts = new Map<string, number>();
-  /** By route and key, for the keys whose replays the mock does not answer by itself. */
+  /** The effects by route and key, for keys that the mock does not deduplicate itself. */
   readonly #byKey = new SavedMap<Effect>();
   /** The last PUT or DELETE of each URL. */
   readonly #byUrl = new SavedMap<Effect>();
@@ -78,7 +81,7 @@ export class ExecutedCalls implements RestorableStore {
     this.#notes = { ...this.#notes, mismatchedCalls: [...this.#notes.mismatchedCalls, siteOf(call)] };
   }
 
-  /** The same handler, with ids that follow from the state. It adds the row as soon as the call takes effect. */
+  /** Wraps a handler, so that its ids are deterministic and a row is added as soon as the call takes effect. */
   recording(handler: Handler, call: SeenCall, row: CallRow): Handler {
     const undeclaredKey = call.undeclaredKey ?? (call.eventIdField && call.digest);
     const key = undeclaredKey ?? (handler.isForwarded ? call.key : null);
@@ -122,7 +125,10 @@ export class ExecutedCalls implements RestorableStore {
 
 type CallRow = Readonly<Record<"url" | "body", string>>;
 
-/** Without the provider key. The body is a flat JSON object, such as `{"amount":5,"metadata.order":"7"}`. */
+/**
+ * The row for a call, without the provider key. The body is a flat JSON object, such as
+ * `{"amount":5,"metadata.order":"7"}`.
+ */
 export function callRow({ path, query }: Incoming, fields: Fields, place: KeyPlace | null): CallRow {
   const key: { readonly header?: string; readonly body?: string; readonly query?: string } = place ?? {};
   const parameters = new URLSearchParams(query);

@@ -1,7 +1,9 @@
 /**
- * Stands in for the restore of a mock that the team runs. A call that was made before, after the same writes, gets the
- * same response again. Any other call goes to the mock, under a key that no other play has used, and to a twin of its
- * object if they have changed that. If they may still have changed its response, that is a doubt, and the play proves nothing.
+ * Simulates restoring a mock that the user runs, which has no checkpoints.
+ * - A call that was made before, after the same writes, gets the stored response.
+ * - Any other call goes to the mock with an unused key. If other plays have changed its object, it goes to a fresh copy
+ *   (a "twin").
+ * - If other plays may still have affected the response, a doubt is recorded and the play proves nothing.
  */
 import type { Doubt } from "../../model/run/store-state.ts";
 import type { DependencyFile } from "../../model/target/target-dependencies.ts";
@@ -12,7 +14,7 @@ import { type Exchange, OwnServer } from "./own-server.ts";
 import type { Restore } from "./preset.ts";
 import { replyOfTwin } from "./twin-objects.ts";
 
-/** A server responds so after a restart, or when a token or a quota has run out. */
+/** Statuses that a mock returns after a restart has lost its objects, or when a token or a quota has run out. */
 const LOST_OBJECT = [404, 410];
 const LOST_ACCESS = [401, 403, 429];
 
@@ -28,7 +30,7 @@ interface Step {
   readonly previous: Step | undefined;
   readonly exchange: Exchange;
   readonly key: string | null;
-  /** A digest of the call and of the writes that bear on it. */
+  /** A digest of the call and of the writes that affect it. */
   readonly situation: string;
 }
 
@@ -36,24 +38,27 @@ interface Situation {
   readonly id: string;
   /** The steps in the same situation, the latest first. */
   readonly same: readonly Step[];
-  /** The last call with its key. */
+  /** The previous call with the same key. */
   readonly keyed: Exchange | undefined;
-  /** The call that took effect under its key. */
+  /** The call with the same key that took effect. */
   readonly first: Exchange | undefined;
-  /** The writes of this play that bear on it, in their order. */
+  /** The writes of this play that affect the call, in order. */
   readonly own: readonly Exchange[];
-  /** The writes of other plays, and those of them that bear on it. */
+  /** All writes of other plays. `disturbing` has those that affect the call. */
   readonly foreign: readonly Exchange[];
   readonly disturbing: readonly Exchange[];
 }
 
 export class ForwardedCalls implements Disposable {
-  /** In the order in which they came up. */
+  /** The responses that may be unreliable, in the order in which they occurred. */
   doubts: readonly Doubt[] = [];
   readonly #name: string;
   readonly #file: DependencyFile;
   readonly #server: OwnServer;
-  /** By key, or else by digest. Equal calls take turns, so that each knows the one before it. */
+  /**
+   * The running call for each key, or digest if there is no key. Equal calls run one at a time, so that each sees the
+   * previous one.
+   */
   readonly #turns = new Map<string, Promise<unknown>>();
   #last: Step | undefined;
   #restores = 0;
@@ -107,10 +112,11 @@ export class ForwardedCalls implements Disposable {
   async #exchange(call: ForwardedCall, situation: Situation): Promise<Exchange> {
     const { subject, key } = call;
     const { id, same, foreign, disturbing } = situation;
-    // A poll gets its responses in their first order.
+    // Number equal calls, so that a poll gets its stored responses in their original order.
     const place = `${id} ${same.length}`;
     const known = this.#server.responses.get(place);
-    // Such a call needs no restore, and the mock may have to react to it, as with a callback.
+    // Always forward an independent write without a key. It needs no restore, and the mock may have to react, as with a
+    // callback.
     const isAlwaysSent = subject.isWrite && key === null && known?.isEffect && this.#server.isAlone(subject);
     if (known !== undefined && !isAlwaysSent) return known;
     const hasMovedOn = disturbing.length > 0 || (subject.names.length === 0 && foreign.length > 0);
@@ -157,7 +163,7 @@ export class ForwardedCalls implements Disposable {
     // Only a refusal can hide an effect. An accepted write shows as an effect, and a write with a used key has no effect.
     if (reply.status < 400 || first !== undefined) return false;
     if (disturbing.length > 0) return true;
-    // Other plays may have used up what no call names, such as a balance.
+    // Other plays may have used up something that no call mentions, such as a balance.
     const hasAcceptedItsLike = this.#server.effects.some((one) => one.subject.form === subject.form);
     return !subject.hasIdInPath && foreign.length > 0 && hasAcceptedItsLike;
   }
@@ -166,7 +172,7 @@ export class ForwardedCalls implements Disposable {
     return `your own mock of ${this.#name} cannot be restored, and the calls of other plays may have caused its ${status} to ${route}. Replace dependencies.${this.#name}.forward with \`respond\` or a preset`;
   }
 
-  /** Without a setting, calls with one key count as one effect. */
+  /** By default, calls with one key count as one effect. Returns a doubt if the mock gave the repeat a different id. */
   #doubtOnKey({ route }: Subject, { first }: Situation, reply: Reply): string | undefined {
     if (first === undefined || this.#file.key !== undefined || reply.status >= 400) return undefined;
     if (namesInReply(reply).get("/id") === namesInReply(first.reply).get("/id")) return undefined;

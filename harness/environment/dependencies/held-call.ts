@@ -61,7 +61,7 @@ class HeldCall implements HeldSession {
   }
 
   async release(): Promise<StepResult> {
-    // The server responds to the error.
+    // Ignore an error here, because the mock's server turns it into a response.
     await this.#execute().catch(() => undefined);
     return { result: this.#parts.call.result, hasFailed: false };
   }

@@ -1,6 +1,6 @@
 /**
- * Keeps the news of a load's calls until their operation asks for them. Many requests are in flight, so only names can say
- * whose news they are.
+ * Holds the events and payments ("news") that a load's calls create, until their operation claims them. Many requests
+ * are in flight, so they are matched by markers and ids, not by time.
  */
 import type { HttpRequest } from "../../model/target/operation.ts";
 import { isMarker, namesInText } from "./names.ts";
@@ -9,11 +9,14 @@ import type { SeenCall } from "./seen-call.ts";
 
 /** The texts by which an operation claims its calls. */
 export interface Claim {
-  /** Its marker, and the forms of its key. */
+  /** The operation's marker, and the forms of its key. */
   readonly names: readonly string[];
-  /** Its response. A call belongs to it if that has the id of what the call made. */
+  /** The operation's response. A call matches if the response contains the id that the call created. */
   readonly response: string;
-  /** By `Date.now()`. A later call is that of a job, and would be there for some operations only. */
+  /**
+   * Only calls up to this `Date.now()` time match. A later call comes from a job, and only some operations would find
+   * it in time.
+   */
   readonly untilMs: number;
 }
 
@@ -44,7 +47,7 @@ interface Held {
   readonly call: Call;
   readonly number: number;
   readonly atMs: number;
-  /** Its places in the index. */
+  /** The keys under which this entry is indexed. */
   readonly entries: readonly string[];
 }
 
@@ -57,7 +60,7 @@ export class HeldNews {
 
   add(news: Held["news"], call: Call): void {
     const markers = call.names.filter(isMarker);
-    // Operations may share an id, such as that of a customer. A marker leaves no doubt.
+    // Index by marker if the call has one, because operations may share an id, such as a customer's.
     const made = namesInText(call.made.id ?? "").map(asMade);
     const entries = markers.length > 0 ? markers : [...call.names, ...made];
     const held = { news, call, number: ++this.#count, atMs: Date.now(), entries };
@@ -66,7 +69,7 @@ export class HeldNews {
     this.#tally(news, 1);
   }
 
-  /** In the order of the calls. Each is given out once. */
+  /** Removes and returns an operation's events and payments, in the order of their calls. */
   take({ names, response, untilMs }: Claim): PlainNews {
     const entries = [...namesInText(names.join(" ")), ...namesInText(response).map(asMade)];
     const named = new Set(entries.flatMap((entry) => [...(this.#index.get(entry) ?? [])]));
@@ -86,7 +89,7 @@ export class HeldNews {
     };
   }
 
-  /** `number`: as `take` gave it. Null: it no longer waits for the customer. */
+  /** Pays the payment with this `number` from `take`. Returns null if the payment is no longer open. */
   pay(number: number): PlainPaid | null {
     const open = this.#open.get(number);
     this.#open.delete(number);
@@ -94,12 +97,12 @@ export class HeldNews {
     return open && paid ? { events: plainEvents(paid.events, open.call), back: paid.back } : null;
   }
 
-  /** What no operation has taken, also if it is forgotten. */
+  /** Counts what no operation has claimed, including entries that were dropped. */
   unclaimed(): Unclaimed {
     return this.#unclaimed;
   }
 
-  /** `time`: as `SeenCall.at`. */
+  /** `time` uses the same clock as `SeenCall.at`. */
   forgetBefore(time: number): void {
     for (const held of this.#all) if (held.call.at < time) this.#remove(held);
     for (const [number, { call }] of this.#open) if (call.at < time) this.#open.delete(number);

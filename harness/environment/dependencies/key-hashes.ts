@@ -1,6 +1,6 @@
 /**
- * Many services send a provider a hash of the user and the client's key, such as sha256("7:" + key). One call whose
- * operation is known shows how they make it. After that, the hash names the operation of every call.
+ * Many services send a provider a hash of the user and the client's key, such as sha256("7:" + key). The formula is
+ * derived from one call whose operation is known. After that, the hash identifies the operation of every call.
  */
 import { hash } from "node:crypto";
 
@@ -15,7 +15,10 @@ export function digestsIn(names: readonly string[]): readonly string[] {
   return names.filter((name) => name.length in BY_LENGTH && /^[0-9a-f]+$/.test(name));
 }
 
-/** `users`: what may stand for the user beside a small id. `routes`: the same for the operation, which is optional. */
+/**
+ * Searches for the formula that gives `digest`. `users` are candidate user ids, in addition to small numbers. `routes`
+ * are candidates for an optional operation name.
+ */
 export function keyHashOf(
   digest: string,
   key: string,

@@ -8,30 +8,30 @@ import type { CallLog } from "./call-log.ts";
 import type { CallPlans } from "./call-plans.ts";
 
 const QUIET = { leastMs: 1_000, factor: 1.5, marginMs: 300 };
-/** A few samples may have seen only two fifths of a poller's interval. */
+/** The factor is large, because a few samples may have seen only two fifths of a poller's interval. */
 const PATIENCE = { leastMs: 5_000, factor: 4 };
-/** A backlog may take this long, beside the quiet time that ends it. */
+/** Limit for a backlog to drain, not counting the quiet time after it. */
 const BACKLOG_MS = 30_000;
-/** Job libraries that retry soon do so within 3 s. The last reading sees a later retry. */
+/** Job libraries that retry quickly do so within 3 s. The run's final read catches a later retry. */
 const RETRY_MS = 3_500;
 /** A call that follows a failed one so closely is still part of the same try of its job. */
 const SAME_TRY_MS = 200;
 const LOOK_EVERY_MS = 20;
 
 interface Wait {
-  /** It ends when no call has come for this long. */
+  /** The wait ends when no call has come for this long. */
   readonly idleMs: () => number;
   /** The idle time begins no earlier than this. Default: the end of the last request. */
   readonly since?: () => number;
   readonly isDone?: () => boolean;
   readonly backlogMs?: number;
-  /** `since` lies this far in the future. */
+  /** Extends the time limit by as much as `since` lies in the future. */
   readonly longerMs?: number;
   readonly signal?: AbortSignal | undefined;
 }
 
 export class LateCalls {
-  /** Each call without a name may be one of the operation that runs alone. */
+  /** While true, any call that names no operation may be attributed to the only running operation. */
   isLearning = false;
   readonly #log: CallLog;
   readonly #plans: CallPlans;
@@ -51,7 +51,7 @@ export class LateCalls {
     return Math.max(QUIET.leastMs, QUIET.factor * this.#delayMs + QUIET.marginMs);
   }
 
-  /** A call that has not come after so long a silence will not come. */
+  /** A call counts as missing after this long without any call. */
   get patienceMs(): number {
     return Math.max(PATIENCE.leastMs, PATIENCE.factor * this.#delayMs);
   }
@@ -61,8 +61,9 @@ export class LateCalls {
   }
 
   /**
-   * Waits until the calls of all operations have ended. The calls without a name then belong to the next operation,
-   * until another one is sent. False: calls kept coming. Without calls after a response, it returns at once.
+   * Waits until the calls of all operations have ended. Calls that name no operation are then attributed to the next
+   * operation, until another is sent. Returns false if calls kept coming. Returns at once if no call ever follows a
+   * response.
    */
   async settle(signal?: AbortSignal): Promise<boolean> {
     const isSettled = this.#plans.late === null || (await this.wait({ idleMs: () => this.quietMs, signal }));
@@ -77,7 +78,7 @@ export class LateCalls {
     await this.wait({ isDone, since, idleMs: () => this.patienceMs });
   }
 
-  /** False: calls kept coming, or the run was interrupted. */
+  /** Returns false if calls kept coming, or if the run was interrupted. */
   async wait({ idleMs, since, isDone, backlogMs = BACKLOG_MS, longerMs = 0, signal }: Wait): Promise<boolean> {
     const from = performance.now();
     for (;;) {

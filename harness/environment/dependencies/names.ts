@@ -3,20 +3,25 @@ import { unescape as decoded } from "node:querystring";
 import type { Incoming } from "../processor/processor-server.ts";
 
 const WORDS = /ip[0-9a-f]{8}-[0-9a-fw][0-9a-f]{15}|[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|[a-z0-9]{12,}/g;
-/** A call or a response may carry a document. Its names are usually near the start. */
+/**
+ * Only this much text is searched. A call or a response may carry a large document, and ids are usually near the start.
+ */
 const CHARACTERS_MAX = 256 * 1024;
 const NAMES_MAX = 200;
 const NEW_NAMES_MAX = 8;
-/** They name the connection, the target, or an earlier call. */
+/** These headers are not searched, because they identify the connection, the target, or an earlier call. */
 const OTHER_HEADERS = /^(host|authorization|cookie|user-agent|content-.*|x-stripe-client-.*)$/;
 
-/** In lower case. Words of digits alone are left out: two operations can share a time or an amount by chance. */
+/**
+ * Returns the ids in lower case. Plain numbers are left out, because two operations can share a time or an amount by
+ * chance.
+ */
 export function namesInText(text: string): readonly string[] {
   const words = text.slice(0, CHARACTERS_MAX).toLowerCase().match(WORDS) ?? [];
   return [...new Set(words.filter((word) => /\d/.test(word) && /[a-z-]/.test(word)))].slice(0, NAMES_MAX);
 }
 
-/** For a name that `namesInText` has found. */
+/** Whether a name from `namesInText` is an operation's marker. */
 export function isMarker(name: string): boolean {
   return /^ip[0-9a-f]{8}-/.test(name);
 }
@@ -29,6 +34,6 @@ export function newNamesIn(response: string | Buffer, known: readonly string[]):
 
 export function namesInCall({ path, query, headers }: Incoming, body: string): readonly string[] {
   const values = Object.entries(headers).flatMap(([name, value]) => (OTHER_HEADERS.test(name) ? [] : [value]));
-  // In JSON, the n of a line break would join the name after it.
+  // Remove JSON escapes. Otherwise the `n` of an escaped line break would become part of the next id.
   return namesInText(decoded([path, query, ...values, body].join(" ")).replaceAll(/\\[nrt]/g, " "));
 }

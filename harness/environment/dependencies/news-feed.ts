@@ -1,4 +1,6 @@
-/** Hands what calls have caused to the runner. Events that no listener takes are never sent. */
+/**
+ * Passes the events and payments that calls create ("news") to the runner. Events without a listener are never sent.
+ */
 import type { HttpRequest } from "../../model/target/operation.ts";
 import { SerialQueue } from "../serial-queue.ts";
 import type { SeenCall } from "./seen-call.ts";
@@ -7,7 +9,7 @@ export interface News {
   /** In the order in which they happened. */
   readonly events: readonly StripeEvent[];
   readonly payments: readonly OpenPayment[];
-  /** Of each subscription that the call has started. */
+  /** The possible later changes of each subscription that the call started. */
   readonly sequels: readonly Sequel[];
 }
 
@@ -19,41 +21,41 @@ export interface StripeEvent {
   request(changes?: object): HttpRequest;
 }
 
-/** What waits for the customer. A cancellation in the billing portal counts too: `pay` confirms it. */
+/** A payment that waits for the customer. A cancellation in the billing portal counts too, and `pay` confirms it. */
 export interface OpenPayment {
-  /** The customer can pay only if the target has passed this on. Null: a session, which needs nothing. */
+  /** The customer can pay only if the target has passed this secret on. Null for a session, which needs none. */
   readonly clientSecret: string | null;
-  /** Null: it no longer waits for the customer. */
+  /** The customer pays. Returns null if the payment is no longer open. */
   pay(): Paid | null;
-  /** The customer never pays, and the Checkout Session expires. Empty: it is no open session. */
+  /** The customer never pays, and the Checkout Session expires. Returns no events unless this is an open session. */
   abandon(): readonly StripeEvent[];
   /**
-   * The customer gets a subscription to the same prices from Stripe's dashboard, and the session stays open.
-   * Null: it is no open session for a subscription, or it names no customer.
+   * The customer gets a subscription to the same prices through Stripe's dashboard, and the session stays open. Returns
+   * null unless this is an open subscription session with a customer.
    */
   elsewhere(): Paid | null;
 }
 
 export interface Paid {
   readonly events: readonly StripeEvent[];
-  /** What the browser then sends to the target. Null: nothing. */
+  /** The request that the browser sends to the target after paying, or null. */
   readonly back: HttpRequest | null;
-  /** Of each subscription that the customer has started or changed. */
+  /** The possible later changes of each subscription that the customer started or changed. */
   readonly sequels: readonly Sequel[];
 }
 
 /** What may later happen to a subscription at Stripe, without a call of the target. */
 export interface Sequel {
   readonly name: "renewal" | "cancellation";
-  /** Changes the objects. Empty: the subscription has ended, or is not to be renewed. */
+  /** Applies the change. Returns no events if the subscription has ended or is not set to renew. */
   happen(): readonly StripeEvent[];
 }
 
-/** The response of the call waits for it. */
+/** The mock waits for the listener before it responds to the call. */
 type Listener = (news: News, call: SeenCall) => void | Promise<void>;
 
 export class NewsFeed {
-  /** It gets the news while no `during` does. */
+  /** The default listener, which is used outside `during`. */
   otherwise: Listener | null = null;
   #listener: Listener | null = null;
   readonly #queue = new SerialQueue();

@@ -1,4 +1,4 @@
-/** What a mock of the team has been sent, and what it has responded. It keeps all of that through a restore. */
+/** Records the calls to the user's own mock, and its responses. A restore does not reset this record. */
 import { randomBytes, randomInt, randomUUID } from "node:crypto";
 import type { KeyPlace } from "../../model/target/target-dependencies.ts";
 import type { Incoming, Reply } from "../processor/processor-server.ts";
@@ -6,7 +6,10 @@ import { bearsOn, type Subject } from "./call-subject.ts";
 import { forwardedReply } from "./declared-routes.ts";
 
 const UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i;
-/** Providers limit the length of a key, so a long one gets no longer. */
+/**
+ * The prefix of a key that is always kept. Beyond it, the suffix replaces the end, because providers limit a key's
+ * length.
+ */
 const KEPT_KEY_CHARACTERS = 24;
 const SUFFIX_BYTES = 4;
 
@@ -17,26 +20,28 @@ export interface Exchange {
   /** The provider key that the server got. */
   readonly sentKey: string | null;
   readonly reply: Reply;
-  /** Those of the call and of its response. */
+  /** The ids in the call and in its response. */
   readonly names: ReadonlySet<string>;
-  /** The server has executed it as a write. */
+  /** The server executed the call as a write. */
   readonly isEffect: boolean;
-  /** Why a restored server may have responded otherwise, in a sentence. */
+  /** A sentence on why a restored server might have responded differently. */
   readonly doubt: string | undefined;
 }
 
-/** By URL, because the environments of a run may share one. */
+/** The servers by URL, because the environments of a run may share one. */
 const servers = new Map<string, { readonly server: OwnServer; users: number }>();
 
 export class OwnServer implements Disposable {
-  /** By the call and all that bears on it. The first response stays. */
+  /** The first response to each call, keyed by the call and the writes that affect it. */
   readonly responses = new Map<string, Exchange>();
   readonly effects: Exchange[] = [];
   /** Digests of the reads and responses that no other play can have changed. */
   readonly certainReads = new Set<string>();
   /** The routes that have had a success. */
   readonly workingRoutes = new Set<string>();
-  /** Undefined: the key is in the body or the query. It may also name an object there, so it must stay as it is. */
+  /**
+   * Undefined if the key is in the body or the query. There it may also identify an object, so it must not be changed.
+   */
   readonly keyHeader: string | undefined;
   readonly #url: string;
   readonly #keys = new Set<string>();
@@ -71,7 +76,7 @@ export class OwnServer implements Disposable {
     return unused;
   }
 
-  /** No other call so far was about the same. */
+  /** Whether no other call so far concerned the same object as this write. */
   isAlone(write: Subject): boolean {
     const names = new Set(write.names);
     const isOther = (call: Subject): boolean => call.digest !== write.digest && bearsOn(write, names, call);

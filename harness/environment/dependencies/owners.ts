@@ -1,4 +1,7 @@
-/** The operations that can make calls: when each is in flight at which replica, and which names belong to it. */
+/**
+ * Tracks the operations that can make calls: when each is in flight at which replica, and which markers and ids belong
+ * to it.
+ */
 
 import { NameIndex } from "../../model/run/name-index.ts";
 import type { Attempt } from "../../model/target/operation.ts";
@@ -10,7 +13,7 @@ const LINGER_MS = 700;
 /** A retry, a reconciler, or a replica that wakes up may take this long to continue an unfinished operation. */
 const UNFINISHED_MS = 10_000;
 
-/** One search for the hash of a key takes some milliseconds, and most services send none. */
+/** Limit for searches for a key's hash formula. Each takes several milliseconds, and most services send no hash. */
 const SEARCHES_MAX = 2;
 
 /** An operation, or its `setup`. */
@@ -26,7 +29,7 @@ export interface Owner {
   /** Its request fails by design after its charge. */
   readonly isCompensated?: boolean;
   readonly beganAt: number;
-  /** The routes at which it has an effect or a decline. */
+  /** The routes at which one of its calls was executed or declined. */
   readonly decided: Set<string>;
   /** How many calls it has made, by route. */
   readonly arrivals: Map<string, number>;
@@ -42,7 +45,7 @@ export interface Owner {
 
 export interface Flight {
   readonly owner: Owner;
-  /** Null: any replica can get it. */
+  /** Null if any replica can get the request. */
   readonly replica: number | null;
   isOver: boolean;
 }
@@ -62,10 +65,10 @@ export class Owners {
   readonly #interrupted = new Set<Owner>();
   readonly #abandoned = new WeakSet<Owner>();
   readonly #keyHashes: KeyHash[] = [];
-  /** By caller and endpoint. */
+  /** The number of hash searches, by caller and endpoint. */
   readonly #searches = new Map<string, number>();
 
-  /** A load ties its calls in another thread, so nothing is noted here any more. */
+  /** True when a load has taken over. It matches calls in another thread, so nothing more is recorded here. */
   isClosed = false;
   /** When a request last ended. */
   landedAt = -Infinity;
@@ -73,19 +76,22 @@ export class Owners {
   alone: string | undefined;
   #expectsAlone = false;
 
-  /** All work has ended, so further calls belong to the next operation, until another one is sent. */
+  /**
+   * Call this method when all work has ended. Further calls then belong to the next operation, until another one is
+   * sent.
+   */
   expectAlone(): void {
     this.#expectsAlone = true;
   }
 
-  /** For a request that is known from a history, and not as a flight. */
+  /** Registers a request that was read from a history, and not seen in flight. */
   noteSent({ reference, endpoint, key, caller, request: { path } }: Attempt): void {
     if (this.byReference.has(reference)) return;
     this.names.note({ reference, key }, null);
     this.#add({ reference, endpoint, key, scope: reference, isSetup: false, asked: { caller, path } }, -Infinity);
   }
 
-  /** For a call with a provider key, once its operation is known. */
+  /** Tries to derive the provider key from the client's key. Call it once the operation of a call is known. */
   learnKeyHash({ key, endpoint, asked }: Owner, providerKey: string, names: readonly string[]): void {
     const [digest] = digestsIn(namesInText(providerKey));
     if (key === null || asked === undefined || digest === undefined) return;

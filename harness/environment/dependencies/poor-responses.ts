@@ -1,4 +1,4 @@
-/** A test that fails after a call to a mock may fail on what the fixed response lacks. Says what to write instead. */
+/** A test may fail because a mock's fixed response lacks a field. This module suggests a better response. */
 
 import { escaped } from "../../core/escaped.ts";
 import { flowOf } from "../../core/yaml-flow.ts";
@@ -31,19 +31,19 @@ export interface FailedTestFacts {
 }
 
 export interface ResponseAdvice {
-  /** It is whole without the lines. */
+  /** The advice in one sentence, which is complete without `lines`. */
   readonly sentence: string;
   readonly lines: readonly string[];
 }
 
 interface PoorCall extends Call {
-  /** Undefined: the mock has no such route. */
+  /** Undefined if the mock has no such route. */
   readonly fixed: Fixed | undefined;
   readonly isGuess: boolean;
   readonly missing: readonly ReadField[];
 }
 
-/** Undefined: no response is suspect. */
+/** Returns undefined if no response is suspect. */
 export function adviceOnResponses(facts: FailedTestFacts): ResponseAdvice | undefined {
   const poor = poorCalls(facts);
   const [first] = poor;
@@ -77,9 +77,10 @@ export function adviceOnResponses(facts: FailedTestFacts): ResponseAdvice | unde
   };
 }
 
-/** Those that lack a field come first. */
+/** The calls with suspect responses. Those whose response lacks a field come first. */
 function poorCalls({ dependencies, calls, requests, sources }: FailedTestFacts): readonly PoorCall[] {
-  // A test may go on after a server error, and it may read before it notices that a write has failed.
+  // The failing request may not be the last: a test may continue after a server error, or read before it notices a
+  // failed write.
   const suspect =
     requests.findLast(({ status = 0 }) => status >= 500) ??
     requests.findLast(({ method }) => method !== "GET") ??

@@ -12,32 +12,35 @@ export interface Executed {
   readonly amount?: string;
   /** The id of an earlier effect that this one reverses. */
   readonly undoes?: string;
-  /** It was refused, and its key stays used all the same. */
+  /** The call was refused, but its key still counts as used. */
   readonly keepsKey?: boolean;
   /** The unknown parameters because of which a lookup has hidden an object. */
   readonly parameter?: string;
 }
 
-/** The first use of a key. Null: it is in flight. Undefined: there was none. */
+/** Returns the result of a key's first use, null if that call is in flight, or undefined if the key is unused. */
 export type KeyLookup = (key: string) => Executed | null | undefined;
 
-/** What one request means. */
+/** Describes and executes one call to a mock. */
 export interface Handler {
-  /** Without ids. */
+  /** The method and path, without ids. */
   readonly route: string;
-  /** What it makes. Null: it is a read, or safe to repeat. */
+  /** What the call creates, such as "charge". Null for a read or a call that is safe to repeat. */
   readonly noun: string | null;
-  /** The state of the object lets it take effect only once. */
+  /** The object's state lets the call take effect only once. */
   readonly isGuarded?: boolean;
-  /** Another server executes it, and keeps the keys. */
+  /** Another server executes the call and keeps the keys. */
   readonly isForwarded?: boolean;
-  /** The marker of its operation, if the API has a field for it. Then a fault needs no tie to find the call. */
+  /**
+   * The operation's marker, if the API has a field for it. A fault can then find the call without guessing its
+   * operation.
+   */
   readonly marker?: string;
   /** A parameter that the preset does not model. The call is refused. */
   readonly unmodelled?: string;
-  /** An injected decline, if it is more than the preset's error. */
+  /** Executes an injected decline, if that takes more than returning the preset's error. */
   decline?(): Executed;
-  /** What its execution has caused, for a dependency that sends webhooks. */
+  /** The events and payments that the call created, for a dependency that sends webhooks. */
   news?(): News;
   execute(lookup: KeyLookup): Executed | Promise<Executed>;
 }
@@ -61,22 +64,22 @@ export interface Preset {
   readonly keyLengthMax?: number;
   /** Every POST uses its key, even one that is safe to repeat. On other methods, a key has no effect. */
   readonly keysOnlyPosts?: boolean;
-  /** How long a search does not see a write. */
+  /** How long it takes until a search finds a write. */
   readonly searchLagMs?: number;
   /** Each account has its own keys. Default: there is one account. */
   readonly accountOf?: (request: Incoming) => string;
   /** The header that marks a replay. */
   readonly replayHeader?: string;
-  /** It executes every call. Its keys serve only to look a call up. */
+  /** The preset executes every call, and uses keys only for lookups. */
   readonly ignoresKeys?: boolean;
   /** What the caller gets for a fault, where that differs from other presets. */
   readonly reactions?: Partial<Record<ProcessorBehaviour["do"], Reaction>>;
-  /** `text` is the body. Null: the preset has no such route. */
+  /** `text` is the body. Returns null if the preset has no such route. */
   handlerFor(request: Incoming, text: string): Handler | null;
   errorReply(problem: Problem, noun: string | null, message?: string): Reply;
   /** As `StandIn.forgetBefore`, for a preset that keeps objects. */
   forgetBefore?(time: number): void;
-  /** For a preset that keeps objects. */
+  /** Saves the state of a preset that keeps objects. */
   save?(): Restore;
 }
 

@@ -1,6 +1,6 @@
 /**
- * `${processor}` is a mock with the preset `processor`. Each charge states its marker, so its calls need no ties.
- * `GET /lab/account` lists them for the ground truth, which a load reads from another thread.
+ * `${processor}` is a mock with the preset `processor`. Each charge contains its operation's marker. `GET /lab/account`
+ * lists the calls for the ground truth, so that a load can read them from another thread.
  */
 import type { Call, CallResult, Charge } from "../../model/run/account.ts";
 import { CALL_RESULTS } from "../../model/run/outbound.ts";
@@ -40,7 +40,7 @@ const REACTIONS = {
 
 const QUERY_RESULTS: Readonly<Record<number, CallResult>> = { 200: "found", 409: "in-flight" };
 
-/** In the order in which the calls were decided. */
+/** Records the calls and charges, in the order in which their results were decided. */
 class AccountBook {
   readonly calls: Call[] = [];
   readonly charges: Charge[] = [];

@@ -14,7 +14,7 @@ const NODE_FILE = "use-proxy.cjs";
 /** Resolves to the path of the bundle. It also has the usual authorities, which a database may need. */
 export async function writeProxyFiles(directory: string, authority: string, hosts: readonly string[]): Promise<string> {
   const extra = process.env["NODE_EXTRA_CA_CERTS"];
-  // Node.js ignores a missing file too.
+  // Ignore a missing file, as Node.js does.
   const own = extra === undefined ? "" : await readFile(extra, "utf8").catch(() => "");
   const files = {
     "authority.pem": authority,
@@ -28,7 +28,10 @@ export async function writeProxyFiles(directory: string, authority: string, host
   return join(directory, "bundle.pem");
 }
 
-/** The variables of a process. Those of the target file win, and lists keep their entries. STARTTLS needs no proxy. */
+/**
+ * Adds the proxy settings to a process's variables. The target file's values win, and lists keep their entries.
+ * STARTTLS alone needs only the certificates.
+ */
 export function withProxy(inherited: Variables, own: Variables, names: Variables): Variables {
   const { proxy, "proxy.ca": bundle } = names;
   const all = { ...inherited, ...own };

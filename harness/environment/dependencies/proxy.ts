@@ -1,6 +1,6 @@
 /**
- * The `HTTPS_PROXY` of a target. It opens no connection to any host: it ends TLS itself and gives each request to the
- * mock of its host. A client that ignores proxies can also begin TLS at this port directly.
+ * The `HTTPS_PROXY` of a target. It never connects to a real host: it terminates TLS and passes each request to that
+ * host's mock. A client that ignores proxies can also start TLS at this port directly.
  */
 import { createServer, type Server } from "node:net";
 import type { Duplex } from "node:stream";
@@ -12,7 +12,7 @@ const HANDSHAKE = 0x16;
 
 export interface ProxyOptions {
   readonly tls: { readonly key: string; readonly cert: string };
-  /** Undefined: no dependency has this host. */
+  /** Returns undefined if no dependency has this host. */
   readonly apiOf: (host: string) => Api | undefined;
   readonly onRefused: (host: string) => void;
 }

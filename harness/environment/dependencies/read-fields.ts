@@ -8,7 +8,7 @@ const FIELDS_MAX = 8;
 const PLACES_MAX = 20;
 /** A result is mostly used soon after its call. */
 const LINES_AFTER = 25;
-/** How many functions may hand a result on. */
+/** Through how many returning functions a result is followed. */
 const DEPTH_MAX = 2;
 
 const COMMENT = /^\s*(\/\/|#|\/?\*)/;
@@ -17,10 +17,10 @@ const METHOD = /(?:["'`.]|Method)(get|post|put|patch|delete)(?:["'`,(]|For)/gi;
 const ASSIGNED = /^\s*(?:with\b.*\bas (\w+):|(?:if )?(?:[\w<>]+ )?(\{[^}]*\}|[\w.]+)(?:, \w+)?(?:: [\w<>[\]]+)? :?= )/;
 const FUNCTION =
   /\b(?:function|def|fun|func(?: \([^)]*\))?) (\w+)|\b(\w+) = (?:async )?\([^)]*\) =>|^\s*(?:[\w<>]+ )*(?!if|for|while|switch|catch)(\w+)\([^)]*\)[^;=]*\{$/;
-/** Such as `.a`, `?.a`, `["a"]`, `.get("a")`, and `.getA()`. */
+/** Matches one field access, such as `.a`, `?.a`, `["a"]`, `.get("a")`, and `.getA()`. */
 const STEP =
   /^(?:\[["'](\w+)["']\]|\.(?:get|path|getString)\(["'](\w+)["'][^)]*\)|\.get([A-Z]\w*)\(\)|\??\.(\w+)\b(?!\())/;
-/** They lead from the response of an HTTP client to its body. */
+/** Matches the accessors that get the body from an HTTP client's response. */
 const TO_BODY = /^(?:\)|\.(?:json|getBody|body|asText)\(\)|\.(?:Body|body)\b)+/;
 const PARSES = /\.json\(\)|json\.loads?\(|JSON\.parse\(|\breadTree\(|\breadValue\(/;
 const OF_RESPONSE = /^(ok|status|status_?code|statusText|headers?|text|content|reason|length)$/i;
@@ -31,7 +31,7 @@ const FAILURE = /fail|error|declin|reject|cancel|expire|pending|^false$/i;
 
 export interface ReadField {
   readonly path: readonly string[];
-  /** One that the code compares it with, or else one that suits its name. */
+  /** A value that the code compares the field with, or else one that suits the field's name. */
   readonly value: unknown;
   /** Such as `src/shop.ts:7`. */
   readonly place: string;
@@ -59,7 +59,7 @@ export function readFields(sources: readonly SourceText[], route: string): reado
   });
 }
 
-/** The lines that have its path, and name no other method. */
+/** The source lines that contain the route's path and no other HTTP method. */
 function callsOf(sources: readonly SourceText[], route: string): readonly Site[] {
   const [method = "", path = ""] = route.split(" ");
   const parts = path.split("/").slice(1);
@@ -93,7 +93,7 @@ function readingsAfter({ file, lines, at }: Site, sources: readonly SourceText[]
   const start = /[(,]$/.test(lines[at - 1]?.trim() ?? "") ? at - 1 : at;
   const indent = String(lines[start]).search(/\S/);
   const found: Reading[] = [];
-  /** By variable: is it the response of an HTTP client, and not its body? */
+  /** The variables that hold the result: true for an HTTP client's response, and false for its body. */
   const results = new Map<string, boolean>();
   let isReturned = false;
   for (const [offset, line] of lines.slice(start, start + LINES_AFTER).entries()) {
@@ -145,7 +145,7 @@ function readingsIn(rest: string, place: string, isRaw: boolean): readonly Readi
   }
   const isOfResponse = isRaw && !/\w/.test(toBody);
   if (isOfResponse && OF_RESPONSE.test(path[0] ?? "")) return [];
-  // As in axios.
+  // axios puts the body into `data`.
   if (isOfResponse && path[0] === "data") path.shift();
   if (path.at(-1) === "length") path.pop();
   const [, text, literal] = COMPARED.exec(open) ?? [];
@@ -162,7 +162,7 @@ function membersOf(pattern: string, place: string, results: Map<string, boolean>
   });
 }
 
-/** A field of a struct in Go has its name in JSON in a tag. */
+/** Replaces Go struct field names with the JSON names in their tags. */
 function withJsonNames(readings: readonly Reading[], sources: readonly SourceText[]): readonly Reading[] {
   const jsonName = (name: string): string => {
     const tag = new RegExp(`\\b${name}\\s+\\S+\\s+\`json:"(\\w+)`);

@@ -25,7 +25,7 @@ export interface Processor extends Disposable {
   readonly url: string;
   /** Says how the processor ended, or null while it runs. */
   readonly ended: () => string | null;
-  /** These are left out if it runs in another process. */
+  /** The next three members are absent if the processor runs in another process. */
   readonly tap?: CallTap;
   readonly standIn?: StandIn;
   readonly faults?: CallFaults;
@@ -42,7 +42,7 @@ export async function openProcessor(honoursKeys: boolean, faults: CallFaults): P
   return { url, tap, standIn, faults, ended: () => null, account: () => accountAt(url), [Symbol.dispose]: close };
 }
 
-/** For `bench` and `load`, whose own process is busy with sending. The reaper stops it. */
+/** Starts the processor in its own process, because `bench` and `load` keep theirs busy. The reaper stops it. */
 export async function spawnProcessor(
   honoursKeys: boolean,
   reaper: Reaper,

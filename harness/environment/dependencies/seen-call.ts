@@ -5,12 +5,12 @@ import type { Flight, Owner } from "./owners.ts";
 export interface Tie {
   readonly owner: Owner;
   readonly by: TiedBy;
-  /** False: another operation has the same marker, and may have made the call. */
+  /** False if another operation has the same marker and may have made the call. */
   readonly isExact: boolean;
 }
 
 export interface Arrival extends Route {
-  /** Null: it is a read, or safe to repeat. */
+  /** What the call creates, such as "charge". Null for a read or a call that is safe to repeat. */
   readonly noun: string | null;
   readonly key: string | null;
   /** Equal for calls that differ only in their provider key. */
@@ -20,11 +20,11 @@ export interface Arrival extends Route {
   readonly undeclaredKey?: string | undefined;
   /** As in `TracedCall`. */
   readonly hasIgnoredKey?: true;
-  /** The marker that it states, as `Handler.marker`. */
+  /** The marker in the call, as in `Handler.marker`. */
   readonly marker?: string | undefined;
   isGuarded: boolean;
   readonly replica: number | null;
-  /** The process that made it, if that is no replica and has addresses of its own. */
+  /** The calling process, if it is not a replica and has its own mock addresses. */
   readonly worker?: string | undefined;
   readonly names: readonly string[];
   /** Journeys only: aborted when the service no longer waits for the response. */
@@ -40,13 +40,15 @@ export interface SeenCall extends Arrival {
   readonly at: number;
   readonly flights: readonly Flight[];
   readonly lingering: readonly Owner[];
-  /** An interrupted handler may have made it. */
+  /** A handler whose request was interrupted may have made the call. */
   readonly followsInterruption: boolean;
   /** The marker of the only operation that began since all work had ended. */
   alone?: string | undefined;
-  /** Only if no request waited for it: the time since its operation's response, or since the last such call. */
+  /**
+   * Set if no request waited for the call: the time since its operation's response, or since the previous late call.
+   */
   delayMs?: number;
-  /** Its place among the calls of the guessed operation to this route, from 1. */
+  /** The call's number, from 1, among the guessed operation's calls to this route. */
   nth?: number;
   cut?: CallPosition;
   /** As in `OutboundCall`. */
@@ -55,10 +57,10 @@ export interface SeenCall extends Arrival {
   result: OutboundResult;
   /** These are as in `OutboundCall`. `names` has the new ids in its response. */
   made: Partial<Record<"id" | "amount" | "undoes" | "parameter" | "names", string | undefined>>;
-  /** The best guess at its arrival, by which faults are placed. */
+  /** The operation that was guessed when the call arrived. Faults are placed by this guess. */
   guess: Tie | null;
   /** A fault was injected at this call for the guessed operation. */
   isFired: boolean;
-  /** A request that was in flight at its arrival was still in flight at its end. */
+  /** A request was in flight for the whole duration of the call. */
   isAwaited: boolean;
 }

@@ -1,4 +1,4 @@
-/** Ties all calls of an environment again, with what later calls and responses have shown. */
+/** Matches all calls of an environment to their operations again, using what later calls and responses have shown. */
 import { siteOf } from "../../model/run/outbound.ts";
 import type { CallLog } from "./call-log.ts";
 import type { Owner } from "./owners.ts";
@@ -35,12 +35,12 @@ export function settledCalls(log: CallLog, awaited: ReadonlyMap<string, boolean>
   return inOrder.map((one) => (one.tie === null ? { ...one, tie: byLaterCall(one.call, ties) } : one));
 }
 
-/** The operations that can have made a call without a tie. */
+/** The operations that could have made a call whose operation is unknown. */
 export function candidatesOf({ flights, lingering }: SeenCall): readonly Owner[] {
   return [...flights.map(({ owner }) => owner), ...lingering];
 }
 
-/** One call that no request explains shows that a background job uses its route. */
+/** The routes that background jobs call. A single call that no request explains is enough evidence. */
 function lateSites(calls: readonly SeenCall[], awaited: ReadonlyMap<string, boolean>): ReadonlySet<string> {
   const firstRequestAt = calls.find(({ flights }) => flights.length > 0)?.at ?? Infinity;
   const strays = calls.filter(

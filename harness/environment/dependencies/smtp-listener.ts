@@ -16,7 +16,7 @@ const CODES = { tryLater: 451, refused: 550, tooLarge: 552 } as const;
 /** A mail library makes these anew when it sends the same mail again. `content-type` has the boundary of the parts. */
 const NEW_IN_EACH_COPY = ["date", "message-id", "content-type", "dkim-signature"];
 
-/** The library greets after 100 ms, to catch spammers. A job would then need minutes for the mails of one run. */
+/** Greets at once. The library waits 100 ms to catch spammers, so a job would need minutes for the mails of one run. */
 class PromptServer extends SMTPServer {
   override connect(...given: Parameters<SMTPServer["connect"]>): void {
     super.connect(...given);
@@ -27,7 +27,7 @@ class PromptServer extends SMTPServer {
   }
 }
 
-/** With `tls` it offers STARTTLS. It does not by default: many clients would take it, and then refuse its certificate. */
+/** Offers STARTTLS only with `tls`. Otherwise many clients would use it and then reject the certificate. */
 export function smtpServer(api: Api, tls?: { readonly key: string; readonly cert: string }): Server {
   const smtp = new PromptServer({
     authOptional: true,
@@ -48,23 +48,25 @@ export function smtpServer(api: Api, tls?: { readonly key: string; readonly cert
         .then((mail) => api({ method: "DATA", path: "", query: "", ...mail, left: new AbortController().signal }))
         .then((reaction) => {
           if (typeof reaction !== "string" && !reaction.isTruncated) return done(errorOf(reaction));
-          // Even a 421 would tell the client that the mail was not accepted.
+          // Close without a reply, because even a 421 would tell the client that the mail was not accepted.
           for (const connection of smtp.connections) if (connection.id === id) connection.close();
         }, done);
     },
   });
-  // A replica that is killed resets its connection.
+  // Ignore errors, because a killed replica resets its connection.
   smtp.on("error", () => undefined);
   return smtp.server;
 }
 
-/** Base64 and quoted-printable would hide the names in a message. Only `recipients` has those of Bcc. */
+/**
+ * Decodes a mail, because Base64 and quoted-printable would hide its ids. Bcc addresses appear only in `recipients`.
+ */
 async function readable(message: Buffer, recipients: readonly string[]): Promise<Pick<Incoming, "headers" | "body">> {
   const { headers, subject, text, html, messageId, attachments } = await PostalMime.parse(message);
   const values = headers.flatMap(({ key, value }) => (NEW_IN_EACH_COPY.includes(key) ? [] : value));
   const files = attachments.map(({ filename, content }) => `${filename} ${Buffer.byteLength(content)}`);
   const body = Buffer.from([subject, ...recipients, ...values, text, html, ...files].join("\n"));
-  // The id may name the operation.
+  // Keep the message id, because it may identify the operation.
   return { headers: { "message-id": messageId }, body };
 }
 

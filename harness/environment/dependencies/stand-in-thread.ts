@@ -17,7 +17,7 @@ import type { Arrival, SeenCall } from "./seen-call.ts";
 export interface StandInSettings {
   readonly file: TargetFile;
   readonly options: Pick<ServerOptions, "secrets">;
-  /** For the files of the proxy. */
+  /** The folder for the proxy's files. */
   readonly directory: string;
 }
 
@@ -84,7 +84,7 @@ export class StandInThread implements Disposable {
     this.names = new Promise((resolve, reject) => {
       this.#worker.on("message", (message: FromStandIns) => {
         if (message.type !== "listening") return void this.#mirror(message);
-        // A start that fails later must not keep the process alive.
+        // Unref the thread, so that it cannot keep the process alive if the start fails later.
         this.#worker.unref();
         resolve(message.names);
       });
@@ -99,7 +99,7 @@ export class StandInThread implements Disposable {
   /** Says why the thread has ended, or null while it runs. */
   readonly ended = (): string | null => this.#failure;
 
-  /** Ends the calibration. Null: no thread wants the further calls. */
+  /** Ends the calibration. Further calls are sent to `port`, or are not recorded if it is null. */
   handOver(port: MessagePort | null): void {
     this.#log.owners.isClosed = true;
     this.#worker.postMessage({ type: "hand-over", port } satisfies ToStandIns, port === null ? [] : [port]);
@@ -131,7 +131,7 @@ export class StandInThread implements Disposable {
       call.isAwaited = call.flights.some(({ isOver }) => !isOver);
       return this.#worker.postMessage({ type: "go", id } satisfies ToStandIns);
     }
-    // The response of its request may have overtaken this message.
+    // Keep the earlier value of `isAwaited`, because the request's response may have overtaken this message.
     const { isAwaited } = call;
     this.#open.delete(id);
     this.#log.end(Object.assign(call, message.end));

@@ -17,7 +17,7 @@ import type {
 } from "./stand-in-thread.ts";
 
 const SEND_EVERY_MS = 200;
-/** A key or an object stays for this long after its last use, and at a low rate for this many further calls. */
+/** A key or an object is kept after its last use until both this much time and this many calls have passed. */
 const KEPT = { ms: 120_000, calls: 10_000 };
 const FORGET_EVERY_MS = 5_000;
 
@@ -34,7 +34,7 @@ let count = 0;
 /** Undefined during the calibration. */
 let port: MessagePort | null | undefined;
 
-/** The calibration holds a call, to see whether its request waits for it. */
+/** Asks the main thread about each call, because the calibration holds calls to see whether their requests wait. */
 class AskingFaults extends CallFaults {
   override async pass(call: SeenCall, position: CallPosition): Promise<"go" | "fail"> {
     const id = ids.get(call);

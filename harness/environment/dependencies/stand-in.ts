@@ -1,4 +1,4 @@
-/** Replaces one dependency: finds the route of a call, keeps its key, records it, and injects its fault. */
+/** The mock of one dependency: it routes each call, tracks its key, records it, and injects faults. */
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { bodyFields, type Fields } from "../../model/client/request-fields.ts";
@@ -67,7 +67,7 @@ export class StandIn {
     this.#faults = faults;
   }
 
-  /** Takes back the `key` of its file. Call it only while no call has had a key. */
+  /** Removes the `key` setting of the target file. Call it only before any call has had a key. */
   dropKey(): void {
     const { key: _, ...file } = this.file;
     this.file = file;
@@ -161,7 +161,10 @@ export class StandIn {
     for (const [url, { at }] of this.#lastWrites) if (at < time) this.#lastWrites.delete(url);
   }
 
-  /** From its first call on, the mock keeps its executed calls, and its ids follow from them. */
+  /**
+   * The mock's state for checkpoints. After this method is first called, the mock keeps its executed calls and
+   * generates deterministic ids.
+   */
   restorable(): ExecutedCalls {
     const { forward } = this.file;
     this.#executed ??= new ExecutedCalls(
@@ -183,7 +186,9 @@ export class StandIn {
     return this.#executed;
   }
 
-  /** The same handler, unless checkpoints are taken and it forwards the call. */
+  /**
+   * In runs with checkpoints, sends a forwarded call through `ForwardedCalls`. Otherwise returns the handler unchanged.
+   */
   #onRestoredServer(handler: Handler, call: SeenCall, request: Incoming, fields: Fields, key: unknown): Handler {
     const forwarded = this.#executed?.forwarded;
     if (!handler.isForwarded || forwarded === undefined) return handler;
@@ -192,7 +197,9 @@ export class StandIn {
     return { ...handler, execute: async () => executedBy(await forwarded.replyTo(own)) };
   }
 
-  /** The same text in another account is another key, here and for the judge. */
+  /**
+   * Qualifies a key with its account, because the same text in another account is a different key, also for the judge.
+   */
   #inAccount(key: string, request: Incoming): string {
     const account = this.#preset.accountOf?.(request) ?? "";
     this.#usualAccount ??= account;
@@ -215,12 +222,15 @@ export class StandIn {
     return reply;
   }
 
-  /** A preset has an error that its clients do not retry. For any other API, each retry must fail too. */
+  /**
+   * Whether clients may retry an injected error, so that their retries must fail too. A preset has an error that its
+   * SDK does not retry.
+   */
   get #hasRetryingSdk(): boolean {
     return this.file.preset === undefined;
   }
 
-  /** It is no effect, but it uses its key. */
+  /** Handles a call that is not an effect but still uses up its key. */
   async #update(call: SeenCall, handler: Handler, payload: string): Promise<Reaction> {
     const used = this.#keys.get(String(call.key));
     const reply = await (used ? this.#again(call, handler, payload, used) : this.#first(call, handler, payload));
@@ -254,7 +264,8 @@ export class StandIn {
   async #again(call: SeenCall, handler: Handler, payload: string, used: KeyUse<Executed>): Promise<Reply> {
     const first = used.result;
     call.made = { id: first?.id };
-    // The other server never saw a decline that was injected here.
+    // Forward the repeat, unless the first call was declined: the other server never saw a decline that was injected
+    // here.
     if (handler.isForwarded && first?.result !== "declined") {
       const { result, reply } = await this.#execute(handler);
       const refusal = used.request !== payload ? "mismatch" : first === null ? "in-flight" : "refused";
@@ -345,8 +356,8 @@ export class StandIn {
 }
 
 /**
- * Stripe's SDK for Node.js does not read an error that it retries, and that connection keeps its process alive. A script
- * in a loop would not run again before the end of the run, and its work would look lost.
+ * Closes the connection after an error. Stripe's Node.js SDK does not read an error that it retries, and the open
+ * connection keeps its process alive. A script in a loop would then not run again, and its work would look lost.
  */
 function closingAfterError(reaction: Reaction): Reaction {
   return typeof reaction !== "string" && reaction.status >= 400

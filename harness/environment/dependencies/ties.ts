@@ -1,6 +1,7 @@
 /**
- * Ties a call to its operation, by the strongest evidence that it has: a marker or a client's key, an id, the provider key
- * of an earlier call, or being the only operation that can have made it. A call without such evidence gets no tie.
+ * Matches ("ties") a call to its operation by the strongest evidence available: a marker or a client's key, then an id,
+ * then the provider key of an earlier call, and last that only one operation could have made it. Without evidence, the
+ * call gets no tie.
  */
 
 import type { NameOwner } from "../../model/run/name-index.ts";
@@ -12,7 +13,7 @@ import type { SeenCall, Tie } from "./seen-call.ts";
 interface Options {
   /** Calls of this route come after the response, so the requests in flight say nothing about them. */
   readonly isLate: (site: string) => boolean;
-  /** For placing faults: it ignores operations whose clients have left. */
+  /** Set when ties are used to place faults. Operations whose clients have disconnected are then ignored. */
   readonly isGuess?: boolean;
   /** So many calls have this name that it cannot be the id of one operation. */
   readonly isCommon?: (name: string) => boolean;
@@ -21,7 +22,7 @@ interface Options {
 export class Ties {
   readonly #owners: Owners;
   readonly #options: Options;
-  /** The markers of operations by the ids that their calls had or made. */
+  /** For each id that a call used or created, the markers of the operations that made those calls. */
   readonly #ids = new Map<string, Set<string>>();
   readonly #firstUses = new Map<string, Tie>();
 
@@ -49,17 +50,18 @@ export class Ties {
     );
   }
 
-  /** Call it in order of arrival, when the call has its result. */
+  /** Learns the ids and the key of a tied call. Call this method in order of arrival, once the call has its result. */
   learn(call: SeenCall, tie: Tie): void {
     const { reference } = tie.owner;
     if (call.key !== null) this.#owners.learnKeyHash(tie.owner, call.key, call.names);
     if (call.key !== null && call.noun !== null && this.firstUseOf(call) === undefined)
       this.#firstUses.set(keyOf(call), tie);
-    // A name in the calls of two operations identifies neither.
+    // Record every operation that uses an id, because an id in the calls of two operations identifies neither.
     for (const name of call.names)
       if (tie.by === "name" || this.#ids.has(name) || this.#owners.names.ownersOfWord(name).byId.length > 0)
         addTo(this.#ids, name, reference);
-    // Among concurrent operations this tie would be missing, so faults cannot rely on it.
+    // Do not learn ids from a tie by timing. It would not exist with concurrent operations, so faults cannot rely on
+    // it.
     if (this.#options.isGuess && tie.by === "flight") return;
     for (const name of madeNames(call)) addTo(this.#ids, name, reference);
   }
@@ -69,7 +71,7 @@ export class Ties {
     for (const [name, references] of this.#ids) {
       const all = [...references];
       if (all.every(isOld)) this.#ids.delete(name);
-      // Two stay, so that the name stays ambiguous.
+      // Keep two operations, so that the id stays ambiguous.
       else for (const reference of all.slice(2)) if (isOld(reference)) references.delete(reference);
     }
   }
@@ -86,7 +88,10 @@ export class Ties {
     return all.filter((reference) => this.#begun(reference, call).length > 0);
   }
 
-  /** Of operations that share a key, the one whose success alone has another name of the call, such as the id of its row. */
+  /**
+   * Among operations that share a key, finds the one whose success response alone contains another id of the call, such
+   * as a row id.
+   */
   #toldOf(call: SeenCall, references: readonly string[]): readonly string[] {
     const told = call.names.flatMap((name) => {
       const { byMarker, byKey, byId } = this.#owners.names.ownersOfWord(name);
@@ -110,7 +115,10 @@ export class Ties {
     });
   }
 
-  /** An operation that ended without any interruption makes no more calls, so another one has used its key. */
+  /**
+   * Ties a call to the first user of its provider key, unless that operation has ended without interruption. Then
+   * another operation has reused the key.
+   */
   #byProviderKey(call: SeenCall, isLate: boolean, flying: readonly string[]): Tie | null {
     const first = this.firstUseOf(call);
     if (first === undefined) return null;
@@ -126,7 +134,7 @@ export class Ties {
     const requests = begun.filter(({ isSetup }) => !isSetup);
     const flying = call.flights.map(({ owner }) => owner);
     const possible = requests.length > 0 ? requests : begun;
-    // With an interrupted operation among them, the one in flight is only the likeliest.
+    // If any candidate was interrupted, the one in flight is only the most likely caller.
     const isClear = !this.#options.isLate(siteOf(call)) && possible.every((one) => one.interruptedAt === -Infinity);
     const [owner, second] = narrowed(possible, flying);
     if (owner === undefined) return null;
@@ -138,7 +146,7 @@ export class Ties {
   }
 }
 
-/** Those that are also among `likely`, if there are any. */
+/** The items that are also in `likely`, or all items if none is. */
 function narrowed<Item>(all: readonly Item[], likely: readonly Item[]): readonly Item[] {
   const both = all.filter((one) => likely.includes(one));
   return both.length > 0 ? both : all;

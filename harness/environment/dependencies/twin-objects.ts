@@ -1,13 +1,14 @@
 /**
- * Other plays have changed an object in the team's own mock, such as a payment that they have refunded. So the writes of
- * this play make a twin of it, and the call goes to that twin. The service sees only the ids that it knows.
+ * Used when other plays have changed an object in the user's own mock, such as by refunding a payment. This play's
+ * writes are repeated to create a copy (a "twin"), and the call goes to that copy. The service still sees only the
+ * original ids.
  */
 import type { Incoming, Reply } from "../processor/processor-server.ts";
 import { namesInReply, type Subject } from "./call-subject.ts";
 import { type Exchange, type OwnServer, otherLike } from "./own-server.ts";
 
 const WRITES_MAX = 20;
-/** A short number may also be an amount. */
+/** Only such ids are replaced, because a short number may also be an amount. */
 const DISTINCT_ID = /\D|\d{6}/;
 
 export interface TwinReply {
@@ -22,7 +23,10 @@ interface Call {
   readonly sentKey: string | null;
 }
 
-/** Null: these writes have made no object that the call names, or they cannot be made again. `writes`: in their order. */
+/**
+ * `writes` must be in order. Returns null if they created no object that the call refers to, or if they cannot be
+ * repeated.
+ */
 export async function replyOfTwin(
   server: OwnServer,
   writes: readonly Exchange[],
@@ -62,13 +66,13 @@ export async function replyOfTwin(
   return { reply: { ...reply, headers, body: Buffer.from(body, "latin1") }, ids: new Set(twins.keys()) };
 }
 
-/** The service has chosen this name for an object that it created, so the twin can have another one. */
+/** Whether the service chose this name for an object that it created. The twin can then get another name. */
 function isReference({ effects }: OwnServer, name: string): boolean {
   const first = effects.find(({ names }) => names.has(name));
   return DISTINCT_ID.test(name) && first?.subject.references.includes(name) === true;
 }
 
-/** By JSON pointer. */
+/** The ids that a response introduced, with their JSON pointers. */
 function newIdsOf({ subject, reply }: Exchange): readonly (readonly [pointer: string, id: string])[] {
   return [...namesInReply(reply)].filter(([, id]) => !subject.names.includes(id) && DISTINCT_ID.test(id));
 }

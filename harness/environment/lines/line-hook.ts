@@ -20,11 +20,14 @@ import { type LineNote, notesIn, senderName } from "./line-notes.ts";
 const PREFIX = "idemproof-lines-";
 /** A service that polls in a tight loop must not fill the disk. */
 const NOTES_BYTES_MAX = 16 * 1024 * 1024;
-/** In the log of a process that could not load the hook. A frame of the hook in a stack trace has a line number. */
+/**
+ * Matches the log of a process that could not load the hook. Stack frames of the hook are excluded by their line
+ * number.
+ */
 const NAMES_HOOK = new RegExp(`${PREFIX}\\S*/hook\\.cjs(?!:\\d)|in NODE_OPTIONS`);
 
 export class LineHook implements Disposable {
-  /** The user's folder in which the paths of the notes start. */
+  /** The user's folder to which the paths in the notes are relative. */
   readonly root: string;
   readonly #reaper: Reaper;
   readonly #directory: string;
@@ -59,7 +62,10 @@ export class LineHook implements Disposable {
     this.#roots = [join(base, this.root, "/"), join(this.root, "/")];
   }
 
-  /** False: the service is written in another language, its command sets the variables anew, or its environment has ended. */
+  /**
+   * False if the service uses an unsupported language, if its command overwrites the variables, or if its environment
+   * has ended.
+   */
   get isLoaded(): boolean {
     try {
       return readdirSync(join(this.#directory, "loaded")).length > 0;
@@ -69,7 +75,7 @@ export class LineHook implements Disposable {
     }
   }
 
-  /** Each process sees it at its next request, statement, or call. */
+  /** Each process notices the switch at its next request, statement, or call. */
   switchOn(): void {
     this.#linesRead = 0;
     writeFileSync(this.#notes, "");
@@ -79,7 +85,7 @@ export class LineHook implements Disposable {
     rmSync(this.#notes, { force: true });
   }
 
-  /** Those since the last call. Call it before `switchOff`. */
+  /** The notes since the previous call. Call this method before `switchOff`. */
   newNotes(): readonly LineNote[] {
     const lines = textAt(this.#notes).split("\n").slice(this.#linesRead, -1);
     this.#linesRead += lines.length;
@@ -94,12 +100,12 @@ export class LineHook implements Disposable {
     } catch (error) {
       if (!isHooked || !(error instanceof Failure) || error.service?.at !== "start") throw error;
       const namesHook = NAMES_HOOK.test(error.log ?? "");
-      // A second wait would double the time to the message about a slow service.
+      // Do not retry a start that only timed out, because that would double the wait for the error.
       if (error.service.isLate && !namesHook) throw error;
       const isInvolved = this.isLoaded || error.log?.includes(PREFIX);
       if (!namesHook && (!isInvolved || blamesServiceVariable(error.log))) throw error;
       this.#isLeftOut = true;
-      // The second message has the log of both starts.
+      // Prefer the first error, because the second contains the logs of both starts.
       const started = await start().catch((second: unknown) =>
         Promise.reject(second instanceof Failure && !namesHook ? error : second),
       );
@@ -122,7 +128,7 @@ export class LineHook implements Disposable {
     const loaded = join(this.#directory, "loaded", encodeURIComponent(name || "other"));
     const isAgain = sender?.worker !== undefined && this.#started.has(name);
     this.#started.add(name);
-    // A worker has no ready path. Its supervisor starts it again when it has ended.
+    // A worker has no readiness check, so its failure is detected here, when its supervisor restarts it.
     const hasFailed = isAgain && NAMES_HOOK.test(textAt(log));
     if (hasFailed) sayLeftOut(`the ${name}`);
     if (this.#isLeftOut || hasFailed || (isAgain && !existsSync(loaded))) return {};

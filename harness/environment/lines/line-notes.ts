@@ -1,4 +1,7 @@
-/** What the hook writes, one note in each line. Notes have values, so they never reach the history as they are. */
+/**
+ * The records ("notes") that the line hook writes, one per line. They contain values, so they never reach the history
+ * unchanged.
+ */
 import { z } from "zod";
 import type { StepSource } from "../../model/run/trace.ts";
 
@@ -24,7 +27,7 @@ const lineNote = z.discriminatedUnion("kind", [
     endedAt: z.number(),
     rows: z.int().optional(),
     error: z.string().optional(),
-    /** Left out if the driver does not tell. */
+    /** Whether a transaction is open afterwards. Absent if the driver does not report it. */
     staysOpen: z.boolean().optional(),
   }),
   // Further rows of the SQLite statement with the same `pid` and `at`.
@@ -44,7 +47,7 @@ export function notesIn(lines: readonly string[]): readonly LineNote[] {
   });
 }
 
-/** Empty for any other process, and if the process is not known. */
+/** Empty for a process that is unknown or is neither a replica nor a worker. */
 export function senderName({ replica, worker }: StepSource = {}): string {
   return worker === undefined ? (replica === undefined ? "" : `replica ${replica}`) : `worker ${worker}`;
 }

@@ -4,7 +4,7 @@ import { homedir } from "node:os";
 import { dirname, isAbsolute, join } from "node:path";
 import type { Reaper } from "../process/reaper.ts";
 
-/** The path of a file. `name` says what it is of, and of which version. */
+/** The path of a cached file. `name` identifies its subject and version. */
 export function placeInCache(env: Readonly<Record<string, string>>, name: string, file: string): string {
   const configured = env["XDG_CACHE_HOME"] ?? "";
   const base = isAbsolute(configured) ? configured : join(env["HOME"] || homedir(), ".cache");
@@ -34,7 +34,7 @@ export async function cache(
   return place;
 }
 
-/** Without this a power failure could leave a part of the file under its final name. */
+/** Flushes the file to disk. Otherwise a power failure could leave a partial file under the final name. */
 async function store(file: string): Promise<void> {
   const handle = await open(file);
   try {

@@ -1,4 +1,4 @@
-/** The platforms on which Idemproof works, and one sentence for each other one that says what helps there. */
+/** Checks that Idemproof supports this platform, and says what to do if it does not. */
 import { Failure } from "../../core/fail.ts";
 
 export interface Platform {
@@ -7,12 +7,12 @@ export interface Platform {
   readonly glibc: string | undefined;
 }
 
-/** The binaries of PostgreSQL were built with it. */
+/** The glibc version with which the PostgreSQL binaries were built. */
 const GLIBC_MIN = [2, 27] as const;
 
 let found: Platform | undefined;
 
-/** Asked once, because a report of the process takes 50 ms. */
+/** The result is cached, because a process report takes 50 ms. */
 export function thisPlatform(): Platform {
   if (found !== undefined) return found;
   // Otherwise the report would look up the names of connected hosts.
@@ -22,7 +22,7 @@ export function thisPlatform(): Platform {
   return found;
 }
 
-/** Idemproof starts processes with `/bin/sh`, in groups of their own, and freezes them with signals. */
+/** Rejects Windows, because Idemproof needs `/bin/sh`, process groups, and signals that pause a process. */
 export function checkEnvironment(os: string = process.platform): void {
   if (os !== "win32") return;
   throw new Failure(

@@ -1,11 +1,11 @@
 /**
- * Notices when the wall clock is set. Leases and retention use the wall clock. Idemproof measures time with a clock
- * that cannot be set.
+ * Detects changes of the wall clock. Leases and retention use that clock, while Idemproof measures with a monotonic
+ * one.
  */
 
 /**
- * The function that it returns says by how many milliseconds the clock was set since then. A machine that slept counts
- * too.
+ * The returned function gives the milliseconds by which the wall clock has jumped since this call. System sleep counts
+ * as a jump.
  */
 export function watchWallClock(): () => number {
   const offset = (): number => Date.now() - performance.now();

@@ -1,4 +1,7 @@
-/** A mount with `noatime` or `nodiratime`, or an attribute of a folder, hides what a migration has used. */
+/**
+ * Checks that access times work. `noatime`, `nodiratime`, or a folder attribute would hide which files a migration has
+ * read.
+ */
 import {
   lstatSync,
   lutimesSync,

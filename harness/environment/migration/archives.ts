@@ -7,20 +7,20 @@ import { tar } from "../databases/snapshots.ts";
 import { cache, placeInCache } from "../machine/cache.ts";
 import { ownEnvironment, type Reaper } from "../process/reaper.ts";
 
-/** For each target. Enough to switch between a few branches. */
+/** How many archives are kept for each target. That is enough to switch between a few branches. */
 const ARCHIVES_MAX = 4;
 const NOTES_MAX = 16;
 
-/** The file in the cache of this target that stands for these values. */
+/** The path of the target's cache file whose key is `madeFrom`. */
 export function cachedFileOf(target: string, madeFrom: readonly unknown[], ending = "tgz"): string {
   const digest = createHash("sha256").update(JSON.stringify(madeFrom)).digest("hex").slice(0, 32);
   return placeInCache(ownEnvironment(), join("migrations", target), `${digest}.${ending}`);
 }
 
-/** False: the archive is missing or damaged. The migration then runs, and replaces it. */
+/** Unpacks the archive. Returns false if it is missing or damaged; the migration then runs and replaces it. */
 export async function isUnpacked(reaper: Reaper, archive: string, folder: string, log: string): Promise<boolean> {
   if (!existsSync(archive)) return false;
-  // Marks it as used. A read-only cache still works.
+  // Mark the archive as recently used. Ignore errors, so that a read-only cache still works.
   await utimes(archive, new Date(), new Date()).catch(() => undefined);
   return tar(reaper, ["-xzf", archive], folder, log).then(
     () => true,
@@ -43,7 +43,7 @@ export async function hasArchives(folder: string): Promise<boolean> {
   return (await readdir(folder).catch(() => [])).some((name) => name.endsWith(".tgz"));
 }
 
-/** Undefined: it is missing or damaged. */
+/** Returns undefined if the file is missing or damaged. */
 export async function readNote(file: string): Promise<unknown> {
   return readFile(file, "utf8")
     .then(JSON.parse)

@@ -6,7 +6,7 @@ import { isBareRunFolder } from "../own-files.ts";
 
 export interface CopyEntry {
   readonly kind: "folder" | "file" | "link";
-  /** It changes with the entry. */
+  /** A value that changes whenever the entry changes. */
   readonly stamp: string;
   /** A file was read, a folder was listed, or a link was followed. The copy begins with an access time of zero. */
   readonly isUsed: boolean;
@@ -15,10 +15,10 @@ export interface CopyEntry {
 /** By the path of the original. */
 export type CopyEntries = ReadonlyMap<string, CopyEntry>;
 
-/** Each environment makes its own caches and logs. They often hold the path of their copy, or a port. */
+/** Caches and logs are ignored. Each environment makes its own, and they often contain its path or a port. */
 const OF_ENVIRONMENT = /\/(__pycache__|node_modules\/\.cache|[a-z][^/]*\.(log|pid))$/i;
 
-/** Its own listing does not count as a use. `isFirst`: nor does any earlier listing. */
+/** Lists all entries, without marking folders as used. With `isFirst`, it also clears earlier listings of folders. */
 export function entriesIn(
   base: string,
   isFirst = false,

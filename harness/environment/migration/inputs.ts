@@ -5,7 +5,7 @@ import { readdir, realpath, stat } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { Failure, messageOf } from "../../core/fail.ts";
 
-/** Tools write these while the sources stay the same. */
+/** These are ignored, because tools change them while the sources stay the same. */
 const IGNORED = ["__pycache__", ".git", ".DS_Store"];
 
 export async function digestOfInputs(directory: string, inputs: readonly string[]): Promise<string> {

@@ -40,14 +40,17 @@ export class MigrationCache {
   readonly #reaper: Reaper;
   readonly #options: MigrationOptions;
   readonly #command: string;
-  /** Those that the target file names. Without them, the use of the copy shows the inputs. */
+  /**
+   * The inputs that the target file names. Without them, the inputs are the files that the migration reads in the
+   * project's copy.
+   */
   readonly #inputs: readonly string[] | undefined;
   readonly #before: CopyEntries | undefined;
   readonly #scope = cacheScope();
   #archiveOfInputs: string | undefined;
   #changedVariable: string | undefined;
 
-  /** Call it before the command runs. */
+  /** Create the cache before the migration command runs. */
   constructor(reaper: Reaper, options: MigrationOptions, command: string) {
     this.#reaper = reaper;
     this.#options = options;
@@ -56,13 +59,13 @@ export class MigrationCache {
     this.#before = options.sandbox?.copy ? entriesIn(options.sandbox.copy.base, true) : undefined;
   }
 
-  /** Call it after the command. Undefined: there is no copy. */
+  /** Call this method after the command. Returns undefined if the project was not copied. */
   useOfCopy(): CopyUse | undefined {
     const base = this.#options.sandbox?.copy?.base;
     return base && this.#before ? { before: this.#before, after: entriesIn(base) } : undefined;
   }
 
-  /** Resolves to the folder with the saved state. Null: no earlier run had these inputs. */
+  /** Resolves to the folder with the saved state, or to null if no earlier run had these inputs. */
   async find(): Promise<string | null> {
     if (!this.#isWanted) return null;
     const archive = await this.#archiveBefore();
@@ -79,7 +82,7 @@ export class MigrationCache {
     return folder;
   }
 
-  /** A result that cannot be kept only costs time, so that is a warning. */
+  /** Stores the result. A failure is only a warning, because it costs nothing but time. */
   async keep(folder: string, use: CopyUse | undefined, tookMs: number): Promise<void> {
     const { sandbox, signal } = this.#options;
     if (!this.#isWanted) return;
@@ -98,7 +101,7 @@ export class MigrationCache {
     const copy = this.#options.sandbox?.copy;
     if (this.#inputs || !copy) return;
     const note = this.#noteOfInputs(copy);
-    // The archives under this name are those of another project.
+    // Say nothing if the archives under this target name belong to another project.
     if (!existsSync(this.#noteOfProject(copy)) && this.#scope === undefined) return;
     const reason =
       this.#changedVariable !== undefined
@@ -120,7 +123,7 @@ export class MigrationCache {
       return this.#archiveOfInputs;
     }
     const copy = this.#options.sandbox?.copy;
-    // An input has gone, or the note is damaged.
+    // Treat a missing input or a damaged note as a cache miss.
     return copy ? this.#archiveOfNote(copy).catch(() => undefined) : undefined;
   }
 
@@ -142,7 +145,7 @@ export class MigrationCache {
   }
 
   async #unchangedArchive(inputs: readonly string[], folder: string): Promise<string> {
-    // They may come from other sources than its inputs, as a build does.
+    // Changed project files cannot be cached, because they may depend on more than `inputs`, as build output does.
     if (hasProjectChanges(folder))
       throw new Error("it changes files of the project. Remove `inputs`, or move that step to start.install");
     const archive = await this.#archiveFor(inputs);
@@ -191,7 +194,10 @@ export class MigrationCache {
     return [...new Set([...named.map(treeAround), ...programsIn(this.#command)])];
   }
 
-  /** A migration may make rows or partitions for today. */
+  /**
+   * The file that lists the inputs. Its key includes the date, because a migration may create rows or partitions for
+   * today.
+   */
   #noteOfInputs({ directory, root }: ProjectCopy): string {
     const place = this.#scope === undefined ? [directory] : [withoutRoot(directory, root), this.#scope];
     const today = new Date().toISOString().slice(0, 10);
@@ -199,7 +205,7 @@ export class MigrationCache {
     return cachedFileOf(file.name, [...this.#settings, start.beside, ...place, today], "json");
   }
 
-  /** It exists if the cache has had a result of this project. */
+  /** A marker file that exists if the cache has ever held a result of this project. */
   #noteOfProject({ directory }: ProjectCopy): string {
     return cachedFileOf(this.#options.file.name, ["project", directory], "json");
   }
@@ -207,7 +213,7 @@ export class MigrationCache {
   get #settings(): readonly unknown[] {
     const { file, start, sandbox } = this.#options;
     const shellValues = [...this.#command.matchAll(/\$\{?(\w+)/g)].map(([, name = ""]) => process.env[name]);
-    // What an installation makes is among the files that were used.
+    // Without `inputs`, the install command need not be in the key, because its output is among the used files.
     const install = this.#inputs && start.install;
     return [
       [this.#command, shellValues, install, start.env, start.files, file.versions, Boolean(sandbox?.copy)],

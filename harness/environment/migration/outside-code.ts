@@ -1,4 +1,4 @@
-/** Code that a migration may run, and that the copy of the project does not hold. Its sizes and times stand for it. */
+/** Finds code outside the project's copy that a migration may run. File sizes and times serve as its fingerprint. */
 
 import { createHash } from "node:crypto";
 import { existsSync, lstatSync, readdirSync, readFileSync, statSync } from "node:fs";
@@ -15,12 +15,15 @@ const ABSOLUTE_PATH = /(?<![\w}./-])~?(?:\/[\w.@+-]+)+/g;
 const SEARCH_PATHS = ["PYTHONPATH", "NODE_PATH", "CLASSPATH"];
 const SYSTEM_FOLDERS = ["/usr", "/bin", "/sbin", "/lib", "/etc"];
 const VIRTUAL_FOLDERS = ["/dev", "/proc", "/sys"];
-/** They lead to code elsewhere, as after `pip install -e`. */
+/** Files that may point to code elsewhere, as after `pip install -e`. */
 const NAMING_FILE = /\/(__editable__[^/]*\.py|[^/]+\.(pth|egg-link|sh)|\.env[\w.]*)$/;
 const BYPRODUCT =
   /\/(\.git|\.github|\.idemproof|__pycache__|reports\/latest)(\/|$)|\/(\.gitignore|[^/]+\.(routes\.yaml|log|md))$/;
 
-/** Idemproof, an editor, or a tool writes it between two runs. It counts only if the migration reads it. */
+/**
+ * Whether Idemproof, an editor, or a tool writes this file between runs. Such a file is an input only if the migration
+ * reads it.
+ */
 export function isByproduct(path: string): boolean {
   if (BYPRODUCT.test(path) || isSavedOutput(path) || (/\/target[\w.-]*$/.test(path) && isTargetFile(path))) return true;
   const [reports] = /^.*?\/reports(\/[^/]+|$)/.exec(path) ?? [];
@@ -38,7 +41,7 @@ export function pathsNamedBy(command: string, start: TargetStart): readonly stri
   return pathsIn(texts.join("\n"));
 }
 
-/** The existing paths in those of these files that may lead to code. */
+/** The existing paths that are mentioned in files matching `NAMING_FILE`. */
 export function pathsNamedIn(files: readonly string[]): readonly string[] {
   const naming = files.filter((path) => NAMING_FILE.test(path));
   return naming.flatMap((path) => pathsIn(orElse(() => readFileSync(path, "utf8"), "")));
@@ -51,7 +54,7 @@ function pathsIn(text: string): readonly string[] {
     .filter((path) => !isCommonFolder(path) && !(isWithin(path, SYSTEM_FOLDERS) && statSync(path).isDirectory()));
 }
 
-/** What a named path may load: its repository, or its installation. */
+/** The folder from which a path may load more code: its repository, or its installation. */
 export function treeAround(path: string): string {
   if (isWithin(path, SYSTEM_FOLDERS) || isCommonFolder(dirname(path))) return withoutLinks(path);
   const folder = lstatSync(path).isDirectory() ? path : dirname(path);

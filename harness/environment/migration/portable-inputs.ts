@@ -7,16 +7,16 @@ import { lstatSync, readFileSync, readlinkSync } from "node:fs";
 import { isWithin } from "../sandbox/paths.ts";
 import { filesIn } from "./outside-code.ts";
 
-/** Its value stands for the variables of the job, which differ in each run of CI. */
+/** This variable's value replaces the shell variables in the cache key, because those differ in each CI run. */
 const SCOPE_VARIABLE = "IDEMPROOF_CACHE_SCOPE";
-/** No path contains it. */
+/** The placeholder for the project's root. No real path can contain it. */
 const ROOT_MARK = "\0root";
-/** Scripts and settings that an installer writes have the path of the project. Larger files are not searched. */
+/** Files up to this size are searched for the project's path, which installers write into scripts and settings. */
 const SEARCHED_BYTES_MAX = 65_536;
-/** pip lists the hashes of such scripts here. */
+/** This file is skipped, because pip lists the hashes of scripts that contain the project's path in it. */
 const PIP_RECORD = /\.dist-info\/RECORD$/;
 
-/** Undefined: the cache stays on this machine. */
+/** Returns undefined if the cache is used only on this machine. */
 export function cacheScope(): string | undefined {
   return process.env[SCOPE_VARIABLE] || undefined;
 }

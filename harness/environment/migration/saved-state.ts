@@ -59,8 +59,8 @@ export async function saveState(reaper: Reaper, options: MigrationOptions, use: 
 }
 
 /**
- * As `saveState`, for a service that is only paused. Null: it has to stop. That includes a service that has written files,
- * because one of them may be a lock that it removes at its end.
+ * Like `saveState`, for a service that is only paused. Returns null if the service must be stopped first. That includes
+ * a service that has written files, because one may be a lock that it removes at exit.
  */
 export async function saveLiveState(reaper: Reaper, options: MigrationOptions, use: CopyUse): Promise<string | null> {
   const { scratch } = options.names;
@@ -88,7 +88,10 @@ export function hasProjectChanges(folder: string): boolean {
   return existsSync(join(folder, OUTDATED));
 }
 
-/** The first address or path of this environment that the state holds. A clone of it would use this environment. */
+/**
+ * Finds an address or path of this environment in the saved state. A clone with it would connect to the wrong
+ * environment.
+ */
 export async function ownAddressIn(reaper: Reaper, options: MigrationOptions, folder: string) {
   const { names, sandbox } = options;
   const own = { ...names, ...(sandbox?.copy && { copy: sandbox.copy.base }) };

@@ -46,7 +46,7 @@ async function migrateFirst(reaper: Reaper, options: MigrationOptions, command: 
   const saved = await saveState(reaper, options, use);
   const stored = await ownAddressIn(reaper, options, saved);
   if (stored === null) return cache.keep(saved, use, tookMs).then(() => saved);
-  // The user did not choose the path of the copy, and has nothing to repair.
+  // Do not warn about the copy's path, because the user did not choose it and has nothing to fix.
   if (!stored.isOfCopy)
     warn(
       `start.migrate runs for each environment: it wrote the value of \${${stored.name}} into \${${stored.part}}, and each environment has another value. Move that step to start.prepare`,

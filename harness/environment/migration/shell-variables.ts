@@ -8,33 +8,35 @@ import { delimiter } from "node:path";
 import { orElse } from "../../core/or-else.ts";
 import { filesIn } from "./outside-code.ts";
 
-/** By name. A value may be a secret. */
+/** A hash of each variable, by name. Values are not stored, because they may be secrets. */
 export type VariableDigests = Readonly<Record<string, string>>;
 
 export interface MigrationCode {
-  /** The keys of `start`. */
+  /** The relevant settings of `start`, as text. */
   readonly settings: string;
-  /** The files of the project that it has used. */
+  /** The project files that the migration used. */
   readonly files: readonly string[];
-  /** All files of the project. They have the sources of a compiled program. */
+  /** All files of the project. They are searched for the sources of a compiled program. */
   readonly project: readonly string[];
   /** Packages and programs. */
   readonly trees: readonly string[];
 }
 
-/** They describe a terminal, a job of CI, or Idemproof, and differ between two equal runs. */
+/** Variables that are ignored. They describe a terminal, a CI job, or Idemproof, and differ between equal runs. */
 const PASSING =
   /^(_|OLDPWD|PWD|SHLVL|COLUMNS|LINES|INIT_CWD|NODE|EDITOR|(NO_|FORCE_)?COLOR|WINDOWID|TMUX.*|I?TERM.*|(npm|SSH|XDG|VSCODE|GITHUB|RUNNER|ACTIONS|CI|CIRCLE|BUILDKITE|IDEMPROOF)_.*)$/;
-/** Runtimes, drivers, and frameworks read these in code that may be out of sight, so they always count. */
+/**
+ * Variables that always count, because runtimes, drivers, and frameworks read them in code that may not be searched.
+ */
 const OF_RUNTIMES =
   /^(PATH|HOME|TZ|LANG|CLASSPATH)$|^(PG|PYTHON|RUBY)|_(ENV|OPTS|OPTIONS)$|^(LC|LD|DYLD|NODE|JAVA|DOTNET|ASPNETCORE|BUNDLE|DB|DATABASE|MYSQL|SPRING|QUARKUS|MICRONAUT|FLYWAY|LIQUIBASE|DJANGO|FLASK|RAILS|PRISMA)_/;
 const COMPRESSED = /\.(jar|war|zip|pex|pyz|phar)$/;
 const SOURCE = /\.(java|kts?|scala|go|rs|cs|py|php|properties|ya?ml|toml|conf|xml|sql)$/;
-/** It lists thousands of words, and reads no variable. */
+/** Lock files are not searched. They list thousands of words and read no variable. */
 const LOCK_FILE = /lock(\.json|\.yaml)?$|\/go\.sum$/;
 
 export function variableDigests(): VariableDigests {
-  // npx and npm add these folders. The packages in them count as files.
+  // Drop the `node_modules` folders that npx and npm add. Their packages are tracked as files.
   const PATH = (process.env["PATH"] ?? "")
     .split(delimiter)
     .filter((one) => !one.includes("node_modules"))
@@ -86,7 +88,7 @@ function isSpelled(name: string, text: string): boolean {
 function namedInTrees(names: readonly string[], trees: readonly string[]): string | undefined {
   for (const tree of trees) {
     for (const { path } of filesIn(tree)) {
-      // A jar beside a tool hides its names.
+      // A jar is compressed and cannot be searched, so assume that it reads the variable.
       if (path.endsWith(".jar")) return names[0];
       if (/\.(map|d\.ts)$/.test(path)) continue;
       const bytes = bytesOf(path);
@@ -97,7 +99,10 @@ function namedInTrees(names: readonly string[], trees: readonly string[]): strin
   return undefined;
 }
 
-/** A short name occurs by chance inside other words. A compiler may join its texts, so a longer name counts anywhere. */
+/**
+ * A short name must stand alone, because it can occur inside other words. A longer name counts anywhere, because
+ * compilers may join strings.
+ */
 function hasName(bytes: Buffer, name: string): boolean {
   if (!bytes.includes(name)) return false;
   return (

@@ -1,6 +1,6 @@
 /**
- * For a service that migrates at its start. If its first start is slow, its stores are saved while it is paused. Where that
- * is not possible, it stops once. Further environments and later runs start it on a clone, as a second deployment does.
+ * Caches the stores of a service that migrates at startup. If its first start is slow, they are saved while it is
+ * paused, or else it is stopped once. Other environments and later runs start it on a clone, like a second deployment.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { warn } from "../../core/warning.ts";
@@ -13,19 +13,21 @@ import { cachedFileOf, readNote, writeNote } from "./archives.ts";
 import { MigrationCache } from "./migration-cache.ts";
 import { type MigrationOptions, ownAddressIn, restoreState, saveLiveState, saveState } from "./saved-state.ts";
 
-/** The stop costs one more start, so it must promise to save this much. */
+/** The minimum expected saving, because stopping the service costs an extra start. */
 const GAIN_MS = 8_000;
-/** A service may go on with its setup after it is ready. It has ended when it uses this share of a core. */
+/**
+ * A service may continue its setup after it is ready. It counts as idle when it uses less than this share of a core.
+ */
 const IDLE = { share: 0.15, forMs: 700, tries: 15 };
 
 export interface FirstStart {
   readonly replica: Replica;
   readonly workers: readonly Worker[];
-  /** The start has called a mock. A clone would lack what it has made there. */
+  /** The service called a mock during its start. A clone would lack the objects created there. */
   readonly hasCalled: boolean;
 }
 
-/** Call it when the first replica of the environment is ready. It is ready again afterwards. */
+/** Call this function when the environment's first replica is ready. The replica is ready again when it resolves. */
 export type AfterStart = (first: FirstStart) => Promise<void>;
 
 export class StartMigration {
@@ -33,7 +35,10 @@ export class StartMigration {
   #cached: Promise<string | null> | undefined;
   #saved: string | null = null;
 
-  /** Call it before any process of the service starts. Only the first environment may get a function. */
+  /**
+   * Call this method before any process of the service starts. It returns an `AfterStart` only for the first
+   * environment.
+   */
   async apply(reaper: Reaper, options: MigrationOptions): Promise<AfterStart | undefined> {
     if (!mayBeCloned(options)) return undefined;
     const cache = this.#cached ? undefined : new MigrationCache(reaper, options, options.start.command ?? "");
@@ -48,7 +53,7 @@ export class StartMigration {
   async #save(reaper: Reaper, given: MigrationOptions, cache: MigrationCache, first: FirstStart, firstMs: number) {
     const { replica, workers, hasCalled } = first;
     const options = { ...given, names: replica.names };
-    // How long this command has taken on a clone. A start that is always slow gains nothing.
+    // This note stores how long the command took on a clone. A start that is slow even there gains nothing.
     const note = cachedFileOf(given.file.name, [given.start.command, given.sandbox?.copy?.directory], "json");
     const remember = (ms: number) => writeNote(reaper, note, ms).catch(() => undefined);
     if (hasCalled || firstMs < GAIN_MS || firstMs - Number((await readNote(note)) ?? 0) < GAIN_MS) return;
@@ -63,7 +68,7 @@ export class StartMigration {
       for (const one of processes) await one.signal("SIGCONT");
     }
     if (this.#saved !== null) return cache.keep(this.#saved, useSoFar, firstMs);
-    // If the second start fails, the next run leaves the service alone.
+    // Store "no gain" first, so that the next run does not stop the service if this restart fails.
     await remember(firstMs);
     await replica.stop();
     for (const { supervised } of workers) await supervised.process.signal("SIGSTOP");

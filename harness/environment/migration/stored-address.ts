@@ -20,7 +20,7 @@ export async function addressStoredIn(file: string, names: Names): Promise<strin
 }
 
 function spellingsOf(name: string, value: string): readonly string[] {
-  // The last part of these paths is random, and needs no escapes in any format.
+  // Search only for the last part of these paths. It is random, and is never escaped in any format.
   if (["scratch", "files", "copy"].includes(name)) return value.split("/").slice(-1);
   const isPort = /(^|\.)port$|^(sharedPort|port)\./.test(name);
   return isPort && value !== "" ? [`127.0.0.1:${value}`, `localhost:${value}`] : [];

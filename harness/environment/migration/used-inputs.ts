@@ -17,21 +17,23 @@ import type { VariableDigests } from "./shell-variables.ts";
 
 /** All paths are those of the originals. */
 export interface UsedInputs {
-  /** Their contents count. */
+  /** The files whose contents are inputs. */
   readonly files: readonly string[];
-  /** The names in them count, because a search for a file that is missing leaves no trace. */
+  /** The folders whose listings are inputs, because a lookup of a missing file leaves no access time. */
   readonly folders: readonly string[];
   /** Packages and other code that the copy only links to. */
   readonly trees: readonly string[];
-  /** The result has changes to the project, by their paths, so it serves only a project at this root. */
+  /** Set if the result changes project files by absolute path. It is then valid only for a project at this root. */
   readonly onlyAt?: string;
-  /** The variables of the shell in which it ran. */
+  /** The variables of the shell in which the migration ran. */
   readonly variables?: VariableDigests;
 }
 
-/** They stand for the packages that other packages load. */
+/** Lock files always count as inputs, to cover the packages that other packages load. */
 const LOCK_FILE = /\/(\.?package-lock\.json|pnpm-lock\.yaml|[\w-]+\.lock|requirements[\w-]*\.txt|go\.sum|pom\.xml)$/;
-/** Python lists a folder to import from it, and always reads what it imports. */
+/**
+ * Python files count only if they were read: Python lists a folder to import from it, but always reads what it imports.
+ */
 const NEVER_BUILT = /\.py$/;
 
 /** `named`: the paths that the commands name. */
@@ -39,12 +41,13 @@ export function usedInputsOf({ before, after }: CopyUse, copy: ProjectCopy, name
   const ofKind = (kind: string) => [...before].flatMap(([path, entry]) => (entry.kind === kind ? path : []));
   const isUsed = (path: string): boolean => after.get(path)?.isUsed ?? true;
   const isInProject = (path: string): boolean => isWithin(path, copy.copied);
-  // A file that was replaced or removed looks used, and does not show that the commands read from the copy.
+  // Count only unchanged files. A replaced or removed file looks used, but does not prove that the command read from
+  // the copy.
   const read = ofKind("file").filter((path) => isUsed(path) && after.get(path)?.stamp === before.get(path)?.stamp);
   const ofScripts = pathsNamedIn(read.filter((path) => path.endsWith(".sh")));
   const isBlind = !keepsAccessTimes(copy.base) || read.length === 0 || [...named, ...ofScripts].some(isInProject);
   const listed = new Set(ofKind("folder").filter((path) => isBlind || isUsed(path)));
-  // A build tool lists a folder, and reads only the files whose times have changed.
+  // All files in a listed folder count, because a build tool reads only those whose times have changed.
   const mayBeUsed = (path: string): boolean =>
     ((listed.has(dirname(path)) && (isBlind || !NEVER_BUILT.test(path))) || LOCK_FILE.test(path)) && !isByproduct(path);
   const files = ofKind("file").filter((path) => (isUsed(path) && !path.includes("/.git/")) || mayBeUsed(path));
@@ -63,13 +66,13 @@ export function usedInputsOf({ before, after }: CopyUse, copy: ProjectCopy, name
   };
 }
 
-/** `entries`: those of a fresh copy. Throws if an input is missing. */
+/** `entries` must come from a fresh copy. Throws if an input is missing. */
 export async function digestOfUsed({ files, folders, trees }: UsedInputs, entries: CopyEntries): Promise<string> {
   const stamps = trees.map((tree) => [tree, stampOfTree(tree)]);
   return digestOf([await digestOfInputs("/", files), namesIn(folders, entries), stamps]);
 }
 
-/** The same for a cache that moves between machines. */
+/** Like `digestOfUsed`, for a cache that moves between machines. */
 export function portableDigestOfUsed(used: UsedInputs, entries: CopyEntries, root: string): string {
   const names = namesIn(used.folders, entries).map((path) => withoutRoot(path, root));
   return digestOf([names, [...used.files, ...used.trees].map((path) => digestOfTree(path, root))]);

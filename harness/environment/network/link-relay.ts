@@ -1,9 +1,8 @@
 /**
- * The last part of a link, between Toxiproxy and the server. It counts the connections that came through: Toxiproxy
- * counts a connection only when it ends, and a pool keeps its connections. Without this count, a fault on a link that
- * the target does not use would seem to have fired.
+ * A TCP relay between Toxiproxy and the server. It counts connections, because Toxiproxy counts one only when it ends
+ * and a pool keeps its connections open. Without this count, a fault on an unused link would seem to have fired.
  *
- * While Toxiproxy is not there yet, another relay stands in for the link, and later leads its connections through it.
+ * Until Toxiproxy is available, a second relay replaces the link. It later reroutes its connections through Toxiproxy.
  */
 import { once } from "node:events";
 import { connect, createServer, type Server, type Socket } from "node:net";
@@ -12,7 +11,7 @@ import { unlessAborted } from "../abort.ts";
 import { listenLocally, portOf } from "./port.ts";
 import { isOpen, join, type SocketPair } from "./socket-pair.ts";
 
-/** A connection passes Toxiproxy in a millisecond. */
+/** Timeout for a connection to pass through Toxiproxy, which normally takes a millisecond. */
 const ARRIVAL_MS = 10_000;
 
 export class LinkRelay implements AsyncDisposable {
@@ -21,7 +20,7 @@ export class LinkRelay implements AsyncDisposable {
   readonly #socketPairs = new Set<SocketPair>();
   #to: Address;
   #connections = 0;
-  /** Takes the next connection, which then gets no connection of its own to the server. */
+  /** If set, receives the next incoming connection, which is then not forwarded to the server. */
   #onArrival: ((from: Socket) => void) | null = null;
 
   private constructor(to: Address) {
@@ -45,11 +44,11 @@ export class LinkRelay implements AsyncDisposable {
   }
 
   /**
-   * Leads the open connections, and all later ones, through `link`, which ends at `exit`. Neither side notices it: to
-   * cut the connections of a pool would be a fault that no plan has. Nothing else may use the link meanwhile.
+   * Reroutes open and future connections through `link`, which ends at `exit`. Neither side notices, because cutting a
+   * pool's connections would be an unplanned fault. Nothing else may use the link meanwhile.
    */
   async leadThrough(link: Address, exit: LinkRelay): Promise<void> {
-    // One at a time, so that it is known which one arrives. The loop also meets those that are opened meanwhile.
+    // Move one connection at a time, to know which one arrives. The loop also covers connections that open meanwhile.
     for (const socketPair of this.#socketPairs) {
       const arrival = new Promise<Socket>((resolve) => {
         exit.#onArrival = resolve;

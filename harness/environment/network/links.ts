@@ -12,11 +12,11 @@ import { LinkRelay } from "./link-relay.ts";
 
 interface Opened {
   readonly link: Link;
-  /** Null: the traffic of the link is known otherwise. */
+  /** Null if the link's connections are not counted by a relay. */
   readonly relay: LinkRelay | null;
 }
 
-/** Leads straight to the server until Toxiproxy is there. */
+/** A temporary link that connects directly to the server until Toxiproxy is available. */
 interface StandIn {
   readonly name: LinkName;
   readonly replica: number;
@@ -31,12 +31,12 @@ export class Links implements AsyncDisposable {
   readonly #links = new Map<string, Opened>();
   readonly #standIns = new Map<string, StandIn>();
 
-  /** Null: Toxiproxy comes later, with `attach`. */
+  /** Pass null if Toxiproxy is added later with `attach`. */
   constructor(toxiproxy: Toxiproxy | null) {
     this.#toxiproxy = toxiproxy;
   }
 
-  /** Leads the links that replicas already use through a Toxiproxy on this machine. */
+  /** Reroutes the links that replicas already use through a Toxiproxy on this machine. */
   async attach(toxiproxy: Toxiproxy): Promise<void> {
     this.#toxiproxy = toxiproxy;
     for (const { name, replica, address, relay } of this.#standIns.values()) {
@@ -79,7 +79,7 @@ export class Links implements AsyncDisposable {
     return link;
   }
 
-  /** Toxiproxy ends its links itself. */
+  /** Closes only the relays. Toxiproxy closes its own links. */
   async [Symbol.asyncDispose](): Promise<void> {
     const all = [...this.#standIns.values(), ...this.#links.values()];
     await settleAll(all.map(async ({ relay }) => relay?.[Symbol.asyncDispose]()));

@@ -1,6 +1,6 @@
 /**
- * The links between the parts of an environment that faults can touch. Idemproof does not wait for a Toxiproxy that
- * must be fetched.
+ * The connections ("links") of an environment that can get network faults. The start does not wait for Toxiproxy to be
+ * fetched.
  */
 import { Failure } from "../../core/fail.ts";
 import type { LinkState } from "../../model/run/scenario.ts";
@@ -13,7 +13,7 @@ import { Links } from "./links.ts";
 
 export interface Network {
   readonly links: Links | null;
-  /** `absent`: the run uses no links. While Toxiproxy is fetched, it is expected to come. */
+  /** `absent` if the run uses no links. While Toxiproxy is being fetched, the state is already `there`. */
   readonly state: LinkState;
   /** Says how Toxiproxy ended, or null while it runs. */
   readonly ended: () => string | null;
@@ -54,7 +54,7 @@ export function startNetwork(reaper: Reaper, options: EnvironmentOptions): Promi
   });
 }
 
-/** The network as it is once Toxiproxy has come, or has turned out to be lacking. */
+/** Waits until Toxiproxy has been fetched or has proved unavailable, and returns the final network. */
 export async function completed({ fetching, ...network }: Network): Promise<Network> {
   if (fetching === undefined) return network;
   const found = await fetching.ended;
@@ -76,7 +76,7 @@ async function find(
     return { toxiproxy: await startToxiproxy(reaper, logs, { ...options, choice, signal, ...fetch }) };
   } catch (error) {
     if (!(error instanceof Failure && error.code === "unavailable")) throw error;
-    // A report has one line for a reason.
+    // Join the lines, because a report shows each reason on one line.
     return { lacking: error.message.replace(/\n\s*/g, " ") };
   }
 }

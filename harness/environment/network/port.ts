@@ -5,9 +5,8 @@ import { type AddressInfo, createConnection, createServer, type Server } from "n
 import type { Address } from "../../probes/address.ts";
 
 /**
- * Each process takes its ports from a range of its own. The ranges are below the ports for outgoing connections (32768
- * and up on Linux). A port that the system chooses is free again until the server listens there. On a busy machine
- * another run could get the same port meanwhile, and its replica would respond instead.
+ * Each process takes ports from its own range, below the ephemeral ports (32768 and up on Linux). A port chosen by the
+ * system would be free until the server listens, so another run could take it and its replica would respond instead.
  */
 const FIRST_PORT = 10_000;
 const PORTS_EACH = 100;
@@ -33,7 +32,7 @@ function isFree(port: number): Promise<boolean> {
   });
 }
 
-/** For a server of this process, which it does not keep alive. The system chooses the port. */
+/** Listens on a port that the system chooses. The server does not keep this process alive. */
 export async function listenLocally(server: Server): Promise<void> {
   await once(server.listen(0, "127.0.0.1").unref(), "listening");
 }

@@ -14,7 +14,7 @@ import type { Names } from "../start/target-command.ts";
 import { type Database, isMain } from "../store.ts";
 import { completed } from "./network.ts";
 
-/** For each replica the names of servers that it reaches over links of its own, and their URLs by that way. */
+/** For each replica, the URLs by which it reaches servers over its own links, by server name. */
 export async function replicaRoutes(servers: Servers, replicas: number): Promise<readonly Names[]> {
   const { links } = servers.network;
   if (links === null) return [];

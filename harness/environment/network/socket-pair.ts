@@ -8,7 +8,10 @@ export interface SocketPair {
   part(): void;
 }
 
-/** The end of one side reaches the other as it was: a close as a close, a reset as a reset. `isFile`: `to` is a socket file. */
+/**
+ * Pipes two sockets together, and passes on a close as a close and a reset as a reset. `isFile` means that `to` is a
+ * Unix socket.
+ */
 export function join(from: Socket, to: Socket, isFile: boolean): SocketPair {
   const stops = [passOn(from, to, !isFile), passOn(to, from, true)];
   return { from, to, part: () => stops.forEach((stop) => void stop()) };
@@ -20,7 +23,7 @@ export function isOpen({ from, to }: SocketPair): boolean {
 }
 
 function passOn(one: Socket, other: Socket, canReset: boolean): () => void {
-  // A reset of a socket that is closing fails, and then Node.js never exits.
+  // Do not reset a socket that is closing. That fails, and then Node.js never exits.
   const onError = (): void => void (canReset && !other.writableEnded ? other.resetAndDestroy() : other.destroy());
   const onClose = (): void => {
     if (!other.writableEnded) other.destroy();

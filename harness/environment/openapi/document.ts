@@ -13,7 +13,7 @@ import type { Written } from "./written.ts";
 import { parseYaml } from "./yaml-pieces.ts";
 
 export interface ApiDocument {
-  /** Without `$ref`. Schemas can contain themselves. */
+  /** The document with all `$ref`s resolved. Schemas can be circular. */
   readonly root: Written;
   /** References that were not followed, each with the reason. */
   readonly unread: readonly string[];
@@ -23,12 +23,12 @@ export interface ApiDocument {
 export const BYTES_MAX = 64 * 1024 * 1024;
 /** Memory for the text, its parsed values, and the set that the search for references builds. */
 const HEAP_PER_BYTE = 20;
-/** The same for an object or a list, which matters in a document with millions of small ones. */
+/** The memory for each object or list, which matters in a document with millions of small ones. */
 const HEAP_PER_BRACKET = 250;
 const FILES = "x-idemproof-files";
 const REMOTE = /^([a-z][a-z0-9+.-]*:|\/\/|\\\\)/i;
 
-/** `download`: the bytes from the URL `path`. Such a document leads to no file of this machine. */
+/** `download` holds the bytes if `path` is a URL. A downloaded document cannot refer to local files. */
 export async function readDocument(path: string, download?: Buffer): Promise<ApiDocument> {
   const entry = await (download ? parsed(download) : valueIn(path)).catch((error: unknown) => {
     throw new Failure("usage", `${path}: ${messageOf(error)}; expected an OpenAPI document in JSON or YAML`, {

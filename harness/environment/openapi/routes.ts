@@ -8,7 +8,10 @@ import type { Written } from "./written.ts";
 const METHODS = ["get", "head", "post", "put", "patch", "delete"];
 const KEY_HEADER = /^(x-)?idempoten(cy|ce)[-_]?(key|token)$/i;
 
-/** `key`: a header that all POST routes declare. If one lacks it, a key there must not stop a repeat. */
+/**
+ * Sets `key` only if all POST routes declare the same header. Otherwise the mock would deduplicate a route that has no
+ * keys.
+ */
 export async function documentedAt(path: string): Promise<Pick<DependencyFile, "documented" | "key">> {
   const { root } = await readDocument(path);
   const base = pathIn(mapOf(listOf(root["servers"])[0])["url"]).replace(/\/$/, "");

@@ -9,13 +9,15 @@ export interface Field {
   readonly schema: Written;
 }
 
-/** Keys are not nested deeper. Schemas that refer to each other grow fast with each level. */
+/**
+ * The search depth for fields. Keys are not nested deeper, and mutually referring schemas grow fast with each level.
+ */
 const LEVELS_MAX = 3;
 const SAMPLE_LEVELS_MAX = { required: 8, all: 3, response: 5 };
 /** The name that a sample gives to an entry of a map. */
 export const ENTRY = "property1";
 
-/** Through `allOf`, `oneOf`, `anyOf`, lists, and maps. The fields at the top come first. */
+/** Lists a schema's fields, top level first. It follows `allOf`, `oneOf`, `anyOf`, lists, and maps. */
 export function fieldsOf(schema: unknown, levels = LEVELS_MAX): readonly Field[] {
   let all: readonly Field[] = [];
   let level: readonly Field[] = [{ pointer: "", schema: mapOf(schema) }];
@@ -57,7 +59,7 @@ export function isText(field: Field): boolean {
   return [keyword(field, "type")].flat().includes("string");
 }
 
-/** Undefined: the schema contradicts itself. `response`: all fields that a server sends. */
+/** Returns undefined if the schema contradicts itself. The mode `response` includes all fields that a server sends. */
 export function sampleOf(schema: unknown, fields: keyof typeof SAMPLE_LEVELS_MAX): unknown {
   const options = {
     skipReadOnly: fields !== "response",
@@ -74,7 +76,7 @@ export function sampleOf(schema: unknown, fields: keyof typeof SAMPLE_LEVELS_MAX
   }
 }
 
-/** Of a body or of a parameter. */
+/** The example of a body or a parameter. */
 export function exampleOf({ example, examples }: Written): unknown {
   return example ?? Object.values(mapOf(examples)).filter(isMap)[0]?.["value"];
 }

@@ -7,7 +7,7 @@ import { parse } from "yaml";
 import { isMap } from "../../core/json.ts";
 
 const PIECE_CHARACTERS = 200_000;
-/** With a margin for dense text. */
+/** The parser's memory use per character, with a margin for dense text. */
 const HEAP_PER_CHARACTER = 120;
 const OPTIONS = { merge: true, uniqueKeys: false, maxAliasCount: 10_000, logLevel: "error" } as const;
 /** A key whose value is in the lines below it. */
@@ -17,7 +17,7 @@ export function parseYaml(text: string, pieceCharacters = PIECE_CHARACTERS): unk
   try {
     return inPieces(text.replace(/^((#.*)?\n)*---[ \t]*\n/, ""), pieceCharacters);
   } catch {
-    // An alias may have its anchor in another piece, and only the whole text gives the line of a mistake.
+    // Fall back to the whole text. An alias may have its anchor in another piece, and errors need the real line number.
     return whole(text);
   }
 }

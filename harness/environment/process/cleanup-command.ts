@@ -9,7 +9,7 @@ export interface CleanupCommand {
   readonly file: string;
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;
-  /** The file that says what is left when the command fails. A run that was killed cannot print it. */
+  /** The file that records what remains if the command fails. A killed run cannot print that. */
   readonly log: string;
   /** What is left when the command fails, and how to remove it. */
   readonly otherwise: string;
@@ -17,10 +17,13 @@ export interface CleanupCommand {
   readonly limitMs?: number;
 }
 
-/** A cleanup takes a second. On a busy machine it takes longer, and what it leaves then is never removed. */
+/**
+ * A cleanup takes about a second. The timeout is generous, because anything that it leaves on a busy machine is never
+ * removed.
+ */
 const CLEANUP_MS = 15_000;
 
-/** Never rejects. Null: nothing is left. */
+/** Resolves to a description of what remains, or to null. Never rejects. */
 export async function cleanUp({
   file,
   args,

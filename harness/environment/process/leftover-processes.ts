@@ -1,7 +1,7 @@
 /**
- * Ends the processes of a run that have left their process group, as daemons do. They are known by the run's marker in
- * their first environment, or by a working directory that belongs to the run: PostgreSQL overwrites its environment
- * with its title. This works on Linux only. Elsewhere only the process groups are ended.
+ * Kills a run's processes that have left their process group, as daemons do. They are found by the run's marker in
+ * their initial environment, or by their working directory, because PostgreSQL overwrites its environment. This works
+ * only on Linux. Elsewhere only the process groups are killed.
  */
 import { readdir, readFile, readlink } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -9,7 +9,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 /** The environment variable that holds the marker. */
 export const MARKER = "IDEMPROOF_RUN";
 
-/** A process may start another one between the look and the signal. So the search repeats until it finds none. */
+/** The search repeats until it finds no process, because one may start a child between the search and the signal. */
 const LOOKS_MAX = 50;
 const BETWEEN_LOOKS_MS = 10;
 
@@ -40,6 +40,6 @@ function kill(pid: number): void {
   try {
     process.kill(pid, "SIGKILL");
   } catch {
-    // The process ended between the look and the signal.
+    // The process has already exited.
   }
 }

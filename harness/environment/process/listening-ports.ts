@@ -1,4 +1,4 @@
-/** The TCP ports at which a process that Idemproof has started listens, with all that it has started in turn. */
+/** Finds the TCP ports on which a started process and its descendants listen. */
 import { execFile } from "node:child_process";
 import { listenersOf } from "../sandbox/listeners.ts";
 import type { Endpoint } from "../sandbox/policy.ts";
@@ -6,7 +6,7 @@ import { treeOf } from "./process-group.ts";
 
 const LSOF_MS = 5_000;
 
-/** `leader`: the first process of a group. Empty also if this system does not tell. */
+/** `leader` is the leader of a process group. The result is also empty if this system cannot report ports. */
 export async function listeningPorts(leader: number): Promise<readonly Endpoint[]> {
   return process.platform === "linux" ? listenersOf(treeOf(leader)) : listenersByLsof(leader);
 }
@@ -15,7 +15,7 @@ export async function listeningPorts(leader: number): Promise<readonly Endpoint[
 export function listenersByLsof(group: number): Promise<readonly Endpoint[]> {
   const args = ["-nP", "-a", "-g", String(group), "-iTCP", "-sTCP:LISTEN", "-Fn"];
   return new Promise((resolve) => {
-    // It also exits with 1 if nothing listens.
+    // Ignore the error, because `lsof` also exits with 1 if nothing listens.
     execFile("lsof", args, { timeout: LSOF_MS }, (_, output) => {
       const found = [...output.matchAll(/^n\[?(.*?)\]?:(\d+)$/gm)];
       resolve(found.map(([, host = "", port]) => ({ host: host === "*" ? "0.0.0.0" : host, port: Number(port) })));

@@ -1,10 +1,13 @@
 /** Finds the lines of a log that say what went wrong, among stack traces, dumps of objects, and later messages. */
 
-/** More would hide the last lines. The first ones show how it began, and the last ones what ended the process. */
+/**
+ * How many error lines are shown, so that they do not hide the log's tail. The first show the cause, and the last what
+ * ended the process.
+ */
 const SHOWN = { first: 2, last: 3 };
 const ERROR_LINE =
   /\w(Error|Exception)\b|\b(error|exception|fatal|panic)(:|\]| \[| TS\d| in thread)|\b(Error|ERROR|FATAL|SEVERE|CRITICAL|Caused by)\b|"(error|fatal)"|level=(error|fatal)|: (command )?not found$/;
-/** Frames, lines of code, and properties of a dumped object may name an error, and do not say which. */
+/** Stack frames, source lines, and dumped properties. They may contain the word "error" without describing one. */
 const TRACE_LINE =
   /^\s*(at |File "|raise |except\b|throw |Emitted 'error' event|\(Background on this error|npm (error|ERR!)|During handling|The above exception)|Error(\.\w+)?\(|^\s*(class|function|const|if) .*[{:;]$|^\s+(severity|name|level|stack|type): /;
 /** Such as `TypeError: x` and `Caused by: java.net.ConnectException`, but not a message that only mentions an error. */
@@ -15,7 +18,7 @@ export function isErrorLine(line: string): boolean {
   return ERROR_LINE.test(line) && !TRACE_LINE.test(line);
 }
 
-/** The same for lines that differ only in times, counters, and ids. */
+/** Normalises a line, so that lines that differ only in times, counters, and ids become equal. */
 export function shapeOf(line: string): string {
   return line
     .replaceAll(/[\w+/=-]{16,}/g, (word) => (/[a-z][A-Z]/.test(word) && /[A-Z]{2}|\d/.test(word) ? "#" : word))

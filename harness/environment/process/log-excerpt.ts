@@ -17,7 +17,7 @@ export async function lastLines(log: string): Promise<string> {
   return lines.join("").trim() === "" ? "    (it wrote nothing)" : indented(lines);
 }
 
-/** The last lines of a process that has failed, after those of its errors that a long trace has pushed out of them. */
+/** The last log lines of a failed process, preceded by earlier error lines that a long stack trace pushed out. */
 export async function failedLines({ log, logFromByte }: { log: string; logFromByte?: number }): Promise<string> {
   const lines = linesOf(await logText(log, logFromByte));
   const errors = errorsBefore(lines.slice(0, -TAIL_LINES), lines.slice(-TAIL_LINES));

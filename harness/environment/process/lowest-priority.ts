@@ -10,7 +10,7 @@ export async function giveLowestPriority(pid: number): Promise<void> {
   const threads = await readdir(`/proc/${pid}/task`).catch(() => [pid]);
   await Promise.allSettled([
     ...threads.map(async (thread) => setPriority(Number(thread), LOWEST)),
-    // Linux may first share the time among detached groups of processes (autogroup in sched(7)).
+    // Also lower the autogroup's priority, because Linux may first divide CPU time among sessions. See sched(7).
     writeFile(`/proc/${pid}/autogroup`, String(LOWEST)),
   ]);
 }

@@ -14,7 +14,7 @@ import type { KeptProcess } from "./reaper.ts";
 export const SCRATCH_PREFIX = "idemproof-scratch-";
 /** The limit of macOS for the path of a socket. */
 const PATH_BYTES_MAX = 103;
-/** A thread that waits for the disk stops only afterwards. */
+/** How long to wait for all threads to stop. A thread in a disk operation stops only after it. */
 const STOP_MS = 1_000;
 
 /** `running`: the processes that no fault has paused. Closing the result removes the socket. */
@@ -41,11 +41,14 @@ async function pauseFor(client: Socket, closed: Promise<unknown>, running: () =>
   await until(() => paused.every(({ pid }) => isGroupStopped(pid)), STOP_MS, 1);
   client.write("paused");
   await closed;
-  // A fault may have paused one of them meanwhile.
+  // Resume only processes that `running` still lists, because a fault may have paused one meanwhile.
   await Promise.all(running().flatMap((one) => (paused.includes(one) ? one.signal("SIGCONT") : [])));
 }
 
-/** Pauses the replicas in whose scratch folder the file is, until the result is disposed. Null: there are none. */
+/**
+ * Pauses the replicas whose scratch folder contains the file, until the result is disposed. Returns null if there are
+ * none.
+ */
 export async function pauseUsersOf(path: string): Promise<Disposable | null> {
   const folder = dirname(path);
   if (folder === path) return null;

@@ -4,12 +4,14 @@ import { readdirSync, readFileSync } from "node:fs";
 /** Linux reports times in hundredths of a second, whatever its own tick is. */
 const TICK_MS = 10;
 
-/** Unlike a response time, it is the same on a busy machine. Null: this system has no `/proc`. */
+/**
+ * The CPU time of a process group, or null without `/proc`. Unlike a response time, it is the same on a busy machine.
+ */
 export function cpuMsOfGroup(group: number): number | null {
   return cpuMsOf(membersOf(group));
 }
 
-/** The same for a process and all below it, in any group. */
+/** The CPU time of a process and all its descendants, in any group. */
 export function cpuMsOfTree(pid: number): number | null {
   return cpuMsOf(withDescendants([pid]).map(String));
 }
@@ -21,13 +23,13 @@ function cpuMsOf(pids: readonly string[]): number | null {
   return TICK_MS * times.reduce((sum, ticks) => sum + Number(ticks), 0);
 }
 
-/** Threads run on for a moment after SIGSTOP. True also if this system has no `/proc`. */
+/** Whether all threads have stopped, which takes a moment after SIGSTOP. Also true on a system without `/proc`. */
 export function isGroupStopped(group: number): boolean {
   const threads = membersOf(group).flatMap((pid) => idsIn(`/proc/${pid}/task`).map((id) => `${pid}/task/${id}`));
   return threads.every((thread) => !/[RSD]/.test(statOf(thread)[0] ?? ""));
 }
 
-/** The children of each process, with those that have ended and were not waited for. */
+/** The children of each process, including zombies. */
 export function childrenByParent(): ReadonlyMap<number, readonly number[]> {
   const children = new Map<number, number[]>();
   for (const pid of idsIn("/proc")) {
@@ -37,7 +39,7 @@ export function childrenByParent(): ReadonlyMap<number, readonly number[]> {
   return children;
 }
 
-/** The members of a process group, and all below them. */
+/** The members of a process group, and all their descendants. */
 export function treeOf(group: number): readonly number[] {
   return withDescendants(membersOf(group).map(Number));
 }

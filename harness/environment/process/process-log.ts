@@ -16,17 +16,17 @@ export const LINE_CHARACTERS_MAX = 64 * 1024;
 export class ProcessLog {
   readonly #stream: WriteStream;
   readonly #secrets: readonly string[];
-  /** The cut of a long line may lie within a secret. So this many characters wait for the next part. */
+  /** This many characters are kept for the next part of a long line, so that a split cannot cut through a secret. */
   readonly #overlap: number;
   readonly #sources: Promise<void>[] = [];
   #closed: Promise<void> | undefined;
   #bytes = 0;
-  /** Lines that wait for a login, whose token they may contain. */
+  /** Lines are delayed until running logins end, because they may contain a token that is not known yet. */
   #waiting: Promise<void> = Promise.resolve();
 
   constructor(path: string, secrets: readonly string[]) {
     this.#stream = createWriteStream(path, { flags: "a" });
-    // The processes still have to be ended when their log cannot be written.
+    // Ignore write errors, because the processes must still be stopped if their log fails.
     this.#stream.on("error", () => undefined);
     this.#secrets = secrets;
     this.#overlap = Math.max(0, ...secrets.map(({ length }) => length - 1));
@@ -71,7 +71,7 @@ export class ProcessLog {
 
   #write(lines: string): void {
     if (this.#bytes > LOG_BYTES_MAX) return;
-    // The news of a login may be read in the same turn as its lines, and after them.
+    // Wait one turn, because the notice of a login may arrive in the same turn as its log lines, but after them.
     this.#waiting = Promise.all([this.#waiting, nextTurn().then(openLogins)]).then(() => this.#writeNow(lines));
   }
 

@@ -24,7 +24,7 @@ export interface StartCommand {
   readonly owner?: Owner | undefined;
   /** Set for a replica or a worker of the service. */
   readonly sender?: StepSource;
-  /** On Linux: the process runs in the sandbox. The policies of one reaper add up. */
+  /** If set, the process runs in the Linux sandbox. All policies given to one reaper are combined. */
   readonly policy?: Policy;
 }
 

@@ -25,7 +25,10 @@ const LAST_LINES_MS = 1_000;
 const THREAD_MS = 5_000;
 /** A process that is ending may still write to its directory. */
 const REMOVE_TRIES = 20;
-/** The kernel uses the number of a process again only after all other numbers. */
+/**
+ * How often an exited process's group is checked. This is often enough, because the kernel reuses a pid only after all
+ * others.
+ */
 const BETWEEN_LOOKS_MS = 500;
 
 interface Kept {
@@ -48,9 +51,9 @@ let isEnding = false;
 
 process.on("disconnect", () => void end());
 process.on("message", (message) => void receive(message as ToReaper));
-// Ctrl-C reaches every process of the terminal. Idemproof then asks the reaper to end.
+// Ignore these signals. Ctrl-C reaches every process of the terminal, and Idemproof then asks the reaper to end.
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) process.on(signal, () => undefined);
-// The reaper has no output. It must still end what it started.
+// The reaper cannot print an error, but it must still stop the processes that it started.
 process.on("uncaughtException", () => void end());
 // Idemproof may have been killed before the reaper could listen for it.
 if (!process.connected) void end();
@@ -118,7 +121,7 @@ async function start(id: number, command: StartCommand): Promise<void> {
   void exited.then(async (exit) => {
     entry.hasExited = true;
     watchGroup(entry);
-    // A child of the process may keep the output open, and the log would never end.
+    // Limit the wait, because a child of the process may keep the output open forever.
     await Promise.race([log.close(), sleep(LAST_LINES_MS)]);
     reply({ exited: id, ...exit });
   });
@@ -134,7 +137,7 @@ function confined(): Promise<Confinement> {
   return confinement;
 }
 
-/** A child whose start has not returned, or a cleanup, would look like an orphan. */
+/** Does nothing during a start or the cleanups, because their processes would look like orphans. */
 function reapOrphans(): void {
   if (starts.size > 0 || isEnding) return;
   opened?.reapOrphans(new Set([...kept.values()].flatMap(({ pid, hasExited }) => (hasExited ? [] : pid))));
@@ -168,7 +171,7 @@ function watchGroup(entry: Kept): void {
   else entry.isGone = true;
 }
 
-/** False: the group has no members left. */
+/** Returns false if the group has no members left. */
 function signalGroup(pid: number, signal: NodeJS.Signals | 0): boolean {
   try {
     return process.kill(-pid, signal);

@@ -23,7 +23,7 @@ export type { Exit };
 export interface KeptProcess {
   readonly pid: number;
   readonly log: string;
-  /** Where its output begins, because a restart adds to the same log. */
+  /** The offset of this process's output in the log, because a restart appends to the same file. */
   readonly logFromByte?: number;
   /** Resolves when the process has ended. */
   readonly exited: Promise<Exit>;
@@ -38,7 +38,7 @@ const STUCK_MS = 60_000;
 type Reply = Extract<FromReaper, { ok: true }>;
 
 export class Reaper implements AsyncDisposable {
-  /** Called once for each address or file that the sandbox has kept a process from. */
+  /** Called once for each address or file that the sandbox has blocked. */
   onBlock: (block: Block) => void = () => undefined;
   /** Gives further variables to each process that starts while it is set. */
   addedVariables: ((command: StartCommand) => StartCommand["env"]) | undefined;
@@ -119,7 +119,7 @@ export class Reaper implements AsyncDisposable {
     this.#cleanups.push(command);
   }
 
-  /** The reaper starts nothing more. */
+  /** True once the reaper accepts no more processes. */
   get isEnding(): boolean {
     return this.#isEnding || this.#isGone;
   }
@@ -165,7 +165,7 @@ export class Reaper implements AsyncDisposable {
     else waiting?.reject(new Failure("not-ready", message.error));
   }
 
-  /** A reaper that was killed leaves its work to Idemproof. */
+  /** Runs when the reaper exits. If it was killed, Idemproof does the cleanup itself. */
   async #lost(): Promise<void> {
     this.#isGone = true;
     for (const { reject } of this.#waiting.values()) reject(reaperLost());

@@ -5,7 +5,7 @@ import type { StartCommand } from "./reaper-messages.ts";
 
 const RESTART_AFTER_MS = 250;
 const RESTART_AFTER_MS_MAX = 5_000;
-/** A process that has run this long had started well. */
+/** A process counts as successfully started after it has run for this long. */
 const STABLE_MS = 2_000;
 
 export class SupervisedProcess {
@@ -23,7 +23,7 @@ export class SupervisedProcess {
   /** Resolves at the first start. */
   static async start(reaper: Reaper, command: StartCommand): Promise<SupervisedProcess> {
     const supervised = new SupervisedProcess(await reaper.start(command));
-    // A start fails when the environment is removed meanwhile.
+    // Ignore errors, because a restart fails while the environment is being removed.
     supervised.#supervise(reaper, command).catch(() => undefined);
     return supervised;
   }

@@ -1,12 +1,12 @@
 /**
- * Starts a replica again that ended because of a fault, as a supervisor does in production. Many services end when their
- * connection to the database breaks. A replica that ends without a fault stays away, and the run ends.
+ * Restarts a replica that exited because of a fault, as a supervisor does in production. Many services exit when their
+ * database connection breaks. A replica that exits without a fault is not restarted, and the run ends.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Replica } from "../replicas/replica.ts";
 
 export interface Watch {
-  /** A fault is at work, or was a moment ago. */
+  /** Whether a fault is active, or was a moment ago. */
   isDisturbed(): boolean;
   ended(replica: number): void;
   returned(replica: number): void;
@@ -16,7 +16,7 @@ const PAUSE_MS = 250;
 const PAUSE_MS_MAX = 2_000;
 
 export class Supervision {
-  /** Those of scenarios that are over stay: a fault can end a replica a moment later. */
+  /** The watches of finished scenarios are kept, because a fault can crash a replica a moment later. */
   readonly #watches = new Set<Watch>();
   readonly #returns = new Set<Promise<void>>();
   readonly #signal: AbortSignal;
@@ -36,7 +36,7 @@ export class Supervision {
     while (this.#returns.size > 0) await Promise.all(this.#returns);
   }
 
-  /** Returns what ends the watch. A replica that is away then gets one more try. */
+  /** Returns a function that ends the watch. A replica that is down at that time gets one more restart. */
   follow(watch: Watch): () => void {
     this.#watches.add(watch);
     return () => void this.#watches.delete(watch);
@@ -49,7 +49,7 @@ export class Supervision {
     replica.isComingBack = true;
     try {
       for (let pause = PAUSE_MS; ; pause = Math.min(2 * pause, PAUSE_MS_MAX)) {
-        // It may be unable to start before the fault is over.
+        // Keep trying while the fault is active, because it may prevent the replica from starting.
         const isLastTry = !this.#watches.has(watch) || !watch.isDisturbed();
         await sleep(pause, undefined, { ref: false });
         if (this.#signal.aborted) return;

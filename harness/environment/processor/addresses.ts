@@ -13,16 +13,16 @@ import { scriptedReply } from "./replies.ts";
 const HOST = "127.0.0.1";
 
 export interface Addresses extends Disposable {
-  /** `url`, `host`, and `port`, the same for each further address, and `ca` with TLS. */
+  /** The placeholder values: `url`, `host`, and `port` for each address, and `ca` with TLS. */
   readonly names: Readonly<Record<string, string>>;
-  /** Ends what a client has left open. */
+  /** Closes the connections that a client has left open. */
   cutConnections(): void;
 }
 
 /** `api` gets every request without a fixed response. `port` is for the first address; 0 takes a free one. */
 export async function listen(api: Api, file: ClientFile, reaper: Reaper, port = 0): Promise<Addresses> {
   const names: Record<string, string> = {};
-  // Loading its library takes a noticeable time, and most clients need no TLS.
+  // Load the certificate library only if needed. It is slow to load, and most clients need no TLS.
   const tls = file.tls ? await (await import("./test-authority.ts")).testCertificates() : undefined;
   if (tls !== undefined) {
     names["ca"] = join(await reaper.makeDirectory("idemproof-authority-"), "ca.pem");

@@ -101,15 +101,18 @@ export class ContractApi {
     return errorReply(this.client.file, "not_found", { status: 404 }, key);
   }
 
-  /** Null: the preset does not have what the request reads. */
+  /** Returns null if the preset does not have the requested object. */
   async readOfPreset(request: KeyedRequest): Promise<Reply | null> {
     const found = await this.#ofPreset(request)?.execute(() => undefined);
-    // Without an SDK, a client may look a success up by its key or its marker.
+    // Trust the preset's "not found" only for an SDK. Another client may look up a success by its key or marker.
     const isSdk = /^Stripe\//.test(request.incoming.headers["user-agent"] ?? "");
     return found !== undefined && (isSdk || found.id !== undefined) ? found.reply : null;
   }
 
-  /** The SDKs send forms. JSON keeps the general response, which accepts any fields. */
+  /**
+   * Uses the preset only for forms, which the SDKs send. A JSON request gets the generic response, which accepts any
+   * fields.
+   */
   #ofPreset({ incoming, text }: KeyedRequest): Handler | null | undefined {
     const isForm = /urlencoded/.test(incoming.headers["content-type"] ?? "") && parseJson(text) === undefined;
     return isForm || text === "" ? this.#preset?.handlerFor(incoming, text) : null;
@@ -130,7 +133,7 @@ export class ContractApi {
       status: "succeeded",
     });
     this.#note(request, "charged", id);
-    // Without a marker, any long value may be the number of the order.
+    // Without a marker, index every long value, because any of them may be the order number.
     const values = reference ? [] : [...fields.keys()].map((pointer) => fieldText(fields, pointer) ?? "");
     for (const name of [id, key, reference, ...values.filter(({ length }) => length >= NAME_CHARACTERS_MIN)])
       if (name) this.#made.set(name, reply);

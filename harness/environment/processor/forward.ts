@@ -14,11 +14,11 @@ export async function forwarded(to: URL, incoming: Incoming, signal: AbortSignal
     method,
     path: `${to.pathname.replace(/\/$/, "")}${path}${query}`,
     headers: { ...endToEnd(headers), ...(body.length > 0 && { "content-length": body.length }) },
-    // A connection that the server closes while it is idle would look like a lost response.
+    // Use a new connection each time. An idle one that the server closes would look like a lost response.
     agent: false,
     signal,
   });
-  // An error after the headers also ends the body, which reports it.
+  // Ignore errors after the headers here, because reading the body reports them.
   request.on("error", () => undefined);
   const [response] = (await once(request.end(body), "response")) as [IncomingMessage];
   const whole = await wholeBody(response);

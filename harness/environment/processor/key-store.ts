@@ -55,7 +55,9 @@ export class KeyStore<Result> {
     };
   }
 
-  /** Returns a function that brings back the keys of this moment. Those in flight are left out: they would never settle. */
+  /**
+   * Returns a function that restores the current keys. Keys in flight are left out, because they would never settle.
+   */
   save(): () => void {
     const [restore, inFlight] = [this.#uses.save(), [...this.#inFlight]];
     return () => {

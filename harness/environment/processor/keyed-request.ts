@@ -23,7 +23,7 @@ export function keyedRequest(incoming: Incoming, { file, contract, key: place }:
   const text = unpacked(incoming.body, headers["content-encoding"]);
   const all = bodyFields(text, headers["content-type"] ?? "");
   const key = valueIn(incoming, text, all, place)?.replace(/^"(.*)"$/, "$1") ?? null;
-  // A short key in a header may occur in the body by chance.
+  // Remove the key from the body only if it is not a header key, because a short key may occur there by chance.
   const withoutKey = (value: string): string => (key && place.header === undefined ? value.replace(key, "") : value);
   const isCompared = (pointer: string): boolean => !file.ignore.some((one) => `${pointer}/`.startsWith(`${one}/`));
   const compared = (fields: Fields, holdsKey: (pointer: string) => boolean): readonly (readonly [string, string])[] =>
@@ -55,7 +55,7 @@ export function isOperation({ incoming: { method }, key, fields }: KeyedRequest)
   return key !== null || !(isGraphqlRead || ["PUT", "DELETE"].includes(method));
 }
 
-/** Never recorded, so that a card number cannot be found by trying all of them against a digest. */
+/** The salt is never recorded, so that a card number cannot be found from its digest by brute force. */
 const SALT = randomBytes(16);
 
 export function digestOf(value: unknown): string {

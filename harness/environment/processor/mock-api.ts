@@ -15,11 +15,13 @@ import { isOperation, keyedRequest } from "./keyed-request.ts";
 import { type Api, jsonReply } from "./processor-server.ts";
 import { withResponseFault } from "./response-faults.ts";
 
-/** The mock keeps every call in memory. If it silently forgot one, it would execute a retry again. */
+/**
+ * The mock keeps every call in memory, and fails at this limit. If it dropped a call, it would execute its retry again.
+ */
 const CALLS_MAX = 500_000;
 
 export interface MockOptions {
-  /** For the first requests with each key. */
+  /** The faults for the first requests with each key, in order. */
   readonly mishaps: readonly ResponseFault[];
   /** How long a first use is in flight. */
   readonly workMs: number;

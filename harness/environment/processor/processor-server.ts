@@ -13,15 +13,15 @@ import type { TlsOptions } from "node:tls";
 import { messageOf } from "../../core/fail.ts";
 import { warn } from "../../core/warning.ts";
 
-/** A call has some hundred bytes. A client may also upload a document. */
+/** A call usually has a few hundred bytes, but a client may also upload a document. */
 export const BODY_BYTES_MAX = 16 * 1024 * 1024;
-/** Longer than any wait of a client, which must not meet a closed connection by chance. */
+/** Longer than any client's wait between retries, so that a client never hits a closed idle connection. */
 const KEEP_ALIVE_MS = 120_000;
 
 export interface Incoming {
   readonly method: string;
   readonly path: string;
-  /** With its question mark, or empty. */
+  /** The query string with its question mark, or empty. */
   readonly query: string;
   readonly headers: IncomingHttpHeaders;
   readonly body: Buffer;
@@ -40,7 +40,7 @@ export interface Reply {
 /** `none` leaves the connection open without a response. */
 export type Reaction = Reply | "none" | "close" | "reset";
 
-/** An error that it throws becomes a 400 response. */
+/** Handles a request. A thrown error becomes a 400 response. */
 export type Api = (request: Incoming) => Promise<Reaction>;
 
 export function processorServer(api: Api, tls?: TlsOptions): Server {
@@ -78,7 +78,7 @@ export function tooLong(): Error {
   return new Error(`the body has ${found}`);
 }
 
-/** Null: the body is too long. */
+/** Returns null if the body is too long. */
 export async function wholeBody(message: AsyncIterable<Buffer>): Promise<Buffer | null> {
   const chunks: Buffer[] = [];
   let bytes = 0;

@@ -10,7 +10,7 @@ export interface Treated extends Omit<RecordedResponse, "reaction"> {
   readonly reaction: Reaction;
 }
 
-/** Many clients wait one second anyway. */
+/** Two seconds, because many clients wait one second even if they ignore the header. */
 const RETRY_AFTER_SECONDS = "2";
 
 export async function withResponseFault(

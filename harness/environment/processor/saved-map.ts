@@ -1,16 +1,19 @@
-/** A map whose states can be kept for checkpoints. They share their entries, so many of them take no more memory than one. */
+/**
+ * A map that can be saved and restored for checkpoints. Saved states share their entries, so many take no more memory
+ * than one.
+ */
 
 interface Change<Value> {
   readonly previous: Change<Value> | undefined;
   readonly key: string;
-  /** Undefined: the key is deleted. */
+  /** Undefined if the key was deleted. */
   readonly value: Value | undefined;
 }
 
 export class SavedMap<Value> {
   #entries = new Map<string, Value>();
   #last: Change<Value> | undefined;
-  /** A load saves nothing, and must not keep what it has deleted. */
+  /** Changes are logged only after the first save. A load never saves, and must not keep deleted entries. */
   #isSaved = false;
 
   get(key: string): Value | undefined {

@@ -1,5 +1,5 @@
 /** A certificate authority for one run, and its certificate for this machine. The authority's key is never stored. */
-// The library of certificates needs this before it loads.
+// The certificate library needs this import to be loaded first.
 import "reflect-metadata";
 import { KeyObject, webcrypto } from "node:crypto";
 import * as x509 from "@peculiar/x509";
@@ -8,7 +8,7 @@ const ALGORITHM = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" };
 const DAY_MS = 86_400_000;
 const VALID_DAYS = 30;
 
-/** All three are PEM. The certificate also names these hosts. */
+/** Returns all three in PEM format. The certificate is valid for localhost and `hosts`. */
 export async function testCertificates(
   hosts: readonly string[] = [],
   validDays = VALID_DAYS,

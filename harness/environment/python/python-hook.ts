@@ -3,8 +3,8 @@ import { mkdir, readdir, readFile, writeFile } from "node:fs/promises";
 import { basename, join } from "node:path";
 
 /**
- * Each Python process that has `directory` in `PYTHONPATH` then loads the package at `source`. A directory takes one hook.
- * Python gets a copy, so that it writes no `__pycache__` into the installed Idemproof.
+ * Installs the package at `source` for each Python process that has `directory` in `PYTHONPATH`. A directory holds one
+ * hook. The package is copied, so that Python writes no `__pycache__` into the installed Idemproof.
  */
 export async function copyPythonHook(source: string, directory: string): Promise<void> {
   const copy = join(directory, basename(source));

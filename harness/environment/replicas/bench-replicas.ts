@@ -18,8 +18,8 @@ export interface CountedReplicas extends AsyncDisposable {
 }
 
 /**
- * The second start of the target, without its key layer. `prepare` has run, and the processes beside the replicas run
- * already.
+ * Starts the baseline: the target without its idempotency layer. `prepare` has already run, and the workers are
+ * running.
  */
 export async function startBaseline(
   reaper: Reaper,
@@ -46,7 +46,7 @@ async function startAgain(
   return startReplicas(reaper, { ...shared, logs, start });
 }
 
-/** A text says why there are none. */
+/** Starts the replicas whose statements are counted. Returns the reason as text if that is not possible. */
 export async function startCounted(
   reaper: Reaper,
   start: TargetStart,

@@ -11,10 +11,12 @@ import { endOfLog, isOfOtherServer, portFix } from "../start/likely-fix.ts";
 import type { Names } from "../start/target-command.ts";
 
 const BETWEEN_LOOKS_MS = 1_000;
-/** A service may open a port for metrics long before its own. While it starts, it uses the processor. */
+/**
+ * The start counts as finished below this share of a core. Before that, a service may have only a metrics port open.
+ */
 const IDLE_SHARE = 0.1;
 const IDLE_LOOKS = 2;
-/** For a service that is never idle, and for a system that does not tell. A new line in its log begins the count again. */
+/** Limit for the checks, if the service is never idle or its CPU time is unknown. A new log line restarts the count. */
 const LOOKS_MAX = 15;
 const REQUEST_MS = 1_000;
 const AT_LOOPBACK: Readonly<Record<string, string>> = {
@@ -25,7 +27,10 @@ const AT_LOOPBACK: Readonly<Record<string, string>> = {
 };
 
 export class OtherPort extends Failure {
-  /** How a target file writes that port: `8080`, or a name such as `${port.admin}`. `${port}`: only the host is wrong. */
+  /**
+   * The port as a target file writes it: `8080`, or a name such as `${port.admin}`. `${port}` means that only the host
+   * is wrong.
+   */
   readonly written: string;
 
   constructor({ host, port }: Endpoint, names: Names, replica: number) {
@@ -40,12 +45,14 @@ export class OtherPort extends Failure {
   }
 }
 
-/** Returns what to call while the replica's own port is closed. It sends requests only to ports of that process. */
+/**
+ * Returns a function to call while the replica's own port is closed. It sends requests only to that process's ports.
+ */
 export function otherPortWatch(replica: number, signal: AbortSignal) {
   let last = { at: performance.now(), cpuMs: 0 };
   let [looks, idleLooks] = [0, 0];
   const shapes = new Set<string>();
-  /** A server of another protocol may log an error for each request. */
+  /** Ports that do not speak HTTP. They are not tried again, because their server may log an error for each request. */
   const notHttp = new Set<number>();
   return async ({ pid, log }: KeptProcess, names: Names): Promise<OtherPort | null> => {
     if (performance.now() - last.at < BETWEEN_LOOKS_MS) return null;
@@ -59,7 +66,7 @@ export function otherPortWatch(replica: number, signal: AbortSignal) {
     idleLooks =
       listening.length > 0 && now.cpuMs - before.cpuMs < IDLE_SHARE * (now.at - before.at) ? idleLooks + 1 : 0;
     if (idleLooks < IDLE_LOOKS && looks < LOOKS_MAX) return null;
-    // It may have opened its own port since the last check.
+    // The replica may have opened its own port since the last check.
     if (listening.some(({ host, port }) => String(port) === names["port"] && host !== "::1")) return null;
     for (const one of listening) {
       if (notHttp.has(one.port) || isOfOtherServer(text, one.port)) continue;

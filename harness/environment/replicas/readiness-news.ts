@@ -4,20 +4,26 @@ import { warn } from "../../core/warning.ts";
 import { lastLines } from "../process/reaper.ts";
 import { endOfLog, fixLine } from "../start/likely-fix.ts";
 
-/** A start that is over by then needs no comment. */
+/** Nothing is reported for a start that takes less than this. */
 const QUIET_MS = 2_000;
-/** A slow start may log an error, or open another port, and still succeed. */
+/**
+ * A fix is suggested only after this time, because a slow start may log an error or open another port and still
+ * succeed.
+ */
 const FIX_AFTER_MS = 10_000;
 /** Limit for errors whose text keeps changing. */
 const WARNINGS_MAX = 3;
 const ERROR_LINE = /(error|exception|\bfatal|\bpanic|refused)\b/i;
-/** Parts of a stack trace that name an error and do not say which. */
+/** Stack trace lines, which may contain the word "error" without describing one. */
 const TRACE_LINE = /^\s*(at |File "|raise |throw |Emitted 'error' event|\(Background on this error)/;
 
 /** The replica listens, and responds with an error. */
 export class NotReadyResponse extends Failure {}
 
-/** Returns what to call after each failed check. A port that is still closed is only progress. */
+/**
+ * Returns a function to call after each failed check. A port that is still closed is shown as progress, not as a
+ * warning.
+ */
 export function readinessNews(name: string, onStep: (step: string) => void, fixIn: (log: string) => string | null) {
   const shown = new Set<string>();
   let warnings = 0;
@@ -29,7 +35,7 @@ export function readinessNews(name: string, onStep: (step: string) => void, fixI
     const logged = (await lastLines(log))
       .split("\n")
       .findLast((line) => ERROR_LINE.test(line) && !TRACE_LINE.test(line));
-    // A replica that responds has the right port, and is past the errors of its start.
+    // Suggest no fix if the replica responds. Its port is then right, and any startup errors are over.
     const fix = problem instanceof NotReadyResponse || performance.now() < fixAt ? null : fixIn(await endOfLog(log));
     const news = `${name} is not ready yet: ${messageOf(problem)}${logged ? `; it logged: ${logged.trim()}` : ""}`;
     const text = news.replaceAll(/\p{Cc}/gu, " ") + fixLine(fix);

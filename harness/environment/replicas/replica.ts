@@ -37,20 +37,21 @@ export interface Replica {
   readonly process: KeptProcess;
   /** A fault has ended the replica and has not started it again yet. */
   readonly isKilled: boolean;
-  /** It ended by itself and is being started again. */
+  /** The replica exited by itself and is being restarted. */
   isComingBack: boolean;
   /** Called when the replica has ended by itself after it was ready. */
   onEnd: (() => void) | null;
   /**
-   * Starts a replica again that ended by itself, as it was. Resolves to whether it is ready or a fault has taken over.
+   * Restarts a replica that exited by itself, with the same variables. Resolves to true if it is ready or a fault now
+   * controls it.
    */
   comeBack(): Promise<boolean>;
   kill(): Promise<void>;
   /** Asks the replica to end, and resolves when it has. */
   stop(): Promise<void>;
   /**
-   * Starts the replica again on the same ports, with these variables beside its own. Their `${names}` are filled in.
-   * Resolves when the replica is ready.
+   * Restarts the replica on the same ports, with these additional variables, whose `${names}` are filled in. Resolves
+   * when the replica is ready.
    */
   restart(env?: Variables): Promise<void>;
   /** Each later start waits for the ready request of this `start`. */
@@ -72,17 +73,17 @@ export interface ReplicaOptions extends CommandOptions {
   readonly containers?: ReplicaContainers;
   readonly logs: string;
   readonly hasHttp2: boolean;
-  /** Any response to the ready path will do. */
+  /** Any response from the ready path counts as ready. */
   readonly takesAnyResponse?: boolean;
-  /** The start fails as soon as a replica is seen to listen on another port. A run only says so, and waits. */
+  /** If true, the start fails as soon as a replica listens on another port. Otherwise that is only a warning. */
   readonly endsAtOtherPort?: boolean;
   /** What `${name}` stands for, beside the ports and the replica's number. */
   readonly names: Names;
   /** The port that the first replica tries first. The workers start before it, and may call it. */
   readonly firstPort?: number;
-  /** Their statements show the progress of a slow start. */
+  /** The databases whose statements show the progress of a slow start. */
   readonly databases?: readonly Database[];
-  /** Names that stand for something else in one replica. */
+  /** Placeholder values that differ for each replica. */
   readonly namesOfReplica?: (replica: number) => Names;
   /** Whether a replica takes messages from a queue. */
   readonly isConsuming?: (replica: number) => boolean;
@@ -106,7 +107,7 @@ export async function startReplica(reaper: Reaper, options: ReplicaOptions, numb
 }
 
 function startOnce(reaper: Reaper, options: ReplicaOptions, number: number): Promise<Replica> {
-  // The port in a container is the service's own choice.
+  // Do not check ports in a container, where the service chooses its own.
   const ports: string[] | undefined = options.containers ? undefined : [];
   const watch = otherPortWatch(number, options.signal);
   let started: Replica | undefined;
@@ -146,7 +147,9 @@ function startOnce(reaper: Reaper, options: ReplicaOptions, number: number): Pro
   });
 }
 
-/** `databases`: left out for a restart, during which other processes use them. */
+/**
+ * Omit `databases` for a restart. Other processes use them then, so their statements show no progress of this replica.
+ */
 function readinessOf(
   { start, signal, onStep }: ReplicaOptions,
   number: number,
@@ -176,7 +179,7 @@ class StartedReplica implements Replica {
   #options: ReplicaOptions;
   readonly #number: number;
   #process: KeptProcess | null = null;
-  /** The variables of the last start, beside its own. */
+  /** The additional variables of the last start. */
   #added: Variables = {};
 
   constructor(reaper: Reaper, options: ReplicaOptions, number: number, names: Names) {
@@ -270,13 +273,13 @@ class StartedReplica implements Replica {
 
   async comeBack(): Promise<boolean> {
     const ended = this.process;
-    // A fault that restarts replicas may have been quicker.
+    // A fault that restarts replicas may already have handled this one.
     if (this.isKilled || ended.exit === null) return true;
     try {
       await this.#restartOnce(this.#added);
       return true;
     } catch {
-      // One that runs and is not ready would keep the port.
+      // Kill a process that runs but is not ready, because it would keep the port.
       if (!this.isKilled && this.process.exit === null) {
         await this.process.signal("SIGKILL");
         await this.process.exited;

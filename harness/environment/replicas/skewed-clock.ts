@@ -6,18 +6,17 @@ import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import type { Variables } from "../../model/run/controls.ts";
 
-/** Everything that a target keeps for hours, or for a day, expires by such a clock. */
+/** With this skew, everything that a target keeps for up to a day appears expired. */
 const SKEW_HOURS = 25;
 const LIBRARIES = "/usr/lib";
 /** The variant for processes with threads. */
 const LIBRARY = join("faketime", "libfaketimeMT.so.1");
 
-/** The environment variables that move the clock. Null: this machine has no libfaketime. */
+/** The environment variables that skew the clock, or null if this machine has no libfaketime. */
 export function skewedClock(library = libraryFound()): Variables | null {
   if (library === null) return null;
-  // This also moves the monotonic clock, but timers still take their usual time. FAKETIME_DONT_FAKE_MONOTONIC would
-  // leave that clock alone, but then libfaketime 0.9.10 refuses every wait until a moment of it, and Python sleeps that
-  // way.
+  // This also skews the monotonic clock, but timers keep their duration. Do not set FAKETIME_DONT_FAKE_MONOTONIC:
+  // libfaketime 0.9.10 then rejects sleeps with an absolute monotonic deadline, which Python uses.
   return { LD_PRELOAD: library, FAKETIME: `+${SKEW_HOURS}h` };
 }
 
@@ -26,7 +25,7 @@ export function isSkewed(shown: Date, now: Date): boolean {
   return shown.getTime() - now.getTime() > (SKEW_HOURS / 2) * 3_600_000;
 }
 
-/** What our clock showed when a replica's clock, moved or not, showed this recent time. */
+/** Converts a recent time from a replica's clock, which may be skewed, to our clock. */
 export function unskewedMs(shownMs: number): number {
   return isSkewed(new Date(shownMs), new Date()) ? shownMs - SKEW_HOURS * 3_600_000 : shownMs;
 }

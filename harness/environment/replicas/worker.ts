@@ -1,4 +1,4 @@
-/** A process of the target that is no replica: one of `start.beside`, or a service of its compose file. */
+/** A process of the target other than a replica: an entry of `start.beside`, or a service of its compose file. */
 
 import type { TargetFile } from "../../model/target/target.ts";
 import type { StoreProxy } from "../../store-proxy/store-proxy.ts";
@@ -10,21 +10,21 @@ interface WorkerProcess {
   /** The process that runs now, or that ran last. */
   readonly process: KeptProcess;
   readonly lastFailure?: SupervisedProcess["lastFailure"];
-  /** Its supervisor starts it again at once, and does not count this end as a failure. */
+  /** Kills the process. Its supervisor restarts it at once, and does not count a failure. */
   kill(): Promise<void>;
 }
 
 export interface WorkerName {
   /** Such as `mailer`, or `mailer.2` for its second copy. */
   readonly name: string;
-  /** As the target file or the compose file has it. */
+  /** The name in the target file or the compose file. */
   readonly given: string;
 }
 
 export interface RoutedWorker extends WorkerName {
-  /** Null: none of its statements can be held. */
+  /** Null if the worker's statements cannot be held. */
   readonly proxy: StoreProxy | null;
-  /** Replace those of the environment. */
+  /** Placeholder values that override those of the environment. */
   readonly names: Names;
 }
 

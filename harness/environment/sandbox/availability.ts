@@ -42,13 +42,13 @@ async function checked(reaper: Reaper, directory: string): Promise<Proof | strin
     const { confine, gaps } = await prove(reaper, () => seatbelt(directory));
     return { confine, gaps: [...gaps, ...GAPS_OF_MACOS] };
   } catch (error) {
-    // The sandbox is not to blame for the end of its environment.
+    // Rethrow if the environment is shutting down or the check timed out. Neither shows that the sandbox is missing.
     if (reaper.isEnding || error instanceof LateProof) throw error;
     return messageOf(error);
   }
 }
 
-/** Null: this machine has a sandbox that blocks connections and protects database files. */
+/** Returns null if this machine has a sandbox that blocks connections and protects database files. */
 export async function sandboxProblem(): Promise<string | null> {
   await using reaper = new Reaper();
   return problemOf(await provedSandbox(reaper, await reaper.makeDirectory("idemproof-sb-")));

@@ -11,13 +11,13 @@ import { type Holder, holderOf } from "./project-search.ts";
 
 interface Noted {
   readonly block: Block;
-  /** Searches the project at the first call. */
+  /** Explains the block. The first call searches the project's files. */
   readonly explain: () => Promise<Blocked>;
 }
 
-/** More would hide the rest of the output. */
+/** Limit for the blocks shown, so that they do not hide the rest of the output. */
 const SHOWN_MAX = 5;
-/** For the warning. A failure has the details. */
+/** The short advice in a warning. An error message has the details. */
 const WAYS_ON = "Let the service take it from a variable in start.env, or add it to start.sandbox.allow.";
 const HTTPS_PORT = 443;
 const NAME_BY_PORT: Readonly<Record<number, string>> = { 3306: '"${mysql}"', 5672: '"${amqp}"', 6379: '"${redis}"' };
@@ -31,7 +31,7 @@ const noted = new Map<string, Map<string, Noted>>();
 export function noteBlock(target: Target, block: Block): void {
   const known = noted.get(idOf(target)) ?? new Map<string, Noted>();
   noted.set(idOf(target), known);
-  // `localhost` has two addresses.
+  // Identify a loopback block by its port only, because `localhost` has two addresses.
   const subject = block.kind === "address" && isLoopback(block.host) ? String(block.port) : subjectOf(block);
   const earlier = known.get(subject);
   if (earlier !== undefined && (isAbsent(block) || !isAbsent(earlier.block))) return;
@@ -42,7 +42,7 @@ export function noteBlock(target: Target, block: Block): void {
     void explain().then(({ text }) => warn(`${text.split("\n")[0]} ${WAYS_ON}`));
 }
 
-/** Adds the blocks to a failure of the service. The likely fix of its log would be a guess. */
+/** Adds the sandbox's blocks to a failure of the service. They replace the fix that was guessed from the log. */
 export async function withBlocks(error: unknown, target: Target): Promise<unknown> {
   if (!(error instanceof Failure) || error.service === undefined) return error;
   const real = realBlocksOf(target);
@@ -68,7 +68,7 @@ function realBlocksOf(target: Target): readonly Noted[] {
   return [...(noted.get(idOf(target))?.values() ?? [])].filter(({ block }) => !isAbsent(block));
 }
 
-/** A target that starts with other settings may no longer meet an earlier block. */
+/** Blocks are kept per start settings, because a target with other settings may not be blocked again. */
 function idOf({ directory, file: { start } }: Target): string {
   return JSON.stringify([directory, start?.command, start?.env, start?.sandbox]);
 }

@@ -9,7 +9,10 @@ const PATH_BYTES_MAX = 4_096;
 const ADDRESS_BYTES_MAX = 128;
 const WORKING_DIRECTORY = -100;
 
-/** For a Unix socket its path, which begins with `@` if it is abstract. Null: another family, such as netlink. */
+/**
+ * The address of a `connect` call. For a Unix socket it is the path, with `@` first if abstract. Null for other
+ * families, such as netlink.
+ */
 export function peerOf({ thread, args: [, pointer = 0n, length = 0n] }: Notification): Endpoint | string | null {
   const bytes = memoryOf(thread, pointer, Math.min(ADDRESS_BYTES_MAX, Number(BigInt.asUintN(32, length))));
   const family = bytes.length < 3 ? 0 : bytes.readUInt16LE(0);
@@ -20,7 +23,7 @@ export function peerOf({ thread, args: [, pointer = 0n, length = 0n] }: Notifica
   return pathAt(thread, WORKING_DIRECTORY, textIn(bytes.subarray(2)));
 }
 
-/** The paths lead through `/proc` where they are relative. */
+/** The path arguments of a call. Relative paths are resolved through `/proc`. */
 export function pathsOf({ thread, call, args }: Notification): readonly string[] {
   return call.paths.map(([folder, path]) =>
     pathAt(

@@ -1,6 +1,6 @@
 /**
- * Lists what the copy of a project consists of. A folder of dependencies becomes a real folder with one link for each
- * package. So the links of a workspace lead into the copy, and a cache beside the packages belongs to the run.
+ * Plans the copy of a project. A dependency folder becomes a real folder with one link for each package. So workspace
+ * links point into the copy, and a cache next to the packages belongs to the run.
  */
 
 import { type Dirent, existsSync, lstatSync, readdirSync, readlinkSync, type Stats } from "node:fs";
@@ -10,7 +10,7 @@ import { orElse } from "../../core/or-else.ts";
 import type { Extent } from "./copy-extent.ts";
 import { isCommonFolder, isWithin, TEMPORARY_FOLDERS, withoutLinks, withParents } from "./paths.ts";
 
-/** `path` is the original's. A `script` is a file whose absolute paths into the project must lead into the copy. */
+/** `path` is the original path. A `script` is a file whose absolute project paths must be rewritten to the copy. */
 export type Entry = { readonly path: string } & (
   | { readonly kind: "folder" }
   | { readonly kind: "file" | "script"; readonly facts: Stats }
@@ -18,7 +18,7 @@ export type Entry = { readonly path: string } & (
 );
 
 export interface CopyPlan {
-  /** Each folder stands before its entries. */
+  /** Each folder is listed before its entries. */
   readonly entries: Entry[];
   /** The project's own symbolic links that lead out of it. */
   readonly exits: { readonly link: string; readonly to: string }[];
@@ -28,16 +28,18 @@ export interface CopyPlan {
   bytes: number;
 }
 
-/** `way`: a folder that only leads to the project. */
+/** What a folder contains. A `way` is only a parent folder of the project. */
 type Contents = "way" | "sources" | "packages" | "venv" | "git";
 
 /** Each environment has a copy, so more would take minutes or fill the disk. */
 const LIMITS = { files: 100_000, bytes: 2 * 2 ** 30 };
 /** A larger file among dependencies is a program or a library. */
 const SCRIPT_BYTES_MAX = 256 * 1024;
-/** Temporary folders of runs come and go. */
+/** Temporary folders of other runs. They are skipped, because they may disappear at any time. */
 const OF_A_RUN = /^idemproof-(copy|sb|files|snapshots)-/;
-/** These packages find the project from their own path, or are generated from it. */
+/**
+ * These packages are copied, not linked, because they find the project from their own path or are generated from it.
+ */
 const BOUND_PACKAGE =
   /\/node_modules\/(\.prisma|prisma|@prisma\/(client|engines)|app-root-path)$|\/\.pnpm\/(prisma|@prisma\+(client|engines))@[^/]*$|\/vendor\/(composer|bin)$/;
 const PACKAGE_CACHE = /\/node_modules\/\.(cache|tmp|vite[\w-]*)$/;
@@ -68,7 +70,9 @@ export function planOf(extent: Extent, limits = LIMITS): CopyPlan {
   return plan;
 }
 
-/** Names the part that costs most, among those that the commands do not run in. */
+/**
+ * Suggests linking the largest part of the project instead of copying it, except the folder in which the commands run.
+ */
 export function linkAdvice({ entries }: CopyPlan, { directory }: Extent): string {
   const costs = new Map<string, number>();
   for (const entry of entries) {
@@ -92,13 +96,13 @@ function entriesIn(folder: string, ways: ReadonlySet<string>) {
   );
 }
 
-/** Compiled Python names the path of its source, and a history can be larger than the project. */
+/** Skips compiled Python, which contains its source's path, and histories, which can be larger than the project. */
 function isLeftOut(path: string, name: string, around: Contents): boolean {
   if (around === "way") return OF_A_RUN.test(name);
   return name === "__pycache__" || name === "history.ndjson" || PACKAGE_CACHE.test(path);
 }
 
-/** Null: the folder is linked. */
+/** Returns null if the folder is linked instead of copied. */
 function contentsOf(path: string, around: Contents, plan: CopyPlan): Contents | null {
   const name = basename(path);
   switch (around) {
@@ -113,7 +117,7 @@ function contentsOf(path: string, around: Contents, plan: CopyPlan): Contents | 
       if (name === ".pnpm")
         return readdirSync(path).some((one) => BOUND_PACKAGE.test(join(path, one))) ? "packages" : null;
       if (/\/node_modules\/(\.bin|@[^/]+)$/.test(path)) return "packages";
-      // No package has such a name. A tool keeps its state there.
+      // Copy other dot folders. They are not packages, but hold a tool's state.
       return /\/node_modules\/\.(?!store$|bun$|deno$|ignored)[^/]+$/.test(path) ? "sources" : null;
     case "sources":
       return contentsInSources(path, name, plan);

@@ -1,4 +1,7 @@
-/** The thread that copies a project. Synchronous calls are the quickest, and would delay the scenarios of other environments. */
+/**
+ * Copies a project in its own thread. Synchronous file calls are fastest, but would delay other environments in the
+ * main thread.
+ */
 import {
   constants,
   copyFileSync,
@@ -16,7 +19,7 @@ import { type CopyPlan, type Entry, linkAdvice, planOf } from "./copy-plan.ts";
 
 export interface CopyOrder {
   readonly extent: Extent;
-  /** The copy of a path is this folder and then the path. */
+  /** The folder of the copy. A path is copied to `base + path`. */
   readonly base: string;
 }
 
@@ -58,7 +61,7 @@ function copyAll(plan: CopyPlan): void {
   tell({ exits, caches });
 }
 
-/** The service could not read a file either that has gone, or that belongs to another user. */
+/** Skips a file that has disappeared or belongs to another user. The service could not read it either. */
 function copyIfThere(entry: Entry): void {
   try {
     copy(entry, `${base}${entry.path}`);
@@ -77,7 +80,7 @@ function copy(entry: Entry, to: string): void {
     const moved = text.includes("\0") ? text : text.replace(PROJECT_PATH, (path) => `${base}${path}`);
     if (moved === text) copyFileSync(entry.path, to, constants.COPYFILE_EXCL | constants.COPYFILE_FICLONE);
     else writeFileSync(to, moved, { mode: entry.facts.mode });
-    // Build tools compare the times of files.
+    // Keep the modification time, because build tools compare it.
     utimesSync(to, NEVER_READ, entry.facts.mtimeMs / 1_000);
   }
 }

@@ -1,4 +1,4 @@
-/** Knows the file of an embedded database by its name or by its first bytes. */
+/** Recognises the file of an embedded database by its name or its first bytes. */
 import { closeSync, openSync, readSync } from "node:fs";
 
 const NAME = /(^|[./])(db|db3|sqlite3?|duckdb|mdb|ldb|rdb|bolt)(\.json)?$/i;

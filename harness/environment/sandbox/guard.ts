@@ -1,6 +1,6 @@
 /**
- * Decides each system call that the filter has stopped. It guards against mistakes, not against a hostile program, which
- * could change an address after the guard has read it.
+ * Allows or denies each system call that the filter has stopped. It protects against mistakes, not against a hostile
+ * program, which could change an address after the guard has read it.
  */
 
 import { getServers } from "node:dns";
@@ -21,12 +21,15 @@ import { isInProject, isKeptOutside } from "./user-files.ts";
 const { EACCES, ECONNREFUSED, EFAULT, ENOENT } = constants.errno;
 /** A target that tries address after address must not fill the memory or the screen. */
 const BLOCKS_MAX = 100;
-/** The search for an owner takes milliseconds, so its result is kept. It can miss a process that is becoming a daemon. */
+/**
+ * How long a listener is remembered as foreign. The search takes milliseconds, but can miss a process that is becoming
+ * a daemon.
+ */
 const FOREIGN_MS = 500;
 const DNS_PORT = 53;
 
 export class Guard {
-  /** The allowed hosts for each port. Names get their addresses at the first connection. */
+  /** The allowed hosts for each port. Host names are resolved at the first connection. */
   readonly #hosts = new Map<number, Set<string>>([[DNS_PORT, new Set(getServers())]]);
   readonly #paths = new Set<string>();
   readonly #protectedFiles = new Set<string>();
@@ -49,7 +52,9 @@ export class Guard {
     this.#userFiles ??= policy.userFiles;
   }
 
-  /** Resolves to an error number, or to 0 if the call may go on. What the guard cannot read, it refuses. */
+  /**
+   * Resolves to an error number, or to 0 if the call may continue. A call whose arguments cannot be read is refused.
+   */
   async decide(stopped: Notification): Promise<number> {
     try {
       if (stopped.call.does !== "connect") return this.#decideChange(stopped);
@@ -58,7 +63,7 @@ export class Guard {
       return typeof peer === "string" ? this.#decideSocket(peer) : await this.#decideAddress(peer, stopped);
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
-      // Otherwise the pointer was wrong, or the process has ended.
+      // Any other error means that the pointer was invalid or that the process has exited.
       if (code !== "EACCES" && code !== "EPERM") return EFAULT;
       return this.#refuse({ kind: "unreadable", program: programOf(stopped.thread) }, EACCES);
     }
@@ -67,13 +72,13 @@ export class Guard {
   async #decideAddress(peer: Endpoint, { thread, args }: Notification): Promise<number> {
     const allowed = this.#hosts.get(peer.port) ?? new Set<string>();
     if (allowed.has(peer.host) || allowed.has("*")) return 0;
-    // Looking up a name connects UDP sockets, also to the hosts that it has found.
+    // Allow UDP, because a name lookup connects UDP sockets, including to the hosts that it finds.
     if (/^(UDP|PING|RAW)/.test(protocolOf(thread, Number(args[0])))) return 0;
     const isLocal = isThisMachine(peer.host);
     const listeners = isLocal ? tcpListeners(peer) : [];
     if (this.#areOwn(listeners) || (await addressesOf(allowed)).includes(peer.host)) return this.#allow(peer);
     const isAbsent = isLocal && listeners.length === 0;
-    // A client tries both addresses of `localhost`, and a server of the run listens at one of them.
+    // Refuse without a report: a client tries both addresses of `localhost`, and the run's server listens on only one.
     if (isAbsent && allowed.size > 0) return ECONNREFUSED;
     return this.#refuse({ kind: "address", ...peer, isAbsent }, isAbsent ? ECONNREFUSED : EACCES);
   }
@@ -100,7 +105,7 @@ export class Guard {
     if (database !== undefined) return this.#refuse({ kind: "file", path: database }, EACCES);
     const path = paths.find((one) => this.#changesUserFile(one, stopped));
     if (path === undefined) return 0;
-    // Python does without its compiled files, so the run has missed nothing.
+    // Do not report `__pycache__`, because Python works without its compiled files.
     return path.includes("/__pycache__") ? EACCES : this.#refuse({ kind: "original", path }, EACCES);
   }
 
@@ -108,7 +113,7 @@ export class Guard {
     const files = this.#userFiles;
     if (files === undefined || isWithin(path, this.#paths)) return false;
     const found = orElse(() => lstatSync(path, { throwIfNoEntry: false }), undefined);
-    // Such a call fails by itself, with the error that `mkdir -p` or `rm -f` expects.
+    // Allow a call that will fail anyway, so that `mkdir -p` and `rm -f` get the error that they expect.
     if (call.does === (found === undefined ? "unlink" : "create")) return false;
     if (this.#paths.has(mainFileOf(path))) return false;
     return (

@@ -38,7 +38,10 @@ function allListeners(): readonly (Endpoint & { readonly inode: string })[] {
   }));
 }
 
-/** The kernel shows a path as its owner wrote it, so a relative one is known by its last part only. */
+/**
+ * The inodes of the listeners at a path. The kernel shows paths as they were bound, so a relative one is matched by its
+ * file name.
+ */
 export function unixListeners(path: string): readonly string[] {
   return [...textOf("/proc/net/unix").matchAll(UNIX_SOCKET)].flatMap(([, flags, type, inode = "", bound = ""]) => {
     if (flags !== UNIX.listening && type !== UNIX.datagram) return [];

@@ -1,6 +1,6 @@
 /**
- * What a service could write to if no sandbox stops it: the servers and files that its project names, and that
- * exist. No code is understood here, so a place counts even if a variable of the run replaces it.
+ * Finds existing servers and files that a project mentions, and that its service could write to without a sandbox. This
+ * is a text search, so a mention counts even if a variable of the run overrides it.
  */
 
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
@@ -18,7 +18,7 @@ export type LiveStore = { readonly place: string } & (
   | { readonly kind: "port"; readonly port: number }
   /** `file`: a database. `original`: a file or folder that the copy of the project does not protect. */
   | { readonly kind: "socket" | "file" | "original"; readonly path: string }
-  /** Nothing is sent to another machine, so it counts as running. */
+  /** A server on another machine. It is never contacted, so it is assumed to be running. */
   | { readonly kind: "remote"; readonly host: string }
 );
 
@@ -37,7 +37,7 @@ interface Line {
   readonly text: string;
 }
 
-/** No service reads these. */
+/** Files that no service reads, such as documentation and lock files. */
 const UNREAD =
   /\.(md|rst|txt|log|map|sum|example|sample|template)$|lock(\.json|\.yaml)?$|(^|\/)\.(idemproof|github|idea|vscode|gitignore|coverage|\w+_cache)(\/|$)/;
 const COMMENT = /^\s*(#|\/\/|\/?\*)/;
@@ -49,12 +49,12 @@ const ANY_URL = /:\/\/(?:\S*@)?([\w.-]+)/g;
 const QUOTED_HOST = /\bhost(?:name)?["']?\s*[:=]\s*["']([\w.-]+)["']/gi;
 const BARE_HOST = /host(?:name)?\s*[:=]\s*["']?([\w.-]+)/gi;
 const ENV_FILE = /^\.env([._-][\w.-]+)?$|^[\w.-]+\.env$|^\.flaskenv$/;
-/** A command runs these, and does not write them. */
+/** Paths of code, which a command runs but does not write. */
 const CODE = /\/(node_modules|bin)(\/|$)|\.([cm]?[jt]s|py|rb|sh|jar)$/;
 const CONFIG_FILE = /\.(ya?ml|toml|ini|cfg|conf|properties)$/;
 /** Names of containers, and names that RFC 2606 reserves. */
 const NO_MACHINE = /^[^.]*$|(^|\.)(invalid|example|example\.(com|org|net)|localhost|docker\.internal)$/;
-/** A driver needs no address for these. */
+/** The default ports and sockets of drivers, which they use without any configured address. */
 const USUAL = [
   [/postgres|psycopg|asyncpg|"pg"|pgx|lib\/pq|psql/i, 5432, ["/var/run/postgresql", "/tmp/.s.PGSQL.5432"]],
   [/mysql|mariadb/i, 3306, ["/var/run/mysqld/mysqld.sock", "/var/lib/mysql/mysql.sock", "/tmp/mysql.sock"]],
@@ -115,7 +115,9 @@ function portsIn({ place, text }: Line) {
   return numbers.map((number) => ({ place, port: Number(number) }));
 }
 
-/** Linux lists its listeners, so their logs show no connection of `init`. */
+/**
+ * On Linux, reads the listeners from `/proc` instead of connecting, so that the servers log no connection from `init`.
+ */
 async function listeningAmong(ports: readonly number[]): Promise<ReadonlySet<number>> {
   const tables = ["tcp", "tcp6"].map((name) => orElse(() => readFileSync(`/proc/net/${name}`, "latin1"), "")).join("");
   if (tables !== "")
@@ -126,14 +128,14 @@ async function listeningAmong(ports: readonly number[]): Promise<ReadonlySet<num
   return open;
 }
 
-/** Code often joins the name of a file to one of these folders. */
+/** The paths that a line may refer to. File names are resolved against several folders that code commonly uses. */
 function pathsIn({ path, text }: Line, directory: string): readonly string[] {
   const words = text.replaceAll(/%2F/gi, "/").match(/[\w.~/-]+/g) ?? [];
   const folders = [directory, dirname(resolve(directory, path)), resolve(directory, ".."), homedir()];
   return words.flatMap((word) => {
     const isName = /.\.(db3?|sqlite3?|duckdb|sock|socket)$/.test(word);
     if (!isName && !/^(\/|\.\.?\/|~\/)./.test(word)) return [];
-    // The slashes of `sqlite:///app.db` begin no path.
+    // Also try the name as a relative path, because the slashes in `sqlite:///app.db` do not start an absolute one.
     const inFolders =
       isName || !word.startsWith("/") ? folders.map((one) => resolve(one, word.replace(/^~?\/+/, ""))) : [];
     return word.startsWith("/") ? [resolve(word), ...inFolders] : inFolders;
@@ -155,7 +157,7 @@ function originalsIn(lines: readonly Line[], { root, others }: Copied, directory
   );
 }
 
-/** The clients of PostgreSQL take the folder of its socket. */
+/** The stores at a path. Folders are searched too, because PostgreSQL clients are given the folder of the socket. */
 function storesAt(path: string, place: string): readonly LiveStore[] {
   const facts = orElse(() => statSync(path, { throwIfNoEntry: false }), undefined);
   if (facts?.isSocket()) return [{ kind: "socket", path, place }];
@@ -165,7 +167,10 @@ function storesAt(path: string, place: string): readonly LiveStore[] {
   return names.filter((name) => /^\.s\.PGSQL\.\d+$/.test(name)).flatMap((name) => storesAt(resolve(path, name), place));
 }
 
-/** Code is full of links, but each address in an env file is one of the developer's. */
+/**
+ * In an env file, every URL counts. In other files, only store URLs and host settings count, because code contains many
+ * other links.
+ */
 function remoteStoresIn({ path, place, text }: Line): readonly LiveStore[] {
   const patterns = ENV_FILE.test(basename(path))
     ? [ANY_URL, BARE_HOST]

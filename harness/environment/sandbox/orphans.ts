@@ -1,6 +1,6 @@
 /**
- * Many systems show the memory of a process only to its ancestors. So the reaper becomes the parent of each process
- * whose own parent has ended, and must then wait for it, as `init` does. Otherwise a pid file would still seem in use.
+ * Many systems let only ancestors read a process's memory. So the reaper adopts orphaned processes. It must then reap
+ * them, as `init` does, or their pid files would still seem in use.
  */
 import koffi from "koffi";
 import { childrenByParent } from "../process/process-group.ts";
@@ -16,7 +16,9 @@ export function adoptOrphans(): void {
   prctl(SET_CHILD_SUBREAPER, 1, 0, 0, 0);
 }
 
-/** `started`: the children that Node.js waits for. It would never see the end of one that is waited for here. */
+/**
+ * Skips `started`, the children that Node.js reaps. Node.js would never see the exit of a child that is reaped here.
+ */
 export function reapOrphans(started: ReadonlySet<number>): void {
   for (const pid of childrenByParent().get(process.pid) ?? []) if (!started.has(pid)) waitpid(pid, null, WNOHANG);
 }

@@ -6,12 +6,12 @@ import { orElse } from "../../core/or-else.ts";
 
 export const TEMPORARY_FOLDERS = [tmpdir(), "/tmp", "/var/tmp"].map(withoutLinks);
 
-/** An abstract socket, whose name begins with `@`, is no file. */
+/** Resolves a path. An abstract socket name, which begins with `@`, is not a file and stays unchanged. */
 export function pathFrom(directory: string, path: string): string {
   return path.startsWith("@") ? path : withoutLinks(resolve(directory, path.replace(/^~(?=\/)/, homedir())));
 }
 
-/** Also for a path whose last parts do not exist yet, and for a link to such a path. */
+/** Resolves symbolic links, even if the end of the path or a link's target does not exist yet. */
 export function withoutLinks(path: string): string {
   try {
     return realpathSync.native(path);
@@ -19,7 +19,7 @@ export function withoutLinks(path: string): string {
     if (dirname(path) === path) return path;
     const folder = withoutLinks(dirname(path));
     const text = (error as NodeJS.ErrnoException).code === "ENOENT" ? orElse(() => readlinkSync(path), null) : null;
-    // Not `resolve`: it would drop `missing/..`, and so could close a cycle.
+    // Do not use `resolve`: it would drop `missing/..`, which could create a cycle.
     return text === null
       ? join(folder, basename(path))
       : withoutLinks(text.startsWith("/") ? text : `${folder}/${text}`);
@@ -30,7 +30,7 @@ export function isWithin(path: string, folders: Iterable<string>): boolean {
   return [...folders].some((folder) => path === folder || path.startsWith(folder.replace(/\/?$/, "/")));
 }
 
-/** Many programs keep files there, so it is no project. */
+/** Whether the folder is the home or a temporary folder, or a parent of one. Such a folder is never a project. */
 export function isCommonFolder(folder: string): boolean {
   return [withoutLinks(homedir()), ...TEMPORARY_FOLDERS].some((path) => isWithin(path, [folder]));
 }

@@ -1,4 +1,4 @@
-/** What a process of the target may use, and what the sandbox has kept it from. */
+/** What a process of the target may access, and what the sandbox has blocked. */
 
 import { allowedBy } from "../../model/target/target-sandbox.ts";
 import { pathFrom } from "./paths.ts";
@@ -10,11 +10,11 @@ export interface Endpoint {
 
 export interface Policy {
   readonly addresses: readonly Endpoint[];
-  /** Unix sockets, files, and folders with either. They have no symbolic links. */
+  /** The allowed Unix sockets, files, and folders, with symbolic links resolved. */
   readonly paths: readonly string[];
-  /** A database file that is older stays unchanged. In milliseconds since 1970. */
+  /** Database files created before this time are protected. In milliseconds since 1970. */
   readonly since: number;
-  /** Files that stay unchanged, whatever their age. */
+  /** Files that are protected, whatever their age. */
   readonly protectedFiles: readonly string[];
   /** Left out if the process does not run in a copy of its project. */
   readonly userFiles?: UserFiles;
@@ -23,7 +23,7 @@ export interface Policy {
 export interface UserFiles {
   /** The originals of the copy, and what their links lead to. */
   readonly project: readonly string[];
-  /** Exceptions in those. */
+  /** The folders inside `project` that may still be written. */
   readonly caches: readonly string[];
   /** The outermost folder of the user around the project. It may lie in a temporary folder. */
   readonly around: string;
@@ -35,7 +35,7 @@ export type Block =
   | { readonly kind: "socket"; readonly path: string; readonly isAbsent: boolean }
   /** `file`: a database. `original`: any other file or folder of the user. */
   | { readonly kind: "file" | "original"; readonly path: string }
-  /** The system does not show what this program asks for, so the sandbox refuses all of it. */
+  /** The sandbox cannot read this program's calls, so it refuses all of them. */
   | { readonly kind: "unreadable"; readonly program: string };
 
 /** The C library looks up names and writes the system log through these. */
@@ -58,7 +58,7 @@ export function policyOf(names: Readonly<Record<string, string>>, allow: readonl
   const ofRun = Object.entries(names).flatMap(([name, value]) => {
     if (/^(port|sharedPort|http2Port|scratch|files)\b/.test(name)) return value;
     if (!value.includes("://") || !URL.canParse(value)) return [];
-    // Parameters win over the same parts before the path, as in libpq.
+    // Query parameters override the URL's host and port, as in libpq.
     const { searchParams, port } = new URL(value);
     const host = searchParams.get("host") ?? searchParams.get("socketPath");
     if (host === null) return value;

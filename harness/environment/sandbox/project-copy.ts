@@ -16,7 +16,7 @@ import { activeVenv } from "./python-environments.ts";
 import { sayOnce } from "./say-once.ts";
 
 export interface ProjectCopy extends Copied, Extent {
-  /** The copy of a path is this folder and then the path. */
+  /** The folder of the copy. A path is copied to `base + path`. */
   readonly base: string;
   readonly venv: string | undefined;
   /** By `Date.now()`. */
@@ -27,7 +27,10 @@ export interface ProjectCopy extends Copied, Extent {
 type Variables = Readonly<Record<string, string>>;
 type Options = Pick<ServerOptions, "signal" | "onStep">;
 
-/** They say where programs and code are. `npx` and an activated virtual environment set them to the user's folders. */
+/**
+ * Search paths that must point into the copy. `npx` and an activated virtual environment set them to the user's
+ * folders.
+ */
 const SEARCH_PATHS = [
   "PATH",
   "NODE_PATH",
@@ -51,7 +54,7 @@ export function variablesInCopy(env: Variables, { base, copied, directory, root,
   const moved = (path: string) =>
     isAbsolute(path) && isWithin(withoutLinks(path), copied) ? base + withoutLinks(path) : path;
   const all: Variables = {
-    // pnpm and uv would take the new path for a reason to install again.
+    // Stop pnpm and uv from reinstalling because the project's path has changed.
     pnpm_config_verify_deps_before_run: "false",
     ...([directory, root].some((folder) => existsSync(join(folder, ".venv"))) && { UV_NO_SYNC: "1" }),
     ...(venv !== undefined && { VIRTUAL_ENV: venv }),

@@ -26,7 +26,9 @@ interface Line {
 const OTHER_FOLDERS =
   /^(node_modules|vendor|venv|site-packages|__pycache__|reports|\.(git|idemproof|venv|tox|cache|next|gradle))$/;
 const LOCK_FILE = /lock(\.json|\.yaml)?$|\.sum$/;
-/** No service takes an address from these. They often hold an earlier message of ours. */
+/**
+ * Files that are skipped. No service reads addresses from them, and they often contain an earlier Idemproof message.
+ */
 const UNREAD_FILE = /\.(md|rst|txt|log|out|html|ndjson|example|sample|gitignore)$|^report\.json$/;
 const COMMENT = /^\s*(#|\/\/|\/?\*)/;
 /** Limits for a search in a large repository. It begins with the files nearest to the top. */
@@ -52,7 +54,10 @@ export async function filesIn(directory: string) {
   return (await Promise.all(found)).flat();
 }
 
-/** Empty: there is no such file, or it is too large to hold settings. PowerShell saves text as UTF-16. */
+/**
+ * Returns an empty string if the file is missing or too large to hold settings. Handles UTF-16, which PowerShell
+ * writes.
+ */
 export function textOf(path: string): string {
   return orElse(() => {
     const facts = statSync(path);
@@ -67,7 +72,7 @@ export async function holderOf(block: Exclude<Block, { kind: "unreadable" }>, di
   const lines = await linesIn(directory);
   const having = (part: string) => lines.filter(({ text }) => text.includes(part));
   if (block.kind !== "address") {
-    // PostgreSQL's clients take the folder of its socket.
+    // Also search for the socket's folder, which is what PostgreSQL clients are given.
     const parts = [
       block.path,
       basename(mainFileOf(block.path)),
@@ -77,7 +82,7 @@ export async function holderOf(block: Exclude<Block, { kind: "unreadable" }>, di
   }
   const named = lines.flatMap((line) => hostsIn(line.text, block.port).map((host) => ({ ...line, host })));
   const host = await firstNameOf(block, [...new Set(named.map((one) => one.host))]);
-  // A config file often has the host and the port on two lines.
+  // Also search for the port alone, because a config file often has the host and the port on separate lines.
   const port = new RegExp(`(?<![\\w.])${block.port}(?![\\w.])`);
   const others = isLoopback(block.host) ? lines.filter(({ text }) => port.test(text)) : having(block.host);
   return { places: placesOf([...named.filter((one) => one.host === host), ...others]), ...(host && { host }) };
@@ -113,7 +118,9 @@ function hostsIn(text: string, port: number): readonly string[] {
   });
 }
 
-/** The sandbox sees no names, so those of the project are looked up. */
+/**
+ * Finds the project's host name for a blocked address. The sandbox sees only IP addresses, so each name is resolved.
+ */
 async function firstNameOf({ host }: Endpoint, names: readonly string[]): Promise<string | undefined> {
   if (names.includes(host)) return host;
   if (isLoopback(host)) return names.find(isLoopback);
@@ -125,7 +132,7 @@ async function firstNameOf({ host }: Endpoint, names: readonly string[]): Promis
   return (await Promise.all(matches)).flat()[0];
 }
 
-/** The first line of each file. */
+/** The first matching line of each file. */
 function placesOf(lines: readonly Line[]): readonly string[] {
   const byFile = new Map<string, string>();
   for (const { place } of lines) {

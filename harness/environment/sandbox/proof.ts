@@ -26,7 +26,7 @@ const PROOF_MS = 60_000;
 /** The limit of macOS for the path of a socket. */
 const SOCKET_BYTES_MAX = 103;
 
-/** A busy machine must not lead to a run without its sandbox. */
+/** Thrown if the check times out, so that a busy machine cannot cause a run without a sandbox. */
 export class LateProof extends Failure {
   constructor() {
     super(
@@ -36,12 +36,15 @@ export class LateProof extends Failure {
   }
 }
 
-/** The exit code of the check is `ENDED` plus a bit for each thing that it reached. A log may lag behind an exit. */
+/**
+ * The check exits with `ENDED` plus one bit for each resource that it reached. Its log is not used, because it may lag
+ * behind the exit.
+ */
 const ENDED = 96;
 const BITS = { own: 1, tcp: 2, unix: 4, file: 8 };
 const ALL_BITS = 15;
 
-/** `own` is the control: a process that can do nothing proves nothing. */
+/** The script also connects to its own port as a control. If even that fails, the other failures prove nothing. */
 const SCRIPT = `
 const [port, socket, file] = process.argv.slice(1), net = require("net");
 let code = ${ENDED};

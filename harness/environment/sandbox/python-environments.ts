@@ -1,4 +1,7 @@
-/** A virtual environment outside the project still names it by an absolute path, if the project is installed as editable. */
+/**
+ * Finds the project's virtual environment. Even outside the project, it contains the project's absolute path after an
+ * editable install.
+ */
 
 import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
@@ -6,7 +9,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { withoutLinks } from "./paths.ts";
 
-/** They find an environment by a hash of the project's path, so they would not find it from the copy. */
+/** These managers find an environment by a hash of the project's path, so they would not find it from the copy. */
 const MANAGERS = { poetry: ["env", "info", "--path"], pipenv: ["--venv"] };
 const MANAGER_MS = 20_000;
 

@@ -1,4 +1,7 @@
-/** A migration, or the start of a service, can already write. Where no sandbox stops that, nothing is started. */
+/**
+ * Without a sandbox, refuses to start a project that mentions real stores. Even a migration or the service's startup
+ * could write to them.
+ */
 
 import { relative, resolve } from "node:path";
 import { Failure } from "../../core/fail.ts";
@@ -10,7 +13,7 @@ import { type LiveStore, liveStores } from "./live-stores.ts";
 import { isWithin, pathFrom } from "./paths.ts";
 import { isLoopback } from "./policy.ts";
 
-/** More would hide the ways on. */
+/** Limit for the risks shown, so that they do not hide the advice. */
 const SHOWN_MAX = 5;
 const DEPENDENCIES = /\/(node_modules|\.?venv|vendor)$/;
 const TITLES = { file: "the database file ", socket: "the socket ", original: "" };
@@ -62,7 +65,7 @@ export function risksInWords(why: string, exposed: readonly LiveStore[]): string
   return `${why}, so the project could write to ${lines.join(", ")}${more}`;
 }
 
-/** The name of another machine may be a secret. */
+/** Never shows a remote host's name, because it may be a secret. */
 function inWords(store: LiveStore): string {
   if (store.kind === "remote") return "a server on another machine";
   if (store.kind === "port") return `the server at localhost:${store.port}`;

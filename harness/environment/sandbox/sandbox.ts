@@ -15,13 +15,15 @@ import { checkRisks } from "./risks.ts";
 import { sayOnce } from "./say-once.ts";
 import { userFilesOf } from "./user-files.ts";
 
-/** Its symbolic links may lead to the user's files, so Idemproof must not write through them. */
+/**
+ * The copy of a project. Its symbolic links may point to the user's files, so Idemproof must not write through them.
+ */
 export interface ServiceCopy {
   /** The copy of the repository or workspace. */
   readonly root: string;
   /** The copy of the target file's folder. */
   readonly targetDirectory: string;
-  /** The user's folder that `path` is the copy of. */
+  /** The user's original of the folder in which the service runs. */
   readonly original: string;
   /** `start.sandbox.allow` names a path in `original`. */
   readonly writesOriginal: boolean;
@@ -30,7 +32,7 @@ export interface ServiceCopy {
 }
 
 const LIST = new Intl.ListFormat("en", { type: "disjunction" });
-/** They run on this machine, also beside a compose stack. */
+/** These steps run on this machine, even if the service is in a compose stack. */
 const STEPS = ["install", "migrate", "prepare", "seed"] as const;
 const AT_RISK = "so the service can reach your own databases and real providers";
 export const NO_SANDBOX = `this machine has no sandbox, ${AT_RISK}`;
@@ -38,7 +40,7 @@ export const NO_SANDBOX = `this machine has no sandbox, ${AT_RISK}`;
 const riskChecks = new WeakMap<Target, Promise<void>>();
 
 interface Protection {
-  /** Null: this machine has no sandbox, and only the copy protects. */
+  /** Null if this machine has no sandbox. The project's copy is then the only protection. */
   readonly confine: Confine | null;
   /** What this machine's sandbox lacks, for the reports. */
   readonly notes: readonly string[];
@@ -49,7 +51,7 @@ export class Sandbox {
   readonly notes: readonly string[];
   readonly #allow: readonly string[];
   readonly #directory: string;
-  /** Null: the commands run in the user's folder. */
+  /** Null if the commands run in the user's own folder. */
   readonly copy: ProjectCopy | null;
 
   private constructor(
@@ -65,7 +67,7 @@ export class Sandbox {
     this.copy = copy;
   }
 
-  /** Proves the sandbox, calls `install`, and copies the project. Null: the target asks for no sandbox. */
+  /** Verifies the sandbox, calls `install`, and copies the project. Returns null if the target uses no sandbox. */
   static async open(
     reaper: Reaper,
     target: Target,

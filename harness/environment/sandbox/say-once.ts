@@ -1,9 +1,9 @@
-/** A warning that each environment of a run would repeat. */
+/** Prints a warning only once, although each environment of a run produces it. */
 import { warn } from "../../core/warning.ts";
 
 const said = new Set<string>();
 
-/** `subjects`: it stays silent if earlier warnings had all of them. */
+/** Prints nothing if earlier warnings have covered all `subjects`. */
 export function sayOnce(text: string, subjects: readonly string[] = [text]): null {
   if (!subjects.every((one) => said.has(one))) warn(text);
   for (const one of subjects) said.add(one);

@@ -11,7 +11,7 @@ import { isLoopback, type Policy, type UserFiles } from "./policy.ts";
 import { filesIn } from "./project-search.ts";
 import { PACKAGE_CACHES } from "./user-files.ts";
 
-/** What was there before the processes of the target. */
+/** The ports, sockets, and database files that existed before the target started. */
 export interface Existing {
   readonly ports: readonly number[];
   readonly sockets: readonly string[];

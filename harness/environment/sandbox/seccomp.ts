@@ -6,7 +6,7 @@ import { constants } from "node:os";
 import { getSystemErrorName } from "node:util";
 import koffi from "koffi";
 
-/** The positions of a folder's descriptor and of a path among the arguments. Null: the working directory. */
+/** The argument positions of a folder descriptor and a path. A null folder means the working directory. */
 type PathArguments = readonly [folder: number | null, path: number];
 
 export interface SystemCall {
@@ -47,7 +47,10 @@ const CALLS: Readonly<Record<string, SystemCall>> = {
   chmod: { does: "write", paths: [[null, 0]], x64: 90 },
   fchmodat: { does: "write", paths: [[0, 1]], x64: 268, arm64: 53 },
 };
-/** `io_uring_setup` and `openat2` would pass the filter. Programs fall back to the calls above, as on an older kernel. */
+/**
+ * `io_uring_setup` and `openat2` would bypass the filter, so they fail with ENOSYS. Programs then use the calls above,
+ * as on an older kernel.
+ */
 const MISSING_CALLS = [425, 437];
 
 const ARCH = process.arch === "arm64" ? "arm64" : "x64";
@@ -91,7 +94,8 @@ export function installFilter(): number {
     filter.writeUInt32LE(value, 20 + 8 * index);
   }
   prctl(NO_NEW_PRIVILEGES, 1, 0, 0, 0);
-  // Since Linux 5.19, a signal need not interrupt a call that the supervisor is looking at.
+  // Try `waitKillable` first. Since Linux 5.19, it keeps signals from interrupting a call that the supervisor is
+  // handling.
   for (const flags of [FILTER.newListener + FILTER.waitKillable, FILTER.newListener]) {
     const listener = Number(syscall(seccomp, FILTER.set, flags, filter));
     if (listener >= 0) return listener;
@@ -116,7 +120,7 @@ function program(): readonly Instruction[] {
           [BPF.result, RESULT.allow],
         ];
   return [
-    // A 32-bit program has other numbers, so it cannot run.
+    // Refuse all calls of a 32-bit program, because it uses other call numbers.
     [BPF.load, OFFSET.arch],
     [BPF.ifEqual, audit, 1, 0],
     [BPF.result, RESULT.missing],
@@ -131,7 +135,7 @@ function program(): readonly Instruction[] {
 export function supervise(listener: number, decide: (call: Notification) => Promise<number>): void {
   ioctlWith(listener, IOCTL.setFlags, SYNC_WAKE_UP);
   const answer = async (): Promise<void> => {
-    // A signal to the reaper can look like an error of the descriptor, which ends the watch.
+    // Restart the watch, because a signal to the reaper can look like a descriptor error and end it.
     watch.start(onReady);
     const data = Buffer.alloc(80);
     // A signal to the caller may have ended its call meanwhile.
@@ -145,7 +149,8 @@ export function supervise(listener: number, decide: (call: Notification) => Prom
     response.writeUInt32LE(error === 0 ? CONTINUE : 0, 20);
     ioctl(listener, IOCTL.send, response);
   };
-  // Promises do not go on after a callback of Koffi. Its `poll` may change in any release, so package.json names one.
+  // Use `setImmediate`, because promises do not continue after a Koffi callback. Koffi's `poll` is unstable, so
+  // package.json pins its version.
   const onReady = (): void => void setImmediate(answer);
   const watch = koffi.node.poll(listener, onReady);
 }

@@ -6,7 +6,9 @@ import { foldersAround, isWithin, TEMPORARY_FOLDERS, withoutLinks } from "./path
 import type { UserFiles } from "./policy.ts";
 import type { ProjectCopy } from "./project-copy.ts";
 
-/** A linked package finds these from its own path. Without them it fails, or starts slowly each time. */
+/**
+ * These caches stay writable. A linked package finds them from its own path, and fails or starts slowly without them.
+ */
 export const PACKAGE_CACHES = /\/node_modules\/\.cache(\/|$)|\/site-packages\/(.*\/)?__pycache__(\/|$)/;
 const SYSTEM_FOLDERS = ["/dev", "/proc", "/sys", "/run", "/var/log", ...TEMPORARY_FOLDERS];
 /** What programs keep for themselves outside a project, such as `~/.npm` and `~/go/pkg`. */
@@ -22,12 +24,12 @@ export function userFilesOf({ root, copied, exits, caches }: ProjectCopy): UserF
   };
 }
 
-/** Nothing there may change, and nothing may be added. */
+/** Whether the path is in the original project, where nothing may be changed or added. */
 export function isInProject(path: string, { project, caches }: UserFiles): boolean {
   return isWithin(path, project) && !isWithin(path, caches) && !PACKAGE_CACHES.test(path);
 }
 
-/** For a file or folder from before the run. */
+/** Whether a path outside the project is protected. Call it only for a file or folder that existed before the run. */
 export function isKeptOutside(path: string, { project, around }: UserFiles): boolean {
   if (isWithin(path, project)) return false;
   if (isWithin(path, [around])) return !OF_A_TOOL.test(path.slice(around.length));

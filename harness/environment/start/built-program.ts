@@ -16,7 +16,10 @@ const ENTRIES_MAX = 100_000;
 const MANIFESTS = ["package.json", "pom.xml", "build.gradle", "build.gradle.kts", "go.mod", "Cargo.toml"];
 const OF_TOOLS =
   /^(node_modules|__pycache__|\.(git|github|gitignore|idemproof|idea|vscode|gradle|venv|DS_Store))$|\.(routes\.yaml|tsbuildinfo)$/;
-/** Results of builds, notes, and saved output. Among the sources, a file with such a name may be a resource. */
+/**
+ * Build results, notes, and saved output. They are skipped only next to a manifest; deeper down, such a file may be a
+ * resource.
+ */
 const BESIDE_MANIFEST = /^(target|build|dist|out|known\.json)$|\.(md|log|txt|out|err|har)$/;
 
 const NO_BUILD =
@@ -54,7 +57,7 @@ export function checkUnbuilt(target: Target, built: string): void {
     );
 }
 
-/** Null: the program is up to date. */
+/** The reason to build, or null if the program is up to date. */
 export function whyBuild(target: Target, built: string): string | null {
   const { directory, root } = extentOf(target);
   const programs = programsAt(resolve(directory, built));
@@ -85,7 +88,8 @@ function newerSource(
     const facts = orElse(() => statSync(path), null);
     const names = facts?.isDirectory() ? orElse(() => readdirSync(path), []) : [];
     const isTop = path === root || path === directory || names.some((name) => MANIFESTS.includes(name));
-    // The time of a folder shows that a source was removed. At the top of a project, each new output changes it too.
+    // A folder's time counts too, because it shows a removed source. Top folders are exempt, because every new output
+    // changes them.
     if (facts !== null && !isTop && facts.mtimeMs >= builtMs && !programs.some((one) => dirname(one) === path)) {
       if (isTargetFile(path) || isSavedOutput(path) || (names.length > 0 && holdsOnlyRuns(path))) continue;
       if (counts(relative(directory, path))) return relative(directory, path);
@@ -98,7 +102,7 @@ function newerSource(
   return null;
 }
 
-/** Dates the program back, so that an edit during its build leads to another build. */
+/** Backdates the program, so that a source edited during the build triggers another build. */
 export function dateBack(path: string, toMs: number): void {
   for (const program of programsAt(path)) {
     const { atime, mtimeMs } = statSync(program);

@@ -1,4 +1,4 @@
-/** Starts that run at the same time. The first failure aborts the others, and all of them reject with it. */
+/** Couples concurrent starts: the first failure aborts the others, and all of them reject with it. */
 import { setMaxListeners } from "node:events";
 
 interface FailingTogether {

@@ -107,7 +107,7 @@ const RULES: readonly Rule[] = [
       "two replicas tried to create the same table. Create the tables in start.migrate, which runs once before the replicas start",
   ],
   [
-    // PostgreSQL only notes that it skips a `drop … if exists`, which Hibernate sends at each start.
+    // Exclude PostgreSQL's notice about a skipped `drop … if exists`, which Hibernate sends at each start.
     /relation \\?"([\w.]+)\\?" does not exist(?!, skipping)|Table '([\w.]+)' doesn't exist|no such table: ([\w.]+)/,
     (name) => `the database of a run is empty, and lacks the table ${name}. Create the schema in start.migrate`,
   ],
@@ -137,7 +137,10 @@ const RULES: readonly Rule[] = [
 const OTHER_SERVER = /debugger|pprof|metric|prometheus|grpc/i;
 const PORT = /(?:\bports?\W{1,5}|(?:[a-z\]*]|\.\d{1,3}|::| ):|'[\d.]+', )(\d{2,5})\b(?![:.]\d)/gi;
 
-/** `ports`: those that the command was given. Left out if it need not listen. Null: nothing in the log is known. */
+/**
+ * `ports` are the ports that the command was given; omit them if it need not listen. Returns null if no known error is
+ * in the log.
+ */
 export function likelyFix(log: string, ports?: readonly string[]): LikelyFix | null {
   const port = ports && takenPortIn(log, ports);
   if (port) return { text: portFix(`tried to listen on the fixed port ${port}`) };
@@ -177,7 +180,7 @@ export async function endOfLog(path: string): Promise<string> {
   return (await logText(path)).slice(-LOG_CHARACTERS_MAX);
 }
 
-/** The last line of an error message, or "". */
+/** Formats a fix as the last line of an error message. Returns "" without a fix. */
 export function fixLine(fix: string | null | undefined): string {
   return fix ? `\nlikely fix: ${fix}` : "";
 }

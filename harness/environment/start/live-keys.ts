@@ -1,4 +1,4 @@
-/** Warns if a target gets a live Stripe key. A client that passes the mock would then move real money. */
+/** Warns if a target gets a live Stripe key. A client that bypasses the mock would then move real money. */
 import { readFile } from "node:fs/promises";
 import { resolve } from "node:path";
 import { warn } from "../../core/warning.ts";
@@ -12,7 +12,7 @@ const LIVE_KEY = /(?<![a-z])[sr]k_live_[a-z0-9]/i;
 /** Frameworks load these by themselves. */
 const ENV_FILES = [".env", ".env.local"];
 
-/** Each environment of a run would find the same keys. */
+/** The warnings already printed, because each environment of a run finds the same keys. */
 const warned = new Set<string>();
 
 export async function warnOfLiveKeys(target: Target, project?: Project): Promise<void> {

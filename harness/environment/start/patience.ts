@@ -3,9 +3,9 @@ import { type Checks, ProgressSigns, type Watched } from "./progress-signs.ts";
 
 /** A start may be silent for half of its given time, but not for longer than this. */
 const SILENCE_MS_MAX = 60_000;
-/** The hard limit, for a process that seems to make progress for ever. The smaller of the two holds. */
+/** The hard limit for a process that always seems to make progress. The smaller of the two values applies. */
 const OVERTIME = { times: 30, maxMs: 20 * 60_000 };
-/** A start that is over by then needs no look. */
+/** Progress is not checked during this first period. */
 const UNWATCHED_MS = 10_000;
 const LOOKS = { perSilence: 4, everyMsMax: 2_000 };
 const UNCHECKED: Checks = { isServing: false, respondingMs: 0 };
@@ -17,7 +17,7 @@ export class Patience {
   readonly #limitMs: number;
   readonly #signs: ProgressSigns;
   readonly #onProgress: (text: string) => void;
-  /** These two count from the beginning of the wait. */
+  /** The times of the last check and the last progress, since the wait began. */
   #lookedMs: number | null = null;
   #progressMs: number | null = null;
   #respondingMs = 0;
@@ -68,7 +68,7 @@ export class Patience {
     const sign = await this.#signs.look({ isServing, respondingMs: this.#respondingMs });
     this.#lookedMs = this.#waitedMs;
     this.#respondingMs = 0;
-    // The signs of the first look may be old.
+    // Ignore the first check, because its signs of progress may be old.
     if (sign === null || isFirst) return;
     this.#progressMs = this.#lookedMs;
     this.#onProgress(`after ${secondsOf(this.#lookedMs)} s, ${sign}`);

@@ -19,14 +19,14 @@ import { withConfigFiles } from "./config-files.ts";
 import { checkMigrations } from "./omitted-migrations.ts";
 import { runStep, type StepOptions } from "./start-step.ts";
 
-/** The environments of one run share it. */
+/** All environments of a run share one instance. */
 export class Preparation {
   readonly ofStart = new StartMigration();
   readonly #migration = new SharedMigration();
   #installed: Promise<void> | null = null;
   #stack: Promise<SharedStack> | null = null;
 
-  /** `install` runs first, because the build may need its result. Null: the target has no compose file. */
+  /** Runs `install` first, because the build may need its result. Returns null if the target has no compose file. */
   async openStack(reaper: Reaper, target: Target, options: EnvironmentOptions): Promise<Stack | null> {
     const { file, directory: base } = target;
     const { start } = file;
@@ -48,7 +48,7 @@ export class Preparation {
     );
   }
 
-  /** It runs in the user's folder, so that its downloads serve the next run too. */
+  /** Runs `start.install` in the user's folder, so that the next run can reuse its downloads. */
   async install(reaper: Reaper, target: Target, options: EnvironmentOptions): Promise<void> {
     const {
       file: { start },
@@ -86,14 +86,16 @@ async function installUnlessBuilt(reaper: Reaper, target: Target, options: StepO
   sayOnce(escaped(`start.install runs, because ${reason}`));
   const [program, beganMs] = [resolve(directory, built), Date.now()];
   await install(reaper, options).catch((error: unknown) => {
-    // A build that fails may leave a part of its result.
+    // Mark the program as outdated, because a failed build may leave a partial result.
     dateBack(program, 0);
     throw error;
   });
   dateBack(program, beganMs);
 }
 
-/** It gets no variable that belongs to one environment, and no sandbox, because it downloads packages. */
+/**
+ * The installation gets no environment-specific variables. It runs outside the sandbox, because it downloads packages.
+ */
 async function install(reaper: Reaper, options: StepOptions): Promise<void> {
   const { start, directory } = options;
   const found = await stat(directory).catch(() => null);

@@ -1,4 +1,4 @@
-/** What shows that a process is getting on with its start: new lines, new statements, and time on the processor. */
+/** Detects that a starting process makes progress: new log lines, new statements, and CPU time. */
 
 import type { StatementReader } from "../databases/session-statement.ts";
 import { shapeOf } from "../process/log-errors.ts";
@@ -6,12 +6,15 @@ import { logText } from "../process/log-excerpt.ts";
 import { cpuMsOfGroup } from "../process/process-group.ts";
 import type { KeptProcess } from "../process/reaper.ts";
 
-/** A process that only waits, or tries a connection again, needs less of a core. One that works gets more on a busy machine. */
+/**
+ * The share of a core that counts as work. Waiting or retrying a connection uses less, and real work gets more even on
+ * a busy machine.
+ */
 const WORKING_SHARE = 0.05;
-/** Limit for the question to a database. */
+/** The timeout for reading a database's current statements. */
 const STATEMENTS_MS = 2_000;
 const SHOWN_CHARACTERS = 120;
-/** Such a line, if it comes again, shows a loop. */
+/** If a line with these words repeats, the process is in a retry loop. */
 const TROUBLE = /error|exception|fatal|panic|fail|refused|retry|trying|restart|waiting|unavailable|unable|could not/i;
 
 export interface Watched {
@@ -27,17 +30,17 @@ export interface Watched {
 export interface Checks {
   /** The process responds, and does not say that it is starting. Its work may then be that of a running service. */
   readonly isServing: boolean;
-  /** How long it took to respond. It may have used the processor for that. */
+  /** How long the process took to respond to the checks. That much CPU time does not count as progress. */
   readonly respondingMs: number;
 }
 
 export class ProgressSigns {
   readonly #watched: Watched;
-  /** So much time on the processor is one sign. */
+  /** This much CPU time counts as one sign of progress. */
   readonly #workMs: number;
   readonly #shapes = new Set<string>();
   #linesRead = 0;
-  /** A line about trouble has come again, and nothing new since. */
+  /** An error line has repeated, and nothing new was logged since. */
   #isLooping = false;
   #cpuMs = 0;
   #workedMs = 0;
@@ -73,7 +76,10 @@ export class ProgressSigns {
     return latest;
   }
 
-  /** A statement of a new kind, or one that has been running since the last look. Only its beginning: values may be secret. */
+  /**
+   * Finds a new kind of statement, or one that has run since the last check. Returns only its start, because values may
+   * be secret.
+   */
   async #statement(): Promise<string | undefined> {
     const { databases = [] } = this.#watched;
     const signal = AbortSignal.timeout(STATEMENTS_MS);

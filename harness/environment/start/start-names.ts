@@ -45,7 +45,9 @@ export function withForwardPorts(file: TargetFile, ports: Names): TargetFile {
   return { ...file, dependencies: Object.fromEntries(filled) };
 }
 
-/** Adds the parts of each URL. They follow the URL, so a replica's `${postgres.port}` is that of its store proxy. */
+/**
+ * Adds the parts of each URL, such as `${postgres.port}`. For a replica behind a store proxy, that is the proxy's port.
+ */
 export function withUrlParts(names: Names): Names {
   const parts = Object.entries(names)
     .filter(([, value]) => value.includes("://") && URL.canParse(value))
@@ -53,7 +55,7 @@ export function withUrlParts(names: Names): Names {
   return { ...Object.fromEntries(parts), ...names };
 }
 
-/** Parameters win over the same parts before the path, as in libpq. */
+/** Query parameters override the URL's own host, port, user, and password, as in libpq. */
 function partsOf(url: URL): Record<(typeof URL_PARTS)[number], string> {
   const { searchParams, protocol } = url;
   const [, defaultPort = ""] = Object.entries(DEFAULT_PORTS).find(([scheme]) => protocol.startsWith(scheme)) ?? [];

@@ -10,7 +10,7 @@ import { endOfLog, fixLine } from "./likely-fix.ts";
 import type { Patience } from "./patience.ts";
 import type { Checks } from "./progress-signs.ts";
 
-/** Limit for servers that find every port taken. */
+/** How many ports are tried if a server finds its port taken. */
 const TRIES_MAX = 3;
 /** The pause grows with the wait, so that the checks take no processor time from a slow start. */
 const BETWEEN_CHECKS = { minMs: 10, maxMs: 200, shareOfWait: 0.02 };
@@ -34,14 +34,14 @@ export interface Readiness {
   readonly signal: AbortSignal;
   /** For a replica, which may take longer while it makes progress. */
   readonly patienceFor?: (process: KeptProcess) => Patience;
-  /** For a replica: what its log suggests to change. */
+  /** For a replica: suggests a fix from its log. */
   readonly fixIn?: (log: string) => LikelyFix | null;
   /** Called after each check that failed. */
   readonly onProblem?: (problem: unknown, log: string) => Promise<void>;
 }
 
 export interface ServerStart<Server> extends Readiness {
-  /** For the first try. Default: a free one. */
+  /** The port for the first try. Default: a free port. */
   readonly port?: number | undefined;
   /** `tries` counts from 1. */
   start(port: number, tries: number): Promise<Server>;
@@ -80,7 +80,7 @@ export async function untilReady(
   for (;;) {
     const askedAt = performance.now();
     const problem = await unlessAborted(signal, problemOf(check));
-    // The response may come from another process that took the port first. Then this one ends.
+    // Also check that the process runs, because the response may come from another process that took the port first.
     if (problem === null && process.exit === null) return;
     if (process.exit !== null) {
       const how = `${exitInWords(process.exit)}${process.exit.code === 0 ? whyEnded(await endOfLog(process.log)) : ""}`;
@@ -141,7 +141,7 @@ async function notReady(
   return new Failure("not-ready", message, { cause, service, exitCode: exit?.code, log: lines, fix });
 }
 
-/** A stack trace of the target can hide it. */
+/** Explains an error of a connection pooler in the log, which a stack trace of the target can hide. */
 export function poolerHint(log: string): string {
   const [, setting] = /unsupported startup parameter(?: in options)?: (\w+)/.exec(log) ?? [];
   if (setting === undefined) return "";

@@ -46,7 +46,7 @@ export async function runStep(
   throw new Failure(
     "not-ready",
     `start.${step} (${redacted(command, secrets)}) ${how}; its last lines:\n${lines}${fixLine(fix?.text)}`,
-    // An installation uses no store, and a step that hangs would hang for as long again.
+    // No second try for an installation, which uses no store, or for a step that hung, which would hang again.
     {
       step,
       exitCode: exit?.code,

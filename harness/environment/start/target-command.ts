@@ -38,7 +38,7 @@ export function targetCommand(
   return sandbox?.confine(plain, names) ?? plain;
 }
 
-/** `migrate` and `prepare` have no ports, so that they store none. The variables that would hold one are left out. */
+/** Omits variables with a port for `migrate` and `prepare`. These steps get no ports, so that they cannot store one. */
 function environmentOf({ env }: TargetStart, names: Names): Readonly<Record<string, string>> {
   const isKnown = (text: string): boolean => namesIn(text).every((name) => name in names || !isReplicaName(name));
   const known = Object.entries(env).filter(([, text]) => isKnown(text));

@@ -30,12 +30,12 @@ interface StatementFacts {
 export interface Sightings {
   readonly first: readonly Sighting[];
   readonly second: readonly Sighting[];
-  /** While no request was in flight. */
+  /** The statements seen while no request was in flight. */
   readonly idle: readonly Sighting[];
 }
 
 export interface Habits {
-  /** Null: no write was seen. */
+  /** Null if no write was seen. */
   readonly tables: WrittenTables | null;
   /** A write that cannot be recognised in other requests, in words. */
   readonly unrecognised: string | null;
@@ -49,7 +49,7 @@ export function isOwn({ whose }: Sighting): boolean {
   return whose === "named" || whose === "inferred";
 }
 
-/** With the statements that came on the request's last connection before one of them named it. */
+/** The request's own statements, plus earlier statements without an owner on its last connection. */
 export function withUnnamedStart(seen: readonly Sighting[]): readonly Sighting[] {
   const last = seen.findLastIndex(isOwn);
   const { session } = seen[last] ?? {};
@@ -58,14 +58,16 @@ export function withUnnamedStart(seen: readonly Sighting[]): readonly Sighting[]
   );
 }
 
-/** A fault must not wait for a statement that came by chance, as that of a job does. */
+/**
+ * The request's statements that both samples sent. A fault must not wait for an incidental statement, such as a job's.
+ */
 export function recurringOf({ first, second }: Sightings): readonly Sighting[] {
   const earlier = first.filter(isOwn);
-  // The first request may have been refused.
+  // Skip the comparison if the first request wrote nothing, because it may have been refused.
   return second.filter((one) => isOwn(one) && (!earlier.some(isWrite) || isAmong(earlier, one)));
 }
 
-/** Writes without an owner that came with both requests, and not without them. */
+/** Writes without an owner that occurred during both requests, but not while the service was idle. */
 export function anonymousWritesOf({ first, second, idle }: Sightings): readonly Sighting[] {
   return second.filter((one) => one.whose === "unknown" && isWrite(one) && isAmong(first, one) && !isAmong(idle, one));
 }

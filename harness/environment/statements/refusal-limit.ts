@@ -1,4 +1,4 @@
-/** A service may retry a refused statement until it works, while its client waits. So the refusals must end. */
+/** Limits how long statements are refused, because a service may retry a statement forever while its client waits. */
 import { REFUSED_RETRIES_MAX, REFUSING_MS } from "../../model/run/tolerances.ts";
 
 /** The refusals of one key since one of its requests last began or ended. */
@@ -11,7 +11,7 @@ export class RefusalLimit {
     this.#left = requests + REFUSED_RETRIES_MAX;
   }
 
-  /** Counts a refusal. False: the statement must pass. */
+  /** Counts a refusal. Returns false if the limit is reached and the statement must pass. */
   take(nowMs: number): boolean {
     this.#endsAtMs ??= nowMs + REFUSING_MS;
     this.#left -= 1;

@@ -38,7 +38,7 @@ export class RequestNames {
     this.#index.note(sender, null);
     for (const id of sender.ids ?? []) this.#index.noteIds(sender, id);
     this.#endpoints.set(owner, sender.endpoint);
-    // A key that was cut to the contract's length is no longer a UUID.
+    // Search for a key by its text if it is no longer a UUID, as after it was cut to the contract's length.
     const isOddKey = isDistinct(owner) && owner.search(NAMES) < 0;
     const request = { owner, ids: [...(sender.ids ?? []), ...(isOddKey ? [owner] : [])] };
     if (request.ids.length > 0) this.#inFlight.add(request);
@@ -58,7 +58,7 @@ export class RequestNames {
     return this.#onlyOwnerWith((id) => isDistinct(id) && isWordOf(values, id));
   }
 
-  /** By a short id, such as a serial number. */
+  /** Guesses the owner from a short id, such as a serial number. */
   likelyOwnerOf(values: string): string | null {
     return this.#onlyOwnerWith((id) => isWordOf(values, id));
   }
@@ -79,7 +79,7 @@ function wordsIn(values: string): readonly string[] {
   );
 }
 
-/** A stored response often has the type `bytea`, which drivers write as `\x` and hex digits. */
+/** Decodes hex values. A stored response often has the type `bytea`, which drivers write as `\x` and hex digits. */
 function withBytesAsText(values: string): string {
   return values.replace(
     /\\x((?:[0-9a-f]{2}){16,})/gi,
@@ -91,7 +91,7 @@ function isDistinct(name: string): boolean {
   return name.length >= DISTINCT_CHARACTERS;
 }
 
-/** 12 is not a word of `$12`, `120`, `1.12`, or a time of day. */
+/** Whether `id` occurs as a whole value. For example, 12 does not match `$12`, `120`, `1.12`, or a time of day. */
 function isWordOf(values: string, id: string): boolean {
   const before = isDistinct(id) ? "" : "(?<![\\w$.-]|\\d:)";
   return (

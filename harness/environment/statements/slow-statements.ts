@@ -2,17 +2,17 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Passing } from "../../store-proxy/statement-watch.ts";
 
-/** For each replica. Each held request has a connection, and other requests need some too. */
+/** How many requests are held per replica. Each uses a database connection, and other requests need connections too. */
 const HELD_MAX = 4;
 const LOOK_EVERY_MS = 20;
 
 export class SlowStatements {
-  /** Keys whose first request was held. Its duplicates may send the same statement, and need no time of their own. */
+  /** The keys whose first request was held. Their duplicates are not held again. */
   readonly #slowed = new Set<string>();
   readonly #awaited = new Map<string, () => void>();
   readonly #held = new Map<number, number>();
   readonly #paused: ReadonlySet<number>;
-  /** Is added to each hold. A repeat sets it, so that its next steps find the request in flight. */
+  /** Extra time for each hold. A repeated scenario sets it, so that its next steps find the request in flight. */
   extraMs = 0;
 
   /** `paused`: the replicas that are paused at each moment. */
@@ -37,7 +37,8 @@ export class SlowStatements {
     this.#awaited.get(owner)?.();
     this.#held.set(replica, held + 1);
     await sleep(ms + this.extraMs);
-    // The hold stands for work in the process, and a paused process does none. But a database commits a single write by itself.
+    // Keep holding while the replica is paused, because the hold simulates its work. An autocommit is exempt, because
+    // the database does that itself.
     while (!step.isSplitCommit && this.#paused.has(replica)) await sleep(LOOK_EVERY_MS, undefined, { ref: false });
     this.#held.set(replica, (this.#held.get(replica) ?? 1) - 1);
   }

@@ -20,7 +20,7 @@ import { ownerIn, RequestNames, type Sender } from "./request-names.ts";
 import { SlowStatements } from "./slow-statements.ts";
 import { StatementStrike } from "./statement-strike.ts";
 
-/** After it has failed, a request may try for so long to undo what it did. */
+/** How long a failed request may try to undo its work. */
 const UNDOING_MS = 200;
 
 /** A request that fails sends its next statement within this time. */
@@ -30,16 +30,16 @@ const LOOK_EVERY_MS = 20;
 
 interface Armed extends Placed {
   readonly strike: Injection;
-  /** A second moment at which it fires. */
+  /** An alternative statement at which the fault also fires. */
   readonly detour: Moment | undefined;
   /** For each moment, how many statements of its name the request has sent. */
   readonly passes: Map<Moment, number>;
-  /** Ends what hangs. */
+  /** Resolves when the fault is healed, which releases a hanging statement. */
   readonly healed: Promise<void>;
 }
 
 export class StatementFailpoints {
-  /** By endpoint. */
+  /** What each endpoint's requests were seen to read and write. */
   readonly habits = new Map<string, Habits>();
   /** By endpoint: the tables from which the ground truth reads its effects. */
   readonly effectTables = new Map<string, readonly string[]>();
@@ -52,7 +52,7 @@ export class StatementFailpoints {
   readonly #names = new RequestNames();
   readonly #armed = new Set<Armed>();
   readonly #followers = new Set<{ readonly key: string; readonly hear: (seen: SeenStatement) => void }>();
-  /** How long a slow request takes. Null: it would not be seen at work. */
+  /** How long a slow request takes, or null if requests are not slowed. */
   #slowMs: number | null = null;
   /** Requests that are to be slow or to fail, by their owners. */
   readonly #conditions = new Map<
@@ -62,7 +62,7 @@ export class StatementFailpoints {
   readonly slow: SlowStatements;
   /** Requests whose next statements are refused, and until when. */
   readonly #failing = new Map<string, { readonly until: number; readonly isOnce: boolean }>();
-  /** What happens to requests after a commit that they did not ask for. */
+  /** Delays and hangs that are postponed until after an autocommit. */
   readonly #afterCommit = new WeakMap<Passing, () => Promise<Decision>>();
   readonly #proxies: readonly StoreProxy[];
   #strike: StatementStrike | null = null;
@@ -78,13 +78,13 @@ export class StatementFailpoints {
     });
   }
 
-  /** Which statements stand for which phase of an operation. `isBare`: it has no failpoints of its own. */
+  /** Sets the statement for each phase of an operation. `isBare` means that it declares no failpoints. */
   learn(endpoint: string, moments: Moments, isBare = true): void {
     this.#moments.set(endpoint, moments);
     if (isBare) this.#bare.add(endpoint);
   }
 
-  /** Requests that are to be slow take so long from now on. */
+  /** Sets the duration of deliberately slow requests. */
   slowDown(ms: number): void {
     this.#slowMs = ms;
   }
@@ -93,30 +93,30 @@ export class StatementFailpoints {
     return this.#bare.has(endpoint) ? [...(this.#moments.get(endpoint)?.keys() ?? [])] : [];
   }
 
-  /** Undefined: no fault waits for this phase at a statement. */
+  /** Returns undefined if this phase has no statement at which a fault can fire. */
   momentOf(endpoint: string, phase: string): Moment | undefined {
     return this.#bare.has(endpoint) ? this.#moments.get(endpoint)?.get(phase) : undefined;
   }
 
-  /** How long a request is at work if it is to be slow. Null: it cannot be made slow. */
+  /** The duration of a deliberately slow request, or null if the endpoint cannot be made slow. */
   slowMsOf(endpoint: string): number | null {
     return this.workPhaseOf(endpoint) === null ? null : this.#slowMs;
   }
 
-  /** Where a request has its key and does its work. Null: its statements do not show that. */
+  /** The phase in which a request holds its key and does its work, or null if its statements show none. */
   workPhaseOf(endpoint: string): string | null {
     const moments = this.#moments.get(endpoint);
     return ["before-effect", "claimed"].find((phase) => moments?.has(phase)) ?? null;
   }
 
-  /** Can a request fail before its effect, so that its key is not simply rolled back with it? */
+  /** Whether a request commits its claim before its effect, so that a failure does not roll the key back. */
   canFail(endpoint: string): boolean {
     return this.#moments.get(endpoint)?.get("claimed")?.isPublished ?? false;
   }
 
   /**
-   * Must be called before a request is sent. Its key and its reference then name its statements. `condition` is what
-   * its statements have to bring about. The function that it returns is for when it has ended.
+   * Call this method before a request is sent, so that its statements are recognised by its key and marker. `condition`
+   * makes the request slow or fail. Call the returned function when the request has ended.
    */
   expect(sender: Sender, condition: Condition | null = null): () => void {
     const owner = ownerIn(sender);
@@ -132,7 +132,7 @@ export class StatementFailpoints {
     };
     return () => {
       if (condition === "fails") end();
-      // A client that hung up does not make its request any faster.
+      // Keep the condition for a while, because a request must stay slow after its client has disconnected.
       else setTimeout(end, this.#slowMs ?? 0).unref();
     };
   }
@@ -173,7 +173,7 @@ export class StatementFailpoints {
     return seen;
   }
 
-  /** Tells the statements of this key that pass while a fault is armed, until the returned function is called. */
+  /** Calls `hear` for each statement of this key while a fault is armed, until the returned function is called. */
   follow(key: string, hear: (seen: SeenStatement) => void): () => void {
     const follower = { key, hear };
     this.#followers.add(follower);
@@ -216,7 +216,7 @@ export class StatementFailpoints {
     if (owner === null) return null;
     for (const { key, hear } of position === "before" ? this.#followers : [])
       if (key === owner) hear(seenAs(passing, namesOfKey(key)));
-    // A transaction that failed can always be rolled back.
+    // Never refuse a rollback.
     const canBeRefused = position === "before" && passing.step.statement.kind !== "rollback";
     if (canBeRefused && this.#isFailing(owner)) return Promise.resolve("refuse");
     const endpoint = this.#names.endpointOf(owner);
@@ -253,7 +253,7 @@ export class StatementFailpoints {
   }
 
   async #inject(armed: Armed, moment: Moment, passing: Passing): Promise<Decision> {
-    // The runner reports a fault that could not be injected.
+    // Let the statement pass if the injection fails. The runner reports that error.
     const directive = await armed.strike(passing.replica, moment.words).catch((): Directive => ({ do: "go" }));
     // Outside of a transaction the database commits by itself, even if the process is frozen.
     const isCommitting = moment.position === "before" && passing.step.isSplitCommit;
@@ -274,7 +274,7 @@ export class StatementFailpoints {
         return "go";
       case "throw":
         if (isBefore) return "refuse";
-        // What was executed can no longer be refused. The next statement can, or the response can be lost.
+        // An executed statement cannot be refused. Refuse the next one, or lose the response if this was the last.
         if (moment.isLast) {
           this.cutKeys.add(key);
           return "cut";
@@ -283,14 +283,17 @@ export class StatementFailpoints {
         return "go";
       case "hang":
         await hang(step.session, healed);
-        // A process that hangs does not give its key back either.
+        // Also refuse the next statements, because a hanging process would not release its key.
         this.#failing.set(key, { until: performance.now() + UNDOING_MS, isOnce: false });
         return isBefore ? "refuse" : "go";
     }
   }
 }
 
-/** One request is to hang, and not all that share its connection. It fails early if others wait behind it. */
+/**
+ * Waits until the fault is healed. Ends early if other requests share the connection, because only one request should
+ * hang.
+ */
 async function hang(session: HeldSession, healed: Promise<void>): Promise<void> {
   let isHealed = false;
   const over = healed.then(() => {
@@ -308,7 +311,7 @@ function isDue(armed: Armed, moment: Moment, passing: Passing, position: Positio
 
 function seenAs({ name, step }: Passing, keyNames: readonly string[]): SeenStatement {
   const { statement, identity, publishes, isSplitCommit } = step;
-  // A function that is called by itself, such as for a lock, is not known to write.
+  // A standalone function call, such as one that takes a lock, does not count as a write.
   const tables = isSplitCommit ? publishes.filter((table) => table !== "*") : publishes;
   const isPublished = tables.length > 0 && statement.kind !== "rollback";
   return { name, statement, hasKey: mentions(identity, keyNames), isPublished, isSplitCommit };

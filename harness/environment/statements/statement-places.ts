@@ -3,15 +3,18 @@ import type { LearnedPlace } from "../../model/run/statement-fault.ts";
 import type { SeenStatement } from "../../store-proxy/moments.ts";
 import type { Sighting, Sightings } from "./own-statements.ts";
 
-/** The keys of a Redis command differ between requests, and a client sends a script first whole and then by its hash. */
+/**
+ * A stable name for a statement. Redis commands use only their verb: keys differ between requests, and a script is
+ * later sent by its hash.
+ */
 export function placeName({ name, statement }: Pick<SeenStatement, "name" | "statement">): string {
   return statement.namesKeys ? (/^(eval|\w+)/.exec(statement.text)?.[0] ?? name) : name;
 }
 
-/** In the order of the second request. A statement that came by chance, as that of a job does, is left out. */
+/** Lists the statements in the order of the second request. Incidental statements, such as a job's, are left out. */
 export function placesOf({ first, second, idle }: Sightings): readonly LearnedPlace[] {
   const [earlier, candidates] = [candidatesIn(first), candidatesIn(second)];
-  // The first request may have been refused.
+  // The samples cannot be compared if the first request was refused.
   const isComparable = earlier.some(({ isOwn }) => isOwn);
   return candidates.filter((place) => {
     const recurs = earlier.some(({ name, pass }) => name === place.name && pass === place.pass);

@@ -8,7 +8,7 @@ import type { StoreProxy } from "../../store-proxy/store-proxy.ts";
 import { until } from "../until.ts";
 import { placeName } from "./statement-places.ts";
 
-/** The target may send the statement a moment after its response. */
+/** How long to wait for the statement, because the target may send it shortly after its response. */
 const AFTER_RESPONSE_MS = 150;
 /** Most clients connect again within this time. Until then the next request may fail before it meets its own fault. */
 const RECONNECT_MS = 250;
@@ -22,7 +22,7 @@ export class StatementStrike {
   #passes = 0;
   #hit: { readonly words: string; readonly hasRecovered: () => boolean; readonly at: number } | null = null;
 
-  /** `number`: that of the place among those of the request's operation, from 1. */
+  /** `number` is the position of the statement among the operation's fault places, from 1. */
   constructor(fault: StatementFault, number: number, proxies: readonly StoreProxy[]) {
     this.#fault = fault;
     this.#number = number;
@@ -30,12 +30,12 @@ export class StatementStrike {
     for (const proxy of proxies) proxy.joinsReplies = fault === "reply-lost";
   }
 
-  /** Only the first call counts. */
+  /** Chooses the request to hit. Only the first call has an effect. */
   aimAt(owner: string, places: readonly LearnedPlace[]): void {
     this.#aim ??= { owner, place: places[this.#number - 1] };
   }
 
-  /** Null: this is not its statement. */
+  /** Returns null if this is not the statement to hit. */
   decide(passing: Passing, position: Position): Decision | null {
     const { step, owner, name, replica } = passing;
     const place = this.#aim?.place;
@@ -74,7 +74,7 @@ function wordsFor({ name, step: { statement } }: Passing): string {
   if (!statement.namesKeys) return shortName(name);
   const verb = placeName({ name, statement });
   if (verb !== "eval" && verb !== "multi") return shortName(name);
-  // The text has no values, which differ between requests.
+  // Take the key from the statement's text, in which the values that differ between requests are masked.
   const shown = statement.text.split(/;? /)[verb === "eval" ? 3 : 2];
   return `${verb === "eval" ? "a script" : "a transaction"}${key === undefined || !shown ? "" : ` on \`${shown}\``}`;
 }

@@ -6,9 +6,9 @@ import type { Names } from "../start/target-command.ts";
 import type { Database } from "../store.ts";
 
 export interface ProxiedRoutes {
-  /** One for each replica. Empty: the target uses no store that a store proxy can stand in front of. */
+  /** One proxy for each replica. Empty if the target uses no store that can be proxied. */
   readonly storeProxies: readonly StoreProxy[];
-  /** The names of servers by way of the store proxy, for each replica. */
+  /** For each replica, the server URLs that go through its store proxy, by name. */
   readonly routes: readonly Names[];
 }
 

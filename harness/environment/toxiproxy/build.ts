@@ -17,21 +17,21 @@ const TELL_EVERY_MS = 1_000;
 
 /** Returns the path of the server in the directory. */
 export async function build(directory: string, context: StartContext): Promise<string> {
-  // Scenarios run meanwhile. If the compiler slows them down, leases end early and the run is inconclusive.
-  // A priority cannot rise again, so the build starts anew once the run waits for it. Go keeps what it has compiled.
+  // Build at the lowest priority, because slowed scenarios would lose their leases and become inconclusive. A priority
+  // cannot be raised again, so the build restarts once the run waits for it. Go reuses what it has compiled.
   const isBuilt = await compile(directory, context, "lowest");
   if (!isBuilt) await compile(directory, context, "usual");
   return join(directory, "server");
 }
 
-/** False: it has given up a build with the lowest priority, because the run waits. */
+/** Returns false if a low-priority build was stopped because the run is waiting for it. */
 async function compile(directory: string, context: StartContext, priority: "lowest" | "usual"): Promise<boolean> {
   const { reaper, logs, env, secrets, signal, onFetch, awaited } = context;
   // The reaper runs the build, and ends it with the run.
   const go = await reaper.start({
     file: "go",
     args: ["install", "-v", PACKAGE],
-    // As releases are built. Go then needs no C compiler.
+    // Disable cgo, as the releases do. Go then needs no C compiler.
     env: { ...env, GOBIN: directory, CGO_ENABLED: "0" },
     directory: "/",
     log: join(logs, "toxiproxy-build.log"),

@@ -13,12 +13,15 @@ import type { ToxiproxyServer } from "./server.ts";
 import { apiFormat } from "./toxic.ts";
 
 /**
- * A server on loopback responds in a few milliseconds, even under load. But to remove a toxic it waits up to 5 s for
- * each piece that a receiver does not take. After 25 s it gives up itself.
+ * The timeout for an API call. A local server responds in milliseconds, even under load. But removing a toxic waits up
+ * to 5 s for each chunk that a receiver does not read, and the server gives up after 25 s.
  */
 const CALL_MS = 30_000;
 
-/** A connection to `host` and `port` leads to the upstream. Its cures can be called again. */
+/**
+ * Connections to `host` and `port` are forwarded to the upstream. The functions that heal a fault are safe to call
+ * twice.
+ */
 export interface Link extends Pick<FaultyLink, "add" | "cut"> {
   readonly host: string;
   readonly port: number;
@@ -35,7 +38,7 @@ interface LinkOptions {
 export interface Toxiproxy extends AsyncDisposable {
   readonly url: string;
   readonly origin: string;
-  /** It runs on this machine, so that its links can lead to servers on loopback. */
+  /** The server runs on this machine, so its links can reach servers on loopback. */
   readonly isHere: boolean;
   readonly ended: () => string | null;
   openLink(options: LinkOptions): Promise<Link>;
@@ -45,7 +48,7 @@ export interface Toxiproxy extends AsyncDisposable {
 
 export function linksOf(server: ToxiproxyServer, callMs = CALL_MS): Toxiproxy {
   const api = apiAt(server.url, callMs);
-  // Several runs may use one server, and they give their links the same names.
+  // Use a unique prefix, because several runs may share a server and use the same link names.
   const prefix = `idemproof-${randomBytes(4).toString("hex")}-`;
   const open = new Set<Link>();
   return {
@@ -80,7 +83,7 @@ export async function versionAt(url: string, callMs = CALL_MS): Promise<string> 
   const text = (await apiAt(url, callMs).getVersion()).trim();
   const version = /^\{"version": *"([^"]+)"\}$/.exec(text)?.[1];
   if (version !== undefined) return version;
-  // Up to 2.5 the response was plain text. That of 2.6 ends with a backslash and an n.
+  // Recognise old servers: up to 2.5 the response is plain text, and in 2.6 it ends with a literal backslash and `n`.
   const old = /^(?:\{"version": *")?([12]\.\d+\.\d+)(?:"\}\\n)?$/.exec(text)?.[1];
   if (old !== undefined) throw new OldServer(`the server at ${host}`, old);
   throw new Failure("not-ready", `the server at ${host} is not Toxiproxy`);

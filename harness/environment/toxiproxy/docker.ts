@@ -1,10 +1,9 @@
 /**
- * Runs the server in a container that shares the network of this machine.
+ * Runs the server in a container on the host network.
  *
- * Links open during a run, on ports that are not known when the container is created, and lead to servers that listen
- * on loopback only. On a network of its own, a container publishes only the ports that it was created with, and does
- * not reach the loopback of this machine. A tunnel between the two would turn a reset into another fault on its way.
- * Docker on Linux shares the network. Docker Desktop has a setting for it.
+ * Links open during a run, on ports that are not known in advance, and lead to servers that listen only on loopback. A
+ * container with its own network cannot publish new ports or reach the host's loopback. A tunnel would turn a
+ * connection reset into a different fault. Host networking works on Linux, and is a setting in Docker Desktop.
  */
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";

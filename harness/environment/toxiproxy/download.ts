@@ -50,7 +50,7 @@ export async function download(directory: string, releases: Releases, context: C
 }
 
 async function fetched(url: string, { env, signal, onFetch }: Context): Promise<Buffer> {
-  // The `fetch` of Node.js ignores the variables for a proxy. This library takes long to load.
+  // Use undici, because Node's `fetch` ignores the proxy variables. Import it only here, because it is slow to load.
   const { EnvHttpProxyAgent, fetch } = await import("undici");
   const settings = proxySettings(env);
   const dispatcher = new EnvHttpProxyAgent(settings);
@@ -78,7 +78,10 @@ async function fetched(url: string, { env, signal, onFetch }: Context): Promise<
   }
 }
 
-/** As in curl, the name in small letters wins, and a proxy needs no scheme. No message shows it: it may hold a password. */
+/**
+ * As in curl, the lower-case variable wins, and a proxy needs no scheme. Errors never show the value, which may hold a
+ * password.
+ */
 function proxySettings(env: Context["env"]) {
   const read = (name: string): string => env[name.toLowerCase()] || env[name] || "";
   const proxyIn = (name: string): string => {

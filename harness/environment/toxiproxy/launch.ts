@@ -85,7 +85,7 @@ async function checkResponse({
     isOld = error instanceof OldServer;
     throw error;
   } finally {
-    // An old server stays old, so waiting would not help.
+    // Also kill a server that is too old, because waiting for it would not help.
     if (isOld || isPortTaken(await lastLines(process.log))) {
       await process.signal("SIGKILL");
       await process.exited;

@@ -22,7 +22,7 @@ export interface ToxiproxyOptions extends ServerOptions {
   readonly choice?: string | undefined;
   /** Called with what the run waits for, for the progress line. */
   readonly onStep: (step: string) => void;
-  /** Called when the machine has no server, so that getting one will take a while. Called again as that goes on. */
+  /** Called when Toxiproxy must be downloaded or built, and then again with the progress. */
   readonly onFetch?: (state: string) => void;
   /** Resolves when the run has nothing left to do without the server. */
   readonly awaited?: Promise<void>;

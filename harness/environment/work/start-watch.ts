@@ -1,4 +1,7 @@
-/** Ends a start that waits for a command of `start.beside` that does not run. Its supervisor would repeat it in silence. */
+/**
+ * Aborts the start if a command of `start.beside` cannot run. Otherwise its supervisor would silently restart it
+ * forever.
+ */
 import { setMaxListeners } from "node:events";
 import { Failure } from "../../core/fail.ts";
 import { warn } from "../../core/warning.ts";
@@ -8,7 +11,7 @@ import type { Exit, KeptProcess } from "../process/reaper.ts";
 import type { SupervisedProcess } from "../process/supervised-process.ts";
 import { endOfLog, fixLine, likelyFix } from "../start/likely-fix.ts";
 
-/** The shell has not found the program, or may not run it. */
+/** The shell's exit codes for a program that is not executable or not found. */
 const CANNOT_RUN = [126, 127];
 /** A worker may fail once or twice because it was started before its tables or its broker. */
 const FAILURES_MAX = 3;
@@ -30,7 +33,7 @@ export class StartWatch {
   follow(name: string, supervised: SupervisedProcess): void {
     let failures = 0;
     const judge = (ended: KeptProcess, exit: Exit): void => {
-      // Until the replicas are ready, a worker may lack what they create.
+      // Do not count failures until the replicas are ready, because a worker may need what they create.
       failures = exit.code === 0 || this.#stage === "replicas" ? 0 : failures + 1;
       const how = `ended with ${exitInWords(exit)}`;
       if (this.#stage !== "over" && CANNOT_RUN.includes(exit.code ?? 0)) void this.#report(name, how, ended);

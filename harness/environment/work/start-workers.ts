@@ -1,4 +1,7 @@
-/** Starts the processes beside the replicas. Each has addresses of its own, so every statement and call shows its process. */
+/**
+ * Starts the workers. Each gets its own store and mock addresses, so that the sender of every statement and call is
+ * known.
+ */
 
 import { join } from "node:path";
 import type { Reaper } from "../process/reaper.ts";
@@ -11,7 +14,10 @@ import { type TargetStart, targetCommand } from "../start/target-command.ts";
 import { proxiedRoute } from "../statements/store-proxies.ts";
 import type { StartWatch } from "./start-watch.ts";
 
-/** Such as `API_URL: http://127.0.0.1:${port}`. A process calls that address, and does not listen there. */
+/**
+ * Matches a variable with the service's URL, such as `API_URL: http://127.0.0.1:${port}`. A worker calls that address
+ * and does not listen there.
+ */
 const SERVICE_URL = {
   name: /^(?!.*(LISTEN|BIND)).*(UR[LI]|ENDPOINT|BASE)$/i,
   port: /(?<=^(?:http|ws)s?:\/\/[^/]+:)\$\{port\}/,

@@ -1,6 +1,6 @@
 /**
- * Finds the work of an operation among all statements that passed while two clean operations ran alone. It knows no job
- * library: a poll is a statement that finds nothing while there is no work, and a timer one that always finds something.
+ * Finds an operation's background work in the statements of two clean samples. It needs no knowledge of job libraries:
+ * a poll is a statement that finds nothing while idle, and a timer is one that always finds something.
  */
 import type { WorkStep } from "../../model/run/work.ts";
 
@@ -14,7 +14,7 @@ export interface Sighting {
   readonly at: number;
   readonly kind: "read" | "write" | "commit";
   readonly isPublished: boolean;
-  /** It found or changed nothing. Also true for the commit that follows such a statement. */
+  /** The statement found or changed nothing. Also true for the commit after such a statement. */
   readonly isEmpty: boolean;
   /** The client's key is among its values. */
   readonly hasKey: boolean;
@@ -23,14 +23,14 @@ export interface Sighting {
 export interface WorkSample {
   readonly sightings: readonly Sighting[];
   readonly respondedAt: number;
-  /** When the last call to a dependency came. Null: none came after the response. */
+  /** When the last call to a dependency came, or null if none came after the response. */
   readonly calledAt: number | null;
 }
 
 export interface NamedStep extends Omit<WorkStep, "hasRival"> {
   readonly process: number;
   readonly name: string;
-  /** Which statement of this name since the request was sent, from 1. */
+  /** The occurrence of this statement name since the request was sent, from 1. */
   readonly pass: number;
 }
 
@@ -50,7 +50,7 @@ export function timersIn(idle: readonly Sighting[]): ReadonlySet<string> {
   return new Set(idle.flatMap(({ name, isEmpty }) => (isEmpty ? [] : name)));
 }
 
-/** Null: nothing but the request's own bookkeeping follows the response. */
+/** Returns null if only the request's own bookkeeping follows the response. */
 export function patternOf(idle: readonly Sighting[], first: WorkSample, second: WorkSample): WorkPattern | null {
   const timers = timersIn(idle);
   const isInBoth = (one: Sighting): boolean =>
@@ -101,7 +101,7 @@ export function counts({ name, isEmpty }: Pick<Sighting, "name" | "isEmpty">, po
   return !isEmpty || !polls.has(name);
 }
 
-/** What found nothing after the response, and came before or after all the work. */
+/** The background statements that found nothing and came before or after all the work. */
 function outsideWork({ sightings, respondedAt }: WorkSample, timers: ReadonlySet<string>): readonly Sighting[] {
   const late = sightings.filter(({ at, process }) => at >= respondedAt || process !== SAMPLED_REPLICA);
   const isActive = ({ name, isEmpty }: Sighting): boolean => !isEmpty && !timers.has(name);
@@ -109,7 +109,7 @@ function outsideWork({ sightings, respondedAt }: WorkSample, timers: ReadonlySet
   return late.filter(({ isEmpty }, index) => isEmpty && (index < from || index > until));
 }
 
-/** A second worker that sends the same statement has met the first by chance, and adds no step. */
+/** Numbers the statements of each name. The same statement from a second worker is a coincidence, and is dropped. */
 function numbered(all: readonly Sighting[], from: number): readonly (Sighting & { readonly pass: number })[] {
   const passes = new Map<string, number>();
   const isOfRival = (one: Sighting): boolean => {
@@ -124,7 +124,10 @@ function numbered(all: readonly Sighting[], from: number): readonly (Sighting & 
   });
 }
 
-/** Many handlers store their response under its key after they have sent it. Other scenarios have faults there. */
+/**
+ * Whether the late work only stores the response under its key, as many handlers do. Other scenarios inject faults
+ * there.
+ */
 function isBookkeeping(work: readonly Sighting[], polls: ReadonlySet<string>): boolean {
   if (!work.some(({ isPublished }) => isPublished)) return true;
   return work.every(

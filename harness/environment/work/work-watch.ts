@@ -19,7 +19,7 @@ import { untilQuiet } from "../until-quiet.ts";
 import { counts, type NamedStep, type Sighting, type WorkPattern } from "./work-pattern.ts";
 
 export interface WatchedProcess {
-  /** Null: it is the replica with this number. */
+  /** The worker's name, or null for a replica, whose number is its index in the list. */
   readonly worker: string | null;
   /** Its name in the target file or the compose file. Empty for a replica. */
   readonly role: string;
@@ -42,7 +42,7 @@ interface Progress {
 
 /** A busy machine can put this much time between two steps. */
 const PASSED_BY_MS = 2_000;
-/** Work that has taken its last step may still acknowledge its message. */
+/** The wait after a job's last step, in which it may still acknowledge its message. */
 const AFTER_WORK_MS = 60;
 /** The steps of a job are counted for this long after its fault, unless a wait for the job ends sooner. */
 const FOLLOW_MS_MAX = 30_000;
@@ -102,13 +102,14 @@ export class WorkWatch {
     return () => {
       this.#armed = null;
       if (this.#progress?.isComplete) return stop();
-      // A job often runs while its fault heals. If its steps passed unseen, `untilSettled` would wait for a whole lease.
+      // Keep watching, because a job often runs while its fault heals. If its steps were missed, `untilSettled` would
+      // wait a whole lease.
       this.#unfollow = stop;
       setTimeout(stop, FOLLOW_MS_MAX).unref();
     };
   }
 
-  /** Where the armed fault waits, in words. Null: at no statement. */
+  /** Describes the statement at which the armed fault waits, or null if there is none. */
   get place(): string | null {
     return this.#armed && `${this.#armed.position} ${shortName(this.#armed.step.name)}`;
   }
@@ -121,7 +122,9 @@ export class WorkWatch {
     return performance.now() - activeAt > quietMsOf(pattern) + PASSED_BY_MS;
   }
 
-  /** The job has published its last write, and never sent the statement of the armed fault. A timer may have sent that one. */
+  /**
+   * The job committed its last write without sending the armed fault's statement. That statement may belong to a timer.
+   */
   get hasSkippedStep(): boolean {
     const { pattern, passes } = this.#progress ?? {};
     const name = this.#armed?.step.name;
@@ -164,7 +167,7 @@ export class WorkWatch {
         isEmpty,
         process: passing.replica,
         role: this.#processes[passing.replica]?.role ?? "",
-        // A worker that waits in the store began to wait before the operation.
+        // For a blocking read, use its end time, because the worker began to wait before the operation.
         at: statement.waitsInStore ? performance.now() : (this.#began.get(passing) ?? 0),
         kind: isCommit ? "commit" : statement.kind === "write" ? "write" : "read",
         isPublished: publishes.length > 0 && !isEmpty,
@@ -178,7 +181,7 @@ export class WorkWatch {
     return this.#fire(armed, passing, name);
   }
 
-  /** Which statement of its name this is. 0: it is not a step. */
+  /** Returns the occurrence number of this statement name, or 0 if the statement is not a step. */
   #count(name: string, isEmpty: boolean, position: Position): number {
     const progress = this.#progress;
     if (progress === null || !counts({ name, isEmpty }, progress.pattern.polls)) return 0;
@@ -194,7 +197,7 @@ export class WorkWatch {
 
   async #fire({ position, strike }: Armed, { replica }: Passing, name: string): Promise<Decision> {
     const worker = this.#processes[replica]?.worker ?? undefined;
-    // The runner reports a fault that could not be injected.
+    // Let the statement pass if the injection fails. The runner reports that error.
     const directive = await strike(
       worker === undefined ? replica : null,
       `${position} ${shortName(name)}`,
@@ -205,7 +208,7 @@ export class WorkWatch {
   }
 }
 
-/** A client sends a script as its text or as its hash, and all scripts look alike without their keys. */
+/** Names a Redis script by its keys, because a client may send either its text or its hash. */
 function nameOf({ name, step: { statement } }: Passing): string {
   if (!statement.namesKeys || !/^(eval|fcall)/.test(name)) return name;
   const [, , , key = "Redis"] = statement.text.split(" ");

@@ -19,7 +19,7 @@ const LOOK_EVERY_MS = 20;
 /** Requests whose jobs a wait expects. */
 interface NewJobs {
   send(): Promise<void>;
-  /** When a job last called a dependency. 0: none has since `send` began. */
+  /** When a job last called a dependency, or 0 if none has since `send` began. */
   calledAt(): number;
 }
 
@@ -27,7 +27,7 @@ export class Workers implements WorkerControls, AsyncDisposable {
   /** The processes beside the replicas. */
   readonly all: readonly Worker[];
   readonly watch: WorkWatch;
-  /** By endpoint. Null: the run has not looked yet. */
+  /** The background work of each endpoint, or null before the run has searched for it. */
   patterns: ReadonlyMap<string, WorkPattern> | null = null;
   /** A scenario has run that does not wait for its jobs. */
   mayHaveBacklog = false;
@@ -64,7 +64,10 @@ export class Workers implements WorkerControls, AsyncDisposable {
     return pattern === undefined ? () => undefined : this.watch.arm(pattern, phase, strike);
   }
 
-  /** Waits until no job has taken a step for as long as a clean one may need to begin. Without jobs it returns at once. */
+  /**
+   * Waits until no job has taken a step for as long as a job normally needs to start. Returns at once if the service
+   * has no jobs.
+   */
   async untilIdle(withinMs: number, signal: AbortSignal, newJobs?: NewJobs): Promise<void> {
     this.mayHaveBacklog = false;
     if (this.delayMs === 0) return newJobs?.send();
@@ -73,7 +76,7 @@ export class Workers implements WorkerControls, AsyncDisposable {
       await newJobs?.send();
       const activeAt = (): number =>
         Math.max(seen.findLast(({ name, isEmpty }) => !isEmpty && names.has(name))?.at ?? 0, newJobs?.calledAt() ?? 0);
-      // A worker that reconnects after a fault is silent too. So the silence counts only once a job has begun.
+      // Count quiet time only after a job has begun, because a worker that reconnects after a fault is quiet too.
       const quietMs = (): number => (newJobs !== undefined && activeAt() === 0 ? Infinity : quietMsOf(this));
       await untilQuiet({ quietMs, activeAt, withinMs, signal });
     });

@@ -1,4 +1,4 @@
-/** Goes from one page of a list to the next, and finds the way by experiment. */
+/** Walks through the pages of a list, and finds its pagination method by trial. */
 
 import { isDeeperThan, JSON_DEPTH_MAX } from "../../core/depth.ts";
 import { parseJson, parseJsonWithIds, valueAt } from "../../core/json.ts";
@@ -15,11 +15,14 @@ export interface ListSource {
   readonly get: (path: string) => Promise<Responded>;
 }
 
-/** Ends a list that never ends. */
+/** The page limit for an endless list. */
 const PAGES_MAX = 2_000;
-/** Pages that are not full, or that have no new row, end a list. One alone may come from the writes of other clients. */
+/**
+ * A list ends after more than this many consecutive pages that are not full or have no new row. Writes of other clients
+ * can cause one such page.
+ */
 const STALE_PAGES_MAX = 1;
-/** The responses to a page number beyond the last. */
+/** The status codes for a page number after the last page. */
 const BEYOND = [204, 404, 416];
 
 export class PageWalker {
@@ -28,7 +31,7 @@ export class PageWalker {
   idAt: string | undefined;
   #pager: Pager | undefined;
   #rowsMax = 0;
-  /** The last page for which no way was found. A list that announced no further page may get one later. */
+  /** The last page for which no pagination method was found. A list that announced no next page may get one later. */
   #triedOn: Page | undefined;
 
   constructor(source: ListSource, rowsAt?: string, idAt?: string) {
@@ -37,7 +40,7 @@ export class PageWalker {
     this.idAt = idAt;
   }
 
-  /** Equal for a row that comes again on another page. */
+  /** Identifies a row, so that it is recognised if it appears again on another page. */
   readonly identityOf = (row: unknown): string => JSON.stringify(valueAt(row, this.idAt ?? "/id") ?? row);
 
   /** Recognises the rows of this page in a later reading, also while their id is unknown and they show the time. */
@@ -51,13 +54,16 @@ export class PageWalker {
     return this.#pageIn(path, await this.source.get(path));
   }
 
-  /** For a path that is a guess. */
+  /** Fetches a guessed path. Returns undefined if the response is not a page. */
   async pageIfAny(path: string): Promise<Page | undefined> {
     const response = await this.source.get(path);
     return isPage(response) && parseJson(response.body.text) !== undefined ? this.#pageIn(path, response) : undefined;
   }
 
-  /** This page and the later ones, each with its new rows. Throws where the list goes on and cannot be followed. */
+  /**
+   * Yields this page and all later ones, each with only its new rows. Throws if the list has more pages that cannot be
+   * reached.
+   */
   async *from(first: Page, guesses = false): AsyncGenerator<Page, void> {
     const seen = new Set<string>();
     for (let [page, count, stale] = [first, 1, 0]; count <= PAGES_MAX; count += 1) {
@@ -80,7 +86,7 @@ export class PageWalker {
     throw new Error(`${this.source.line} has more than ${PAGES_MAX} pages: narrow it with a filter`);
   }
 
-  /** `guesses`: it also looks for a next page if this one does not announce any. */
+  /** If `guesses` is set, looks for a next page even if this page announces none. */
   async nextOf(page: Page, guesses: boolean): Promise<string | undefined> {
     const more = hasMore(page);
     const byLink = linkPager(this.source.base);
@@ -98,7 +104,7 @@ export class PageWalker {
       tried.add(path);
       const next = await this.pageIfAny(path);
       if (next === undefined || !this.#follows(next, page)) continue;
-      // The control: a list that ignores the parameter may have got a page of new rows meanwhile.
+      // Check again, because a list that ignores the parameter may have gained a whole page of new rows meanwhile.
       const fresh = await this.page(page.path);
       if (!this.#follows(await this.page(path), fresh)) continue;
       // If the rows change with each reading, even the same page seems to be the next one.

@@ -5,7 +5,7 @@ import { type Leaf, leavesOf } from "../../core/leaves.ts";
 import type { Headers } from "../../model/target/operation.ts";
 
 export interface Page {
-  /** With its query. */
+  /** The path, including its query string. */
   readonly path: string;
   readonly rowsAt: string | undefined;
   readonly rows: readonly unknown[];
@@ -15,7 +15,7 @@ export interface Page {
   readonly facts: readonly Leaf[];
 }
 
-/** Fits the pointer of a field. */
+/** Matches the JSON pointer of an id field. */
 export const ID_NAME = /[/_-](id|uid|uuid|guid|sid|pk)$|(Id|ID)$/;
 
 const ENVELOPES_MAX = 6;
@@ -36,7 +36,7 @@ function without(value: unknown, rows: unknown, depth: number): unknown {
   return Object.fromEntries(Object.entries(value).map(([name, one]) => [name, without(one, rows, depth - 1)]));
 }
 
-/** The lists that may hold the rows. A list of links does not. */
+/** Returns the arrays that may hold the rows. Arrays of links are excluded. */
 export function listsIn(value: unknown, pointer = ""): readonly { pointer: string; rows: readonly unknown[] }[] {
   if (Array.isArray(value))
     return value.every((row) => isMap(row) && !("rel" in row)) ? [{ pointer, rows: value }] : [];
@@ -53,7 +53,7 @@ export function nextLinkOf({ headers, facts }: Page): string | undefined {
   return named.map(({ value }) => String(value)).find((text) => /^https?:\/\/|\?.*=|^\/[a-z\d_-]+\//.test(text));
 }
 
-/** Undefined: the page does not say whether another one follows. */
+/** Returns undefined if the page does not say whether another page follows. */
 export function hasMore(page: Page): boolean | undefined {
   const facts = page.facts.filter(({ pointer }) => !BACKWARDS.test(pointer));
   const flag = facts.find(({ pointer, value }) => typeof value === "boolean" && /more|next|truncated/i.test(pointer));

@@ -1,6 +1,6 @@
 /**
- * The list of a service that has other clients and old rows. It notes the first page before the run writes, and then
- * sees where the first new object appears. From then on it reads only that end of the list.
+ * Reads the list of a service that has other clients and old rows. It saves the first page before the run writes, and
+ * then checks where the first new object appears. After that, it reads only that end of the list.
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
@@ -50,7 +50,7 @@ export class PagedList {
     this.#path = path;
   }
 
-  /** Call it before the run writes, with the first page. */
+  /** Call this method with the first page, before the run writes anything. */
   async open(first: Page): Promise<void> {
     this.#old = await this.#widened(first, true);
     const second = await this.walker.nextOf(this.#old, false);
@@ -58,7 +58,7 @@ export class PagedList {
     this.#trail = [second === undefined ? this.#path : await nearEnd(this.walker, second)];
   }
 
-  /** Waits for a new object, and resolves to its rows on one page. Empty: it did not appear. */
+  /** Waits for a new object, and resolves to its rows on one page. The result is empty if it did not appear. */
   async locate(isWanted: IsWanted, signal: AbortSignal): Promise<readonly unknown[]> {
     let from = performance.now();
     let hasSeenEnd = this.#grows !== "unknown";
@@ -76,18 +76,24 @@ export class PagedList {
       this.firstRow ??= found[0];
       if (found.length > 0 || isLast) return found;
       hasSeenEnd ||= this.#towardsEnd === undefined || this.#grows !== "unknown";
-      // The way to the end of a long list is no lag.
+      // The time spent paging to the end of a long list does not count as lag.
       if (hasSeenEnd) await sleep(LOOK_EVERY_MS, undefined, { signal });
       else from = performance.now();
     }
   }
 
-  /** The part with the rows of this run. `guesses`: it also looks for pages that the list does not announce. */
+  /**
+   * Reads the part of the list with this run's rows. If `guesses` is set, it also tries pages that the list does not
+   * announce.
+   */
   async read(guesses = false): Promise<ListRows> {
     return this.#withFirstRow(await rowsOn(this.#window(guesses)));
   }
 
-  /** Only this proves that a row is missing. The list may be in no order, so later readings are whole too. */
+  /**
+   * Reads the whole list, which is the only proof that a row is missing. The list may be unordered, so later readings
+   * also read all of it.
+   */
   async readWhole(): Promise<ListRows> {
     this.#grows = "anywhere";
     const pages: Page[] = [];
@@ -116,7 +122,7 @@ export class PagedList {
         hasPassedOld = this.#grows === "at-head" && this.#firstOldIn(page) >= 0;
       }
     } catch (error) {
-      // The further pages have only old rows.
+      // Ignore the error if the remaining pages have only old rows.
       if (!hasPassedOld) throw error;
     }
   }
@@ -133,7 +139,7 @@ export class PagedList {
       this.#towardsEnd = this.walker.from(path === head.path ? head : await this.walker.page(path), guesses);
     }
     for (let pages = 0; pages < PAGES_PER_TURN && this.#towardsEnd; pages += 1) {
-      // The object may still appear at the head. The last search names what blocks the way.
+      // Ignore errors, because the object may still appear on the first page. The final search reports the error.
       const { value: page } = await this.#towardsEnd.next().catch(() => ({ value: undefined }));
       if (page) this.#trail.push(page.path);
       else this.#towardsEnd = undefined;
@@ -145,7 +151,7 @@ export class PagedList {
     return [];
   }
 
-  /** A late row may take its place before the last page. */
+  /** Starts two pages before the last, because a late row may be sorted before the last page. */
   #nearEnd(): string {
     return this.#trail.at(-3) ?? this.#trail[0] ?? this.#path;
   }
@@ -158,7 +164,7 @@ export class PagedList {
     return [];
   }
 
-  /** The list that has the object holds the rows. */
+  /** If the location of the rows is still unknown, it is the array that contains the wanted object. */
   #wantedOn({ document, rows }: Page, isWanted: IsWanted): readonly unknown[] {
     if (this.walker.rowsAt !== undefined) return rows.filter(isWanted);
     const list = listsIn(document).find((one) => one.rows.some(isWanted));

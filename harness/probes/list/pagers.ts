@@ -1,10 +1,12 @@
-/** The ways in which a list may be paged. Names only propose them: a way counts when it has returned further rows. */
+/**
+ * The possible pagination methods. Field names only suggest a method. It is accepted once it has returned more rows.
+ */
 
 import { stepsOf, valueAt } from "../../core/json.ts";
 import { leavesOf } from "../../core/leaves.ts";
 import { ID_NAME, nextLinkOf, type Page, parametersOf, withParameter } from "./page.ts";
 
-/** The path of the page after this one. Undefined: it knows none. */
+/** Returns the path of the next page, or undefined if this method finds none. */
 export type Pager = (page: Page) => string | undefined;
 
 const CURSOR = /next|cursor|token|after|continu|marker|bookmark|last/i;
@@ -24,7 +26,7 @@ const OFFSET_PARAMETERS = ["skip", "start", "page[offset]"];
 const SIZE_PARAMETERS = ["limit", "per_page", "page_size", "pageSize", "size", "count", "first", "max_results"];
 const FACTS_MAX = 3;
 
-/** The next link, if it stays on the service. The request for it carries the credentials. */
+/** Follows the next link only if it points to the service itself, because the request carries the credentials. */
 export function linkPager(base: URL): Pager {
   const prefix = base.pathname.replace(/\/$/, "");
   return (page) => {
@@ -35,7 +37,7 @@ export function linkPager(base: URL): Pager {
   };
 }
 
-/** The likeliest first. `idAt`: where a row has its id, if that is known. */
+/** Returns the candidates, most likely first. `idAt` is the pointer to a row's id, if known. */
 export function pagersFor({ facts, rows }: Page, idAt: string | undefined): readonly Pager[] {
   const cursors = facts
     .filter(({ pointer, value }) => CURSOR.test(pointer) && Boolean(value) && value !== true)
@@ -79,7 +81,7 @@ export function sizeParametersFor({ path, facts, rows }: Page, next: string): re
   return names.some((name) => parametersOf(path).has(name)) ? [] : names;
 }
 
-/** Behind a proxy, a service may write another host into its links. Their query may work on the own path. */
+/** Uses only the query of the next link, because a service behind a proxy may put another host in its links. */
 const queryOfLink: Pager = (page) => {
   const query = URL.parse(nextLinkOf(page) ?? "")?.search;
   return query ? page.path.replace(/\?.*/s, "") + query : undefined;
@@ -92,7 +94,9 @@ function by(name: string, valueIn: (page: Page) => unknown): Pager {
   };
 }
 
-/** Counting from 0 comes first, because counting from 1 would also work on such a list, and skip a page. */
+/**
+ * Tries numbering from 0 first. Numbering from 1 would also seem to work on a zero-based list, but would skip a page.
+ */
 function numbered(name: string): readonly Pager[] {
   return [0, 1].map((first) => by(name, ({ path }) => Number(parametersOf(path).get(name) ?? first) + 1));
 }
@@ -105,7 +109,7 @@ function nameOf(pointer: string): string {
   return stepsOf(pointer).at(-1) ?? "";
 }
 
-/** `page_token` and `next_page_token` for the latter. */
+/** For example, returns `page_token` and `next_page_token` for the field `next_page_token`. */
 function namesFor(pointer: string): readonly string[] {
   const name = nameOf(pointer).replace(/^x-/, "");
   return [name.replace(/^next[_-]?(.)/, (_, first: string) => first.toLowerCase()).replace(/^Next(?=.)/, ""), name];

@@ -10,7 +10,10 @@ const PAGE_ROWS = 100;
 const NEAR_PAGES = 3;
 const JUMP_PAGES_MAX = 1_000_000;
 
-/** The first page with more rows, or else as it is. `next`: the path of the second. */
+/**
+ * Returns the first page with a larger page size if possible, and otherwise unchanged. `next` is the path of the second
+ * page.
+ */
 export async function widened(walker: PageWalker, first: Page, next: string): Promise<Page> {
   for (const name of first.rows.length < PAGE_ROWS ? sizeParametersFor(first, next) : []) {
     const wide = await walker.pageIfAny(withParameter(first.path, name, PAGE_ROWS));
@@ -19,7 +22,10 @@ export async function widened(walker: PageWalker, first: Page, next: string): Pr
   return first;
 }
 
-/** The path of a page near the end, by bisection, if a number counts the pages or rows. Otherwise `second`. */
+/**
+ * Finds the path of a page near the end by bisection, if the list uses page numbers or offsets. Otherwise returns
+ * `second`.
+ */
 export async function nearEnd(walker: PageWalker, second: string): Promise<string> {
   const page = await walker.pageIfAny(second);
   const third = page && (await walker.nextOf(page, false));

@@ -13,13 +13,14 @@ interface Sent {
   readonly changes: readonly OwnedChange[];
 }
 
-/** A whole value in JSON or in a form, and no part of an id or a date. */
+/** Matches a number that is a whole value in JSON or a form, and not part of an id or a date. */
 const NUMBER = /(?<=":\s*"?|=)\d+(?:\.\d+)?(?=["\s,}&]|$)/g;
 const CENTS = 100;
 
 /**
- * A service may count in cents what its API counts in whole units, or the other way round. No counter shrinks. `setup`: as
- * JSON. A request that pays an invoice has no amount of its own.
+ * Whether `change` equals an amount in the request, in whole units or in cents. Small changes could be counters and are
+ * excluded, except decreases of more than 1. The JSON in `setup` is searched too, because a request that pays an
+ * invoice has no amount itself.
  */
 export function isAmountOf(attempt: Attempt, change: number, setup = ""): boolean {
   const size = Math.abs(change);
@@ -29,7 +30,7 @@ export function isAmountOf(attempt: Attempt, change: number, setup = ""): boolea
   );
 }
 
-/** The columns in which the new rows of all plain samples have one number of their request. */
+/** Finds the columns in which the new rows of all plain samples contain a number from their request. */
 export function amountColumnsIn(samples: readonly Sent[]): AmountColumns {
   const plain = samples.filter(({ kind }) => kind === "once");
   const cells = plain.flatMap(({ attempt, changes }) =>

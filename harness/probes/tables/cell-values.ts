@@ -8,9 +8,9 @@ const DECIMAL = /^([+-]?)\p{Sc}?(\d{1,3}(?:,\d{3})+|\d{1,80})(?:\.(\d{1,80}))?(?
 const DATE = /^\d{4}-\d\d-\d\d([ T]\d\d:\d\d|$)/;
 /** Longer documents are compared as text. */
 const DOCUMENT_CHARACTERS_MAX = 1_000_000;
-/** A double keeps 15 digits. */
+/** Matches numbers that would lose precision, because a double keeps only 15 digits. */
 const LONG_NUMBER = /([:,[]\s*)(-?[\d.]{16,})(?=\s*[,}\]])/g;
-/** Any other key of a document may be data, such as an id. */
+/** Matches a field name. Any other key of a document may be data, such as an id. */
 const FIELD = /^[a-z_]{1,40}$/i;
 
 interface Decimal {
@@ -27,7 +27,7 @@ function decimalOf(text: string): Decimal | null {
   };
 }
 
-/** `to` minus `from`, exact however large both are. Null: one of them is no number. */
+/** Returns `to` minus `from`, computed exactly even for large values. Returns null if either is not a number. */
 export function stepBetween(from: string, to: string): number | null {
   const [one, other] = [decimalOf(from), decimalOf(to)];
   if (one === null || other === null) return null;
@@ -40,14 +40,16 @@ export function numberOf(text: string | null): number | null {
   return text === null ? null : stepBetween("0", text);
 }
 
-/** In milliseconds since 1970. A number is a time only within a day of `nowMs`. Null: it is not a time. */
+/**
+ * Parses a time as milliseconds since 1970, or returns null. A number counts as a time only within a day of `nowMs`.
+ */
 export function timeOf(text: string, nowMs: number): number | null {
   if (DATE.test(text)) return Date.parse(text) || null;
   const value = text.length < 10 ? Number.NaN : Number(text);
   return [value * 1000, value, value / 1000].find((ms) => Math.abs(ms - nowMs) < TIMESTAMP_WITHIN_MS) ?? null;
 }
 
-/** Long numbers become texts. Undefined: it is neither a list nor a map. */
+/** Parses a JSON array or object, or returns undefined. Long numbers become strings. */
 export function documentOf(text: string | null): object | undefined {
   if (text === null || !/^\s*[[{]/.test(text) || text.length > DOCUMENT_CHARACTERS_MAX) return undefined;
   return (parseJson(text.replace(LONG_NUMBER, '$1"$2"')) ?? parseJson(text)) as object | undefined;
@@ -57,7 +59,7 @@ export function placeIn(path: string, key: string): string {
   return `${path}/${FIELD.test(key) ? key : "*"}`;
 }
 
-/** The values of a row, with those within its maps in place of the maps, as `payload/type`. */
+/** Returns the values of a row, with JSON objects flattened to names such as `payload/type`. */
 export function cellsOf(values: Values): ReadonlyMap<string, string | null> {
   const cells = new Map<string, string | null>();
   const add = (path: string, value: unknown, depth: number): void => {

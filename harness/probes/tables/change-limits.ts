@@ -21,7 +21,7 @@ export function checkChanges(rows: number, bytes: number): void {
   throw new Error(`found more than ${limit} changed rows. Raise the heap with NODE_OPTIONS=--max-old-space-size=<MiB>`);
 }
 
-/** Roughly. A value that is neither text nor bytes counts as nothing. */
+/** Estimates the size of a row. Only strings and bytes are counted. */
 export function bytesIn(row: Readonly<Record<string, unknown>> | null): number {
   let bytes = 0;
   for (const column in row) {

@@ -7,23 +7,32 @@ export interface ChangeLog extends AsyncDisposable {
   /** The tables whose changes it no longer shows, as `tables.ignore` would name them. `omitted` says why. */
   readonly lost?: readonly string[];
   readonly unread?: readonly UnreadWrite[];
-  /** As of the last reading. */
+  /** Returns the tables as of the last reading. */
   tables(): readonly TableShape[];
   /** Everything that is committed by now has at most this position. */
   position(): Promise<bigint>;
-  /** Call it when a request begins or ends. A log without exact times then keeps its bounds on one side of this moment. */
+  /**
+   * Call this method when a request begins or ends. A log without exact times can then tell whether a commit was before
+   * or after that moment.
+   */
   mark?(): void;
   /** The commits since the last call, in order and in batches. After an error the log has a gap. */
   read(): AsyncIterable<readonly Commit[]>;
-  /** The tables that were dropped since the log began, also if they were made again. Call it after a reading. */
+  /**
+   * Returns the tables that were dropped since the log began, even if they were recreated. Call this method after a
+   * reading.
+   */
   dropped?(): Promise<readonly string[]>;
-  /** For a store whose rows can differ from their last change, as by a new TTL. As of the last reading. Null: it is gone. */
+  /**
+   * Returns a row's values as of the last reading, or null if it is gone. Needed only where a row can change without a
+   * logged change, such as by a new TTL.
+   */
   present?(row: StoredRow): Values | null;
-  /** Left out unless the database ends with the run. The log shows this change like any other. */
+  /** Set only if the database is removed after the run. The log shows a rewrite like any other change. */
   readonly rewrite?: RowRewrite | undefined;
 }
 
-/** Gives these cells of a row other values. */
+/** Updates these cells of a row. */
 export type RowRewrite = (row: StoredRow, cells: Readonly<Record<string, string>>) => Promise<void>;
 
 export interface StoredRow {
@@ -33,10 +42,13 @@ export interface StoredRow {
 
 export interface Commit {
   readonly position: bigint;
-  /** It was committed between these times, by `Date.now()` of this process. SQLite gives the time of the statement. */
+  /**
+   * The commit happened between these two times, by `Date.now()` of this process. For SQLite, both are the time of the
+   * statement.
+   */
   readonly fromMs: number;
   readonly atMs: number;
-  /** It is the difference between two readings of the tables, so it can hold many transactions. */
+  /** Set if the commit is the difference between two readings of the tables, and so may contain many transactions. */
   readonly isMerged?: true;
   readonly changes: readonly RowChange[];
 }
@@ -44,7 +56,7 @@ export interface Commit {
 export interface RowChange {
   readonly table: TableShape;
   readonly kind: "insert" | "update" | "delete";
-  /** Null: there was no row, or its values are unknown. A deleted row may have its primary key alone. */
+  /** Null if there was no row or its values are unknown. A deleted row may have only its primary key. */
   readonly before: Values | null;
   readonly after: Values | null;
   /** A `truncate`: one delete of all rows, without their values. */
@@ -55,33 +67,38 @@ export function truncationOf(table: TableShape): RowChange {
   return { table, kind: "delete", before: null, after: null, isWhole: true };
 }
 
-/** By column. */
+/** The values of a row by column name. */
 export type Values = Readonly<Record<string, string | null>>;
 
 export interface TableShape {
-  /** Without quotes, and without the default schema. */
+  /** The table name, without quotes and without the default schema. */
   readonly name: string;
   readonly columns: Readonly<Record<string, "number" | "boolean" | "time" | "other">>;
   readonly primaryKey: readonly string[];
-  /** For files: other environments write to their `folder`, or may even overwrite these `files`. */
+  /**
+   * Only for files. `folder` means that other environments write to the same folder, and `files` that they may
+   * overwrite the same files.
+   */
   readonly sharing?: "folder" | "files";
   /** For each column that refers to another table, the name of that table. */
   readonly references: Readonly<Record<string, string>>;
-  /** The service gives its rows an expiry, as it does for a cache, a lock, or a rate limit. A log may learn this late. */
+  /** Set if the rows expire, as in a cache, a lock, or a rate limit. A log may discover this late. */
   readonly isTemporary?: true;
-  /** The service cannot look its rows up by a value, as in a list. So they are no key records, whatever they hold. */
+  /** Set if the service cannot look up rows by value, as in a list. Such rows are never key records. */
   readonly isSequence?: true;
 }
 
-/** With the prefix of a logical message, the name of its table. No catalogue has that table. */
+/**
+ * This text and the prefix of a logical message form the name of its table. The table does not exist in the database.
+ */
 export const MESSAGE_TABLE = "message:";
 
-/** In the entry of a file: where that file is. */
+/** The column of a file entry that holds the file's path. */
 export const PATH_COLUMN = "(path)";
-/** In the entry of a file that is no JSON: its line, or its beginning. */
+/** For a file that is not JSON, the column that holds the entry's line or the start of the file. */
 export const TEXT_COLUMN = "(text)";
 
-/** The columns that the watch adds to the fields of an entry are in brackets. */
+/** The columns that Idemproof adds to a file entry have names in parentheses. */
 export function isAddedColumn(column: string): boolean {
   return column.startsWith("(");
 }
@@ -99,6 +116,6 @@ export function idIn(table: string, id: string): string {
 export interface OwnedChange {
   readonly change: RowChange;
   readonly commit: Commit;
-  /** It refers to another row of its operation. */
+  /** Whether the row refers to another row of the same operation. */
   readonly isLinked: boolean;
 }

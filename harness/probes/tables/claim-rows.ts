@@ -24,7 +24,10 @@ interface Database {
   readonly commits: readonly Commit[];
 }
 
-/** Rows that were inserted with the key, as they are now or were at `untilMs`. A table with several of them is a log of the attempts. */
+/**
+ * Returns the rows that were inserted with the key, as they are now or were at `untilMs`. A table with several such
+ * rows is skipped, because it is a log of attempts.
+ */
 export function claimRowsOf(databases: readonly Database[], attempt: Attempt, untilMs = Infinity): readonly ClaimRow[] {
   if (!attempt.key) return [];
   const names = namesOfKey(attempt.key);

@@ -13,7 +13,9 @@ const DEPTH_MAX = 8;
 
 const known = new WeakMap<RowChange, readonly Difference[]>();
 
-/** An insert adds its values to nothing. An update whose old row is unknown has no differences. */
+/**
+ * For an insert, the differences are relative to an empty row. An update whose old row is unknown has no differences.
+ */
 export function differencesOf(change: RowChange, atMs: number): readonly Difference[] {
   const found = known.get(change) ?? compared(change, atMs);
   known.set(change, found);

@@ -9,10 +9,12 @@ export interface Restart {
   readonly untilMs: number;
 }
 
-/** A service may listen first, and prepare its tables then. */
+/** Extra time after a replica is ready, because a service may listen first and prepare its tables afterwards. */
 const AFTER_READY_MS = 1_000;
 
-/** By table: the changes that had written its rows before the restart. None of these rows was left after it. */
+/**
+ * Returns the tables that lost all their rows during the restart, each with the changes that had written those rows.
+ */
 export function emptiedDuring(
   commits: readonly Commit[],
   { fromMs, untilMs }: Restart,
@@ -35,7 +37,9 @@ export function truncatedIn(commits: readonly Commit[]): readonly string[] {
   return commits.flatMap(({ changes }) => changes.flatMap(({ isWhole, table }) => (isWhole ? table.name : [])));
 }
 
-/** It ends a run without a verdict, because all that the run has seen since the restart is misleading. */
+/**
+ * This error ends a run without a verdict, because everything that the run has seen since the restart is misleading.
+ */
 export class EmptiedAtStart extends Failure {
   constructor(tables: readonly string[]) {
     const names = [...new Set(tables)].sort();

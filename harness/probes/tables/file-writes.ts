@@ -7,8 +7,8 @@ import type { SeenSample } from "./samples.ts";
 import { describesRequest } from "./traits.ts";
 
 /**
- * Where some entries name the sample, only those count: no transaction ties the others to an operation of the run. A request
- * log keeps all, and its lines after the response are no sign of a job.
+ * If some entries of a file name the sample, only those count, because no transaction ties the others to an operation.
+ * In a request log all entries count, and lines after the response do not indicate a background job.
  */
 export function withCountedFiles(sample: SeenSample, lives: Lives): SeenSample {
   const lasting = sample.changes.filter(({ change }) => !wasPassing(change, lives));

@@ -8,9 +8,9 @@ import type { SeenSample } from "./samples.ts";
 
 export interface Lateness {
   readonly ms: number;
-  /** As `kindOfWork` gives them. */
+  /** The kinds of late write, from `kindOfWork`. */
   readonly kinds: ReadonlySet<string>;
-  /** For each of these, the first kind of write of its operation. */
+  /** For each late kind, the kind of the first write of the same operation. */
   readonly causes: ReadonlyMap<string, string>;
 }
 
@@ -25,7 +25,7 @@ export function tableOfWork(kind: string): string {
   return kind.split("\0")[0] ?? kind;
 }
 
-/** `timers`: as `timersOf` gives them. */
+/** `timers` is the result of `timersOf`. */
 export function latenessOf(samples: readonly SeenSample[], lives: Lives, timers: ReadonlySet<string>): Lateness {
   const late = samples.flatMap((sample) => {
     const changes = sample.changes.filter(({ change, isUntied }) => change.kind !== "delete" && !isUntied);

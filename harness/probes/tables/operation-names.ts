@@ -6,7 +6,7 @@ import type { Attempt, Outcome } from "../../model/target/operation.ts";
 const UUID = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/g;
 /** A hash or the bytes of a UUID, also after a prefix such as the `\x` of a binary column. */
 const HEX = /[0-9a-f]{32,}/gi;
-/** Shorter words can be equal by chance. */
+/** Words need at least 12 characters, because shorter ones can match by chance. */
 const WORD = /[\w-]{12,}/g;
 /** Dates, and times as numbers. */
 const TIME = /^(\d{4}-\d\d-\d\d|\d{1,15}$)/;
@@ -35,25 +35,28 @@ export function idsIn(whole: string): readonly string[] {
 export class OperationNames {
   readonly #marker: RegExp;
   readonly #index = new NameIndex(idsIn);
-  /** By marker, as `Date.now()`. A setup writes before its operation begins. */
+  /** When each operation began, by marker, from `Date.now()`. A setup writes before its operation begins. */
   readonly #beganMs = new Map<string, number>();
 
-  /** `runId` null: the markers of all runs count, because shards share the database. */
+  /** If `runId` is null, the markers of all runs count, because shards share the database. */
   constructor(runId: string | null) {
     this.#marker = markerOf(runId);
   }
 
-  /** Call it when an attempt begins, and again with its outcome. */
+  /** Call this method when an attempt begins, and again with its outcome. */
   note(attempt: Attempt, outcome: Outcome | null): void {
     this.#index.note(attempt, outcome);
   }
 
-  /** A run calls it before each attempt. A load does not, because it notes its attempts later. */
+  /** A normal run calls this method before each attempt. A load run does not, because it records its attempts later. */
   noteBegin(reference: string, atMs: number): void {
     this.#beganMs.set(reference, Math.min(atMs, this.#beganMs.get(reference) ?? Infinity));
   }
 
-  /** A response may list the ids of older rows. What was committed before an operation began is not its own. */
+  /**
+   * Whether the operation had begun at `atMs`. Earlier commits never belong to it, even if its response lists their
+   * ids.
+   */
   hadBegun(reference: string, atMs: number): boolean {
     return (this.#beganMs.get(reference) ?? -Infinity) <= atMs + CLOCK_MARGIN_MS;
   }
@@ -75,7 +78,7 @@ export class OperationNames {
   /** The marker of the only operation that has this key or id. */
   ownerOf(name: string): string | undefined {
     const { byKey, byId } = this.#index.ownersOfWord(name);
-    // A refusal of another payload may name the result of the winner, and may arrive first.
+    // Prefer an accepted attempt. The rejection of another payload may name the winner's result, and may arrive first.
     const first = byKey[0] ?? byId.find(({ isRefused }) => !isRefused) ?? byId[0];
     if (first === undefined) return undefined;
     // Operations with the same key may rightly get the same response. Its ids belong to the first of them.

@@ -4,7 +4,7 @@ import { type Commit, identityOf, idIn, type RowChange, type Values } from "./ch
 
 /** One row, from its first change to its last. */
 export interface Life {
-  /** Null: it was deleted. */
+  /** The row's last values, or null if it was deleted. */
   last: Values | null;
   readonly changes: RowChange[];
 }
@@ -13,7 +13,7 @@ export type Lives = ReadonlyMap<RowChange, Life>;
 
 export function livesIn(commits: readonly Commit[]): Lives {
   const lives = new Map<RowChange, Life>();
-  // Rows without a primary key can be equal.
+  // Each identity has a list, because rows without a primary key can be equal.
   const living = new Map<string, Life[]>();
   for (const change of commits.flatMap(({ changes }) => changes)) {
     const { table, kind, before, after } = change;
@@ -42,7 +42,7 @@ function endAll(living: Map<string, Life[]>, truncation: RowChange): void {
   }
 }
 
-/** The entry of a file came and went, as that of a temporary file or of a half-written line does. */
+/** Whether a file entry was created and later removed, as for a temporary file or a half-written line. */
 export function wasPassing(change: RowChange, lives: Lives): boolean {
   const life = isFile(change.table.name) ? lives.get(change) : undefined;
   return life?.last === null && life.changes[0]?.kind === "insert";

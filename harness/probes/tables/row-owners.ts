@@ -1,7 +1,8 @@
 /**
- * Ties row changes to operations. A change names an operation by its marker, by its key or an id, by a row of its setup, or by
- * a row that it inserted, in this order of strength. If a transaction names one operation, all its changes belong to that one.
- * Time only rules out an operation that had not begun. The judge books the other changes to windows.
+ * Assigns row changes to operations. A change can name an operation in four ways, strongest first: by its marker, by
+ * its key or an id, by a row of its setup, or by a row that it inserted. If a transaction names one operation, all its
+ * changes belong to that operation. Time is used only to rule out operations that had not begun. The judge assigns the
+ * remaining changes to time windows.
  */
 import { REDIS_TABLE } from "../../model/run/writes.ts";
 import { type Commit, identityOf, idIn, type OwnedChange, type RowChange, type Values } from "./change-log.ts";
@@ -11,7 +12,7 @@ import { idsIn, type OperationNames } from "./operation-names.ts";
 interface Mentions {
   readonly markers: readonly string[];
   readonly ids: readonly string[];
-  /** Those ids, the rows that it refers to, and its own identity. */
+  /** The `ids`, the rows that this row refers to, and its own identity. */
   readonly rows: readonly string[];
   /** Markers and ids in values that an update left alone. They may be those of an earlier operation. */
   readonly kept: readonly string[];
@@ -22,7 +23,9 @@ type Votes = readonly (readonly string[])[];
 
 const mentionsOfChanges = new WeakMap<RowChange, Mentions>();
 
-/** By marker. `given`: the owners of rows that setups returned, by `idIn`. */
+/**
+ * Returns the changes by operation marker. `given` has the owners of the rows that setups returned, keyed by `idIn`.
+ */
 export function changesByOperation(
   commits: readonly Commit[],
   names: OperationNames,
@@ -45,7 +48,9 @@ export class RowOwners {
   readonly #common = new Set<string>();
   #owned = new Map<string, OwnedChange[]>();
 
-  /** `mayOwn`: a row of this table belongs to the operation that inserted it, until it turns out to be shared. */
+  /**
+   * If `mayOwn` accepts a table, its rows belong to the operation that inserted them, until they turn out to be shared.
+   */
   constructor(
     names: OperationNames,
     given: ReadonlyMap<string, string | null>,
@@ -85,8 +90,8 @@ export class RowOwners {
   }
 
   /**
-   * The owners of the deleted rows, if they are several. A queue may delete a failed batch of jobs, and insert each again
-   * with the error of one of them.
+   * Returns the owners of the deleted rows if there are several owners. A queue may delete a failed batch of jobs, and
+   * reinsert each with the error of one of them.
    */
   #deletedInBatch({ changes }: Commit): ReadonlyMap<string, string> {
     const owners = new Map<string, string>();
@@ -117,7 +122,8 @@ export class RowOwners {
     const named = (list: readonly string[]): string[] =>
       list.flatMap((id) => this.#names.ownerOf(id) ?? []).filter((owner) => this.#names.hadBegun(owner, atMs));
     const ofRows = rows.flatMap((row) => (this.#shared.has(row) ? [] : (this.#owners.get(row) ?? [])));
-    // The first operation may insert a balance that all later ones update. Their own resource outweighs that row.
+    // An operation's own resource is stronger evidence than other rows, because the first operation may insert a
+    // balance that all later ones update.
     const ofResources = [
       ...named(ownIdsOf(change, change.after ?? {})),
       ...rows.flatMap((row) => (this.#shared.has(row) ? [] : (this.#given.get(row) ?? []))),
@@ -179,7 +185,7 @@ function mentionsOf(change: RowChange, names: OperationNames): Mentions {
     const old = before?.[column] ?? "";
     if (old === text) kept.push(...found);
     else {
-      // A document that grows still names the earlier operations.
+      // Count only new ids, because a growing document still contains the ids of earlier operations.
       const earlier = new Set([...idsIn(old), ...names.markersIn(old)]);
       for (const id of found) (earlier.has(id) ? kept : ids).push(id);
       markers.push(...names.markersIn(text).filter((marker) => !earlier.has(marker)));

@@ -11,10 +11,10 @@ import type { Commit, OwnedChange, TableShape, Values } from "./change-log.ts";
 import { differencesOf } from "./differences.ts";
 import type { Lives } from "./row-lives.ts";
 
-/** By table and column: whether the value counts, or only its sign and that there is one. */
+/** For each table and column, whether the exact value counts or only its presence and sign. */
 export type StateColumns = ReadonlyMap<string, ReadonlyMap<string, "value" | "presence">>;
 
-/** Without it, a hash would let a reader test guesses of a row's values. */
+/** Without a salt, a reader could use the hash to test guesses of a row's values. */
 const SALT = randomUUID();
 
 interface Cell {

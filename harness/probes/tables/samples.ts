@@ -13,14 +13,14 @@ import type { SummedWrite } from "./summed-writes.ts";
 import { type SentSample, traitsOf } from "./traits.ts";
 
 export interface NotedSample extends SentSample, Pick<Sample, "kind"> {
-  /** For `varied`: its amount, divided by that of the plain request. */
+  /** For a `varied` sample, its amount divided by the amount of the plain request. */
   readonly factor?: number;
   /** The `setup` of its operation, as JSON. */
   readonly setup?: string;
 }
 
 export interface SampleChange extends OwnedChange {
-  /** It was committed after the response. */
+  /** Whether the change was committed after the response. */
   readonly isLate: boolean;
   readonly isUntied: boolean;
 }
@@ -43,7 +43,7 @@ export function samplesOf(
     const peers = all.filter(({ attempt }) => attempt.endpoint === endpoint);
     const varied = peers.find(({ kind }) => kind === "varied");
     const plain = peers.filter(({ kind }) => kind === "once" || kind === "retried");
-    // What was read from two states of the tables shows no transactions.
+    // A merged commit shows no transactions, so each of its changes counts as one.
     const transactionOf = ({ commit, change }: OwnedChange): object => (commit.isMerged ? change : commit);
     const transactions = [...new Set(sample.changes.map(transactionOf))];
     const writes = sample.writes.map((one): SampleWrite => {
@@ -52,7 +52,7 @@ export function samplesOf(
       const fewest = Math.min(...plain.map(({ writes: theirs }) => writeOf(one, theirs)?.commits ?? 0));
       const isLasting = !one.write.isTemporary || one.kind === "sum";
       const found: Readonly<Partial<Record<Trait, boolean>>> = {
-        // Many services fill a cache after the response. That is no job.
+        // Temporary writes are not late work, because many services fill a cache after the response.
         late: isLasting && followsResponse(own, fewest),
         "late-update": isLasting && sample.changes.some((change) => change.isLate && one.later?.includes(change)),
         followed: sample.ids !== undefined && (one.later?.length ?? 0) > 0,
@@ -79,8 +79,9 @@ export function samplesOf(
 }
 
 /**
- * `fewest`: the transactions that every plain sample has at this place. If the sample had made as many by its response, a
- * later change that does not name it is that of a timer. One such change must not excuse each missing write as late work.
+ * Whether the sample wrote here after its response. `fewest` is the number of transactions that every plain sample has
+ * here. If the sample reached that number before its response, a later change that does not name it comes from a timer.
+ * Such a change must not excuse every missing write as late work.
  */
 function followsResponse(changes: readonly SampleChange[], fewest: number): boolean {
   const inTime = new Set(changes.flatMap(({ isLate, commit }) => (isLate ? [] : commit)));
@@ -88,7 +89,7 @@ function followsResponse(changes: readonly SampleChange[], fewest: number): bool
   return changes.some(({ isLate, isUntied }) => isLate && !(isUntied && isComplete));
 }
 
-/** How many transactions inserted the same rows. 1: they differ. */
+/** Returns how many transactions inserted the same rows, or 1 if their rows differ. */
 function copiesAmong(inserts: readonly SampleChange[]): number {
   const contentOf = ({ change: { table, after }, commit }: SampleChange): unknown =>
     Object.entries(after ?? {}).filter(

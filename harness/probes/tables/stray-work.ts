@@ -1,4 +1,7 @@
-/** Finds the writes of jobs that name no operation, such as an addition to a balance. Only their number shows them. */
+/**
+ * Finds the writes of jobs that name no operation, such as an addition to a balance. They can be detected only by their
+ * frequency.
+ */
 
 import { grouped } from "../../core/grouped.ts";
 import { STRAY_CHANGES_MIN } from "../../model/run/tolerances.ts";
@@ -7,7 +10,7 @@ import { differencesOf } from "./differences.ts";
 import { kindOfWork } from "./lateness.ts";
 import type { SeenSample } from "./samples.ts";
 
-/** As `kindOfWork` gives them. `untied`: all changes that name no operation, without those of setups. */
+/** Returns kinds from `kindOfWork`. `untied` has all changes that name no operation, except those of setups. */
 export function strayKindsIn(untied: readonly OwnedChange[], samples: readonly SeenSample[]): ReadonlySet<string> {
   const sampled = samples.flatMap(({ changes }) => changes);
   const ofRequests = new Set(sampled.flatMap(({ change, isLate }) => (isLate ? [] : kindOfWork(change))));

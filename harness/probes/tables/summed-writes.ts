@@ -12,7 +12,7 @@ import { type StateColumns, statesOf } from "./row-state.ts";
 
 export interface SummedWrite {
   readonly write: Write;
-  /** The changes that made it. */
+  /** The changes that make up this write. */
   readonly changes: readonly OwnedChange[];
   /** For `rows`: the changes that `write.updates` counts. */
   readonly later?: readonly OwnedChange[];
@@ -20,13 +20,15 @@ export interface SummedWrite {
 
 /** What the whole log shows. */
 export interface Knowledge {
-  /** The numbers that any update has changed. The sum of any other column follows from its rows. */
+  /** The numeric columns that some update has changed. The sum of any other column follows from its rows. */
   readonly changedColumns: ReadonlySet<string>;
   readonly stateColumns: StateColumns;
-  /** By table: the columns in which new rows copy an amount of the request. Left out: they are not added up. */
+  /**
+   * For each table, the columns in which new rows copy an amount from the request. If omitted, amounts are not summed.
+   */
   readonly amountColumns?: AmountColumns;
   readonly lives: Lives;
-  /** The updates of a timer are no progress of an operation. */
+  /** Whether a timer made this update. Such an update is not progress of an operation. */
   isByTimer(update: RowChange): boolean;
 }
 
@@ -36,7 +38,7 @@ export function addChangedColumns(names: Set<string>, commits: readonly Commit[]
     for (const change of changes) {
       if (change.kind !== "update") continue;
       for (const { column, step } of differencesOf(change, atMs)) {
-        // It completes a new row, for example with the balance after a transfer.
+        // Skip an update that only completes a new row, for example with the balance after a transfer.
         if (change.before?.[column] === null && inserted.has(change.table.name)) continue;
         if (step !== null) names.add(nameOfWrite({ table: change.table.name, column })).add(change.table.name);
       }
@@ -117,7 +119,7 @@ function sumOf(steps: readonly number[]): number {
   return isNoise ? 0 : Number(sum.toPrecision(STEP_DIGITS));
 }
 
-/** Of rows that existed before the operation, such as the payment that it captures. */
+/** Returns the state changes of rows that existed before the operation, such as the payment that it captures. */
 function changedStates(table: TableShape, all: readonly OwnedChange[], known: Knowledge): SummedWrite[] {
   const replaced = all.flatMap((owned) =>
     differencesOf(owned.change, owned.commit.atMs).flatMap((one) => (one.step === null ? { ...one, owned } : [])),

@@ -1,4 +1,7 @@
-/** Collects the changes of the databases of one environment, and says what each operation wrote, and what none did. */
+/**
+ * Collects the database changes of one environment. Reports what each operation wrote, and which writes belong to no
+ * operation.
+ */
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { grouped } from "../../core/grouped.ts";
@@ -23,7 +26,7 @@ import { type FinishedSetup, WatchedDatabase } from "./watched-database.ts";
 export interface SharedNames {
   readonly names: OperationNames;
   readonly changedColumns: Set<string>;
-  /** By marker and by body. */
+  /** The successful responses by marker and body. */
   readonly successes: Map<string, Map<string, Success>>;
 }
 
@@ -78,17 +81,19 @@ export class TableProbe {
     this.disown(fromMs);
   }
 
-  /** What was written since `fromMs` without the name of an operation may belong to none. */
+  /** Records that writes since `fromMs` that name no operation may belong to no operation at all. */
   disown(fromMs: number): void {
     this.#setups.push([fromMs, Date.now()]);
   }
 
-  /** Call it before a sample is sent. No other request may be in flight until `noteSample` has resolved. */
+  /** Call this method before a sample is sent. No other request may be in flight until `noteSample` has resolved. */
   async openWindow(): Promise<void> {
     for (const database of this.databases) await database.openWindow();
   }
 
-  /** Call it as soon as the sample has its last response. `untilDone`: waits for its job. */
+  /**
+   * Call this method as soon as the sample has its last response. `untilDone` waits for the sample's background job.
+   */
   async noteSample(sample: NotedSample, untilDone?: () => Promise<void>): Promise<void> {
     for (const database of this.databases) await database.mark(sample);
     await (untilDone?.() ?? sleep(LOG_WITHIN_MS));
@@ -100,7 +105,10 @@ export class TableProbe {
     this.#samples = [];
   }
 
-  /** What came after the responses to the samples: with the name of an operation, and without. */
+  /**
+   * Returns the kinds of write that followed the samples' responses. `tied` writes name an operation, and `stray`
+   * writes do not.
+   */
   lateKinds(): { readonly tied: ReadonlySet<string>; readonly stray: ReadonlySet<string> } {
     const { samples, divisions, lives, timers } = this.#view();
     const isOfSetup = ({ commit: { atMs } }: OwnedChange): boolean =>
@@ -134,7 +142,7 @@ export class TableProbe {
     return written;
   }
 
-  /** Has an operation begun since the last write of a kind that follows such operations? */
+  /** Whether a late write is still expected, because its cause has occurred since the last write of that kind. */
   awaitsLateWrite({ causes }: Lateness): boolean {
     const lastAt = (kind: string): number => this.#lastAtMs.get(kind) ?? 0;
     return [...causes].some(([kind, cause]) => lastAt(cause) > lastAt(kind));
@@ -210,7 +218,7 @@ export class TableProbe {
     };
   }
 
-  /** All that it has seen, as data for another thread. */
+  /** Returns everything that the probe has seen, as plain data for another thread. */
   calibration(): TableCalibration {
     const { samples, commits, divisions, timers } = this.#view();
     const own = new Set(samples.flatMap(({ changes }) => changes.map(({ change }) => change)));

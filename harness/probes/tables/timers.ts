@@ -1,4 +1,4 @@
-/** Tells the updates of a timer from those of a job. A job ends, and a timer comes back to the same row again and again. */
+/** Distinguishes a timer's updates from a job's. A job ends, but a timer keeps updating the same row. */
 
 import { grouped } from "../../core/grouped.ts";
 import { PAUSES_TO_END } from "../../model/run/tolerances.ts";
@@ -16,7 +16,7 @@ export function timersOf(samples: readonly SeenSample[], lives: Lives, untilMs: 
       .filter((same) => same.length > 1);
   });
   const kinds = [...grouped(repeated, (same) => kindOfWork(same[0].change))];
-  // Most rows decide, because the job of the last sample may still run.
+  // Decide by the majority of rows, because the last sample's job may still be running.
   const isTimer = (rows: readonly (readonly SampleChange[])[]): boolean =>
     2 * rows.filter((updates) => goOn(updates, untilMs)).length > rows.length;
   return new Set(kinds.flatMap(([kind, rows]) => (isTimer(rows) ? kind : [])));

@@ -1,4 +1,4 @@
-/** Reads from the rows of a sample what helps to tell an effect from a key record or a log. */
+/** Finds the traits of a sample's rows that help to distinguish an effect from a key record or a log. */
 import { isDeepStrictEqual } from "node:util";
 import { isFile, REDIS_TABLE, type Trait } from "../../model/run/writes.ts";
 import { formsOfKey } from "../../model/target/key-forms.ts";
@@ -46,7 +46,8 @@ function traitsOfRow({ change, commit, isLinked }: OwnedChange, sample: WithChan
   const isKeyRow = (one: RowChange): boolean =>
     !one.table.isSequence &&
     Object.values(one.after ?? {}).some((text) => text !== null && (hasKey(text) || isResponse(text, sample.response)));
-  // A key may have the path in front of it. A line of a log has the method too, and no other table has that line.
+  // Recognises a key that is prefixed with the request path. A log line differs in two ways: it also has the method,
+  // and no other table contains it.
   const isScopedKey = (text: string): boolean =>
     hasKey(text) &&
     (!text.includes(sample.attempt.request.method) ||
@@ -87,7 +88,10 @@ function idsOf(id: string, { name }: TableShape): readonly string[] {
   return name.startsWith(REDIS_TABLE) ? [...idsIn(id), ...id.split(/[: ]/)] : [id];
 }
 
-/** A file has no columns. The response names it by an id in its path, or the request does, as that of an upload does. */
+/**
+ * Returns the traits of a file entry, which has no columns. The response may name the file by an id in its path. For an
+ * upload, the request may do so.
+ */
 function traitsOfEntry(
   { change: { table, after }, commit }: OwnedChange,
   { attempt, response }: SentSample,
@@ -98,7 +102,7 @@ function traitsOfEntry(
   const isNamed = (id: string): boolean =>
     isInResponse(id, response, marker) || (marker && attempt.request.path.split(/[/?]/).includes(id));
   const ids = hasKey(path) ? [] : [...idsIn(path), ...(path.match(UUID_OR_NUMBER) ?? [])];
-  // A line of a log has words of its own. A record has the id of the response, and only values of its operation.
+  // A log line has extra words. A record has the id from the response, and only values of its operation.
   const fields = fieldsOfEntry(after ?? {}).filter((text) => !hasKey(text) && !isNow(text, commit.atMs));
   const own = new Set([...valuesIn(attempt.request.body), ...valuesIn(response.body.text)]);
   const isRecord =
@@ -131,7 +135,10 @@ function isResponse(text: string, { body }: Responded): boolean {
   );
 }
 
-/** A log may have the route in place of the path, such as `/orders/:id`. Then it needs the method too. */
+/**
+ * Whether the texts contain the request's path. A route such as `/orders/:id` also counts, but only together with the
+ * method.
+ */
 export function describesRequest(texts: readonly (string | null)[], { request }: Pick<Attempt, "request">): boolean {
   const words = texts.flatMap((text) => text?.slice(0, 1000).split(/[\s"'=?,;]+|https?:\/\/[^/\s]+|:(?=\/)/) ?? []);
   const [path = ""] = request.path.split("?");

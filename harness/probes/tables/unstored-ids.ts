@@ -10,7 +10,7 @@ import type { SeenSample } from "./samples.ts";
 export interface IdPlace {
   readonly endpoint: string;
   readonly place: string;
-  /** Tables can count in step, so that it is unknown which of them is meant. */
+  /** The candidate tables. There can be several, because their ids may increase in step. */
   readonly tables: readonly string[];
 }
 
@@ -55,7 +55,8 @@ export function unstoredIn(
       const id = success.endpoint === endpoint && cellsOf({ body: success.body }).get(place);
       return id ? { ...success, id, rows: byId.get(id) ?? [] } : [];
     });
-    // Tables that counted in step during the samples part at the first rollback.
+    // Choose the table with the most matches. Ids that increased in step during the samples diverge at the first
+    // rollback.
     const hitsIn = (name: string): number =>
       told.filter(({ rows, reference }) =>
         rows.some(({ table, owner = reference }) => table === name && owner === reference),
@@ -68,7 +69,8 @@ export function unstoredIn(
         ({ table, owner = reference, fromMs }) => tables.includes(table) && (owner === reference || fromMs <= atMs),
       );
     return [...grouped(told, ({ operation }) => operation).values()].flatMap((own) =>
-      // A short number may have been equal to an id by chance. Then a retry would not have got another one.
+      // A short number may match an id by chance. So report it only if another attempt of the operation got an id that
+      // is stored.
       own.flatMap((one) =>
         !isStored(one) && (own.some(isStored) || idsIn(one.id).length > 0) ? { attempt: one.attempt, tables } : [],
       ),

@@ -11,7 +11,7 @@ export interface FinishedSetup {
 }
 
 export interface Division {
-  /** By marker, without what its setup wrote. */
+  /** The changes of each operation by marker, without those of its setup. */
   readonly tied: ReadonlyMap<string, readonly OwnedChange[]>;
   readonly ofSetups: readonly OwnedChange[];
   readonly untied: readonly OwnedChange[];
@@ -23,9 +23,9 @@ type Window = [from?: bigint, respondedAt?: bigint, until?: bigint];
 export class WatchedDatabase {
   readonly log: ChangeLog;
   readonly commits: Commit[] = [];
-  /** By marker: where its setup ended. */
+  /** The log position at which each operation's setup ended, by marker. */
   readonly #setUpAt = new Map<string, bigint>();
-  /** The owners of rows whose short id a setup returned. Null: several setups returned it. */
+  /** The owners of rows whose short id a setup returned. Null if several setups returned the same id. */
   readonly #setupRows = new Map<string, string | null>();
   readonly #windows = new Map<NotedSample, Window>();
   #window: Window = [];
@@ -47,7 +47,7 @@ export class WatchedDatabase {
     this.#window = [await this.log.position()];
   }
 
-  /** Call it at the last response of the sample, and again to close its window. */
+  /** Call this method at the sample's last response, and again to close its window. */
   async mark(sample: NotedSample): Promise<void> {
     this.#window.push(await this.log.position());
     this.#windows.set(sample, this.#window);
@@ -66,7 +66,7 @@ export class WatchedDatabase {
     return { tied: new Map(tied), ofSetups, untied };
   }
 
-  /** What names the sample, and what names no operation and was committed within its window. */
+  /** Returns the changes that name the sample, and the changes within its window that name no operation. */
   changesOf(sample: NotedSample, { tied, untied }: Division): readonly SampleChange[] {
     const [from = 0n, respondedAt = 0n, until = 0n] = this.#windows.get(sample) ?? [];
     const within = untied.filter(({ commit: { position } }) => position > from && position <= until);
@@ -77,7 +77,10 @@ export class WatchedDatabase {
   }
 }
 
-/** A step such as `payment`, `payment_id`, or `paymentId_2` returns the id of a row in `payments`. `owners`: by `idIn`. Null: several setups returned it. */
+/**
+ * A step such as `payment`, `payment_id`, or `paymentId_2` returns the id of a row in `payments`. This function records
+ * the row's owner in `owners` under its `idIn` key, or null if several setups returned the row.
+ */
 export function noteSetupRows(
   owners: Map<string, string | null>,
   tables: readonly TableShape[],

@@ -4,14 +4,14 @@ const DATE = /(\d{4}-\d\d-\d\d)([ T])(\d\d:\d\d:\d\d)(\.\d+)?( ?(?:Z|[+-]\d\d(?:
 /** Seconds, milliseconds, microseconds, or nanoseconds since 1970. */
 const EPOCH = /(?<![\w.-])(\d{10})((?:\d{3}){0,3}(?:\.\d+)?)(?![\w-])/;
 const TIME = new RegExp(`${DATE.source}|${EPOCH.source}`, "g");
-/** A number that is further from the write is an id or an amount. */
+/** A number further than this from the time of the write is an id or an amount. */
 const NUMBER_WITHIN_MS = 400 * 86_400_000;
 /** A time this close to the write is the time of the write. */
 const NOW_WITHIN_MS = 5_000;
 
 export interface WrittenTime {
   readonly text: string;
-  /** By `Date.now()`. */
+  /** Milliseconds since 1970. */
   readonly ms: number;
 }
 
@@ -38,7 +38,10 @@ export function withEarlierTimes(cell: string, times: readonly WrittenTime[], se
   });
 }
 
-/** It is UTC or local time. The reading that ends a claim sooner cannot cause a false alarm. */
+/**
+ * A time without a zone may be UTC or local. Prefer the interpretation that ends a claim sooner, because it cannot
+ * cause a false alarm.
+ */
 function withoutZone(plain: string, writtenMs: number): number {
   const readings = [Date.parse(`${plain}Z`), Date.parse(plain)].sort((one, other) => one - other);
   return readings.find((ms) => ms > writtenMs - NOW_WITHIN_MS) ?? Math.max(...readings);

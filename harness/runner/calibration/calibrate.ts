@@ -1,7 +1,8 @@
 /**
- * The first requests of a run or a load, in order. Each phase returns what it has learned, and later phases build on it:
+ * Calibration sends the first requests of a run or a load to learn how the target behaves. Each phase builds on the
+ * earlier ones. The phases learn:
  *
- * 1. the form of the key, and what the flags of `--url` leave out,
+ * 1. the format of the key, and the settings that the flags of `--url` leave out,
  * 2. how the ground truth shows a `setup`,
  * 3. whether plain requests work, and what they add,
  * 4. the calls to dependencies,
@@ -11,8 +12,8 @@
  * 8. how a service without keys refuses a repeat,
  * 9. how a request that fails by design is refunded.
  *
- * No two phases overlap, so a sample never has a request of another phase in flight beside it. The other environments may
- * start during the first five. The speed is measured when they are up, because their start would make the run smaller.
+ * Phases never overlap, so no other phase disturbs a sample. The other environments may start during the first five
+ * phases. The speed is measured after that, because their start slows the target and would make the run smaller.
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
@@ -56,11 +57,11 @@ export const BACKGROUND_MS = 600;
 export interface PlannedRun {
   readonly scenarios: readonly Scenario[];
   readonly size: RunSize;
-  /** The run fits its load to the target, except for these values. Default: it keeps its size and its timeout. */
+  /** If set, the run adapts its size and timeout to the target's speed, but keeps these values. */
   readonly fitsExcept?: FixedLoad;
-  /** The other environments, when they have started. */
+  /** Resolves to the other environments when they have started. */
   readonly later?: Promise<readonly Stage[]>;
-  /** When the first one was ready, by `performance.now`. Default: now. */
+  /** The `performance.now` time at which the first environment was ready. Default: now. */
   readonly upAt?: number | undefined;
   readonly backends?: Partial<Backends>;
 }
@@ -72,9 +73,11 @@ export interface PlannedLoad {
   readonly backends: Partial<Backends>;
 }
 
-/** Dispose of it after the last reading of the ground truth. That closes the change streams. */
+/**
+ * The result of the calibration. Dispose of it after the last read of the ground truth, to close the change streams.
+ */
 export interface Calibration extends Found, AsyncDisposable {
-  /** With the contract that the target really follows, and the timeout and the load that suit it. */
+  /** The environments, updated with the contract that the target really follows and a suitable timeout and load. */
   readonly stages: Stages;
   /** Left out if the speed was not measured. */
   readonly fit?: Fit;
@@ -94,18 +97,19 @@ export interface Fit extends FittedLoad {
 }
 
 /**
- * Learns in the first environment, for all of them. Without `run` it only checks the form of the key and the plain
- * requests, which is all that a bench needs. Throws a `not-ready` failure if no later verdict would be reliable.
+ * Calibrates in the first environment and applies the result to all environments. Without `run`, it only checks the key
+ * format and the plain requests, which is enough for a benchmark. Throws a `not-ready` failure if no later verdict
+ * would be reliable.
  */
 export async function calibrate([given]: readonly [Stage], run?: PlannedRun | PlannedLoad): Promise<Calibration> {
   const later = Promise.resolve(run && "later" in run ? run.later : undefined).then((started = []) => ({
     started,
     upAt: performance.now(),
   }));
-  // An earlier phase may fail first.
+  // Avoid an unhandled rejection: an earlier phase may fail before `later` is awaited.
   later.catch(() => undefined);
   await greet(given, (run && "upAt" in run && run.upAt) || performance.now());
-  // Related messages have one environment.
+  // Groups of related messages use only one environment.
   if (given.target.isRelated) return forGroups([given], run);
   const { stage, notes: ofRequest } = await withLearnedRequest(given, run !== undefined && "scenarios" in run);
   const { first, rules, notes } = await withSetups(stage);
@@ -149,7 +153,7 @@ export async function calibrate([given]: readonly [Stage], run?: PlannedRun | Pl
   }
 }
 
-/** The first phase. It finds the form of the key, and with `--url` the outcome and the rows of `--effects`. */
+/** The first phase. It learns the key format. With `--url`, it also learns the outcome and the rows of `--effects`. */
 export async function withLearnedRequest(
   given: Stage,
   isRun = false,
@@ -188,7 +192,7 @@ async function withKeylessRepeats(found: Found & Fitted): Promise<Found & Fitted
   return { ...found, stages, notes: [...found.notes, ...notes] };
 }
 
-/** Before the first request, a replica sends only what it sends by itself. Then the callers log in. */
+/** Learns the background statements, which a replica sends before it gets any request. Then logs the callers in. */
 async function greet({ running, sessions, state, signal }: Stage, upAt: number): Promise<void> {
   const leftMs = upAt + BACKGROUND_MS - performance.now();
   if (running.storeProxies.length > 0 && leftMs > 0) await sleep(leftMs, undefined, { signal });
@@ -203,7 +207,10 @@ interface WithSetups {
   readonly notes: readonly string[];
 }
 
-/** A file has one `effects`. If that shows what its operations make, the deliveries about those things do without it. */
+/**
+ * Learns the setups. Operations and deliveries share the one `effects` of a file. If it shows only the effects of the
+ * operations, the deliveries are judged without it.
+ */
 async function withSetups(first: Stage): Promise<WithSetups> {
   try {
     const rules = await learnSetups(first);
@@ -224,7 +231,7 @@ function withTarget(stage: Stage, target: Target): Stage {
   return { ...stage, target, groundTruth: isSameFile ? stage.groundTruth : stage.groundTruth.of(target.file) };
 }
 
-/** Each group of related messages has clean trials of its own. */
+/** Skips most of the calibration, because each group of related messages runs its own baseline trials. */
 async function forGroups(stages: Stages, run: PlannedRun | PlannedLoad | undefined): Promise<Calibration> {
   const { name } = stages[0].target.file;
   if (run === undefined || "isShared" in run)
@@ -235,7 +242,7 @@ async function forGroups(stages: Stages, run: PlannedRun | PlannedLoad | undefin
   return { ...found, stages, [Symbol.asyncDispose]: async () => tables?.[Symbol.asyncDispose]() };
 }
 
-/** The statements come after the speed, because the time for which a request is held depends on the timeout. */
+/** Measures the speed and then learns the statements, because the timeout decides how long a request can be held. */
 async function fitTo(first: Stage, run: PlannedRun, found: Found, join: () => Promise<Stages>): Promise<Fitted> {
   await run.later;
   const fit = await fitOf(first, run, found);
@@ -244,7 +251,7 @@ async function fitTo(first: Stage, run: PlannedRun, found: Found, join: () => Pr
   if (size.share !== undefined && first.target.file.start !== undefined) await settleAll(given.map(warmUpReplicas));
   const stages = changed(given, ({ timeoutMs }) => ({ timeoutMs: fit?.timeoutMs ?? timeoutMs, load: size }));
   const withTakeovers = !size.takesTurns && run.scenarios.some(({ isLong }) => isLong);
-  // The statements also tell a job from a request that commits after its response.
+  // The statements are also needed to distinguish a job from a request that commits after its response.
   const isNeeded = run.scenarios.some(({ usesStoreProxy, usesWork }) => usesWork || !usesStoreProxy);
   const statements = isNeeded ? await learnStatements(stages, withTakeovers) : null;
   teachStatements(stages, statements);
@@ -257,7 +264,7 @@ async function fitOf(stage: Stage, { size, fitsExcept }: PlannedRun, { bestMs }:
   if (fitsExcept === undefined) return null;
   const { target } = stage;
   const { remote = {} } = target;
-  // The cap decides the size, so no object is spent on a measurement.
+  // With a limit on created objects, that limit decides the size. Do not use up objects to measure the speed.
   const speed =
     remote.objectsMax === undefined
       ? await measureSpeed(stage, bestMs, size.inFlightMax)
@@ -267,7 +274,7 @@ async function fitOf(stage: Stage, { size, fitsExcept }: PlannedRun, { bestMs }:
   const fitted = fittedLoad(speed, sizing.name, size, fitsExcept);
   return {
     speed,
-    // The advice for a size near a limit is a line of a target file.
+    // Hide the advice about a size near a limit. It needs a target file, and a direct run has none.
     sizing: remote.isDirect ? { ...sizing, isNearLimit: false } : sizing,
     timeoutMs: fitted.timeoutMs,
     size: { ...fitted.size, ...sizeWithin(remote, { ...size, ...fitted.size }, fitsExcept) },

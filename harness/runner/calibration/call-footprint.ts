@@ -1,4 +1,4 @@
-/** The calls of a fault-free operation, from samples that were sent alone. */
+/** Finds the dependency calls of a fault-free operation, from sample requests that were sent one at a time. */
 import { grouped } from "../../core/grouped.ts";
 import type { Dependencies } from "../../environment/dependencies/dependencies.ts";
 import type { SeenCall } from "../../environment/dependencies/seen-call.ts";
@@ -13,12 +13,15 @@ import {
   totalText,
 } from "../../model/run/outbound.ts";
 
-/** `samples` are markers. Calls of their `setup` count only where they may come after the operation has begun. */
+/**
+ * Lists the routes that the samples write to. `samples` holds their markers. A call of a `setup` counts only if it can
+ * arrive after the operation has begun.
+ */
 export function footprintOf({ log, plans }: Dependencies, samples: readonly string[]): readonly CallSite[] {
   const writes = settledCalls(log, plans.awaited).filter(
     ({ call, tie }) => call.noun !== null && call.result !== "undeclared" && samples.includes(referenceOf(tie)),
   );
-  // In the order of the operation, even if its setup calls the same route.
+  // Sort setup calls last, so that the routes keep the operation's order even if the setup calls one of them.
   const inOrder = writes.toSorted((one, other) => Number(one.tie?.owner.isSetup) - Number(other.tie?.owner.isSetup));
   const undone = new Set(writes.flatMap(({ call }) => call.made.undoes ?? []));
   return [...grouped(inOrder, ({ call }) => siteOf(call))].flatMap(([site, all]) => {
@@ -30,8 +33,8 @@ export function footprintOf({ log, plans }: Dependencies, samples: readonly stri
     const effects = own.filter(({ call }) => call.result === "executed");
     const callsOf = (sample: string) => effects.filter(({ tie }) => referenceOf(tie) === sample);
     const count = Math.max(...samples.map((one) => callsOf(one).length));
-    // A background job may make one call for the setup, and an identical one for the operation. If its calls have a
-    // name, the samples that waited after their setup show that.
+    // A background job may make one call for the setup and an identical one for the operation. If the calls identify
+    // their operation, the samples that waited after their setup show whether this happens.
     const mayServeSetup = !isAwaited && own.some((one) => one.tie?.owner.isSetup || !isNamed(one));
     const ofSetup = (sample: string): number =>
       Number(mayServeSetup && (log.owners.byReference.get(sample) ?? []).some(({ isSetup }) => isSetup));
@@ -45,7 +48,7 @@ export function footprintOf({ log, plans }: Dependencies, samples: readonly stri
   });
 }
 
-/** The routes that other operations of the endpoint have written to, without a fault and without taking a call back. */
+/** The routes that other fault-free operations of the endpoint have written to. Calls that undo a call do not count. */
 export function laterSites({ log }: Dependencies, endpoint: string): readonly CallSite[] {
   const own = log.calls.filter(
     ({ guess }) => guess?.owner.endpoint === endpoint && !guess.owner.isSetup && !guess.owner.isCompensated,
@@ -70,7 +73,7 @@ export function laterSites({ log }: Dependencies, endpoint: string): readonly Ca
   });
 }
 
-/** The effects of operations, with the ties that all calls together show. Some routes may be new. */
+/** The executed writes of operations, each matched to its operation using all calls so far. Some routes may be new. */
 export function writesSoFar({ log, plans }: Dependencies): readonly SeenCall[] {
   const late = log.calls.flatMap((call) => (call.delayMs === undefined ? [] : [[siteOf(call), false] as const]));
   return settledCalls(log, new Map([...late, ...plans.awaited])).flatMap(({ call, tie }) =>
@@ -92,7 +95,7 @@ export function pointsOf(
     const { dependency, route, noun } = all[0].call;
     const site = sites.find((one) => siteOf(one) === name);
     const counts = samples.map((one) => all.filter(({ tie }) => referenceOf(tie) === one).length);
-    // A read may come from a cache the next time.
+    // Use the lowest count of the samples, because a read may be served from a cache next time.
     const of = site?.isAwaited === false ? (dueOf(site, facts[dependency]) ?? 0) : Math.min(...counts);
     const isAwaited = site?.isAwaited ?? all.every(({ call }) => call.isAwaited);
     const point = { dependency, route, noun: noun ?? "read", of, isAwaited, isNamed: all.every(isNamed) };
@@ -103,7 +106,7 @@ export function pointsOf(
   return points.toSorted((one, other) => sinceBegin(one.call) - sinceBegin(other.call)).map(({ point }) => point);
 }
 
-/** One sample cannot show that the amount is always the same. */
+/** The total amount, if all samples agree on it. At least two samples are needed to show that it is constant. */
 function agreedTotal(samples: readonly (readonly SettledCall[])[]): Pick<CallSite, "total"> {
   const totals = samples.map((calls) => totalOfCalls(calls.map(({ call }) => call.made)));
   const [[total], caller] = [totals, samples[0]?.[0]?.tie?.owner.asked?.caller];
@@ -123,7 +126,7 @@ function payloadsOf(samples: readonly (readonly SettledCall[])[]): Record<string
   return payloads;
 }
 
-/** A charge that the operation took back may be made again. */
+/** Counts the distinct calls. An undone charge always counts as distinct, because the operation may charge again. */
 function distinctAmong(calls: readonly SettledCall[], undone: ReadonlySet<string>): number {
   return new Set(calls.map(({ call }) => (undone.has(call.made.id ?? "") ? call : call.digest))).size;
 }

@@ -14,7 +14,10 @@ import { firstCallerOf, sendPlain } from "./plain-request.ts";
 const SAMPLES = 2;
 /** A call that is sent right after the response arrives within this time. */
 const QUIET_MS = 100;
-/** A dependency without any call so far may be waiting for a background job. That is likelier if none has a call. */
+/**
+ * How long to wait for a background job to make the first call to a dependency. The longer wait applies if no
+ * dependency has been called yet, because a job is then more likely.
+ */
 const FIRST_CALL_MS = 2_000;
 const VERY_FIRST_CALL_MS = 6_000;
 
@@ -91,7 +94,7 @@ export class Sampler {
     return { reference: attempt.reference, outcome, isSuccess };
   }
 
-  /** A job that never stops calling must not block the run. */
+  /** Waits for a pause in the calls. The wait is limited, so that a job that keeps calling cannot block the run. */
   async #quiet(): Promise<void> {
     const end = performance.now() + FIRST_CALL_MS;
     do await sleep(QUIET_MS, undefined, { signal: this.#stage.signal });

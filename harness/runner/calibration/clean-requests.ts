@@ -9,12 +9,12 @@ import { sendPlain } from "./plain-request.ts";
 import { checkPlainRequest } from "./readiness.ts";
 import { outcomeWords } from "./sent-words.ts";
 
-/** A request counts as failing only if it fails this often in a row, so that chance blames nothing. */
+/** A request counts as failing only after this many failures in a row, so that a random error is ignored. */
 const TRIES = 3;
 
-/** Resolves to the first failure that lasts, or to null. `name`: unique in the environment. */
+/** Resolves to the first persistent failure, or to null. `name` must be unique in the environment. */
 export async function lastingFailure(given: Stage, name: string): Promise<Failure | null> {
-  // Only the responses count. A mistake in a query is not the service's.
+  // Check only the responses, because a mistake in a query is not a failure of the service.
   const { effects: _, totals: __, records: ___, ...file } = given.target.file;
   const stage = { ...given, target: { ...given.target, file } };
   const builder = new AttemptBuilder(stage, name);
@@ -31,12 +31,12 @@ export async function lastingFailure(given: Stage, name: string): Promise<Failur
   return null;
 }
 
-/** Any other response to a retry may be the service's contract. */
+/** True for a 5xx or a missing response. The service's contract may allow any other response to a retry. */
 export function isError(outcome: Outcome): boolean {
   return outcome.kind !== "responded" || meantStatus(outcome) >= 500;
 }
 
-/** Throws every other error again. */
+/** Returns a `not-ready` failure, and rethrows every other error. */
 export function notReadyOnly(error: unknown): Failure {
   if (error instanceof Failure && error.code === "not-ready") return error;
   throw error;

@@ -5,7 +5,7 @@ import { compensatedLine } from "../../model/run/compensation.ts";
 import type { Stage } from "../stage.ts";
 import { writesSoFar } from "./call-footprint.ts";
 
-/** It says so with an empty `compensated`, or by requiring the call that takes the charge back. */
+/** A target file declares a failure by design with an empty `compensated`, or by requiring the refund call. */
 export function failsByDesign(stage: Stage, endpoint: string): boolean {
   const { operations, dependencies } = stage.target.file;
   const { compensated } = operations[endpoint] ?? {};
@@ -16,7 +16,7 @@ export function failsByDesign(stage: Stage, endpoint: string): boolean {
   );
 }
 
-/** For the message about a plain request that failed after a call of it had taken effect. */
+/** A hint for the error message when a plain request failed after one of its calls took effect. */
 export function compensationHint(stage: Stage, endpoint: string, isJob: boolean): string {
   if (effectsOf(stage, endpoint).length === 0) return "";
   const alone = isJob ? `, or test only this one with \`run\` and ${compensatedLine(endpoint, "")}` : "";

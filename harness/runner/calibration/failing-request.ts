@@ -14,7 +14,7 @@ import { failureOfJob } from "./plain-job.ts";
 import { firstCallerOf, sendPlain } from "./plain-request.ts";
 import { refusedCallAdvice } from "./refused-calls.ts";
 
-/** So much of a body without an error code tells a refusal from others. */
+/** If a refusal has no error code, this many characters of its body identify it. */
 const CHARACTERS_MAX = 200;
 
 interface Failed {
@@ -23,7 +23,7 @@ interface Failed {
   readonly refusal?: ResponsePattern;
 }
 
-/** Throws a `not-ready` failure unless it gets a final refusal, or its job fails. */
+/** Throws a `not-ready` failure unless the request gets a final refusal or its job fails. */
 export async function sendFailing(
   stage: Stage,
   builder: AttemptBuilder,
@@ -44,7 +44,7 @@ export async function sendFailing(
     throw compensatedProblem(stage, endpoint, `did not fail: it got ${got}${job}. ${advice}`);
   }
   if (isFinal(contract, outcome)) return { reference };
-  // It has no duplicate, so its 409 cannot mean "in progress".
+  // No duplicate of this request was sent, so a 409 cannot mean "in progress".
   if (outcome.kind === "responded" && meantStatus(outcome) < 500 && !saysInProgress(outcome))
     return { reference, refusal: patternOf(outcome, stage) };
   const advice = refusedCallAdvice(stage) ?? "A client takes this response for a reason to retry";
@@ -56,7 +56,7 @@ export function compensatedProblem({ target, secrets }: Stage, endpoint: string,
   return new Failure("not-ready", redacted(message, secrets));
 }
 
-/** Its error code, or else its text without the words that have a digit. */
+/** Builds a pattern from the refusal's error code. Without a code, it uses the body and ignores words with a digit. */
 function patternOf(refusal: Responded, { secrets }: Stage): ResponsePattern {
   const code = errorCodeOf(refusal);
   if (code !== null && "value" in code && code.value !== "about:blank") return code;

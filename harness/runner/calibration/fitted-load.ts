@@ -1,4 +1,4 @@
-/** Turns the size of a run into its numbers, and the speed of its target into its timeout. */
+/** Derives the rounds, samples, and concurrency from the size of a run, and the timeout from the target's speed. */
 import { type LoadLimits, type Speed, TIMEOUT_MS } from "../../model/run/load.ts";
 import type { SizeName } from "../../model/target/size.ts";
 import { scaled } from "../../plan/sizes.ts";
@@ -37,12 +37,12 @@ export function fittedLoad(speed: Speed, name: SizeName, usual: RunSize, fixed: 
     };
   }
   const rounds = fixed.rounds ?? scaled(chosen, usual.rounds, REPEATS_MIN);
-  // Plans take two samples or fewer for a quick run, and then leave faults out.
+  // Keep three samples. With two or fewer, scenarios assume a quick run and skip some faults.
   const samples = Math.min(usual.samples, REPEATS_MIN + 1);
   return { timeoutMs, size: { rounds, samples, concurrency, inFlightMax: concurrency, share: chosen.share } };
 }
 
-/** Several environments share the machine, and a process that has just started needs the time of many requests. */
+/** The timeout is generous, because environments share the machine and a newly started process responds slowly. */
 function timeoutOf({ latencyMs, costMs }: Speed, concurrency: number): number {
   const ms = 10 * latencyMs + (4 * concurrency + 50) * costMs;
   return Math.min(Math.max(TIMEOUT_MS, Math.ceil(ms / 1000) * 1000), TIMEOUT_MS_MAX);

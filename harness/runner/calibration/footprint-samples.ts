@@ -19,12 +19,12 @@ import { failureOfJob } from "./plain-job.ts";
 import { isRefusal } from "./refused-repeats.ts";
 
 /**
- * Three samples that agree are no coincidence, and neither are two retries. One of those comes first, so that the ids of
- * a log no longer equal those of orders.
+ * Three plain samples and two retried ones are enough to rule out a coincidence. A retried sample comes first, so that
+ * the ids in a log table no longer equal the ids of orders.
  */
 const KINDS = ["retried", "once", "once", "once", "retried"] as const;
 const OTHER_REQUESTS = 2;
-/** For each operation. A job may fail, and a target may ask its client to wait. */
+/** How many samples of each operation may fail. A job may fail, and a target may ask its client to wait. */
 const FAILURES_MAX = 6;
 const WAIT_MS_MAX = 2_000;
 
@@ -35,7 +35,7 @@ interface Parts {
   readonly names: OperationNames;
 }
 
-/** One request at a time, so that what is written meanwhile needs no name to belong to it. */
+/** Sends one request at a time, so that every write during a request can be attributed to it without a marker. */
 export async function sendSamples(
   stage: Stage,
   watch: TableWatch,
@@ -58,7 +58,7 @@ async function sampleOperation(parts: Parts, endpoint: string, operation: Target
   const wanted: Sample["kind"][] = [...KINDS, ...(effects || operation.setup ? [] : (["again"] as const))];
   const plans = Array.from({ length: wanted.length + FAILURES_MAX }, (_, index) => planOf(index));
   const varied = amount && { ...planOf(plans.length), payload: { kind: "changed", field: amount.field } as const };
-  // All setups come first, so that what they write late is less likely to be taken for a part of a footprint.
+  // Run all setups first, so that their late writes are less likely to be mistaken for writes of a sample.
   await parts.builder.prepare([...plans.slice(0, wanted.length), ...(varied ? [varied] : [])]);
   for (const plan of plans) {
     const [kind] = wanted;
@@ -90,7 +90,7 @@ async function sample(parts: Parts, plan: AttemptPlan, what: Pick<NotedSample, "
   });
 }
 
-/** A GET of the operation's path passes the same middleware, and never reaches the operation. */
+/** Sends GETs to the operation's path. They show what the middleware writes, without running the operation. */
 async function sendOtherRequests({ stage, builder, watch }: Parts, plan: AttemptPlan): Promise<void> {
   const { attempt, request, isMessage } = builder.build(plan);
   const [url] = stage.running.urls;
@@ -105,14 +105,14 @@ async function sendOtherRequests({ stage, builder, watch }: Parts, plan: Attempt
   }
 }
 
-/** Null: it did not succeed. The scenarios judge that. */
+/** Returns null if the request did not succeed. The scenarios judge such failures later. */
 async function send({ stage, builder, names }: Parts, plan: AttemptPlan, isRetry = false): Promise<SentSample | null> {
   const { target, secrets, signal } = stage;
   const built = builder.build(plan);
   const { attempt } = built;
   const outcome = await sendAttempt(stage, built);
   if (isError(outcome)) stage.state.hasFailedSample = true;
-  // As the history has it, so that the rows of samples are tied in the same way as all others.
+  // Redact the response as the history does, so that rows are matched to samples as they are to other operations.
   const response = redactedOutcome(outcome, secrets, target.file.redact);
   names.note(attempt, null);
   names.note(attempt, response);
@@ -121,7 +121,7 @@ async function send({ stage, builder, names }: Parts, plan: AttemptPlan, isRetry
   if (isThrottled(outcome) || isToldToWait(target.contract, outcome)) {
     await sleep(Math.min(retryAfterMs(outcome), WAIT_MS_MAX), undefined, { signal });
   }
-  // Only the amount differs, so the marker is still that of the effect.
+  // Treat a varied sample as the original. Only its amount differs, so its marker still identifies the effect.
   const asPlain = { ...attempt, payload: { kind: "original" } } as const;
   if (response.kind !== "responded" || !isAcknowledged(target, asPlain, outcome)) {
     if (isRetry && isRefusal(outcome)) stage.state.refusesRetries.add(plan.endpoint);

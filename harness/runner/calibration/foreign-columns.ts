@@ -29,8 +29,8 @@ export function foreignColumnNote(endpoint: string, foreign: readonly string[], 
 }
 
 /**
- * A response that comes before the effect has the number and the state of its job. Only what the request said is
- * compared.
+ * The columns that are not compared when the response comes before the effect. That response has the id and state of
+ * the job, so only columns that the request names are compared.
  */
 export function columnsOfJob({ columns }: Effect, { request }: Attempt): readonly string[] {
   return Object.keys(columns).filter((column) => ID_NAMES.test(column) || !request.body.includes(column));

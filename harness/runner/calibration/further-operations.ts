@@ -1,4 +1,7 @@
-/** A request may work only once or twice, because it uses something up. Every scenario would then blame its own fault. */
+/**
+ * Detects a request that works only once or twice because it uses something up. Without this check, every scenario
+ * would attribute the failure to the fault that it injected.
+ */
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { Failure, messageOf } from "../../core/fail.ts";
@@ -9,25 +12,31 @@ import { failureOfJob } from "./plain-job.ts";
 import { firstCallerOf, isSuccess, sendPlain } from "./plain-request.ts";
 import { outcomeWords, requestLine } from "./sent-words.ts";
 
-/** With the first plain request of each caller. */
+/** How many operations must succeed, including the first plain request of each caller. */
 const OPERATIONS = 3;
-/** An error that comes and goes, or a short lock, is left to the scenarios. */
+/**
+ * The pauses after consecutive failures. They let a transient error or a short lock pass; the scenarios judge those.
+ */
 const PAUSES_MS = [0, 0, 0, 250, 1_000, 2_000];
-/** The clients of a run wait for a rate limit, and for a service that sheds load. */
+/** Rate limits and load shedding are not failures here, because the clients of a run wait and retry. */
 const BUSY: readonly number[] = [429, 503];
 
-/** Throws a `not-ready` failure if new operations have stopped to work. One with a `setup` has its own resources. */
+/**
+ * Throws a `not-ready` failure if new operations stop working. Skips operations with a `setup`, which get fresh
+ * resources.
+ */
 export async function checkFurtherOperations(stage: Stage, builder: AttemptBuilder, endpoint: string): Promise<void> {
   const { name, operations, callers, deliveries } = stage.target.file;
   const operation = operations[endpoint];
   if (deliveries !== undefined || operation?.setup !== undefined || operation?.scheduled) return;
-  // The scenarios need the objects more.
+  // The number of objects is limited, so save them for the scenarios.
   if (stage.target.remote?.objectsMax !== undefined) return;
-  // The file says that operations share this resource, as refunds share a payment. The scenarios report a 5xx for it.
+  // A caller's setup creates a resource that operations share, as refunds share a payment. If it runs out with a 5xx,
+  // the scenarios report that.
   const steps = Object.values(callers).flatMap(({ setup = {} }) => Object.keys(setup));
   const isShared = namesIn(operation?.request.path ?? "").some((one) => steps.includes(one));
   let refusals = 0;
-  // Each caller may have something of its own to use up.
+  // Send at least one more operation, because each caller may have its own resource to use up.
   const wanted = Math.max(1, OPERATIONS - Object.keys(callers).length);
   for (let sent = 0, worked = 0; worked < wanted; sent += 1) {
     const plan = { operation: `${endpoint}-further-${sent}`, endpoint, caller: firstCallerOf(stage) };
@@ -35,7 +44,7 @@ export async function checkFurtherOperations(stage: Stage, builder: AttemptBuild
     const { attempt, outcome } = one;
     if (outcome.kind !== "responded" || BUSY.includes(outcome.status) || (isShared && outcome.status >= 500)) return;
     if (isSuccess(stage, one)) {
-      // Its job must not run during the samples that follow.
+      // Wait for the operation's job, so that it does not run during later samples.
       await failureOfJob(stage, attempt, outcome).catch(messageOf);
       worked += 1;
       refusals = 0;

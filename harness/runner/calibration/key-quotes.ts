@@ -26,12 +26,12 @@ export async function keyFormOf(stage: Stage): Promise<KeyForm> {
   if (!("header" in placement) || !placement.quoted) return asWritten;
   const bare = extendContract(contract, { key: { placement: { header: placement.header } } });
   const endpoints = Object.keys(file.operations).filter((name) => keylessContracts?.[name] === undefined);
-  // The first request may reach a service that is still starting.
+  // Try the first endpoint twice, because the first request may reach a service that is still starting.
   for (const endpoint of [...endpoints, ...endpoints.slice(0, 1)]) {
     const inQuotes = await send(stage, contract, endpoint);
     if (isSuccess(stage, inQuotes)) return asWritten;
     if (!isRefusal(contract, inQuotes.outcome)) continue;
-    // A server error may have another cause, so it must come again.
+    // A 5xx may have another cause, so the quotes count as the cause only if a second quoted key also fails.
     const isOfQuotes =
       isSuccess(stage, await send(stage, bare, endpoint)) &&
       (inQuotes.outcome.status < 500 || !isSuccess(stage, await send(stage, contract, endpoint)));

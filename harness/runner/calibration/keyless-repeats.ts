@@ -1,6 +1,6 @@
 /**
- * Learns for a load what the repeat of an operation with `once` gets. That response means "already done", so it is a
- * success. It is still harm if the effect is missing.
+ * For a load, learns the response to a repeat of an operation with `once`. That response means "already done", so it
+ * counts as a success. A missing effect is still harm.
  */
 import { excerpt, type Outcome } from "../../model/target/operation.ts";
 import { redactedOutcome } from "../../model/target/secrets.ts";
@@ -17,7 +17,7 @@ export interface KeylessRepeats extends Pick<Target, "keylessContracts"> {
   readonly notes: readonly string[];
 }
 
-/** Call it after the samples of the tables. */
+/** Call this function after the table writes have been sampled. */
 export async function learnKeylessRepeats(stage: Stage): Promise<KeylessRepeats> {
   const { target, secrets } = stage;
   if (target.keylessContracts === undefined) return { notes: [] };
@@ -32,7 +32,7 @@ export async function learnKeylessRepeats(stage: Stage): Promise<KeylessRepeats>
     const responses = new KnownResponses(contract, operation);
     const [refusal] = recorded.filter((one) => !responses.isAccepted(one));
     if (refusal?.kind !== "responded") continue;
-    // The clients see a response as it is, and the judge as it is recorded.
+    // Learn both forms: the clients see the raw response, and the judge sees the redacted one.
     responses.learn([], [...recorded, ...repeats]);
     const statuses = [...contract.replay.statuses, ...responses.done];
     keylessContracts[endpoint] = { ...contract, replay: { ...contract.replay, statuses } };

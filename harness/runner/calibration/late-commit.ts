@@ -1,4 +1,7 @@
-/** Some frameworks send the response first and commit afterwards. Faults can be placed at that commit only if it is seen. */
+/**
+ * Some frameworks send the response first and commit afterwards. Calibration must see that commit to inject faults at
+ * it.
+ */
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Sighting, withUnnamedStart } from "../../environment/statements/own-statements.ts";
 import { openWritesOf } from "./plain-writes.ts";
@@ -8,8 +11,8 @@ const LATE_COMMIT_MS = 1_000;
 const LOOK_EVERY_MS = 5;
 
 /**
- * Call it at the response, with the list of statements that still grows. Returns those that follow until the write of
- * the key is committed. Empty if it is committed already, or not in time.
+ * Call this function when the response arrives. `seen` is the live list of statements. Returns the later statements up
+ * to the commit of the key's write, or an empty list if the write is already committed or the wait times out.
  */
 export async function untilLateCommit(seen: readonly Sighting[], signal: AbortSignal): Promise<readonly Sighting[]> {
   const isOpenAt = (length: number): boolean =>

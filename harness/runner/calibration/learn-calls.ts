@@ -18,19 +18,19 @@ import { Sampler } from "./call-sampler.ts";
 import { hasLateCalls, learnLateCalls } from "./learn-late-calls.ts";
 
 export interface CallLesson extends Lesson {
-  /** Of all operations. */
+  /** The calls of all operations. */
   readonly sites: readonly (CallSite | CallPoint)[];
-  /** By endpoint. */
+  /** The call plan of each endpoint. */
   readonly plans: ReadonlyMap<string, CallPlan>;
 }
 
-/** Null: the target has no dependencies. */
+/** Returns null if the target has no dependencies. */
 export async function learnCalls(stage: Stage, scenario = "calls"): Promise<CallLesson | null> {
   const { dependencies } = stage.running;
   if (dependencies === undefined) return null;
   const sampler = new Sampler(stage, dependencies, scenario);
   const first = await sampler.sendSamples();
-  // The ties of the next samples depend on which calls come after the response.
+  // Record which calls follow the response. This is needed to match the next calls to their samples.
   for (const references of Object.values(first)) dependencies.plans.noteSites(footprintOf(dependencies, references));
   const late = hasLateCalls(dependencies) ? await learnLateCalls(stage, dependencies, first, scenario) : null;
   const sitesOf = (endpoint: string): readonly CallSite[] => {
@@ -60,7 +60,10 @@ export async function learnCalls(stage: Stage, scenario = "calls"): Promise<Call
   return { sites: all, plans, late: dependencies.plans.late, endedAt: performance.now(), footprints };
 }
 
-/** A job may make its first call seconds after the samples. Null: no such call has come since. */
+/**
+ * Learns the calls again if a job made its first call after the samples, which can take seconds. Otherwise returns
+ * null.
+ */
 export async function learnCallsAgain(stage: Stage): Promise<CallLesson | null> {
   const { dependencies } = stage.running;
   return dependencies?.plans.late === null && hasLateCalls(dependencies) ? learnCalls(stage, "calls-again") : null;
@@ -75,7 +78,7 @@ function marked({ target }: Stage, { total, ...site }: CallSite): CallSite {
   return { ...site, ...amounts, ...(isAmong(required) && { isRequired: true }) };
 }
 
-/** The owner's answer also holds for a route that no sample has called. */
+/** Adds the routes that the target file marks as `required` or `optional` and that only later operations called. */
 function withAnswered(stage: Stage, dependencies: Dependencies, endpoint: string, sites: readonly CallSite[]) {
   const files = Object.values(stage.target.file.dependencies ?? {});
   if (!files.some(({ required, optional }) => required || optional)) return sites;
@@ -85,7 +88,7 @@ function withAnswered(stage: Stage, dependencies: Dependencies, endpoint: string
   return [...sites, ...others.map((site) => marked(stage, site)).filter(({ isRequired }) => isRequired !== undefined)];
 }
 
-/** A route with a typing error would look checked. */
+/** Warns about a `required` route that was never called. Otherwise a misspelled route would appear to be checked. */
 function warnOfUncalled({ target }: Stage, sites: readonly CallSite[]): void {
   for (const [name, { required = [] }] of Object.entries(target.file.dependencies ?? {})) {
     const called = sites.filter(({ dependency, count }) => dependency === name && count > 0).map(({ route }) => route);

@@ -1,4 +1,4 @@
-/** Sends the request that `compensated` names, and learns which of its calls takes back which. */
+/** Sends the request that `compensated` names, and learns which call undoes which, such as a refund and its charge. */
 import { covers } from "../../environment/dependencies/declared-routes.ts";
 import type { Dependencies } from "../../environment/dependencies/dependencies.ts";
 import type { SeenCall } from "../../environment/dependencies/seen-call.ts";
@@ -12,14 +12,14 @@ import { compensatedProblem, sendFailing } from "./failing-request.ts";
 import { refusedCallAdvice } from "./refused-calls.ts";
 import { type CallRoles, undoingsIn } from "./undoings.ts";
 
-/** The second one shows that the request fails each time, and may have a refund that the first one lost. */
+/** The second sample shows that the request always fails. It may also show a refund that the first sample lost. */
 const SAMPLES = 2;
 /** A call that is sent right after the response or the job arrives within this time. */
 const QUIET_MS = 300;
 
 /**
- * By endpoint. `failing`: the endpoints whose plain request is that request. Throws a `not-ready` failure if a request
- * does not fail, or makes no charge.
+ * Returns the compensation of each endpoint. `failing` lists the endpoints whose plain request fails by design. Throws
+ * a `not-ready` failure if a request does not fail, or makes no charge.
  */
 export async function learnCompensations(
   stage: Stage,
@@ -40,7 +40,7 @@ export async function learnCompensations(
   return lessons;
 }
 
-/** Faults can then be placed at the refund, and waits know whether it follows the response. */
+/** Passes the compensations to all environments, so that they can inject faults at a refund and wait for a late one. */
 export function teachCompensations(stages: readonly Stage[], lessons: ReadonlyMap<string, Compensation>): void {
   for (const { plans } of stages.flatMap(({ running }) => running.dependencies ?? []))
     for (const [endpoint, compensation] of lessons) {

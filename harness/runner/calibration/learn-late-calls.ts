@@ -1,6 +1,7 @@
 /**
- * Learns which calls follow the response, how long they take, and which of them every operation makes. Calls that name
- * no operation need an operation that runs alone, and then a crowd, which must make as many for each of its operations.
+ * Learns which calls follow the response, how long they take, and which of them every operation makes. Calls that do
+ * not identify their operation are first counted for a single operation. A batch (the "crowd") must then make the same
+ * number per operation.
  */
 import { grouped } from "../../core/grouped.ts";
 import type { LateTraits } from "../../environment/dependencies/call-plans.ts";
@@ -18,7 +19,7 @@ import { isSuccess, sendPlain } from "./plain-request.ts";
 const SAMPLES = 2;
 const CALLERS_MAX = 3;
 const CROWD = 4;
-/** Calls that go on for longer than this after a few requests are no backlog. */
+/** A few requests cannot cause a longer backlog than this. Calls that continue count as background work. */
 const BACKLOG_MS = 8_000;
 
 export interface LateLesson {
@@ -28,12 +29,12 @@ export interface LateLesson {
   readonly due: ReadonlyMap<string, number>;
 }
 
-/** Has a write come that no request waited for? */
+/** Whether the service made a writing call that no request waited for. */
 export function hasLateCalls(dependencies: Dependencies): boolean {
   return lateWrites(dependencies).length > 0;
 }
 
-/** By endpoint. `first`: the samples so far. */
+/** Returns the late calls of each endpoint. `first` holds the samples so far. */
 export async function learnLateCalls(
   stage: Stage,
   dependencies: Dependencies,
@@ -54,7 +55,10 @@ export async function learnLateCalls(
   }
 }
 
-/** Without the routes that the target calls before any request, and without the calls of interrupted requests. */
+/**
+ * The writing calls that follow a response. Excludes routes that the target calls before any request, and calls of
+ * interrupted requests.
+ */
 function lateWrites({ log, plans }: Dependencies): readonly SeenCall[] {
   const [[earliest] = []] = log.owners.byReference.values();
   const idle = new Set(log.calls.filter(({ at, guess }) => !guess && at < (earliest?.beganAt ?? 0)).map(siteOf));
@@ -66,7 +70,10 @@ function lateWrites({ log, plans }: Dependencies): readonly SeenCall[] {
   });
 }
 
-/** What most samples have, and at least one of each caller. Money that any sample moves is due for all. */
+/**
+ * The expected number of calls to `site`: the count that most samples reach, including one sample of each caller. For
+ * calls that move money, it is the highest count of any sample.
+ */
 function dueAt(
   site: string,
   samples: readonly { caller: string; counts: ReadonlyMap<string, number> }[],
@@ -94,7 +101,7 @@ class Rounds {
     dependencies.plans.late = this.#traits;
   }
 
-  /** Waits until no more calls come. `expectsCall`: the first of them gets more time. */
+  /** Waits until no more calls come. With `expectsCall`, it waits longer for the first call. */
   async drain(expectsCall = false): Promise<void> {
     const { late, log } = this.#dependencies;
     const from = log.calls.length;
@@ -110,7 +117,7 @@ class Rounds {
     for (const call of endless) this.#traits.background.add(siteOf(call));
   }
 
-  /** Calls with a name need no operation that runs alone, so all endpoints share one wait. */
+  /** Learns the calls that identify their operation. Their samples may overlap, so all endpoints share one wait. */
   async named(endpoints: readonly string[]): Promise<Map<string, LateLesson>> {
     const lessons = new Map<string, LateLesson>(endpoints.map((one) => [one, { samples: [], due: new Map() }]));
     if (this.#unnamedWrites().length === lateWrites(this.#dependencies).length) return lessons;
@@ -128,7 +135,10 @@ class Rounds {
     return lessons;
   }
 
-  /** A second try follows if the crowd disagrees: the calls of an earlier operation may have come into the first. */
+  /**
+   * Learns the calls that do not identify their operation. Tries again if the batch gives another count than the single
+   * operation, because calls of an earlier operation may have distorted the first count.
+   */
   async unnamed(endpoint: string, lesson: LateLesson, tries = 2): Promise<LateLesson> {
     const { log } = this.#dependencies;
     if (tries === 0 || this.#unnamedWrites().length === 0) return lesson;
@@ -153,7 +163,7 @@ class Rounds {
     return { samples: [...lesson.samples, alone.reference], due: new Map([...lesson.due, ...due]) };
   }
 
-  /** Sorts the routes without names into those of operations and those of the background. */
+  /** Classifies each route whose calls identify no operation as either work of operations or background work. */
   end(lessons: ReadonlyMap<string, LateLesson>): void {
     const due = new Set([...lessons.values()].flatMap((lesson) => [...lesson.due.keys()]));
     for (const site of new Set(this.#unnamedWrites().map(siteOf)))
@@ -178,7 +188,7 @@ class Rounds {
     });
   }
 
-  /** Returns the attempts that succeeded, when their work has ended. */
+  /** Sends the requests, waits for their late calls, and returns the attempts that succeeded. */
   async #send(plans: readonly AttemptPlan[], isAlone = false) {
     const { owners } = this.#dependencies.log;
     if (isAlone) owners.expectAlone();
@@ -207,7 +217,7 @@ class Rounds {
     return new Map([...grouped(own, ({ call }) => siteOf(call))].map(([site, { length }]) => [site, length]));
   }
 
-  /** At routes whose calls mostly name no operation, and that are not known as background. */
+  /** The late writes to routes where most calls identify no operation. Known background routes are excluded. */
   #unnamedWrites(): readonly SeenCall[] {
     const { log, plans } = this.#dependencies;
     const late = new Set(lateWrites(this.#dependencies));

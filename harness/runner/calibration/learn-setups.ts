@@ -20,7 +20,7 @@ const QUIET_WITHIN_MS = 10_000;
 
 type Rules = Record<RowSource, RowRule>;
 
-/** `effects` does not show what follows a setup. */
+/** Thrown when `effects` shows no new row for an operation that has a setup. */
 export class UnseenEffect extends Failure {}
 
 export async function learnSetups(stage: Stage): Promise<RowRules> {
@@ -34,7 +34,7 @@ export async function learnSetups(stage: Stage): Promise<RowRules> {
   return rules;
 }
 
-/** Null: the request or the reading failed. The plain requests that follow say why. */
+/** Returns null if the request or the read failed. The plain requests that follow report the cause. */
 async function learn(stage: Stage, endpoint: string, steps: Setup): Promise<Rules | null> {
   const { file } = stage.target;
   const builder = new AttemptBuilder(stage, "learn-setup");
@@ -57,7 +57,8 @@ async function learn(stage: Stage, endpoint: string, steps: Setup): Promise<Rule
 }
 
 /**
- * Two tables often assign the same ids, so account 7 has payment 7. Running only the first steps moves their ids apart.
+ * Repeats the setup until its steps return distinct values. Two tables often assign the same ids, so account 7 has
+ * payment 7. Running only the first steps makes the ids differ.
  */
 async function withDistinctValues(
   stage: Stage,

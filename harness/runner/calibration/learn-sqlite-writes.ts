@@ -5,7 +5,7 @@ import { attemptsIn } from "../sending/planned-attempts.ts";
 import { sendAttempt } from "../sending/send-attempt.ts";
 import type { Stage } from "../stage.ts";
 
-/** `name`: unique in the run. */
+/** `name` must be unique in the run. */
 export async function learnSqliteWrites(stage: Stage, name: string, steps: readonly Step[]): Promise<void> {
   const [fired] = attemptsIn(steps);
   const { sqlite } = stage.running.controls;

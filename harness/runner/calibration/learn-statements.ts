@@ -50,38 +50,41 @@ const LEASE_MS_MAX = 2_000;
 const LEASE_MARGIN_MS = 100;
 /** The duration of a deliberately slow request. */
 const SLOW_MS = 250;
-/** Some targets hold duplicates back before they refuse them. A slow request must take longer than that. */
+/**
+ * Limit for the wait for a duplicate's response. Some targets delay duplicates before they refuse them, and a slow
+ * request must outlast that delay.
+ */
 const TOLD_MS_MAX = 600;
 const TOLD_SHARE = 1.5;
-/** A request whose statements were refused may end its process a moment later. */
+/** How long to wait for a crash: a refused statement may end the service's process a moment later. */
 const UNDOING_MS = 100;
 /** Limit for observing what the replicas send without a request. */
 const IDLE_MS_MAX = 5_000;
 
 export interface StatementLesson {
   readonly byEndpoint: ReadonlyMap<string, OperationStatements>;
-  /** How long a request takes that is to be slow. */
+  /** The duration of a deliberately slow request. */
   readonly slowMs: number;
   /** A duplicate of a request in flight gets no conflict response. */
   readonly holdsDuplicates: boolean;
-  /** It gets this response, which has the status of a success. */
+  /** The response to a duplicate in flight, if that response has a success status. */
   readonly stillProcessing?: ResponsePattern;
 }
 
 export interface OperationStatements {
   readonly moments: Moments;
-  /** It has no failpoints of its own. */
+  /** The operation declares no failpoints. */
   readonly isBare: boolean;
   readonly habits: Habits;
   readonly writes: readonly PlainWrite[];
   readonly effectTables: readonly string[];
-  /** Its response came while the transaction of its effect was still open. */
+  /** The response arrived while the transaction of the effect was still open. */
   readonly isCommitLate: boolean;
 }
 
 /**
- * All environments send the same statements, so only one is observed. `withTakeovers`: also learn takeovers, which take
- * as long as a lease. Null: no environment has a store proxy.
+ * Observes one environment, because all send the same statements. With `withTakeovers`, it also learns the statements
+ * of a takeover, which means waiting for a lease. Returns null if no environment has a store proxy.
  */
 export async function learnStatements(
   stages: readonly Stage[],
@@ -91,7 +94,7 @@ export async function learnStatements(
   const statements = first?.running.statements;
   if (first === undefined || !statements) return null;
   const { supervision } = first.running;
-  // A refused statement can end a replica. No scenario has begun, so its end is not recorded.
+  // A refused statement can crash a replica. Do not record that crash, because no scenario has begun.
   const unfollow = supervision?.follow({ isDisturbed: () => true, ended: () => undefined, returned: () => undefined });
   const lessons = Object.entries(first.target.file.operations)
     .filter(([, operation]) => needsStatements(operation))
@@ -114,7 +117,10 @@ export async function learnStatements(
   };
 }
 
-/** The sender of a message takes any such status for a success, and so does the client of a job. */
+/**
+ * Finds a success response that means "still processing". Returns null for messages and jobs, because their senders
+ * treat every success status as a success.
+ */
 function stillProcessingOf({ target, secrets }: Stage, duplicate: Outcome, lessons: readonly Lesson[]) {
   const { contract, file } = target;
   const operations = Object.values(file.operations);
@@ -149,11 +155,11 @@ async function learnTakeovers({ target, signal }: Stage, lessons: readonly Lesso
 
 interface Uses extends Sightings {
   readonly replay: readonly Sighting[];
-  /** With the statements that follow the response until the commit. */
+  /** The same samples, extended by the statements between the response and the commit. */
   readonly untilCommit: Pick<Sightings, "first" | "second">;
 }
 
-/** What is learned of one operation. */
+/** Learns the statements of one operation. */
 class Lesson {
   readonly #stage: Stage;
   readonly #statements: StatementFailpoints;
@@ -165,7 +171,7 @@ class Lesson {
   #uses: Pick<OperationStatements, "habits" | "writes" | "effectTables" | "isCommitLate"> | null = null;
   /** A request was held and then refused. */
   hasHung = false;
-  /** The responses to its plain requests, and to a replay. */
+  /** The responses to the operation's plain requests and to a replay. */
   readonly finished: Outcome[] = [];
 
   constructor(stage: Stage, statements: StatementFailpoints, endpoint: string, isBare: boolean) {
@@ -176,13 +182,13 @@ class Lesson {
     this.#builder = new AttemptBuilder(stage, SCENARIO);
   }
 
-  /** What is known so far, with its endpoint. Empty before `learnUses`. */
+  /** The endpoint and its statements so far, as map entries. Empty before `learnUses`. */
   get entries(): readonly (readonly [string, OperationStatements])[] {
     if (this.#uses === null) return [];
     return [[this.#endpoint, { ...this.#uses, moments: this.#moments, isBare: this.#isBare }]];
   }
 
-  /** Can a claim lose its holder, so that other requests find it? */
+  /** Whether an interrupted request can leave a claim on its key that other requests see. */
   get leavesClaims(): boolean {
     return this.#isBare && (this.#moments.get("claimed")?.isPublished ?? false);
   }
@@ -221,7 +227,7 @@ class Lesson {
     const [first, second] = [await this.#send("before"), await this.#send("used")];
     const untilCommit = { first: first.untilCommit, second: second.untilCommit };
     const seen = { first: first.untilResponse, second: second.untilResponse, idle: [], untilCommit };
-    // A timer that fired during both requests fires again within that time.
+    // Observe the idle service for as long as both requests took. A timer that fired during both will fire again.
     const idleMs = Math.min(performance.now() - from, IDLE_MS_MAX);
     const replay = (await this.#send("used")).untilResponse;
     if (anonymousWritesOf(seen).length === 0) return { ...seen, replay };
@@ -233,7 +239,7 @@ class Lesson {
     return this.#isBare && this.#statements.workPhaseOf(this.#endpoint) !== null;
   }
 
-  /** What a duplicate of a request in flight gets, and after how long. Null: none was sent. */
+  /** Returns the outcome and duration of a duplicate of a request in flight, or null if no duplicate was sent. */
   async duplicateInFlight(): Promise<{ readonly outcome: Outcome; readonly ms: number } | null> {
     const { contract } = this.#stage.target;
     const { answers } = contract.inFlight;
@@ -253,7 +259,7 @@ class Lesson {
     return this.#hang("lost", "claimed", async () => undefined);
   }
 
-  /** The request hangs at this phase, and never continues. */
+  /** Sends a request, stops it permanently at `phase`, and runs `meanwhile` there. */
   async #hang(operation: string, phase: string, meanwhile: () => Promise<void>): Promise<void> {
     await this.#builder.prepare([this.#planOf(operation)]);
     const { uuid: key } = this.#builder.namesOf(this.#nameOf(operation));
@@ -270,12 +276,12 @@ class Lesson {
 
   async learnTakeover(): Promise<void> {
     const seen = (await this.#send("lost")).untilResponse.filter(isOwn);
-    // A lease that is not documented may still run. Then these are the statements of a conflict.
+    // An undocumented lease may not have expired yet. The statements then show a conflict, not a takeover.
     const isTakenOver = isFinal(this.#stage.target.contract, await this.#request("lost"));
     if (isTakenOver) this.#learn(momentsOfTakeover(seen, this.#firstUse));
   }
 
-  /** The proxy needs the moments at once, to hold the next request at one of them. */
+  /** Passes the statements of each phase to the proxy at once, so that it can hold the next request at one of them. */
   #learn(...found: readonly Moments[]): void {
     this.#moments = new Map([this.#moments, ...found].flatMap((moments) => [...moments]));
     this.#statements.learn(this.#endpoint, this.#moments, this.#isBare);

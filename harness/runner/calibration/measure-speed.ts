@@ -14,17 +14,19 @@ import { firstCallerOf } from "./plain-request.ts";
 import { FRESH_SHARE, isClearlyFast, SLOW_MS } from "./sizing.ts";
 
 const SINGLES = 3;
-/** The first wave may have to fill a connection pool. */
+/**
+ * A wave is a batch of concurrent requests. Several are allowed, because the first may have to fill a connection pool.
+ */
 const WAVES = 3;
 const WAVE_SIZE = 4;
-/** After a sample of this length, another one would cost much and change nothing. */
+/** If the best sample is this slow, further samples would take long and would not change the result. */
 const ENOUGH_MS = 3_000;
-/** Longer than several time slices of the scheduler. */
+/** The CPU time of the test computation. It must span several time slices of the OS scheduler. */
 const SPIN_MS = 60;
 /** A process that has just started uses about half of its CPU time to compile and load its code. */
 const CPU_SHARE = 0.5;
 
-/** The slowest operation decides. `bestMs`: by operation, the best time of earlier plain requests. */
+/** Returns the speed of the slowest operation. `bestMs` has each operation's best time from earlier plain requests. */
 export async function measureSpeed(
   stage: Stage,
   bestMs: Readonly<Record<string, number>>,
@@ -40,7 +42,7 @@ export async function measureSpeed(
       isClearlyFast(known) ? known : await speedOf(sampler, known, waveSize, () => (slowdown ??= machineSlowdown())),
     );
   }
-  // Operations that needed no wave are fast by any measure.
+  // Count a missing value as zero. It is missing only for operations that were clearly fast without a wave.
   const worst = (name: keyof Speed): number => Math.round(10 * Math.max(...speeds.map((one) => one[name] ?? 0))) / 10;
   return {
     latencyMs: worst("latencyMs"),
@@ -51,7 +53,10 @@ export async function measureSpeed(
   };
 }
 
-/** A large application loads much of its code at its first request. No scenario should have to wait for that. */
+/**
+ * Sends a request to each replica. A large application loads much code at its first request, which would delay a
+ * scenario.
+ */
 export async function warmUpReplicas(stage: Stage): Promise<void> {
   const [endpoint = ""] = Object.keys(stage.target.file.operations);
   const sampler = new Sampler(stage, `warm-up-${stage.name}`, endpoint);
@@ -70,7 +75,8 @@ async function speedOf(
   const speedAt = (waveMs: number): Speed => {
     const cpuMs = sampler.cpuMs === null ? undefined : sampler.cpuMs * CPU_SHARE;
     const addedMs = Math.min(latencyMs, Math.max(0, waveMs - latencyMs) / Math.max(1, waveSize - 1));
-    // On a busy machine, or after a cold start, a wave can be as quick as a single request was.
+    // Use the CPU time as a lower bound. On a busy machine or after a cold start, a wave can be as fast as a single
+    // request.
     const costMs = Math.max(addedMs, sampler.requestCpuMs * CPU_SHARE * slowdown);
     return { ...sampler.alone(latencyMs), costMs, slowdown, ...(cpuMs !== undefined && { cpuMs }) };
   };
@@ -96,7 +102,7 @@ class Sampler {
   readonly #endpoint: string;
   #samples = 0;
   setupMs: number;
-  /** The least CPU times that one operation of a wave took. Null: they are not known. */
+  /** The lowest CPU times of one operation in a wave, or null if they are unknown. */
   #cpu: { readonly requestMs: number; readonly setupMs: number } | null = null;
 
   constructor(stage: Stage, scenario: string, endpoint: string) {
@@ -114,7 +120,7 @@ class Sampler {
     return this.#cpu && Math.max(this.#cpu.requestMs, this.#cpu.setupMs * FRESH_SHARE);
   }
 
-  /** The speed as far as a single request of this duration shows it. */
+  /** Estimates the speed from the duration of a single request. */
   alone(ms: number): Speed {
     return { latencyMs: ms, costMs: ms, setupMs: this.setupMs, slowdown: 1 };
   }
@@ -127,7 +133,7 @@ class Sampler {
     return bestMs;
   }
 
-  /** Until the last of `count` simultaneous requests has ended. */
+  /** Sends `count` concurrent requests, and returns the milliseconds until the last one ends. */
   async time(count: number, replica = 0): Promise<number> {
     this.#samples += 1;
     const endpoint = this.#endpoint;

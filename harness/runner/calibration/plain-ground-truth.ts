@@ -15,12 +15,12 @@ const RECORD_WITHIN_MS = 2_000;
 
 export async function checkEffect(stage: Stage, endpoint: string, reference: string): Promise<Effect | null> {
   const { name, effects } = stage.target.file;
-  // The experiments of `--effects` have seen such an effect already.
+  // With `--effects`, an earlier calibration step has already seen an effect in the list.
   if (effects === undefined || stage.target.remote?.list !== undefined) return null;
   const isThere = (groundTruth: GroundTruthReading): boolean =>
     groundTruth.effects?.some(({ operation }) => operation === reference) ?? false;
   const { list } = stage.groundTruth;
-  // The first object shows where the list grows, and how long it lags.
+  // Use the first object to learn where new rows appear in the list, and after what delay.
   if (list && list.firstRow === undefined && !stage.target.file.operations[endpoint]?.setup)
     await onList(stage, () => list.locate((row) => JSON.stringify(row).includes(reference), stage.signal));
   const first = await stage.groundTruth.read();
@@ -41,8 +41,8 @@ export async function checkEffect(stage: Stage, endpoint: string, reference: str
 }
 
 /**
- * If this record is not read as finished, every key of the run would cause a false violation. Resolves to notes about
- * how the target stores its keys.
+ * Checks that `records` shows the key as finished. Otherwise every key of the run would cause a false violation.
+ * Resolves to notes about how the target stores its keys.
  */
 export async function checkRecord(stage: Stage, endpoint: string, key: string | null): Promise<readonly string[]> {
   const { name, records } = stage.target.file;

@@ -6,7 +6,10 @@ import { redacted } from "../../model/target/secrets.ts";
 import { type Followed, follow, jobIn } from "../sending/jobs.ts";
 import type { Stage } from "../stage.ts";
 
-/** Waits for its end. Resolves to its last response if it failed, otherwise to null. Throws a `not-ready` failure. */
+/**
+ * Waits for the job to end. Resolves to its last response if it failed, and otherwise to null. Throws a `not-ready`
+ * failure if the job does not end.
+ */
 export async function failureOfJob(stage: Stage, attempt: Attempt, outcome: Outcome): Promise<string | null> {
   const job = jobIn(stage, attempt, outcome);
   if (job === null) return null;

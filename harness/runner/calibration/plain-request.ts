@@ -11,17 +11,17 @@ import type { Stage } from "../stage.ts";
 
 const BETWEEN_READINGS_MS = 50;
 const BETWEEN_LIST_READINGS_MS = 500;
-/** This reading of a list also looks for pages that it does not announce. */
+/** On this turn, the read of a list also tries pages that the list's response does not announce. */
 const GUESSING_TURN = 3;
 /** On a busy machine a target may not finish even a plain request at once, and tells the client to retry. */
 const RESPONSE_WITHIN_MS = 10_000;
 
 export interface Sent {
   readonly attempt: Attempt;
-  /** Where it was sent, for messages. */
+  /** Where the request was sent, for error messages. */
   readonly place: string;
   readonly outcome: Outcome;
-  /** Without its `setup`. */
+  /** The duration of the request, excluding its `setup`. */
   readonly tookMs: number;
 }
 

@@ -16,7 +16,7 @@ import { outcomeWords, requestLine } from "./sent-words.ts";
 
 const END_KNOWN_MS = 300;
 
-/** `endpoint`: only for a plain request. */
+/** Pass `endpoint` only for a plain request. */
 export async function checkResponse(stage: Stage, what: string, sent: Sent, endpoint?: string): Promise<void> {
   if (isSuccess(stage, sent)) return;
   const { file } = stage.target;
@@ -76,7 +76,10 @@ async function advice(stage: Stage, outcome: Outcome): Promise<string> {
   return stage.running.ended() ?? "the service's output is in the folder logs of the report directory";
 }
 
-/** Compressed bytes would make equal responses look different, and hide what they say. */
+/**
+ * Throws if the response cannot be decompressed. Its content would be unreadable, and equal responses could look
+ * different.
+ */
 export function checkEncoding({ target }: Stage, endpoint: string, outcome: Outcome): void {
   if (outcome.kind !== "responded" || !outcome.body.text.includes("\ufffd")) return;
   const unknown = unknownEncodingIn(outcome.headers["content-encoding"]);

@@ -9,8 +9,8 @@ import { readUntil } from "./plain-request.ts";
 import { unreadableText } from "./unreadable.ts";
 
 /**
- * By operation of the target. `attempts`: plain requests that were sent once and acknowledged. Throws a `not-ready`
- * failure if the totals show none of them.
+ * Returns the totals of each operation. `attempts` are plain requests that were sent once and acknowledged. Throws a
+ * `not-ready` failure if the totals show none of them.
  */
 export async function plainTotals(
   stage: Stage,

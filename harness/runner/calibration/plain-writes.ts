@@ -6,10 +6,13 @@ import type { SeenStatement } from "../../store-proxy/moments.ts";
 
 type Seen = SeenStatement & Pick<Sighting, "facts">;
 
-/** Enough to recognise a statement. */
+/** This many characters are enough to recognise a statement. */
 const TEXT_CHARACTERS = 120;
 
-/** A write to a second SQL database often has neither the key nor the marker. It counts if both requests have sent it. */
+/**
+ * The request's own statements, plus those to a second SQL database. Such a statement often has neither the key nor the
+ * marker, so it counts if both sample requests sent it.
+ */
 export function ownAndElsewhere({ first, second, idle }: Sightings): readonly Sighting[] {
   const own = new Set(second.filter(isOwn).map((one) => databaseOf(one, second)));
   const has = (all: readonly Sighting[], { name }: Sighting): boolean => all.some((other) => other.name === name);
@@ -19,7 +22,7 @@ export function ownAndElsewhere({ first, second, idle }: Sightings): readonly Si
   return plainWritesOf(all, []).length > 0 ? all : second.filter(isOwn);
 }
 
-/** In the order of their commits. Empty if the statements do not show which commit belongs to which write. */
+/** Lists the writes in commit order. Empty if the statements do not show which commit belongs to which write. */
 export function plainWritesOf(seen: readonly Seen[], effectTables: readonly string[]): readonly PlainWrite[] {
   const commits: Seen[][] = [];
   const open: Seen[] = [];
@@ -50,7 +53,7 @@ export function plainWritesOf(seen: readonly Seen[], effectTables: readonly stri
   );
 }
 
-/** Its name in the target file, and its own name if the request uses several databases of that server. */
+/** The store's name in the target file, plus the database name if the request uses several databases of that server. */
 function databaseOf({ facts }: Seen, seen: readonly Seen[]): string | undefined {
   const isOther = (other: Seen): boolean =>
     other.facts?.database === facts?.database && other.facts?.login !== facts?.login;
@@ -58,8 +61,8 @@ function databaseOf({ facts }: Seen, seen: readonly Seen[]): string | undefined 
 }
 
 /**
- * A request has written its key and more than that, and has not ended this transaction. Without the key, the statements
- * may be those of a quick worker. The key alone is often stored just after the response.
+ * Whether an open transaction has written both the key and other data. Both are required: writes without the key may
+ * come from a fast worker, and the key alone is often stored right after the response.
  */
 export function leavesEffectOpen(seen: readonly SeenStatement[], effectTables: readonly string[]): boolean {
   const open = openWritesOf(seen);

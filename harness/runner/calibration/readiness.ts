@@ -32,7 +32,7 @@ const SLOW_SHARE = 0.5;
 export interface Found {
   /** Does the target accept a second request with a used marker under another key? It does not have to. */
   readonly repeatsReference: boolean;
-  /** Plain requests that failed while others of the same operation did not. */
+  /** Notes for the report, such as a plain request that failed while others of the same operation succeeded. */
   readonly notes: readonly string[];
   /** By operation: columns of the effects that share only their name with a value of the response. */
   readonly foreignColumns: Readonly<Record<string, readonly string[]>>;
@@ -86,8 +86,8 @@ export async function checkPlainRequests(stage: Stage): Promise<Found> {
 }
 
 /**
- * One plain request by each caller. A single failure does not end the run, since scenarios will show more of it; but an
- * operation that fails for every caller leaves nothing to test.
+ * Sends one plain request as each caller. A single failure does not end the run, because the scenarios will examine it.
+ * An operation that fails for every caller cannot be tested.
  */
 async function checkOperation(
   stage: Stage,
@@ -123,7 +123,7 @@ async function checkOperation(
       return look;
     });
   }
-  // The file works, so the advice of that failure would mislead.
+  // Drop the failure's advice. A later request succeeded, so the target file is correct.
   const whatHappened = withGuess(first).headline;
   const next = failures.length === 1 ? "a second request" : `after ${failures.length} failures, the next request`;
   return { ...look, notes: [`${whatHappened}; ${next} got the expected response`] };
@@ -176,7 +176,7 @@ export interface Look {
   readonly notes: readonly string[];
   readonly foreign: readonly string[];
   readonly acknowledged: readonly Sent[];
-  /** Its job fails by design. */
+  /** The request's job fails by design. */
   readonly isFailing?: true;
 }
 

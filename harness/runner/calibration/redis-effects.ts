@@ -2,7 +2,7 @@
 import { isInRedis, type SampleWrite } from "../../model/run/writes.ts";
 import type { Stage } from "../stage.ts";
 
-/** True: each operation has its effect in Redis, and none elsewhere. A loss of keys then takes their effects along. */
+/** Whether every operation has its effects only in Redis. If Redis then loses the keys, it also loses their effects. */
 export async function hasOnlyRedisEffects({ running, state, target }: Stage): Promise<boolean> {
   if (state.tables === undefined || !Object.values(running.databases).some((url) => url.startsWith("redis")))
     return false;
@@ -14,7 +14,10 @@ export async function hasOnlyRedisEffects({ running, state, target }: Stage): Pr
   return true;
 }
 
-/** An effect stays. It has the amount or the id of the operation, or it stands beside the record of the key. */
+/**
+ * Whether a write is an effect. An effect is permanent, and has the operation's amount or id, or is written in addition
+ * to the key record.
+ */
 export function hasEffect(writes: readonly SampleWrite[], counted: readonly string[]): boolean {
   const hasKeyRecord = writes.some(({ traits }) => traits.includes("key"));
   return writes.some(({ table, isTemporary, deleted, traits }) => {

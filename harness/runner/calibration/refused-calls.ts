@@ -3,7 +3,7 @@ import { hostLine, routeLine, siteOf, unmodelledText } from "../../model/run/out
 import { redacted } from "../../model/target/secrets.ts";
 import type { Stage } from "../stage.ts";
 
-/** Null: no call was refused. */
+/** Returns null if no call was refused. */
 export function refusedCallAdvice({ running, secrets }: Stage): string | null {
   const { calls = [], refusedHosts = [] } = running.dependencies?.log ?? {};
   const call = calls.findLast(({ result }) => result === "undeclared" || result === "mismatch");

@@ -1,6 +1,6 @@
 /**
- * Learns how a service without keys refuses a repeat, such as a second refund. A clean sequence gets that refusal too, so
- * it means "already done", and the run takes it for a replay. It is still harm if the effect is missing.
+ * Learns how a service without keys refuses a repeat, such as a second refund. A fault-free repeat gets the same
+ * refusal, so it means "already done" and counts as a replay. A missing effect is still harm.
  */
 import type { AttemptPlan } from "../../model/run/scenario.ts";
 import { type Contract, matches, matchesAny, type ResponsePattern } from "../../model/target/contract.ts";
@@ -14,9 +14,9 @@ import type { Stage } from "../stage.ts";
 import type { StatementLesson } from "./learn-statements.ts";
 import { firstCallerOf, isSuccess, sendPlain } from "./plain-request.ts";
 
-/** A longer body is a page, whose beginning is the same for every error. */
+/** A longer body is an error page, which begins the same way for every error. */
 const BODY_CHARACTERS_MAX = 1_000;
-/** These are about the caller. */
+/** These statuses describe a problem of the caller, not a repeated request. */
 const NOT_ABOUT_THE_REQUEST = [401, 408, 429];
 
 interface Known {
@@ -29,7 +29,10 @@ interface RefusedRepeats {
   readonly notes: readonly string[];
 }
 
-/** Call it after the samples of the tables. Null: no operation refuses its repeats, or the service may have keys. */
+/**
+ * Call this function after the table writes have been sampled. Returns null if no operation refuses its repeats, or if
+ * the service may use keys.
+ */
 export async function learnRefusedRepeats(
   stage: Stage,
   { statements, repeatsReference }: Known,
@@ -41,7 +44,7 @@ export async function learnRefusedRepeats(
   const notes: string[] = [];
   for (const endpoint of state.refusesRetries) {
     if (target.keylessContracts?.[endpoint] !== undefined) continue;
-    // Scenarios would send its marker with two keys, and expect an effect of each success.
+    // Skip this operation: scenarios would send its marker with two keys, and expect an effect for each success.
     if (repeatsReference && target.file.operations[endpoint]?.setup === undefined) continue;
     const found = await refusalOfRepeats(stage, builder, endpoint);
     if (found === null) continue;
@@ -70,7 +73,10 @@ async function usesKeys({ target, state, running }: Stage, statements?: Statemen
   return log?.calls.some(({ names }) => names.some(isKey)) ?? false;
 }
 
-/** Keys may also be kept where no one watches. So the key must make no difference to any response. */
+/**
+ * Finds the refusal of a repeat, and checks that the key has no influence on it. The service might keep keys in a store
+ * that is not watched.
+ */
 async function refusalOfRepeats(stage: Stage, builder: AttemptBuilder, endpoint: string) {
   const { secrets, target } = stage;
   const first: AttemptPlan = { operation: `${endpoint}-first`, endpoint, caller: firstCallerOf(stage) };
@@ -104,7 +110,10 @@ export function isRefusal(outcome: Outcome): outcome is Responded {
   );
 }
 
-/** The narrowest first: the whole body with any ids, then its error code. Other errors may have the same status. */
+/**
+ * Candidate patterns for a refusal, narrowest first: the whole body with wildcards for ids, then the error code. The
+ * status alone is not enough, because other errors may share it.
+ */
 export function patternsOf(refusal: Responded, isInvalidToo: boolean): readonly ResponsePattern[] {
   const { status, body } = refusal;
   const code = errorCodeOf(refusal);

@@ -15,7 +15,10 @@ export function signAsRead(sign: Sign): Sign {
   return readings.get(sign) ?? sign;
 }
 
-/** Finds the reading that the receiver accepts, once. `isAccepted` sends a request that is signed with `signAsRead`. */
+/**
+ * Finds out, only once, which encoding of the secret the receiver accepts. `isAccepted` sends a request that is signed
+ * with `signAsRead`.
+ */
 export function learnSecret(sign: Sign, isAccepted: () => Promise<boolean>): Promise<void> {
   const search = searches.get(sign) ?? tryReadings(sign, isAccepted);
   searches.set(sign, search);
@@ -25,7 +28,7 @@ export function learnSecret(sign: Sign, isAccepted: () => Promise<boolean>): Pro
 async function tryReadings(sign: Sign, isAccepted: () => Promise<boolean>): Promise<void> {
   if (sign.scheme !== "standard-webhooks" || sign.secretEncoding || !BASE64.test(sign.secret.trim())) return;
   const base64: Sign = { ...sign, secretEncoding: "base64" };
-  // Twice, because the first requests may reach a service that is still starting.
+  // Try each encoding twice, because the first requests may reach a service that is still starting.
   for (const reading of [sign, base64, sign, base64]) {
     readings.set(sign, reading);
     if (await isAccepted()) return;

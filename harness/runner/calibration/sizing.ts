@@ -1,13 +1,13 @@
 /**
- * Chooses the size of a run. What a pass means must not depend on how busy the machine is, so the rule uses CPU time
- * where it can. Any limit has services near it, so a size stays until the measurement clearly says otherwise.
+ * Chooses the size of a run. The meaning of a pass must not depend on machine load, so CPU time is used where possible.
+ * A service near a threshold keeps its previous size until a measurement clearly differs.
  */
 import type { Sizing, Speed } from "../../model/run/load.ts";
 import { SIZE_NAMES, type SizeName } from "../../model/target/size.ts";
 
 /** A target that needs at most this long for a request gets the full size. */
 export const FAST_MS = 15;
-/** A busy machine does not make a request seem this much slower than it is. */
+/** A request that takes longer than this is really slow. A busy machine alone does not explain such a time. */
 export const SLOW_MS = 50;
 
 export const SIZES = {
@@ -18,7 +18,7 @@ export const SIZES = {
 
 /** Of the requests of a run, about this share needs a new `setup`. */
 export const FRESH_SHARE = 0.3;
-/** A handler that only waits slows a run too, because some requests go one at a time. */
+/** The share of latency that counts as work. Waiting also slows a run, because some requests are sent one at a time. */
 const WAITING_SHARE = 0.02;
 /** Two measurements of one service differ by less than this factor. */
 const NOISE = 2;
@@ -41,12 +41,12 @@ export function sizingOf(speed: Speed, { declared, last }: Earlier = {}): Sizing
   return stays ? { ...facts, name: last, by: "earlier-run" } : { ...facts, name, by: "measurement" };
 }
 
-/** No other measurement could change its size. */
+/** Whether the target is so fast that measurement noise cannot change its size. */
 export function isClearlyFast(speed: Speed): boolean {
   return workMsOf(speed, NOISE) <= FAST_MS;
 }
 
-/** The place in `SIZE_NAMES`, if every time were `factor` times as long. */
+/** The index of the size in `SIZE_NAMES`, if all measured times were multiplied by `factor`. */
 function rankOf(speed: Speed, factor: number): number {
   const workMs = workMsOf(speed, factor);
   return SIZE_NAMES.findIndex((name) => workMs <= SIZES[name].workMsMax);

@@ -6,16 +6,19 @@ import { parseJson } from "../../core/json.ts";
 import { matches, type ResponsePattern } from "../../model/target/contract.ts";
 import type { Outcome, Responded } from "../../model/target/operation.ts";
 
-/** A value with a digit may be an id or a time. */
+/** Matches values that can name a state. Values with a digit are excluded, because they may be ids or times. */
 const STATE = /^\D{1,80}$/;
 const DEPTH_MAX = 3;
 
-/** `finished`: first responses and replays, of all operations. Null: nothing tells the duplicate's response from them. */
+/**
+ * `finished` holds the first responses and replays of all operations. Returns null if nothing distinguishes the
+ * duplicate's response from them.
+ */
 export function stillProcessingIn(duplicate: Outcome, finished: readonly Outcome[]): ResponsePattern | null {
   if (!isOk(duplicate) || finished.length === 0 || !finished.every(isOk)) return null;
   const { status, body } = duplicate;
   const fields = fieldsIn(parseJson(body.text), "", DEPTH_MAX).filter(({ value }) => STATE.test(value));
-  // A field that differs under any status is the better evidence.
+  // Prefer a body field that no finished response has, whatever its status. It is better evidence than the status.
   const isOwn = (pattern: ResponsePattern): boolean => !finished.some((one) => matches(pattern, { ...one, status }));
   const text = STATE.test(body.text) && !/[^\w\s.,:!]/.test(body.text) ? [{ pointer: "^(.*)$", value: body.text }] : [];
   const byBody = [...fields, ...text].map((field) => ({ status, ...field })).find(isOwn);

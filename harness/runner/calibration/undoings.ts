@@ -1,4 +1,4 @@
-/** Finds, in the calls of one request that failed by design, those that it must take back, and the calls that do so. */
+/** Examines a request that failed by design. Finds the calls that must be undone, and the calls that undo them. */
 import { grouped } from "../../core/grouped.ts";
 import { namesInText } from "../../environment/dependencies/names.ts";
 import type { SeenCall } from "../../environment/dependencies/seen-call.ts";
@@ -7,14 +7,14 @@ import { type CallPoint, siteOf, type Undoing } from "../../model/run/outbound.t
 type Test = (call: SeenCall) => boolean;
 
 export interface CallRoles {
-  /** An operation that succeeds makes it too. */
+  /** A successful operation also makes this call. */
   readonly isUsual: Test;
-  /** A preset says what it does. */
+  /** A preset defines what the call does. */
   readonly isKnown: Test;
   readonly isOptional: Test;
-  /** It stands for the operation. */
+  /** The call is the operation's main call. */
   readonly isMain: Test;
-  /** It is the main call, and has a key or is `required`. */
+  /** The call is the main call, and has a key or is `required`. */
   readonly mayCharge: Test;
   readonly isLate: Test;
 }
@@ -38,9 +38,11 @@ export function undoingsIn(writes: readonly SeenCall[], roles: CallRoles): reado
     isNamed: call.guess?.by === "name" || call.guess?.by === "id",
   });
   const at = (call: SeenCall): readonly SeenCall[] => writes.filter((one) => siteOf(one) === siteOf(call));
-  // A further call that names the charge, such as a note, is no second way to take it back.
+  // Keep only the first undoing call of a charge. A later call that mentions the charge, such as a note, is not a
+  // refund.
   const undone = [...grouped(pairs, ({ charge }) => siteOf(charge)).values()].map(([{ charge, undo }]) => {
-    // Two refunds with two amounts may be its parts. One call that names no charge may take back several.
+    // Two refunds with different amounts may be parts of one refund. A call that names no charge may undo several
+    // charges.
     const parts = new Set(at(undo).map(({ made }) => made.amount)).size / at(charge).length;
     const isOfOne = roles.isKnown(undo) || names(undo, charge);
     const perCharge = isOfOne ? Math.max(1, parts) : Math.min(1, at(undo).length / at(charge).length);
@@ -50,7 +52,7 @@ export function undoingsIn(writes: readonly SeenCall[], roles: CallRoles): reado
     roles.isKnown(call)
       ? TAKES_MONEY.includes(call.noun ?? "")
       : roles.mayCharge(call) && (pairs.length === 0 || pairs.some(({ undo }) => call.at < undo.at));
-  // The capture of a payment has the id of that payment.
+  // Also compare ids, because a capture has the id of its payment and is not a separate charge.
   const isCovered = (call: SeenCall, others: readonly SeenCall[]): boolean =>
     others.some((one) => siteOf(one) === siteOf(call) || (one.made.id !== undefined && one.made.id === call.made.id));
   const paired = pairs.flatMap(({ charge, undo }) => [charge, undo]);
@@ -60,7 +62,7 @@ export function undoingsIn(writes: readonly SeenCall[], roles: CallRoles): reado
   return [...undone, ...open.map((charge) => ({ charge: pointOf(charge), perCharge: 1 }))];
 }
 
-/** The earlier call that this one takes back. */
+/** Finds the earlier call that `undo` reverses. */
 function chargeOf(undo: SeenCall, earlier: readonly SeenCall[], roles: CallRoles): SeenCall | undefined {
   const others = earlier.filter((one) => one.dependency === undo.dependency && siteOf(one) !== siteOf(undo));
   const { undoes } = undo.made;
@@ -73,7 +75,7 @@ function chargeOf(undo: SeenCall, earlier: readonly SeenCall[], roles: CallRoles
   return others.find((one) => names(undo, one)) ?? others.find(roles.isMain);
 }
 
-/** The call has an id that the other one made. */
+/** Whether `call` mentions an id that the other call created. */
 function names(call: SeenCall, { made }: SeenCall): boolean {
   return namesInText(made.names ?? "").some((name) => call.names.includes(name));
 }

@@ -1,6 +1,7 @@
 /**
- * Finds the operations at which no write can be refused, such as one that only opens a Checkout Session. The store proxy
- * and the change stream must agree: the first misses work after the response, and the second misses unlogged tables.
+ * Finds the operations that write nothing to the database, such as one that only opens a Checkout Session. The store
+ * proxy and the change stream must agree: the proxy misses work after the response, and the stream misses unlogged
+ * tables.
  */
 import type { Habits } from "../../environment/statements/own-statements.ts";
 import type { Sample } from "../../model/run/writes.ts";
@@ -12,10 +13,10 @@ const SAMPLES_MIN = 3;
 
 export interface SeenOperation {
   readonly name: string;
-  /** Undefined: the store proxy has not seen its requests. */
+  /** Undefined if the store proxy has not seen the operation's requests. */
   readonly habits: Habits | undefined;
   readonly samples: readonly Pick<Sample, "kind" | "writes">[];
-  /** It calls a dependency whose events the service receives, so the database may be there for those. */
+  /** The operation calls a dependency that sends webhooks, so the service may use its database only for those. */
   readonly causesEvents: boolean;
 }
 
@@ -35,7 +36,7 @@ export async function learnWithoutWrites(stage: Stage, lesson: StatementLesson |
   return withoutWrites(seen);
 }
 
-/** None if nothing shows that the service uses this database: it may write to another one. */
+/** Returns no operations unless the service is known to use this database, because it may write to another one. */
 export function withoutWrites(all: readonly SeenOperation[]): readonly string[] {
   const isUsed = all.some(({ habits, causesEvents }) => causesEvents || habits?.readsTables || habits?.tables);
   const writesNothing = ({ habits, samples }: SeenOperation): boolean =>

@@ -1,4 +1,4 @@
-/** Reads from the watched stores when the claim of a key ends, and lets time pass for it. */
+/** Reads the expiry of a key's claim from the watched stores, and backdates the claim to simulate elapsed time. */
 
 import type { Claim } from "../../model/run/blocked-key.ts";
 import { REDIS_TABLE } from "../../model/run/writes.ts";
@@ -7,7 +7,7 @@ import { age, type ClaimRow } from "../../probes/tables/claim-rows.ts";
 import type { GivenUp } from "../sending/retrying-client.ts";
 import type { Stage } from "../stage.ts";
 
-/** A time that is less far ahead of its write is the time of that write, perhaps rounded up. */
+/** A timestamp less than this far ahead of its write is not an expiry. It is the write time, perhaps rounded up. */
 const STAMP_MS = 1_000;
 
 export async function rowsOf({ state }: Stage, attempt: Attempt): Promise<readonly ClaimRow[]> {
@@ -31,7 +31,7 @@ export async function lostRowsOf(
   return earlier.length === 0 || earlier.some(isLost) ? earlier : null;
 }
 
-/** Null: no watched row holds the key. `retriedAt`: when its last retry began. */
+/** Returns null if no watched row holds the key. `retriedAt` is the time at which the last retry began. */
 export function claimIn(rows: readonly ClaimRow[], retriedAt: Micros, { now }: Pick<Stage, "now">): Claim | null {
   const startMs = Date.now() - now() / 1000;
   const times = rows.flatMap(({ table, times: own }) =>
@@ -41,7 +41,7 @@ export function claimIn(rows: readonly ClaimRow[], retriedAt: Micros, { now }: P
       at: Math.round((ms - startMs) * 1000),
     })),
   );
-  // A retry may stamp the row with its own time.
+  // Only times well in the future count as an expiry, because a retry may write its own time into the row.
   const ahead = times.filter(({ at, lastsMs }) => at > retriedAt && lastsMs > STAMP_MS);
   const [next] = ahead.sort((one, other) => one.at - other.at);
   const table = next?.table ?? rows[0]?.table.name;
@@ -53,7 +53,10 @@ export function claimIn(rows: readonly ClaimRow[], retriedAt: Micros, { now }: P
   };
 }
 
-/** Moves the times in the rows back. False: there are none, or a row kept one, as it does with a trigger that sets it. */
+/**
+ * Backdates the timestamps in the rows. Returns false if there are none, or if one did not move, as when a trigger
+ * resets it.
+ */
 export async function ageClaim(
   stage: Stage,
   attempt: Attempt,
@@ -62,7 +65,7 @@ export async function ageClaim(
 ): Promise<boolean> {
   const timed = rows.map(withoutTtl).filter(({ times }) => times.length > 0);
   if (timed.length === 0 || timed.some(({ log }) => log.rewrite === undefined)) return false;
-  // The next reading shows a row that refused the change.
+  // Ignore errors here. The read below detects a row that was not changed.
   for (const row of timed) await age(row, ms).catch(() => undefined);
   const after = (await rowsOf(stage, attempt)).map(withoutTtl);
   return timed.every((row) => {
@@ -71,7 +74,7 @@ export async function ageClaim(
   });
 }
 
-/** Redis itself keeps to a TTL, so there is nothing to try. */
+/** Leaves out a Redis TTL. Redis enforces the TTL itself, so it needs no test. */
 function withoutTtl(row: ClaimRow): ClaimRow {
   if (!row.table.name.startsWith(REDIS_TABLE)) return row;
   return { ...row, times: row.times.filter(({ column }) => column !== "expires_at") };

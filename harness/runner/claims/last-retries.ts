@@ -1,6 +1,7 @@
 /**
- * Finds out what becomes of the keys whose clients gave up. It waits for a claim that ends soon. Any other claim gets older
- * by the longest time that a client waits, because a lease in the code shows in no row. Then the client retries once more.
+ * Finds out whether keys resolve after their clients gave up. A claim that expires soon is waited for. Any other claim
+ * is backdated by a client's longest wait, because a lease that is defined in code appears in no row. Then the client
+ * retries once more.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { settleAll } from "../../core/settle-all.ts";
@@ -21,7 +22,7 @@ const PAUSE_MS = 500;
 export async function endClients(stage: Stage, isAtOnce: boolean): Promise<void> {
   const givenUp = await stage.background.end(isAtOnce);
   if (isAtOnce) return;
-  // Each change of a claim takes a connection, so they take turns.
+  // Change the claims one at a time, because each change needs a connection.
   const changes = new SerialQueue();
   await settleAll(givenUp.map((one) => follow(stage, one, changes)));
 }
@@ -63,7 +64,10 @@ async function follow(stage: Stage, givenUp: GivenUp, changes: SerialQueue): Pro
   record(claim, isAged ? patienceMs : undefined);
 }
 
-/** By when the key must be free. Null: the client's own wait has decided that, or a retry may come after the retention. */
+/**
+ * The time within which the key must become free. Null if the client has already waited long enough, or if a retry
+ * could come after the retention has ended.
+ */
 function patienceOf({ client: { contract, patienceMs }, beganAt, retriedAt }: GivenUp): number | null {
   const { leaseMs, retentionMs } = contract;
   const ms = leaseMs === "undocumented" ? CLAIM_MS_MAX : leaseMs;

@@ -2,12 +2,12 @@
 import type { RunningTarget } from "../../environment/running-target.ts";
 import { UNCOUNTED_CONNECTIONS } from "../../model/run/tolerances.ts";
 
-/** A pool can grow while the fault is being injected. */
+/** Connections are counted repeatedly, because a pool can grow while the fault is being injected. */
 const COUNT_EVERY_MS = 10;
 
 /**
- * Call it before the injection. The returned function ends the count and gives, for each replica, the most connections that
- * it had open. `only`: the fault reaches this replica alone.
+ * Call this function before the injection. The returned function stops counting and gives the peak number of open
+ * connections of each replica. If `only` is set, the fault affects only that replica.
  */
 export function countConnections(
   { urls, storeProxies, databases }: RunningTarget,

@@ -19,7 +19,10 @@ export function momentOfEffectCommit(seen: readonly SeenStatement[], effectTable
   return new Map([[EFFECT_COMMITTED, { position: "after", name, pass, isPublished: true, isLast: true, words }]]);
 }
 
-/** If no write names a table of the effects, the first write without the key stands for the effect, or else the last. */
+/**
+ * The index of the effect's write: the first write to an effect table, or else the first write without the key, or else
+ * the last write.
+ */
 function effectIn(seen: readonly SeenStatement[], effectTables: readonly string[]): number {
   const writes = seen.filter(({ statement }) => statement.kind === "write");
   const effect =

@@ -1,6 +1,7 @@
 /**
- * Follows the request for which a fault waits, so that a miss has a reason. A request may succeed with other statements
- * than the calibration saw. Then the repeat also waits at the statement that stands for the phase among those.
+ * Observes the request that a fault is meant to hit, to explain why the fault did not fire. The request may have used
+ * other statements than the calibration saw. The next try then also arms the fault at the matching statement among
+ * those.
  */
 import type { Event } from "../../model/run/event.ts";
 import type { FaultStep } from "../../model/run/fault.ts";
@@ -20,10 +21,10 @@ export interface Miss {
 
 type Place = NonNullable<FaultStep["at"]>;
 
-/** These need an earlier request, so the statements of one request do not show them. */
+/** These phases need an earlier request, so the statements of a single request do not show them. */
 const LATER_PHASES: readonly string[] = ["replaying", "taking-over"];
 
-/** By environment and planned fault: what its last miss showed. Null: the work had no such step. */
+/** Where the last miss found the phase, by environment and planned fault. Null means that the work had no such step. */
 const lessons = new WeakMap<Stage["state"], Map<string, Moment | null>>();
 
 export class FaultChance implements Disposable {
@@ -50,12 +51,12 @@ export class FaultChance implements Disposable {
     ];
   }
 
-  /** Where the phase was in the request that missed this fault before. */
+  /** The statement at which the phase occurred when this fault last failed to fire. */
   get detour(): Moment | undefined {
     return this.#lessons.get(this.#id) ?? undefined;
   }
 
-  /** For a fault in the request. */
+  /** Explains why a fault in the request did not fire. */
   missOfRequest(): Miss {
     const { target, running } = this.#stage;
     const [attempt, outcome] = [this.#first, this.#outcome];
@@ -72,7 +73,7 @@ export class FaultChance implements Disposable {
     return isSuccess ? this.#learnFrom(attempt, reason) : { reason };
   }
 
-  /** For a fault in the work after the response. Undefined: no worker has passed its step by. */
+  /** Explains why a fault in the background work did not fire. Undefined unless a worker skipped the fault's step. */
   missOfWork(): Miss | undefined {
     return this.#stage.running.workers?.watch.hasSkippedStep
       ? this.#withoutStep("the job did its work without that step")

@@ -19,8 +19,8 @@ import { checkRecovery } from "./recovery-check.ts";
 import { RecoveryOperations } from "./recovery-operations.ts";
 
 /**
- * The share of the retention during which faults are injected into operations, before they are retried. The retries may
- * wait for leases.
+ * Injections may use only this share of the key retention before their operations are retried, because the retries may
+ * have to wait for leases.
  */
 const INJECTIONS_SHARE = 0.25;
 
@@ -42,7 +42,7 @@ export class FaultRunner {
   /** For each replica, the most connections that one fault has cut. */
   #cut: readonly number[] = [];
 
-  /** `earlier`: that of the scenario's last try, so that no two faults get one id. */
+  /** `earlier` is the runner of the scenario's previous try. Numbering continues from it, so fault ids stay unique. */
   constructor(parts: ScenarioParts, earlier?: FaultRunner) {
     this.#count = earlier === undefined ? 0 : earlier.#count;
     this.#parts = parts;
@@ -57,10 +57,10 @@ export class FaultRunner {
     if (this.#parts.stage.name !== "calm") await this.#operations.setUpSpare(plans);
   }
 
-  /** Call it at the end of the scenario. */
+  /** Checks that the service has recovered from the faults. Call this method at the end of the scenario. */
   async checkRecovery(): Promise<void> {
     const { stage, placedFaults } = this.#parts;
-    // A group ends with clean trials, which show the same.
+    // A group of related requests needs no check, because it ends with fault-free trials.
     if (stage.name !== "calm" && !stage.target.isRelated && placedFaults.hasAnyEnded)
       await checkRecovery({ ...this.#parts, operations: this.#operations }, this.#cut);
   }
@@ -104,7 +104,7 @@ export class FaultRunner {
     return this.#while(step, how, () => this.#parts.run(step.steps));
   }
 
-  /** For a fault in the handler of one message about an object. Without `arm` it begins at once. */
+  /** Runs `work` with a fault in the handler of one message. Without `arm`, the fault is injected at once. */
   around(fault: FaultStep, names: OperationNames, work: () => Promise<unknown>, arm?: Arm): Promise<boolean> {
     const how = { mayMiss: true, namesOf: () => names, own: { operation: names.operation, arm } };
     return this.#while({ do: "during", fault, steps: [] }, how, work);
@@ -145,7 +145,7 @@ export class FaultRunner {
     };
   }
 
-  /** Records that the current fault came when the requests that it should have met had ended. */
+  /** Records the current fault as missed, because the requests that it should have hit had already ended. */
   recordLate(): void {
     const { stage, scenario } = this.#parts;
     const facts = { scenario, fault: "pause-replica", label: "a pause while a request holds its key", replica: null };

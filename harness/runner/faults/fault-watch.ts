@@ -1,4 +1,4 @@
-/** What is measured while a fault is active, and when a freeze must end before its steps do. */
+/** Watches cut connections and lock waits while a fault is active, and ends a freeze that lasts too long. */
 import type { FaultStep } from "../../model/run/fault.ts";
 import { cutsConnections, FAULT_NATURES, isFreeze } from "../../model/run/fault-nature.ts";
 import { FREEZE_LEASES, FREEZE_MS, RESOLVE_MARGIN_MS } from "../../model/run/tolerances.ts";

@@ -1,4 +1,4 @@
-/** Records who waits for the locks of a request that one of our faults has paused. */
+/** Records which sessions wait for the locks of a request that an injected fault has paused. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { type LockWaits, sessionsOf } from "../../environment/databases/lock-waits.ts";
 import { type Block, type LockWait, UNNAMED_SESSION, waitsForIdle } from "../../model/run/lock-wait.ts";
@@ -11,9 +11,9 @@ const READ_EVERY_MS = 150;
 
 export interface WatchedFault {
   readonly id: string;
-  /** Null: the fault can pause a request on any replica. */
+  /** Null if the fault can pause a request on any replica. */
   readonly replica: number | null;
-  /** Gets the time for which one lock has blocked others so far. */
+  /** Called with the time for which one lock has blocked other sessions so far. */
   onBlock(ms: number): void;
 }
 
@@ -70,7 +70,7 @@ export class LockWatch {
     }
   }
 
-  /** A holder counts when it is seen for the second time. Every transaction is idle for a moment between its statements. */
+  /** Records a lock holder only when it is seen twice, because every transaction is briefly idle between statements. */
   #record(fault: Watched, holders: readonly Holder[], askedAt: Micros): void {
     const { journal, now } = this.#stage;
     let isBlocking = false;

@@ -22,7 +22,7 @@ import { FaultChance } from "./fault-chance.ts";
 import { watchFault } from "./fault-watch.ts";
 import type { LockWatch } from "./lock-watch.ts";
 
-/** Calls `strike` at the moment of a fault. The returned function ends that. */
+/** Arms a fault: calls `strike` when the fault is due. The returned function disarms it. */
 export type Arm = (strike: Injection) => () => void;
 
 export interface PlacedFaultOptions extends Pick<Surroundings, "ownWrites"> {
@@ -33,12 +33,12 @@ export interface PlacedFaultOptions extends Pick<Surroundings, "ownWrites"> {
   readonly step: FaultStep;
   readonly namesOf: (operation: string) => OperationNames;
   readonly locks: LockWatch;
-  /** Gets, for each replica, how many connections it has cut. */
+  /** Called with the number of connections that the fault cut at each replica. */
   readonly onCut: (connections: readonly number[]) => void;
   /** The fault may find nothing to act on. That does not count as a gap in coverage. */
   readonly mayMiss?: boolean;
   readonly onFired?: () => void;
-  /** For a fault that the caller places itself, in this operation. */
+  /** Set if the caller arms the fault itself. `operation` is the operation that the fault hits. */
   readonly own?: { readonly operation: string; readonly arm: Arm | undefined };
   /** The fault's preparation is already done. */
   readonly isPrepared?: boolean;
@@ -61,11 +61,11 @@ export class PlacedFault {
   #takeBack: Cure = async () => undefined;
   #replica: number | null;
   #worker: string | undefined;
-  /** A fault in the work has had its whole time to fire. */
+  /** The full wait for a fault in background work has been used, so it is not repeated. */
   #hasWaited = false;
-  /** The statement at which it fired, in words. */
+  /** A description of the statement at which the fault fired. */
   #place: string | undefined;
-  /** Only for a fault that is meant to fire at a phase. */
+  /** Explains a miss. Set only for a fault that must fire at a phase. */
   #chance: FaultChance | undefined;
   #disarm: () => void = () => undefined;
   readonly #fired = deferred();
@@ -75,7 +75,7 @@ export class PlacedFault {
     this.#replica = options.step.replica ?? null;
   }
 
-  /** Prepares several faults of one kind, one after another. They are then started with `isPrepared`. */
+  /** Does the shared preparation for a series of faults of one kind. Begin each of them with `isPrepared`. */
   static prepare(options: PlacedFaultOptions): Promise<Cure> {
     return prepare(options.step, new PlacedFault(options).#surroundings());
   }
@@ -95,7 +95,7 @@ export class PlacedFault {
     return placedFault;
   }
 
-  /** Is it placed at this operation, by its name in the run? */
+  /** Whether the fault targets this operation. `operation` is its name in the run. */
   isPlacedAt(operation: string): boolean {
     const { step, namesOf } = this.#options;
     return step.at !== undefined && namesOf(step.at.operation).operation === operation;
@@ -106,7 +106,7 @@ export class PlacedFault {
     return this.#injected !== null;
   }
 
-  /** Settles when the fault has fired, or has had its chance to fire. */
+  /** Resolves when the fault has fired, or when the wait for it is over. */
   async untilFired(): Promise<void> {
     if (this.#hasWaited && !this.hasFired) return;
     this.#hasWaited = isWorkFault(this.#options.step.fault);
@@ -124,11 +124,15 @@ export class PlacedFault {
       ...(isAtStatement ? [untilPassedBy(this.#options.stage, timer.signal)] : []),
     ]);
     timer.abort();
-    // An injection that has begun may take longer, as the recovery of a database does. `heal` throws its error.
+    // Wait for an injection that has begun, such as a database recovery, even after the timeout. `heal` throws its
+    // error.
     await this.#injected?.catch(() => undefined);
   }
 
-  /** `outcomes`: of the attempts that went through the client's link meanwhile. Resolves to whether the fault fired. */
+  /**
+   * Resolves to whether the fault fired. `outcomes` belong to the attempts that used the client's link during the
+   * fault.
+   */
   heal(outcomes: readonly Outcome[]): Promise<boolean> {
     // A freeze that reached its limit is healed already.
     this.#healing ??= this.#heal(outcomes);
@@ -152,7 +156,7 @@ export class PlacedFault {
   #recordMiss(chance: FaultChance): void {
     const { stage, step, namesOf } = this.#options;
     const { workers, failpoints } = stage.running;
-    // A statement that a timer sent during both samples looks like a step of the work.
+    // Do not count this as missed: a timer's statement in both samples may have been mistaken for a step of the work.
     if (isWorkFault(step.fault)) {
       const struck = workers?.watch.place;
       this.#record("forestalled", { ...(struck && { struck }), ...chance.missOfWork() });
@@ -200,7 +204,7 @@ export class PlacedFault {
     const { stage, scenario, step, namesOf } = this.#options;
     const { failpoints, statements, dependencies, workers } = stage.running;
     const isInWork = isWorkFault(step.fault);
-    // A store proxy has one watcher at a time.
+    // A store proxy has one watcher at a time, so a fault in background work leaves it to the worker watch.
     const sources = [failpoints, isInWork ? null : statements, dependencies?.faults ?? null].filter(
       (one) => one !== null,
     );
@@ -231,10 +235,10 @@ export class PlacedFault {
     const { stage, step } = this.#options;
     // From here on the fault may affect attempts. An attempt may fail before the injection has returned.
     const from = stage.now();
-    // The runner heals it again after its steps, and gets the error then.
+    // Ignore an error of this early healing. The runner calls `heal` again after its steps, and gets the error then.
     this.#endWatch = watchFault(this.#options, this.#replica, () => void this.heal([]).catch(() => undefined));
     this.#injected = inject(step, this.#surroundings());
-    // For an armed fault, the code that heals it also awaits this.
+    // Avoid an unhandled rejection. For an armed fault, `heal` awaits this promise and gets the error.
     this.#injected.catch(() => undefined);
     const { directive, isOver } = await this.#injected;
     this.#record("injected", { from });

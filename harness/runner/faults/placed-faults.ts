@@ -22,7 +22,7 @@ export class PlacedFaults {
     return this.#begun.length > 0;
   }
 
-  /** How long ago the last one was injected. */
+  /** How long ago the latest fault was injected. */
   get ageMs(): number {
     return (this.#now() - this.#begunAt) / 1000;
   }
@@ -31,7 +31,10 @@ export class PlacedFaults {
     return this.#healedAt > -Infinity;
   }
 
-  /** A replica may exit a moment after the fault that caused the exit. */
+  /**
+   * Whether a fault is active or was healed very recently. A replica may exit a moment after the fault that caused the
+   * exit.
+   */
   get areFelt(): boolean {
     const isAtWork = this.#begun.length + this.#faultedRequests > 0;
     return isAtWork || this.#now() - this.#healedAt < AFTERMATH_MS * 1000;
@@ -66,7 +69,7 @@ export class PlacedFaults {
     return this.#begun.filter((placedFault) => placedFault.isPlacedAt(operation));
   }
 
-  /** Settles when the faults at this operation have fired, or have had their chance. Default: all faults. */
+  /** Resolves when the faults at `operation`, by default all faults, have fired or their waits are over. */
   async untilFired(operation?: string): Promise<void> {
     const awaited = operation === undefined ? this.#begun : this.placedAt(operation);
     await Promise.all(awaited.map((placedFault) => placedFault.untilFired()));

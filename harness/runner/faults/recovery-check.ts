@@ -1,6 +1,6 @@
 /**
- * Ends a scenario that injected faults with fresh operations on each replica. One check at the end of the run would not
- * be enough: a later scenario restarts the replicas, which hides what an earlier fault broke.
+ * After a scenario with faults, sends fresh operations to each replica to check that it has recovered. One check at the
+ * end of the run is not enough, because later scenarios restart the replicas and hide the damage.
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
@@ -19,7 +19,7 @@ import type { RecoveryOperations } from "./recovery-operations.ts";
 const WAVE = 4;
 /** The pause after a failure. It limits the operations that a broken replica gets. */
 const PAUSE_MS = 250;
-/** A check that has no result this long after the recovery time ends without one. */
+/** The check gives up if it has no result this long after the allowed recovery time. */
 const OVERTIME_MS = 45_000;
 
 interface Parts {
@@ -37,13 +37,13 @@ interface Sent extends Probe {
   readonly hasSucceeded: boolean;
 }
 
-/** What one replica has got so far. */
+/** The probe requests sent to one replica so far. */
 interface Probing {
   readonly replica: number;
   readonly deadConnections: number;
   readonly sent: readonly Sent[];
   readonly hasRecovered: boolean;
-  /** How many of the first requests were sent beside others. */
+  /** How many of the first requests were sent concurrently. */
   readonly together: number;
 }
 
@@ -76,7 +76,10 @@ export async function checkRecovery(parts: Parts, cut: readonly number[]): Promi
   if (parts.operations.failure !== null && !state.isBroken) throw parts.operations.failure;
 }
 
-/** Probes may collide with each other, as under `serializable`. So a replica must also fail those that come alone. */
+/**
+ * Sends probes one at a time. Concurrent probes can conflict, as under `serializable`, so their failures alone prove
+ * nothing.
+ */
 async function probeAlone(parts: Parts, before: Probing): Promise<Probing> {
   const { state } = parts.stage;
   if (before.sent.length > 0 && !lateIn(parts, before).some(({ outcome }) => outcome.kind === "responded"))
@@ -105,7 +108,7 @@ async function probe(parts: Parts, before: Probing, how: "together" | "alone"): 
   };
   while (now() < end) {
     const refusal = sent.findLast(({ outcome }) => isThrottled(outcome) || isToldToWait(target.contract, outcome));
-    // Our own load may be the reason for refusals. So the requests that decide come alone and obey `Retry-After`.
+    // The probes' own load may cause refusals. So the deciding probes are sent one at a time and obey `Retry-After`.
     const isPaced = refusal !== undefined && now() >= deadline;
     if (isPaced) await sleep(retryAfterMs(refusal.outcome), undefined, { signal });
     const wave = await send(parts, replica, sent.length, isPaced || how === "alone" ? 1 : waveSize);
@@ -152,7 +155,10 @@ async function send(
   return sent;
 }
 
-/** Only final refusals for a while, as from a used-up quota. They prove no defect, so a longer wait shows nothing. */
+/**
+ * Whether all recent probes got final refusals, as from a used-up quota. These prove no defect, so further waiting is
+ * useless.
+ */
 function refusesEverything({ target, now }: Stage, sent: readonly Sent[]): boolean {
   const refused = sent.slice(
     sent.findLastIndex((one) => !hasFailed(one) || !isFinal(target.contract, one.outcome)) + 1,
@@ -164,7 +170,7 @@ function hasFailed(sent: Sent): boolean {
   return !sent.hasSucceeded && !isAboutTheCaller(sent);
 }
 
-/** A failed request may have left its key claimed. */
+/** Retries the failed probes, because they may have left their keys claimed. */
 async function retry({ run }: Parts, failed: readonly Sent[]): Promise<void> {
   for (let from = 0; from < failed.length; from += WAVE) {
     const attempts = failed.slice(from, from + WAVE).map(({ plan }) => plan);

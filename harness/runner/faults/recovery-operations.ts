@@ -1,4 +1,7 @@
-/** The fresh operations of a recovery check. A service that has not recovered cannot set any up. */
+/**
+ * Provides fresh operations for a recovery check. Keeps a spare one, because setups fail on a service that has not
+ * recovered.
+ */
 import type { AttemptPlan } from "../../model/run/scenario.ts";
 import type { AttemptBuilder } from "../sending/attempt-builder.ts";
 import { TemporaryFailure } from "../sending/caller-request.ts";
@@ -13,7 +16,7 @@ export class RecoveryOperations {
     this.#builder = builder;
   }
 
-  /** Call it before the first fault, with the attempts of the scenario. */
+  /** Call this method before the first fault, with the attempts of the scenario. */
   async setUpSpare(plans: readonly AttemptPlan[]): Promise<void> {
     const like = plans.find((plan) => this.#builder.hasSetup(plan));
     if (like === undefined) return;
@@ -21,7 +24,9 @@ export class RecoveryOperations {
     await this.#builder.prepare([this.#spare]);
   }
 
-  /** The plan after its setup. If setups keep failing, the spare operation takes its place and records the failure. */
+  /**
+   * Runs the setup and returns the plan. If setups keep failing, it stores the failure and returns the spare operation.
+   */
   async ready(plan: AttemptPlan): Promise<AttemptPlan> {
     try {
       if (this.failure === null) await this.#builder.prepare([plan]);

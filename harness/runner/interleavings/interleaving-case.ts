@@ -1,4 +1,4 @@
-/** One pair of requests and one start: runs its interleavings one at a time, and records them. */
+/** Runs and records the interleavings of one pair of requests from one start state, one at a time. */
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { FLOOR_SWITCHES, type InterleavingLimits, type Side } from "../../model/run/interleaving.ts";
@@ -17,11 +17,14 @@ import type { Request } from "./scheduled-request.ts";
 import { runInterleaving, type Schedule, type Scheduled, type SchedulerOptions } from "./scheduler.ts";
 import { hasMetTimeLimit } from "./time-limits.ts";
 
-/** Limits for the stock of lost requests. A larger stock would outlast a short retention. */
+/**
+ * How many lost requests, which leave an orphaned claim, are prepared in advance. More could not be used within a short
+ * retention.
+ */
 const LOST = { least: 4, most: 24 };
 /**
- * Some database clients end a transaction by themselves, the earliest after 5 s. For a slow target, the interleavings
- * that a pass requires may hold requests for longer: up to a share of their timeout.
+ * How long requests may be held. Some database clients abort a transaction after as little as 5 s. For a slow target,
+ * the interleavings that a pass requires may use up to a share of the timeout.
  */
 const HELD = { ms: 4_000, timeoutShare: 0.8 };
 
@@ -29,7 +32,7 @@ export type CaseTools = InterleavingTools & Pick<SchedulerOptions, "blockersOf" 
 
 export class InterleavingCase {
   readonly coverage: InterleavingCoverage;
-  /** Null: it starts without a lost request. */
+  /** Null if this case does not start from an orphaned claim. */
   readonly lost: LostRequests | null;
   readonly #case: InterleavingPair;
   readonly #limits: InterleavingLimits;
@@ -53,18 +56,18 @@ export class InterleavingCase {
     this.lost = given.start === "orphaned" ? new LostRequests(tools) : null;
   }
 
-  /** The switches of its next interleaving. */
+  /** The number of switches between the two requests in the next interleaving. */
   get level(): number {
     if (this.#limits.only !== undefined) return 0;
     return this.#retry === null ? this.#search.level : levelOf(this.#retry);
   }
 
-  /** Is its next interleaving one that a pass needs? */
+  /** Whether the next interleaving belongs to the floor, the minimum that a pass requires. */
   get isAtFloor(): boolean {
     return this.#hasFloor && this.level <= FLOOR_SWITCHES;
   }
 
-  /** How many known interleavings its limits still allow. */
+  /** How many of the known interleavings can still run within the limits. */
   get wanted(): number {
     const { only, switchesMax, counts } = this.#limits;
     if (this.lost?.reason) return 0;
@@ -77,7 +80,7 @@ export class InterleavingCase {
     const { lost, wanted } = this;
     if (lost === null || wanted === 0) return false;
     const least = this.coverage.runs === 0 && this.#limits.only === undefined ? LOST.least : 0;
-    // Each interleaving reveals further ones, whose requests would otherwise begin their leases only then.
+    // Prepare extra requests now, so that their leases have expired when further interleavings are discovered.
     const expected = this.#limits.isWhole && this.#limits.only === undefined ? 2 * wanted : wanted;
     return lost.count < Math.min(Math.max(expected, least), LOST.most);
   }
@@ -118,11 +121,12 @@ export class InterleavingCase {
       ...scheduled,
       number: this.coverage.runs + 1,
     });
-    // After a lost request, a retry that no client would send could repair a lost effect.
+    // Do not retry after two successes that follow a lost request. No client would, and the retry could hide a lost
+    // effect.
     const hasStopped =
       this.lost !== null && this.#case.isSymmetric && pair.every((built) => this.#succeeded.has(built));
     if (!hasStopped) await this.#retryRequests(operation);
-    // A row that names no operation then belongs to this interleaving.
+    // Check the rules now, so that a row that names no operation is attributed to this interleaving.
     await stage.state.rules?.look(stage.signal);
     this.coverage.add(scheduled, performance.now() - begunAt);
   }
@@ -179,7 +183,9 @@ export class InterleavingCase {
     if (isCutShort && levelOf(interleaving) <= FLOOR_SWITCHES) givenUp.cutShortOfFloor += 1;
   }
 
-  /** The database or its client may have given up on a held request. */
+  /**
+   * Records a fault for each request that may have timed out because it was held, so that the service is not blamed.
+   */
   #excuse(pair: readonly BuiltAttempt[], { isHeldToEnd, steps }: Scheduled, from: number): void {
     const { stage, recordFault } = this.#tools;
     const reached = pair.filter((built, side) => {
@@ -206,7 +212,7 @@ export class InterleavingCase {
     return { proxy, keyNames: key === null ? [] : namesOfKey(key), send };
   }
 
-  /** The number of an operation with a fresh or a finished key. */
+  /** Prepares an operation with a fresh or a finished key, and returns its number. */
   async #startedOperation(): Promise<number> {
     const operation = await this.#newOperation();
     if (this.#case.start === "finished") await this.#tools.send(this.#build(0, operation, 0));

@@ -13,11 +13,11 @@ const ESTIMATE = { factor: 3, extraMs: 10_000 };
 
 export class InterleavingCoverage {
   runs = 0;
-  /** How much of a limit by count is used. */
+  /** The weighted number of interleavings so far, which is compared with the count limit. */
   weight = 0;
   /** The number of interleavings in which a timeout or a deadlock ended a request. */
   excused = 0;
-  /** How many were given up, because the requests took too long or sent other statements than before. */
+  /** How many interleavings were abandoned because the requests took too long or sent different statements. */
   readonly givenUp = { cutShort: 0, cutShortOfFloor: 0, notFollowed: 0 };
   #ms = 0;
   #hasHeld = false;
@@ -40,7 +40,7 @@ export class InterleavingCoverage {
     for (const step of steps) for (const whole of this.#wholesIn(step)) this.#wholes.add(whole);
   }
 
-  /** Why some of the interleavings prove less. */
+  /** A warning if some interleavings were not fully controlled, or null. */
   get warning(): string | null {
     const { cutShort } = this.givenUp;
     if (cutShort > 0)

@@ -13,7 +13,10 @@ import type { InterleavingTools } from "./interleaving-tools.ts";
 
 /** An interleaving that began in time may end this much later. */
 const LAST_MS = 1_000;
-/** After this many interleavings the next case has its turn. A fresh key shows most races. */
+/**
+ * How many interleavings a case runs before the next case. Fresh keys get more than used keys, because they reveal most
+ * races.
+ */
 const TURN = { fresh: 12, used: 4, manySwitches: 50 };
 
 export async function runInterleavings(
@@ -41,7 +44,7 @@ export async function runInterleavings(
   for (const one of all) await one.finish();
 }
 
-/** What the scheduler asks of the databases. */
+/** The database queries that the scheduler needs. */
 export async function schedulerPartsOf(
   waits: Awaited<ReturnType<Stage["running"]["lockWaits"]>>,
 ): Promise<Pick<CaseTools, "catalogueOf" | "blockersOf">> {
@@ -49,13 +52,13 @@ export async function schedulerPartsOf(
   const catalogues = await waits.catalogues().catch(() => null);
   const catalogueOf = (database: string) =>
     catalogues === null ? UNKNOWN_CATALOGUE : (catalogues.get(database) ?? EMPTY_CATALOGUE);
-  // The scheduler does not wait for a lock query whose statement has ended meanwhile, and a connection runs one query
-  // at a time.
+  // Queue the lock queries, because a connection runs one at a time. The scheduler may start a new query while an
+  // abandoned one is still running.
   const queries = new SerialQueue();
   return { catalogueOf, blockersOf: (pid, database) => queries.run(() => waits.blockersOf(pid, database)) };
 }
 
-/** Runs an interleaving, or prepares one. False: nothing is left that fits into the time. */
+/** Runs or prepares an interleaving. Returns false if nothing that is left fits into the remaining time. */
 async function advance(
   all: readonly InterleavingCase[],
   { isWhole }: InterleavingLimits,
@@ -69,7 +72,7 @@ async function advance(
     lacksLostRequests && (lost?.leadMs ?? 0) + 2 * stockMs < leftMs;
   // Lost requests are used as soon as their leases end, before their records can expire.
   const due = open.find(({ lost }) => lost !== null && lost.count > 0 && lost.readyInMs === 0);
-  // They are made early, so that other cases run while the leases last.
+  // Create lost requests early, so that other cases can run while the leases expire.
   const [next] = open
     .filter((one) => one.lost === null || canLose(one))
     .sort(
@@ -86,12 +89,12 @@ async function advance(
   return true;
 }
 
-/** One switch shows most races, so no case has to wait until another one has run with more of them. */
+/** One switch reveals most races, so all cases run those interleavings before any case runs more switches. */
 function rankOf({ level }: InterleavingCase): number {
   return level > FLOOR_SWITCHES ? 1 : 0;
 }
 
-/** A case with very many interleavings must not take all the time. */
+/** Cases take turns, so that one with very many interleavings cannot use up all the time. */
 function turnOf(one: InterleavingCase): number {
   const turn = rankOf(one) > 0 ? TURN.manySwitches : one.isFresh ? TURN.fresh : TURN.used;
   return Math.floor(one.coverage.runs / turn);

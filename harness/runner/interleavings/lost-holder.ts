@@ -5,7 +5,7 @@
 import { type HeldSession, mentions, rowsIn, type Step } from "../../store-proxy/held-session.ts";
 import type { Request } from "./scheduled-request.ts";
 
-/** A service may try again on new connections, but not forever. */
+/** How long to keep cutting connections. A service may retry on new connections, but not forever. */
 const GIVE_UP_MS = 3_000;
 const LOOK_EVERY_MS = 5;
 
@@ -15,7 +15,10 @@ const LOOK_EVERY_MS = 5;
  */
 export type Loss = "lost" | "finished" | "unseen";
 
-/** The claim is the first write that changes a row and contains the key. Without `keyNames`, any values will do. */
+/**
+ * The claim is the first write that changes a row and contains the key. If `keyNames` is empty, the key is not
+ * required.
+ */
 export async function loseHolder({ proxy, keyNames, send }: Request, signal: AbortSignal): Promise<Loss> {
   proxy.close(keyNames);
   let hasResponse = false;
@@ -23,7 +26,7 @@ export async function loseHolder({ proxy, keyNames, send }: Request, signal: Abo
   const responded = send().finally(() => {
     hasResponse = true;
   });
-  // Its failure is thrown below, when the store proxy is open again.
+  // An error of the request is thrown below, after the store proxy has been reopened.
   responded.catch(() => undefined);
   const claiming = new Set<HeldSession>();
   const follow = async (step: Step): Promise<void> => {
@@ -38,7 +41,7 @@ export async function loseHolder({ proxy, keyNames, send }: Request, signal: Abo
   while (!hasResponse && !signal.aborted && performance.now() < giveUpAt) {
     const [step] = proxy.held;
     if (step === undefined) await proxy.change(LOOK_EVERY_MS);
-    // It may have to wait for a statement that is held on another connection.
+    // Do not await the step, because it may be blocked by a held statement on another connection.
     else if (loss === "unseen") void follow(step);
     else {
       step.session.cut();
@@ -50,7 +53,7 @@ export async function loseHolder({ proxy, keyNames, send }: Request, signal: Abo
   return loss;
 }
 
-/** A function of the service may write. Those of PostgreSQL, such as `pg_advisory_lock`, leave no claim behind. */
+/** A call of a user-defined SQL function may write a claim. Built-in functions such as `pg_advisory_lock` do not. */
 function mayClaim({ statement: { writes, touchesAll, text }, identity }: Step, keyNames: readonly string[]): boolean {
   const mayWrite = writes.length > 0 || (touchesAll && !/\bpg_\w+\(/.test(text));
   return mayWrite && (keyNames.length === 0 || mentions(identity, keyNames));

@@ -13,11 +13,11 @@ const LEASE_MARGIN_MS = 100;
 const WORK_MS = 300;
 
 export class LostRequests {
-  /** Why this target has no such operations. */
+  /** Why lost requests cannot be created for this target, or null. */
   reason: string | null = null;
   readonly #tools: InterleavingTools;
   readonly #stock: { readonly operation: number; readonly readyAt: number }[] = [];
-  /** False: no write was seen to contain the key. The service may store it in another form. */
+  /** False if no write contained the key. The service may store it in another form. */
   #isKeyVisible = true;
 
   constructor(tools: InterleavingTools) {
@@ -38,7 +38,7 @@ export class LostRequests {
     return this.#leaseMs + WORK_MS;
   }
 
-  /** The number of an operation. */
+  /** Removes the oldest operation from the stock, and returns its number. */
   take(): number | null {
     return this.#stock.shift()?.operation ?? null;
   }

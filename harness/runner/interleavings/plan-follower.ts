@@ -2,7 +2,7 @@
 import { type MoveId, moveWithId, sideOf } from "../../store-proxy/move.ts";
 import type { HeldMove, ScheduledRequest } from "./scheduled-request.ts";
 
-/** With more differences than this the requests are doing something else. */
+/** The plan is abandoned after more than this many missing moves, because the requests have taken another path. */
 const MISSES_MAX = 4;
 /** A statement that is not among this many next moves counts as unplanned. */
 const LOOK_AHEAD = 8;
@@ -30,7 +30,7 @@ export class PlanFollower {
     return this.#misses === 0 ? "exactly" : "roughly";
   }
 
-  /** Null: the planned move did not come, and is left out. */
+  /** Returns null, and skips the planned move, if its statement did not arrive. */
   async next(requests: readonly [ScheduledRequest, ScheduledRequest]): Promise<HeldMove | null> {
     const id = this.#plan[this.#index] ?? "";
     const request = requests[sideOf(id)];

@@ -17,7 +17,8 @@ export function recordInterleaving(
     const { text } = statement;
     journal.record({ type: "statement", at, attemptId, replica: side, text, result, ...(hasWaited && { hasWaited }) });
   }
-  // Statements after the end were not scheduled, so they can be neither shown nor repeated.
+  // Record no order for an interleaving that was cut short. Its last statements ran uncontrolled, so it cannot be shown
+  // or repeated.
   if (isCutShort) return;
   journal.record({
     ...{ type: "order", at: now(), scenario, endpoint, start, number },

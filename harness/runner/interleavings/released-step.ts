@@ -13,14 +13,14 @@ const PAUSE_MS = { likely: 1, unlikely: 25, max: 50 };
 const UNTOLD_MS = 200;
 
 export interface LockOptions {
-  /** The database's process ids that keep this one waiting. */
+  /** Returns the ids of the database processes that block `pid`. */
   readonly blockersOf: (pid: number, database: string) => Promise<readonly number[]>;
   readonly until: number;
 }
 
 export class ReleasedStep {
   readonly move: HeldMove;
-  /** Null: the store has not responded. */
+  /** Null until the store has responded. */
   result: StepResult | null = null;
   readonly #storeProxies: readonly StoreProxy[];
   readonly #options: LockOptions;
@@ -35,7 +35,7 @@ export class ReleasedStep {
     });
   }
 
-  /** `isLikelyBlocked`: an open transaction has locked one of its tables. */
+  /** `isLikelyBlocked` means that an open transaction has locked one of the step's tables. */
   async untilOverOrBlocked(isLikelyBlocked: boolean): Promise<void> {
     const from = performance.now();
     const { pid, database } = this.move.step.session;
@@ -61,7 +61,10 @@ export class ReleasedStep {
     });
   }
 
-  /** Does it wait for a session that the proxy holds, directly or behind others? `behind`: those that wait for it. */
+  /**
+   * Whether `pid` waits, directly or indirectly, for a session that the proxy holds. `behind` lists the sessions that
+   * wait for `pid`.
+   */
   async #isBlocked(pid: number, database: string, behind: readonly number[]): Promise<boolean> {
     // The database ends a deadlock by itself.
     if (behind.includes(pid) || this.result !== null) return false;

@@ -1,6 +1,6 @@
 /** What the scheduler has learned about a pair of requests. It saves the waits that earlier interleavings did not need. */
 
-/** After this many responses of one name the scheduler knows what follows them. */
+/** After a move has been seen this often, the scheduler assumes that it knows what follows the move. */
 const SIGHTINGS = 2;
 /**
  * How long the scheduler waits for further statements: after an unknown response, and after one that statements can
@@ -9,9 +9,12 @@ const SIGHTINGS = 2;
 const WAIT_MS = { unknown: 8, several: 3 };
 
 export class RequestHabits {
-  /** Texts that a request repeats without polling. */
+  /** Statement texts that a request repeats for a reason other than polling. */
   readonly repeated = new Set<string>();
-  /** False: sending both requests at once may have kept a plan from being followed. */
+  /**
+   * Whether both requests are sent at once. Turned off after a plan was not followed, because this may have been the
+   * cause.
+   */
   startsTogether = true;
   readonly #sightings = new Map<string, number>();
   readonly #several = new Set<string>();

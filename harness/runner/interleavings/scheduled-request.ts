@@ -10,9 +10,9 @@ import type { RequestHabits } from "./request-habits.ts";
 
 export interface Request {
   readonly proxy: StoreProxy;
-  /** Under which names its key can appear in statements. */
+  /** The forms in which the request's key can appear in statements. */
   readonly keyNames: readonly string[];
-  /** Sends the request; resolves when it has its response, or none. */
+  /** Sends the request, and resolves when it has ended, with or without a response. */
   readonly send: () => Promise<unknown>;
 }
 
@@ -25,7 +25,7 @@ export interface RequestOptions {
   readonly habits: RequestHabits;
   /** No statement is held after this time, on the clock of `performance.now()`. */
   readonly until: number;
-  /** For commands, which must start first: how long one may send nothing. Default: as for a request. */
+  /** How long to wait for a statement. Set for commands, which need time to start. Default: `AWAY_MS`. */
   readonly awayMs?: number;
 }
 
@@ -39,18 +39,21 @@ const REACTION_MS = 3;
 export class ScheduledRequest implements Disposable {
   readonly side: Side;
   readonly proxy: StoreProxy;
-  /** When it got its HTTP response. Zero: not yet. */
+  /** When the request got its HTTP response, or zero before that. */
   respondedAt = 0;
-  /** How many of its statements are released and wait for a lock. */
+  /** How many of the request's statements have been released and are waiting for a lock. */
   blocked = 0;
   readonly #options: RequestOptions;
   readonly #moves = new WeakMap<Step, HeldMove>();
   readonly #stopListening: () => void;
   #wake: (() => void) | null = null;
   #arrivals = 0;
-  /** The last response of a store that it got: the name of that move, the index of the next one, and its statements since. */
+  /**
+   * The last store response that the request got: the name of that move, the index of the next move, and how many
+   * statements followed.
+   */
   #cause = { name: "start", next: 0, followers: 0 };
-  /** It had nothing to send after that response, so something else makes it continue. */
+  /** The request sent nothing after that response, so its next statement has another cause. */
   #isIdle = false;
   readonly #madeMoves: () => number;
 
@@ -63,7 +66,7 @@ export class ScheduledRequest implements Disposable {
     this.#stopListening = proxy.onChange(() => this.wake());
   }
 
-  /** The one that came first is at the front. */
+  /** The held moves, in order of arrival. */
   get ready(): readonly HeldMove[] {
     return this.proxy.held.map((step) => this.#moves.get(step) ?? this.#arrive(step));
   }
@@ -80,7 +83,7 @@ export class ScheduledRequest implements Disposable {
 
   /** Passes on the response of the store. Returns false if the proxy holds a further part of the same command. */
   deliver({ step: { session }, name, arrival }: HeldMove, hasOnlyLocked: boolean): boolean {
-    // What has arrived by now does not depend on this response.
+    // Register the statements that have already arrived, because this response did not cause them.
     void this.ready;
     session.deliver();
     const next = session.held;
@@ -92,7 +95,7 @@ export class ScheduledRequest implements Disposable {
     return true;
   }
 
-  /** Waits until it has reacted to the last response: with all its next statements, or with its HTTP response. */
+  /** Waits until the request has reacted to the last store response, with its next statements or its HTTP response. */
   async settle(): Promise<void> {
     const { name } = this.#cause;
     const hasReacted = (): boolean => {
@@ -158,7 +161,8 @@ export class ScheduledRequest implements Disposable {
   async #until(isReached: () => boolean, ms: number): Promise<void> {
     if (isReached()) return;
     await new Promise<void>((resolve) => {
-      // Timers run before sockets are read. After a pause of this process the statement may be there already.
+      // Let the sockets be read once more. Timers run first, so after a stall of this process the statement may be
+      // waiting there.
       const timer = setTimeout(() => setImmediate(resolve), Math.min(ms, this.#options.until - performance.now()));
       this.#wake = () => {
         if (!isReached()) return;

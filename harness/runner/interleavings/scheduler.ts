@@ -25,27 +25,27 @@ export type Schedule = { readonly moves: readonly MoveId[] } | { readonly sides:
 
 export interface TimedStep extends FinishedStep, Pick<Step, "publishes" | "whole"> {
   readonly database: string;
-  /** It had to wait for a lock. */
+  /** The step had to wait for a lock. */
   readonly hasWaited: boolean;
-  /** How long it had been held when its request got a response without it. Zero: the request waited for it. */
+  /** How long the step had been held when its request ended without it. Zero if the request waited for the step. */
   readonly leftAfterMs: number;
   /** When the store had responded. */
   readonly at: Micros;
-  /** From its arrival at the proxy until then. */
+  /** The time from the step's arrival at the proxy until the store's response. */
   readonly heldMs: number;
 }
 
 export interface Scheduled {
-  /** As they were released. */
+  /** The moves, in the order of their release. */
   readonly moves: readonly MadeMove[];
-  /** As they ended. */
+  /** The steps, in the order in which they ended. */
   readonly steps: readonly TimedStep[];
   /** How many moves were made while the plan lasted. */
   readonly planned: number;
   readonly followed: Followed;
   /** The time ran out while both requests had statements left, and they continued by themselves. */
   readonly isCutShort: boolean;
-  /** False: at least one request continued by itself. */
+  /** False if at least one request finished without the scheduler's control. */
   readonly isHeldToEnd: boolean;
 }
 
@@ -130,11 +130,11 @@ class Scheduler {
     return { ...made, planned, followed: this.#plan.followed, isCutShort, isHeldToEnd };
   }
 
-  /** Continues with the same request, and within it with the same transaction. Null: no request can continue now. */
+  /** Prefers the request and the transaction of the previous move. Returns null if no request can continue now. */
   async #choose(polling: Side | null): Promise<HeldMove | null> {
     const last = this.#moves.at(-1);
     const isHarmless = (move: HeldMove): boolean => this.#plannedSides === null && this.#options.isHarmless(move);
-    // Further parallel statements are waited for when these have been released.
+    // Release harmless parallel statements that are already held before waiting for more.
     const current = last === undefined ? [] : this.#requests[last.side].ready;
     const harmless = current.length > 1 && polling === null ? current.find(isHarmless) : undefined;
     if (harmless !== undefined) return harmless;

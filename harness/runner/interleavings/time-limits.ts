@@ -9,16 +9,18 @@ import type { TimedStep } from "./scheduler.ts";
  * or one side of a deadlock.
  */
 const TIME_LIMITS = /^error (55P03|57014|25P03|25P04|57P05|40P01|1205|1213|1969|3024)\b/;
-/** The shortest usual limit of a client for a whole transaction. No message shows that it was reached. */
+/**
+ * The shortest common client-side timeout for a transaction. Such a timeout sends no message that the proxy could see.
+ */
 const TRANSACTION_MS = 1_000;
 /** If a request ends sooner than this after it has sent a statement, it did not wait for that statement. */
 const STATEMENT_MS = 100;
 
 type Made = Pick<TimedStep, "statement" | "result" | "heldMs" | "leftAfterMs">;
 
-/** `steps`: those of one request. `hasFailed`: it got a server error, or no response. */
+/** `steps` belong to one request. `hasFailed` means that the request got a server error or no response. */
 export function hasMetTimeLimit(steps: readonly Made[], hasFailed: boolean): boolean {
-  // `nowait` has the error code of a timeout, and fails even if the other request holds its lock only briefly.
+  // Exclude `nowait`. It has the error code of a timeout, but fails even if the lock is held only briefly.
   if (steps.some(({ statement, result }) => TIME_LIMITS.test(result) && !/\bnowait\b/.test(statement.text)))
     return true;
   if (!hasFailed) return false;

@@ -1,11 +1,17 @@
-/** The most requests that a run with `--url` sends. It is known before the first one, and the meter enforces it. */
+/**
+ * The upper limit for the requests of a run with `--url`. It is computed before the first request, and the meter
+ * enforces it.
+ */
 
 import type { Remote } from "../../model/target/remote.ts";
 import type { Bound } from "./meter.ts";
 
-/** For the first requests, and for clients that retry, repeated bursts, and the trials that minimise a failure. */
+/** Extra requests for calibration, retries, repeated bursts, and the trials that minimise a failure. */
 const RESERVE = { factor: 1.5, requests: 300 };
-/** For the search of the end of a long list. Each object may add a part of a page to each reading. */
+/**
+ * The allowance for page reads. `least` covers the search for the end of a long list. Each new object makes later reads
+ * longer.
+ */
 const PAGES = { least: 400, perObject: 0.5 };
 
 /** `planned`: the requests in the plans of the scenarios. */

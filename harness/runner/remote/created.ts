@@ -17,16 +17,18 @@ import { throttlingOf } from "./throttling.ts";
 
 type Answered = Pick<Write, "attempt" | "outcome">;
 
-/** A date, or the seconds or a part of them since 1970. */
+/** Matches a date, or a Unix timestamp in seconds or a smaller unit. */
 const TIME = /^\d{4}-\d\d-\d\d|^[12]\d{9}(\d{3})*(\.\d+)?$/;
-/** A value without the name of an id must be this long, so that it cannot be equal to another one by chance. */
+/**
+ * If a field is not named like an id, its value must be this long to count as one. Shorter values can match by chance.
+ */
 export const ID_CHARACTERS_MIN = 8;
 
 interface Listed {
   list?: PagedList;
-  /** Where `shownBy` has the id. */
+  /** The JSON pointer of the id in the result of `shownBy`. */
   idAt?: string;
-  /** Of the rows of this run. */
+  /** The ids of the listed rows that this run created. */
   readonly ids: Set<string>;
   /** The requests of a load or a bench, which do not pass the meter. Left out unless the rows lack a marker. */
   traffic?: Write[];
@@ -34,7 +36,7 @@ interface Listed {
 
 export const listedOf = onceFor((_: Meter): Listed => ({ ids: new Set() }));
 
-/** The places of a success that may name its object. */
+/** The parts of a successful response that may hold the id of the created object. */
 function shownBy(outcome: Outcome | undefined): unknown {
   if (outcome?.kind !== "responded" || outcome.status >= 400) return undefined;
   const id = outcome.headers["location"]
@@ -44,12 +46,14 @@ function shownBy(outcome: Outcome | undefined): unknown {
   return { body: parseJsonWithIds(outcome.body.outline ?? outcome.body.text), headers: { location: { id } } };
 }
 
-/** Empty: the response has none. */
+/** Returns an empty string if the response has no such id. */
 export function idIn({ outcome }: Answered, pointer: string): string {
   return textOf(valueAt(shownBy(outcome), pointer));
 }
 
-/** The values that differ between the successes of two operations, and that the service has made. The likeliest first. */
+/**
+ * Pointers to possible ids, most likely first: values that the service generated and that differ between two responses.
+ */
 export function idPointers(one: Answered, other: Answered, repeat?: Answered): readonly string[] {
   const { request, key, reference } = one.attempt;
   const isId = (pointer: string): boolean => {

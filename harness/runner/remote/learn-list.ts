@@ -45,11 +45,11 @@ interface Setting {
 
 type Id = Likeness["id"];
 
-/** Each costs an object, and the time by which the list lags. */
+/** How many fields are tried for the marker. Each try creates an object and waits for it to appear in the list. */
 const MARKER_TRIES = 3;
 const ADD_MARKER = `write ${MARKER} into a field of --body that the list shows`;
 
-/** `plain`, `other`: the successes of two operations. */
+/** `plain` and `other` are successful requests of two different operations. */
 export function learnList(setting: Setting, plain: Sent, other: Sent): Promise<Lesson> {
   const { stage, list, send } = setting;
   return onList(stage, async () => {
@@ -85,7 +85,7 @@ async function rowOf({ list, stage }: Setting, sent: Sent, pointers: readonly st
   );
 }
 
-/** A short id must have its name in the row too, because another field may have that value by chance. */
+/** Finds the response's id in a row. A short id must be in an id field, because another field could match by chance. */
 function idOf(row: unknown, sent: Sent, pointers: readonly string[]): Id | undefined {
   const leaves = leavesOf(row).toSorted((one, other) => one.pointer.length - other.pointer.length);
   return pointers.flatMap((inResponse) => {
@@ -97,7 +97,10 @@ function idOf(row: unknown, sent: Sent, pointers: readonly string[]): Id | undef
   })[0];
 }
 
-/** A changed marker would hide its row, so its field stays in the outcome only if that has no other. */
+/**
+ * Puts the marker into a field, and removes that field from the outcome unless it is the only one. Scenarios change
+ * outcome fields, and a changed marker would hide its row.
+ */
 function withMarker(target: Target, pointer: string): Target {
   const given = operationOf(target).outcome;
   const outcome = Array.isArray(given)
@@ -109,7 +112,7 @@ function withMarker(target: Target, pointer: string): Target {
   );
 }
 
-/** Undefined: the row does not show the marker. */
+/** Returns undefined if the row does not contain the marker. */
 function markedBy(setting: Setting, target: Target, sent: Sent, row: unknown, id: Id | undefined): Target | undefined {
   const { reference } = sent.attempt;
   const [leaf] = leavesOf(row)
@@ -135,7 +138,7 @@ async function withoutMarker(setting: Setting, plain: Sent, row: unknown, id: Id
   const meter = meterOf(target);
   const traffic: Write[] = [];
   if (meter) listedOf(meter).traffic = traffic;
-  // The repeats of a replay share one meter.
+  // Keep only this run's writes, because all runs of a replay share one meter.
   const writes = () => meter?.writes.filter(({ attempt }) => attempt.reference.startsWith(stage.runId)) ?? [];
   const how = keyAt ? " and keys" : tag ? `, and by the value ${tag.value} at ${tag.pointer}, which this run sent` : "";
   return {
@@ -144,7 +147,7 @@ async function withoutMarker(setting: Setting, plain: Sent, row: unknown, id: Id
   };
 }
 
-/** A slightly lower amount, which other clients with the same request do not send. */
+/** Tags this run's objects with a slightly lower amount, which other clients with the same request do not send. */
 async function withOwnAmount(setting: Setting, id: Id) {
   const { stage, send } = setting;
   const { least, most } = TAG_DISTANCE;
@@ -185,7 +188,7 @@ function withEffects(
     const reading = read(rows);
     for (const row of reading.rows)
       if (textOf(row["operation"]).startsWith(stage.runId)) listed?.ids.add(textOf(row["id"]));
-    // An id that no response has would be compared with another field of that name.
+    // Drop the id if response bodies lack it. Otherwise it would be compared with an unrelated field named `id`.
     return inBody
       ? reading
       : { ...reading, columns: ["operation"], rows: reading.rows.map(({ operation }) => ({ operation })) };

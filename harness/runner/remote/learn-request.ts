@@ -26,7 +26,7 @@ const REDIRECTS_MAX = 3;
 /** A service may store its response a moment after it has sent it. */
 const STORED_WITHIN_MS = 1_000;
 
-/** `isRun`: a load and a bench need no outcome. */
+/** `isRun` is false for a load or a benchmark, which need no outcome fields. */
 export async function learnRequest(given: Stage, list: PagedList | undefined, isRun: boolean): Promise<Lesson> {
   const { remote } = given.target;
   if (!remote?.isDirect) return { target: given.target, notes: [] };
@@ -83,7 +83,10 @@ async function checked(stage: Stage, send: Send, name: string, first: Sent): Pro
   return { ...sent, name: `${name}-again` };
 }
 
-/** A field that the service ignores need not be in its fingerprint, so naming it would raise a false alarm. */
+/**
+ * Keeps only the fields that matter to the service. It need not fingerprint a field that it ignores, so testing one
+ * would raise a false alarm.
+ */
 async function withOutcome(stage: Stage, send: Send, plain: Sent): Promise<Target> {
   const outcome: Record<string, Scalar> = {};
   let accepted = stage.target;
@@ -101,7 +104,7 @@ async function withOutcome(stage: Stage, send: Send, plain: Sent): Promise<Targe
   return withOperation(stage.target, { outcome });
 }
 
-/** Ids count up, and could equal a small number by chance. */
+/** Counts a value in the response. Skips ids, because a sequential id could equal a small number by chance. */
 function timesIn({ outcome }: Sent, wanted: unknown): number {
   const leaves = outcome.kind === "responded" ? leavesOf(parseJson(outcome.body.outline ?? outcome.body.text)) : [];
   return leaves.filter(({ pointer, value }) => !/id$/i.test(pointer) && String(value) === String(wanted)).length;

@@ -1,7 +1,7 @@
 /**
- * Every request to a service that Idemproof did not start passes its meter, which paces it, counts it, and refuses it
- * beyond the bound. A broken service may create an object for any request that writes, whatever it responds. So the
- * bound of objects is a bound of those requests.
+ * The meter paces, counts, and limits all requests to a service that Idemproof did not start. A broken service may
+ * create an object for any writing request, whatever it responds. So the limit on objects is applied to writing
+ * requests.
  */
 
 import { sendOnce } from "../../burst/send-once.ts";
@@ -24,7 +24,7 @@ export interface Bound {
 export interface Write {
   readonly attempt: Attempt;
   readonly ticket: Ticket;
-  /** Left out while it is in flight. */
+  /** Absent while the request is in flight. */
   outcome?: Outcome;
 }
 
@@ -33,7 +33,7 @@ interface Read {
   readonly outcome: Outcome;
 }
 
-/** No further request may be sent. */
+/** Thrown when no further request may be sent. */
 export class Spent extends Failure {
   readonly kind: SkipKind;
 
@@ -45,7 +45,7 @@ export class Spent extends Failure {
 
 /** Without `Retry-After`, a pause is as long as the request has waited so far, within these limits. */
 const PAUSE_MS = { least: 1_000, most: 16_000 };
-/** Enough for a limit of one minute to end twice. */
+/** The longest total wait after a 429. It lets a per-minute rate limit reset twice. */
 const PATIENCE_MS = 130_000;
 
 /** A refused read is sent again after each of these pauses. */
@@ -89,7 +89,7 @@ export class Meter {
     };
   }
 
-  /** Waits until these attempts may be sent together. Throws `Spent` if they never may. Call `land` for each. */
+  /** Waits until these attempts may be sent together, or throws `Spent`. Call `land` when each attempt has ended. */
   async admit(attempts: readonly Attempt[], signal: AbortSignal, isAlone = false): Promise<readonly Write[]> {
     if (this.#exhausted) throw this.#exhausted;
     if (attempts.length > this.writesLeft) throw this.#beyondBound();
@@ -115,7 +115,7 @@ export class Meter {
     }
   }
 
-  /** Holds back all requests for as long as this 429 asks. `waitedMs`: since the first 429 of its request. */
+  /** Pauses all requests for as long as this 429 asks. `waitedMs` is the time since the request's first 429. */
   pauseAfter(outcome: Outcome, waitedMs = 0): void {
     const isTold = outcome.kind === "responded" && outcome.headers["retry-after"] !== undefined;
     const ownMs = Math.min(PAUSE_MS.most, Math.max(PAUSE_MS.least, isTold ? waitedMs / 4 : waitedMs));
@@ -193,12 +193,15 @@ export class Meter {
 
 const meters = onceFor((remote: Remote) => new Meter(remote));
 
-/** All environments of a run lead to one service, so they share its meter. Undefined: Idemproof starts the service. */
+/**
+ * All environments of a run use the same remote service, so they share one meter. Undefined if Idemproof starts the
+ * service.
+ */
 export function meterOf({ remote }: Pick<Target, "remote">): Meter | undefined {
   return remote && meters(remote);
 }
 
-/** Was another request with its key in flight beside it, which got no 429? */
+/** Whether the write overlapped with another request that had the same key and did not get a 429. */
 export function hasRival({ attempt, ticket }: Write, writes: readonly Write[]): boolean {
   const overlaps = (other: Ticket): boolean => other.sentAt <= ticket.endedAt && ticket.sentAt < other.endedAt;
   const sameKey = writes.filter((one) => attempt.key !== null && one.attempt.key === attempt.key);

@@ -46,7 +46,7 @@ export async function meteredBurst(
   };
 }
 
-/** The same for one attempt that belongs to no scenario. */
+/** Like `meteredBurst`, for a single attempt outside any scenario. */
 export async function meteredAttempt(
   stage: StageParts,
   meter: Meter,

@@ -1,4 +1,4 @@
-/** Looks at the list of a running service before the run writes to it. */
+/** Reads the list endpoint of a running service before the run creates any object. */
 
 import { Failure, messageOf } from "../../core/fail.ts";
 import { redacted } from "../../model/target/secrets.ts";
@@ -10,7 +10,7 @@ import type { Stage } from "../stage.ts";
 import { listedOf } from "./created.ts";
 import { meterOf } from "./meter.ts";
 
-/** Undefined: there is no `--effects`, and `effects` of the target file is no list with pages. */
+/** Returns undefined if neither `--effects` nor the target file's `effects` names a paginated list. */
 export async function openList(stage: Stage): Promise<PagedList | undefined> {
   const { target, running, signal, timeoutMs } = stage;
   const { effects } = target.file;
@@ -23,7 +23,7 @@ export async function openList(stage: Stage): Promise<PagedList | undefined> {
     timeoutMs,
     send: meter.read,
   });
-  // A shared sandbox fails now and then.
+  // Retry once, because a shared sandbox sometimes fails.
   const get: typeof source.get = async (path) => {
     const response = await source.get(path).catch(() => undefined);
     return response && response.status < 500 ? response : source.get(path);
@@ -35,7 +35,7 @@ export async function openList(stage: Stage): Promise<PagedList | undefined> {
     await onList(stage, async () => list.open(await list.walker.page(path)));
     return list;
   }
-  // The first plain request reports a source that cannot be read, with its line.
+  // Ignore a read error here. The first plain request reports it with its line in the target file.
   const first = await list.walker.page(path).catch(() => undefined);
   if (first === undefined || hasMore(first) === undefined) return undefined;
   await onList(stage, () => list.open(first));
@@ -43,7 +43,7 @@ export async function openList(stage: Stage): Promise<PagedList | undefined> {
   return list;
 }
 
-/** Those of the user, without the ones about a body. */
+/** The first caller's headers, without the `content-*` headers. */
 export function listHeaders({ target }: Stage): Record<string, string> {
   const [{ headers = {} } = {}] = Object.values(target.file.callers);
   return Object.fromEntries(Object.entries(headers).filter(([name]) => !/^content-/i.test(name)));

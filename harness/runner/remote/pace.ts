@@ -6,28 +6,34 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Rate } from "../../model/target/remote.ts";
 
-/** One request. Its times are those of `performance.now`. */
+/** The timing of one request, in `performance.now` time. */
 export interface Ticket {
   readonly sentAt: number;
-  /** Infinity while it is in flight. */
+  /** Infinity while the request is in flight. */
   endedAt: number;
   isRefused: boolean;
 }
 
 const SECOND_MS = 1_000;
 const LOOK_EVERY_MS = 10;
-/** A request arrives before its response, and at the latest after this time. Its place in a window counts from then. */
+/**
+ * A request is assumed to reach the service by its response, or at the latest after this time. The rate window counts
+ * from then.
+ */
 const ARRIVAL_MS = 400;
 /** A race needs two requests. A lower limit makes the window longer instead. */
 const BURST_MIN = 2;
 const WINDOW_MS_MAX = 8_000;
 /** A limit that allows no burst, as nginx by default, also needs a gap between requests. It applies up to this rate. */
 const SPACED = { requests: 4, gapMs: 250 };
-/** After a 429, this share of the rate that the service has served remains. */
+/** After a 429, the rate drops to this share of what the service has served. */
 const SLOWER = 0.7;
 /** After so many requests without a 429, the rate grows by a tenth. One stray 429 must not slow a whole run. */
 const FASTER_AFTER = 40;
-/** Until the service has served `PROVED_RATE` requests in a second, only so many may be on their way to it. */
+/**
+ * Until the service has served `PROVED_RATE` requests in a second, at most `requests` from the last `ms` may be in
+ * flight.
+ */
 const UNPROVED = { requests: 10, ms: 150 };
 const PROVED_RATE = 60;
 
@@ -39,24 +45,27 @@ export class Pace {
   #tickets: Ticket[] = [];
   #queue: Promise<unknown> = Promise.resolve();
   #pausedUntil = 0;
-  /** The refused request by which the rate is lowered, when the pause is over and its neighbours have ended. */
+  /** A request that got a 429. It lowers the rate after the pause, when the requests around it have ended. */
   #refused: Ticket | undefined;
   #slowedAt = 0;
   #sinceChange = 0;
   #alone: readonly Ticket[] = [];
 
-  /** `startsSlowly`: a crowd comes in small groups at first, so that an unknown limit refuses only a few of it. */
+  /** With `startsSlowly`, requests are first sent in small groups, so that an unknown rate limit refuses only a few. */
   constructor(declared?: Rate, startsSlowly = false) {
     this.#declared = declared;
     this.#isProved = !startsSlowly || declared !== undefined;
   }
 
-  /** The largest burst that fits. Infinity: no limit is known. */
+  /** The largest burst that fits the rate limit, or Infinity if no limit is known. */
   get burstMax(): number {
     return Math.max(BURST_MIN, Math.min(...this.#rates().map(({ requests }) => requests)));
   }
 
-  /** Waits until `count` requests may be sent together. `isAlone`: no other is sent shortly before them or meanwhile. */
+  /**
+   * Waits until `count` requests may be sent together. With `isAlone`, no other request is sent shortly before or with
+   * them.
+   */
   take(count: number, signal: AbortSignal, isAlone = false): Promise<readonly Ticket[]> {
     const turn = this.#queue.then(async () => {
       while (!this.#hasRoom(count, isAlone)) await sleep(LOOK_EVERY_MS, undefined, { signal });
@@ -67,7 +76,7 @@ export class Pace {
       this.#speedUp(count);
       return tickets;
     });
-    // The caller gets the error. The next one in the queue has its own signal.
+    // Only this caller gets an abort error. The next caller in the queue has its own signal.
     this.#queue = turn.catch(() => undefined);
     return turn;
   }
@@ -76,7 +85,7 @@ export class Pace {
     this.#pausedUntil = Math.max(this.#pausedUntil, performance.now() + ms);
   }
 
-  /** All requests that were refused at one rate lower it once. */
+  /** Lowers the rate, but only once for all requests that were refused at the same rate. */
   slowDown(refused: Ticket): void {
     if (refused.sentAt >= this.#slowedAt) this.#refused ??= refused;
   }

@@ -1,4 +1,7 @@
-/** The fields of the request of `--url` that are worth an experiment. Names only rank them. */
+/**
+ * Chooses which fields of the `--url` request to experiment with. A field's name sets its rank, and the experiment
+ * decides.
+ */
 
 import { isMap, parseJson, pointerTo } from "../../core/json.ts";
 import { type Leaf, leavesOf } from "../../core/leaves.ts";
@@ -13,10 +16,10 @@ import { ID_NAME } from "../../probes/list/page.ts";
 export const ENDPOINT = "request";
 export const MARKER = "${operation}";
 export const AMOUNT = /amount|price|total|cents|money/i;
-/** These decide the outcome, whether or not a response shows them. */
+/** Fields with these names determine the outcome, even if no response shows them. */
 export const DECISIVE = /amount|price|total|quantity|currency|money/i;
 
-/** Another value here could reach another person or account. */
+/** Changing a field with such a name could affect another person or account. */
 const RECIPIENT = /account|customer|user|recipient|destination|phone|mail|iban|card|\/(to|from)$/i;
 const FREE_TEXT = /description|reference|memo|note|comment|label|title|subject|message|remark|external/i;
 const USUAL_TEXTS = ["/description", "/reference"];
@@ -43,7 +46,7 @@ export function withField(target: Target, { pointer, value }: Leaf): Target {
   return withOperation(target, { request: { ...request, ...(form ? { form, body: form } : { body }) } });
 }
 
-/** Those that an experiment may change. */
+/** The fields that an experiment may change. */
 export function freeFields(target: Target): readonly Leaf[] {
   const body = bodyOf(target);
   const namesSomething = (pointer: string): boolean =>
@@ -54,7 +57,10 @@ export function freeFields(target: Target): readonly Leaf[] {
   );
 }
 
-/** Each with another value. Amounts and numbers come first, and a small cap gets fewer. */
+/**
+ * Possible outcome fields, each with a changed value. Amounts and numbers come first. A low `--max-objects` allows
+ * fewer.
+ */
 export function outcomeCandidates(target: Target): readonly Leaf[] {
   const cap = target.remote?.objectsMax ?? Infinity;
   const rankOf = ({ pointer, value }: Leaf): number => 2 * Number(DECISIVE.test(pointer)) + Number(Number(value) > 0);
@@ -65,14 +71,17 @@ export function outcomeCandidates(target: Target): readonly Leaf[] {
     .slice(0, cap < 40 ? 1 : cap < 200 ? 2 : 4);
 }
 
-/** The pointers that may take the marker, the likeliest first. `row`: that of a plain request, if it was found. */
+/**
+ * Pointers to fields that could carry the marker, most likely first. `row` is the list row of a plain request, if
+ * found.
+ */
 export function markerCandidates(target: Target, row: unknown): readonly string[] {
   const body = bodyOf(target);
   if (!isMap(body)) return [];
   const shown = leavesOf(row).map(({ value }) => value);
   const own = freeFields(target)
     .filter(({ pointer, value }) => typeof value === "string" && Number.isNaN(Number(value)) && !DECISIVE.test(pointer))
-    // A short text is more often a code.
+    // Prefer long texts, because a short one is often a fixed code.
     .sort((one, other) => String(other.value).length - String(one.value).length)
     .flatMap(({ pointer, value }) => (row === undefined || shown.includes(value) ? pointer : []));
   const fields = isMap(row) ? [row, ...Object.values(row).filter(isMap)].flatMap((one) => Object.entries(one)) : [];

@@ -1,7 +1,7 @@
 /**
- * Ties the rows of a list to operations if no field of the request takes a marker. A row belongs to the response that
- * named its id, or to the request whose key it shows. Any other row with the values of the request is a twin: a hidden
- * duplicate, or the object of another client. It counts as a duplicate only if the run sends an amount of its own.
+ * Matches list rows to operations when no request field can carry a marker. A row belongs to the response with its id,
+ * or to the request with its key. Any other row with the request's values is a "twin": a hidden duplicate, or another
+ * client's object. A twin counts as a duplicate only if the run sends a unique amount.
  */
 
 import { counted } from "../../core/counted.ts";
@@ -17,20 +17,23 @@ export interface Likeness {
   readonly id: { readonly inResponse: string; readonly inRow: string };
   /** The fields in which a row repeats the request. */
   readonly echoed: readonly Leaf[];
-  /** The amount that only this run sends, in the place where a row has it. */
+  /** The amount that only this run sends, and its pointer in a row. */
   readonly tag?: Leaf;
-  /** The rows show the key, so there are no twins. */
+  /** The pointer to the key in a row. If rows show the key, there are no twins. */
   readonly keyAt?: string;
 }
 
 type Owned = { operation: string | undefined };
 
-/** The own amount lies this far below the given one. A run also sends its neighbours. */
+/** How far the run's unique amount is below the user's amount. A run also sends amounts close to its unique one. */
 export const TAG_DISTANCE = { least: 5, most: 95 };
 /** Other scenarios may put so many rows between a row and its duplicate. */
 const NEAR_ROWS = 12;
 
-/** `traffic`: the requests of a load or a bench. Only their operations are judged, so only they get twins. */
+/**
+ * `traffic` holds the requests of a load or a benchmark. Only their operations are judged, so twins are assigned only
+ * to them.
+ */
 export function rowsById(
   listed: readonly unknown[],
   metered: readonly Write[],
@@ -62,7 +65,10 @@ export function rowsById(
   return { columns: ["operation", "id"], rows, ...(open > 0 && { partial }) };
 }
 
-/** Each twin goes to the nearest row whose operation had a further request, and rather to one that began in a race. */
+/**
+ * Assigns each twin to the nearest row whose operation sent a duplicate. Operations that began with a race are
+ * preferred.
+ */
 function giveToNeighbours(
   twins: readonly Owned[],
   rows: readonly Owned[],
@@ -90,7 +96,7 @@ export function echoedIn(row: unknown, request: unknown, idAt: string): readonly
   );
 }
 
-/** The oldest first, from the first row of this run. `operations`: in the order in which they were sent. */
+/** The rows from this run's first row on, oldest first. `operations` must be in the order in which they were sent. */
 function sinceFirst<Row extends Owned>(rows: Row[], operations: readonly string[]): Row[] {
   const own = rows.flatMap(({ operation }) => operation || []);
   const sorted = operations.indexOf(own[0] ?? "") > operations.indexOf(own.at(-1) ?? "") ? rows.toReversed() : rows;
@@ -101,7 +107,7 @@ function mayHaveCreated({ outcome }: Write): boolean {
   return outcome?.kind !== "responded" || outcome.status < 400 || outcome.status >= 500;
 }
 
-/** A client that sends such amounts could also send that of this run. */
+/** Whether an amount is so close to this run's unique amount that another client could also send that one. */
 function isNear(value: unknown, tag: Leaf): boolean {
   const below = Number(tag.value) - Number(value);
   return below !== 0 && below > 2 - TAG_DISTANCE.least && below < TAG_DISTANCE.most;

@@ -16,7 +16,7 @@ import { hasRival, type Meter, type Write } from "./meter.ts";
 
 /** A key has a stored 429 if it is refused so often in a row while a new key right after it is served. */
 const CONTROLS = 2;
-/** Earlier refusals are usual for a rate limit, and get no control. */
+/** Control requests begin at this try, because earlier refusals are normal for a rate limit. */
 const CONTROL_FROM_TRY = 3;
 
 class Throttling {
@@ -47,7 +47,7 @@ class Throttling {
     return (await Promise.allSettled(this.#waits)).length > 0;
   }
 
-  /** Notes how a request ended. False: a rate limit may have refused it, so call `outlast`. */
+  /** Records how a request ended. Returns false if a rate limit may have refused it; then call `outlast`. */
   land(stage: StageParts, write: Write, outcome: Outcome): boolean {
     return this.#land(write, outcome) && (write.ticket.isRefused || !this.#limit.begin(stage, write));
   }
@@ -92,7 +92,7 @@ class Throttling {
         stage.signal,
       );
       last = again;
-      // The wait in the queue behind other requests is not that for the limit.
+      // Start the clock here, because time spent queuing behind other requests is not a wait for the rate limit.
       if (tries === 1) refusedAt = performance.now();
       const isDone = again === undefined || this.#land(again, await sendAgain(), performance.now() - refusedAt);
       if (ofControl) await this.#controls.sendAdmitted(stage, control, [ofControl]);
@@ -110,7 +110,9 @@ class Throttling {
     return this.#storesRefusals && this.#meter.writes.some(isEarlierRefusal);
   }
 
-  /** A service that has refused a duplicate of the same burst in another way needs no experiment. */
+  /**
+   * Whether the 429 may be a conflict response. It is not if a duplicate in the same burst got another error status.
+   */
   #mayBeConflict(write: Write): boolean {
     const { writes } = this.#meter;
     const served = writes.filter(({ ticket }) => ticket.sentAt === write.ticket.sentAt && !ticket.isRefused);
@@ -119,7 +121,7 @@ class Throttling {
     );
   }
 
-  /** A rate limit treats two requests with one key as it treats two with different keys. */
+  /** Sends a pair with one key, and then a pair with two keys. A rate limit would treat both pairs the same. */
   async #tryDuplicate(stage: StageParts, like: Write): Promise<void> {
     const refusedOf = async (names: readonly string[]): Promise<readonly Write[]> => {
       const writes = await this.#controls.send(stage, await this.#controls.build(stage, like, names), true);

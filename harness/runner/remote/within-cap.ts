@@ -8,7 +8,7 @@ import type { FittedLoad, FixedLoad } from "../calibration/fitted-load.ts";
 import type { RunSize } from "../plan-context.ts";
 import { meterOf } from "./meter.ts";
 
-/** A run that could not afford this scenario does not pass. */
+/** A run does not pass if `--max-objects` is too low for this scenario. */
 export const RACE = "duplicates-at-once";
 
 /** One scenario for each column of the scorecard, and then those that cost least for what they find. */
@@ -23,14 +23,17 @@ const FIRST = [
   "equal-spellings",
 ];
 
-/** These repeat one short trial of so many steps, and may stop after any. Each takes at most its share of the cap. */
+/**
+ * These scenarios repeat a trial of `steps` steps, and can stop after any trial. Each uses at most `share` of
+ * `--max-objects`.
+ */
 const DIVISIBLE: Readonly<Record<string, { readonly steps: number; readonly share: number }>> = {
   [RACE]: { steps: 2, share: 0.4 },
   "distinct-keys-at-once": { steps: 1, share: 0.15 },
   "each-field-changed": { steps: 1, share: 0.1 },
 };
 
-/** The first whose `objects` the cap reaches applies. */
+/** The first size whose `objects` is at most `--max-objects` applies. */
 const SIZES = [
   { objects: 3_000, concurrency: 50, rounds: 20, samples: 3, share: 1 },
   { objects: 800, concurrency: 20, rounds: 5, samples: 2, share: 0.5 },

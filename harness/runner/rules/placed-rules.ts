@@ -1,4 +1,4 @@
-/** Gives each rule of a target file its database. */
+/** Finds the database on which each rule of a target file runs. */
 import { Failure } from "../../core/fail.ts";
 import { filledIn } from "../../core/placeholder.ts";
 import { sqliteFileOf } from "../../environment/databases/sqlite-file.ts";
@@ -6,7 +6,7 @@ import { statementOf } from "../../model/target/rule-sql.ts";
 import type { Target, TargetFile } from "../../model/target/target.ts";
 import { SQL_SCHEMES, storeAt } from "../../stores/list.ts";
 
-/** A rule with several databases has one of these for each. */
+/** A rule on one database. A rule with several databases has one entry for each. */
 export interface PlacedRule {
   readonly name: string;
   readonly sql: string;
@@ -40,7 +40,7 @@ function onlyPlace(target: Target, name: string, databases: Readonly<Record<stri
   const [only, other] = known.length === 0 && guess !== undefined ? [`sqlite://${guess}`] : known;
   if (only === undefined) throw ruleMistake(target, name, `found no SQL database, expected one: ${URL_FIX}`);
   if (other === undefined) return only;
-  // A URL may have a password.
+  // Do not print a URL, because it may contain a password.
   const example = only.includes("://") ? "…" : only;
   const problem = `found ${known.length} SQL databases, expected one: write the rule as { sql: …, on: ${example} }`;
   throw ruleMistake(target, name, problem);

@@ -14,7 +14,7 @@ export type RuleResult = { readonly rule: PlacedRule } & (
 );
 
 export interface RuleReader {
-  /** What the path of a SQLite file is relative to, and the values of the names in it. */
+  /** The base directory of a relative SQLite path. `names` has the values of the placeholders in that path. */
   readonly directory: string;
   readonly names: Readonly<Record<string, string>>;
   readonly limitMs: number;

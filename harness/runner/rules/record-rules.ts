@@ -1,4 +1,4 @@
-/** Puts the readings of the owner's rules into the history. */
+/** Writes the results of the target file's `rules` queries into the history. */
 import { hasLongLease } from "../../model/run/retry-policy.ts";
 import { EFFECT_WITHIN_MS } from "../../model/run/tolerances.ts";
 import type { Stage } from "../stage.ts";
@@ -15,7 +15,10 @@ export async function recordSettledRules(stage: Stage): Promise<void> {
   if (reading) journal.record({ type: "rules", at: now(), stage: name, scenario: null, reading });
 }
 
-/** A worker may pause between two jobs, and the service may repair what a fault has left when its lease ends. */
+/**
+ * How long a violating row must persist. A worker may pause between jobs, and the service may repair a fault's damage
+ * when the lease ends.
+ */
 export function quietMsOf({ running, state, target: { contract } }: Stage): number {
   const { healedAt = -Infinity } = state;
   const leaseMs = contract.leaseMs === "undocumented" || hasLongLease(contract) ? 0 : contract.leaseMs;

@@ -1,6 +1,6 @@
 /**
- * Reads the owner's rules in one environment. A rule may be untrue while a request or a job is between two commits, so
- * the readings during a run only note when each row turned up. A row counts when it outlasts all work.
+ * Checks the target file's `rules` in one environment. A rule may be violated briefly between two commits, so reads
+ * during the run only record when each row appeared. A row is a violation if it remains after all work has ended.
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
@@ -18,14 +18,14 @@ import { type PlacedRule, placedRules, ruleMistake } from "./placed-rules.ts";
 import { type RuleResult, readRules } from "./read-rules.ts";
 import { type Sighting, Sightings, spanOf, textOfRow } from "./sightings.ts";
 
-/** Of the rows that turn up between two readings. The others are only counted. */
+/** How many of the rows that appear between two reads are recorded. The others are only counted. */
 const ROWS_RECORDED_MAX = 20;
 /** A database that a fault has restarted gets this long to accept a session. */
 const FAILING_MS = 2_000;
 
 /**
- * For each row, the name of the target whose run reported it. A target at `urls` keeps its rows, and the next part of the
- * file must not take them for a mistake.
+ * For each row, the target whose run reported it. A service at `urls` keeps its rows, and the next part of the target
+ * file must not treat them as a configuration error.
  */
 const reportedBy = new Map<string, string>();
 
@@ -36,7 +36,7 @@ type Failed = Extract<RuleResult, { failure: string }>;
 
 interface Waited {
   readonly failed: Failed | undefined;
-  /** Rows were still going away at the time limit. */
+  /** Rows were still disappearing at the time limit. */
   readonly isChanging: boolean;
 }
 
@@ -45,18 +45,18 @@ export class RuleWatch {
   readonly #limitMs: number;
   #watched: ReadonlyMap<PlacedRule, Sightings> = new Map();
   readonly #queue = new SerialQueue();
-  /** Further readings during the run would each wait for the time limit. */
+  /** A query has timed out. Further reads during the run are skipped, because each would time out too. */
   #isSlow = false;
   /** The rules that the last reading could not read. What is known of their rows is out of date. */
   #unread: readonly PlacedRule[] = [];
 
-  /** `limitMs`: for one query. */
+  /** `limitMs` is the timeout of one query. */
   constructor(parts: Parts, limitMs = RULE_QUERY_MS) {
     this.#parts = parts;
     this.#limitMs = limitMs;
   }
 
-  /** Before the first request. Throws a `usage` failure for a rule that fails or returns rows. */
+  /** Call this method before the first request. Throws a `usage` failure for a rule that fails or returns rows. */
   async begin(signal: AbortSignal): Promise<void> {
     const { target, running } = this.#parts;
     this.#watched = new Map(placedRules(target, running.databases).map((rule) => [rule, new Sightings()]));
@@ -64,7 +64,7 @@ export class RuleWatch {
     const { name } = target.file;
     for (const [rule, one] of this.#unreported()) one.isReported = (reportedBy.get(nameOf(rule, one)) ?? name) !== name;
     const since = this.#parts.now();
-    // The service may still be writing its first data, and others may be using one that Idemproof does not start.
+    // Wait for rows to disappear. The service may still be writing its initial data, or other clients may be using it.
     failed ??= (await this.#outwait(EFFECT_WITHIN_MS, since, signal)).failed;
     if (failed !== undefined) throw ruleMistake(target, failed.rule.name, this.#problemOf(failed));
     const [first] = this.#take(since);
@@ -75,18 +75,21 @@ export class RuleWatch {
     throw ruleMistake(target, first.rule, problem);
   }
 
-  /** Notes which rows are there now, so that a later violation can say when they turned up. */
+  /** Records the current rows, so that a later violation can say when they appeared. */
   async look(signal: AbortSignal): Promise<void> {
     if (!this.#isSlow) await this.#read(signal);
   }
 
-  /** The same after a scenario, where a rule must be readable. */
+  /** Like `look`, but retries a failed query and reports it, because rules must be readable after a scenario. */
   async afterScenario(signal: AbortSignal): Promise<RuleReading> {
     if (this.#isSlow) return { failure: "an earlier query of a rule ran into its time limit" };
     return { failure: this.#textOf(await this.#readPatiently(signal)) };
   }
 
-  /** When the work has settled. A new row counts if it stays for another `quietMs` in which no other goes away. */
+  /**
+   * Call this method when the work has settled. A new row is a violation if it stays for `quietMs` during which no
+   * other row disappears.
+   */
   async settled(quietMs: number, signal: AbortSignal): Promise<RuleReading> {
     const unread = await this.#readPatiently(signal);
     const since = this.#parts.now();
@@ -124,7 +127,7 @@ export class RuleWatch {
       .filter(([, { seenAt }]) => seenAt <= seenBy);
   }
 
-  /** The unreported rows that have been there since this time. They are reported now. */
+  /** Returns the unreported rows that have been present since `since`, and marks them as reported. */
   #take(since: number): readonly RuleRows[] {
     const all = this.#unreported(since);
     for (const [, one] of all) one.isReported = true;
@@ -151,7 +154,7 @@ export class RuleWatch {
     }
   }
 
-  /** Resolves to the first rule that could not be read. The lanes of an environment read in turn. */
+  /** Reads all rules, and resolves to the first that failed. Reads from parallel scenarios are queued. */
   #read(signal: AbortSignal): Promise<Failed | undefined> {
     const { target, running, now } = this.#parts;
     const reader = {

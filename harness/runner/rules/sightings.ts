@@ -15,7 +15,7 @@ export interface Sighting {
 export class Sightings {
   #present: readonly Sighting[] = [];
   #readFrom: Micros = 0;
-  /** Of the rows that went away unreported, the one that stayed longest. */
+  /** The longest-lived row that disappeared before it was reported. */
   gone: Sighting | undefined;
 
   get reported(): readonly Sighting[] {
@@ -26,7 +26,10 @@ export class Sightings {
     return this.#present.filter(({ isReported }) => !isReported);
   }
 
-  /** A row that takes the place of one with the same ids is that row with other values, such as a lower balance. */
+  /**
+   * Records a new reading. A row with the same ids as an earlier one is the same row with new values, such as a lower
+   * balance.
+   */
   note(rows: readonly Row[], from: Micros, at: Micros): void {
     const equal = matched(this.#present, rows, textOfRow);
     const changed = matched(equal.lost, equal.added, idsOf);
@@ -53,7 +56,7 @@ function idsOf(row: Row): string {
   return JSON.stringify(Object.entries(row).filter(([name]) => isIdColumn(name)));
 }
 
-/** A query may return equal rows, so each sighting stands for one of them. */
+/** Pairs known rows with new rows one to one, because a query may return equal rows. */
 function matched(known: readonly Sighting[], rows: readonly Row[], nameOf: (row: Row) => string) {
   const open = grouped(known.toReversed(), ({ row }) => nameOf(row));
   const pairs: (readonly [Sighting, Row])[] = [];

@@ -1,6 +1,6 @@
 /**
- * A service that fails its first clean requests may be unable to bear Idemproof's watching or proxies. An experiment
- * decides: the service is started without all of them, and then with one at a time.
+ * If a service fails its first fault-free requests, Idemproof's table watching or proxies may be the cause. To find
+ * out, the service is restarted without all of them, and then with one at a time.
  */
 import { Failure } from "../../core/fail.ts";
 import { withBlocks } from "../../environment/sandbox/blocks.ts";
@@ -10,19 +10,19 @@ import type { Stage } from "../stage.ts";
 import { type Parts, type Suspect, suspectsOf } from "./suspects.ts";
 import { failureWith, type TrialOptions } from "./trial.ts";
 
-/** Call it with the first stage after its calibration. */
+/** Checks that the service still works. Call it with the first environment after the calibration. */
 export type CheckUndisturbed = (stage: Stage) => Promise<void>;
 
-/** The service has stopped working since its tables are watched. */
+/** Thrown if the service stopped working after Idemproof began to watch its tables. */
 class FailureWhileWatched extends Failure {}
 
 const LIST = new Intl.ListFormat("en");
 
 /**
- * `work` starts the environments, calibrates, calls `check`, and goes on. It has stopped everything when it throws, and
- * may be called again. `used`: the parts that it gives to any of its environments.
+ * `work` starts the environments, calibrates, calls `check`, and continues. It must stop everything before it throws,
+ * because it may be called again. `used` lists the parts that any of its environments has.
  *
- * Throws a `not-ready` failure that names the part which the service cannot bear.
+ * Throws a `not-ready` failure that names the part which breaks the service.
  */
 export async function withSecondTry<Value>(
   target: Target,
@@ -52,7 +52,10 @@ export async function withSecondTry<Value>(
   }
 }
 
-/** Requests are repeated within a trial. A start can fail by chance, so that experiment is repeated as a whole. */
+/**
+ * A failed request is proof, because the trial has retried it. A start can fail by chance, so that experiment is
+ * repeated.
+ */
 async function isCause(suspect: Suspect, target: Target, options: TrialOptions): Promise<boolean> {
   const failure = await failureWith(suspect, target, options);
   if (failure?.service === undefined) return false;

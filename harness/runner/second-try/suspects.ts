@@ -1,6 +1,6 @@
 /**
- * What Idemproof puts into the way of a service, and the line that takes each part out. The proxy variables of
- * `dependencies` are never taken out: the calls would then reach the real hosts.
+ * The parts of Idemproof that can break a service, and the setting that turns each off. The proxy variables of
+ * `dependencies` always stay, because calls would otherwise reach the real hosts.
  */
 import type { ServerOptions } from "../../environment/server-options.ts";
 import { databasesOf, namesInStart } from "../../environment/servers.ts";
@@ -10,11 +10,11 @@ import { STORES } from "../../stores/list.ts";
 export type Parts = Partial<Pick<ServerOptions, "showsChanges" | "usesStoreProxy" | "usesLinks">>;
 
 export interface Suspect {
-  /** The option of an environment that adds it. */
+  /** The environment option that enables this part. */
   readonly option: keyof Parts;
   readonly title: string;
   readonly line: string;
-  /** What a run lacks without it. */
+  /** What a run cannot do without this part. */
   readonly loss: string;
 }
 
@@ -39,7 +39,7 @@ const TOXIPROXY: Suspect = {
   loss: "injects no network faults",
 };
 
-/** Those of the parts in use that reach this service. `isWatching`: the change logs were open when it failed. */
+/** The parts in use that affect this service. `isWatching` means that the change logs were open when it failed. */
 export function suspectsOf(file: TargetFile, used: Parts, isWatching: boolean): readonly Suspect[] {
   const { start, tables } = file;
   if (start === undefined) return [];

@@ -25,7 +25,7 @@ export interface TrialOptions {
   readonly progress: Pick<Progress, "step">;
 }
 
-/** Null: the service works. */
+/** Resolves to null if the service works. */
 export function failureWith(suspect: Suspect | null, target: Target, options: TrialOptions): Promise<Failure | null> {
   return trial(suspect, target, options).catch(notReadyOnly);
 }
@@ -51,7 +51,7 @@ async function trial(suspect: Suspect | null, target: Target, options: TrialOpti
   const opened = openStage({ ...parts, name: "calm" });
   await opened.sessions.open();
   const stage = { ...opened, target: { ...target, contract: (await keyFormOf(opened)).contract } };
-  // As in a run, the first requests come before the change logs. Every trial sends the same number.
+  // As in a run, send the first requests before opening the change logs. Every trial sends the same number of requests.
   const first = await lastingFailure(stage, "first");
   if (first !== null) return first;
   return suspect?.option === "showsChanges"

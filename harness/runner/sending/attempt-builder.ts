@@ -19,29 +19,32 @@ import { namesFor, type OperationNames, uniqueText } from "./operation-names.ts"
 import { SentNames } from "./sent-names.ts";
 
 export interface BuiltAttempt {
-  /** For the history, without secrets. */
+  /** The attempt as the history records it, without secrets. */
   readonly attempt: Attempt;
-  /** To be sent, with its secrets. */
+  /** The request as it is sent, with secrets. */
   readonly request: HttpRequest;
-  /** Null: the client does not hang up. */
+  /** When the client disconnects, or null if it waits for the response. */
   readonly abortAfterMs: number | null;
-  /** The time until the client hangs up counts from the moment when the fault at its operation fires. */
+  /** If true, `abortAfterMs` counts from the moment when the operation's fault fires. */
   readonly waitsUntilFired: boolean;
-  /** That time counts from the moment when this resolves. */
+  /** If set, `abortAfterMs` counts from the moment when this promise resolves. */
   readonly abortSince?: Promise<void>;
-  /** It is published to a queue. */
+  /** The attempt is published to a queue. */
   readonly isMessage: boolean;
-  /** It is sent through the link on which faults of the client's network are injected. */
+  /** The attempt is sent through the proxy that injects client-side network faults. */
   readonly isThroughLink: boolean;
-  /** Which token of the caller's login it carries: the current one, or one that is fetched for it. Null: none. */
+  /** The login token that the attempt carries: the current one, a newly fetched one, or none. */
   readonly token: "present" | "new" | null;
-  /** It is sent when the job of its operation has ended. */
+  /** The attempt is sent after its operation's job has ended. */
   readonly isAfterJob: boolean;
   /** Signs a message with the present time. Left out without `sign`. */
   readonly sign?: (id: string, body: string) => Headers;
 }
 
-/** A sender signs each delivery anew, and a receiver may refuse a signature that is a few seconds old. */
+/**
+ * Signs the attempt again, as a real sender does for each delivery. A receiver may refuse a signature after a few
+ * seconds.
+ */
 export function signedNow(built: BuiltAttempt): BuiltAttempt {
   const { attempt, request, sign } = built;
   if (sign === undefined) return built;
@@ -59,7 +62,7 @@ export type BuilderStage = Pick<Stage, "runId" | "target" | "secrets"> & {
   };
 };
 
-/** For a builder that serves one operation of a load, which has its names and numbers its attempts itself. */
+/** Used by a load, which supplies the operation's names and attempt ids itself. */
 interface GivenNames {
   readonly names: OperationNames;
   readonly nextId: () => string;
@@ -77,7 +80,7 @@ export class AttemptBuilder {
   /** The phases of each operation at which a fault may fire. */
   readonly #phases = new Map<string, readonly string[]>();
   #attempts = 0;
-  /** Attempts that do not name a replica take turns. */
+  /** The round-robin counter for attempts that do not name a replica. */
   #turn = 0;
 
   readonly #given: GivenNames | undefined;
@@ -143,7 +146,7 @@ export class AttemptBuilder {
     const { sign } = operation;
     const properties = isMessage && {
       timestamp: String(Math.floor(signedAt())),
-      // Idemproof knows a message at the broker by this property and its body.
+      // Idemproof identifies a message at the broker by this property and its body.
       ...(key !== null && "header" in placement && { "message-id": key }),
     };
     const request: HttpRequest = {
@@ -181,7 +184,7 @@ export class AttemptBuilder {
       ...(signedMsAgo > 0 && { signedMsAgo }),
       request: {
         ...request,
-        // First, because it finds the personal data that the path may repeat.
+        // Redact the body first, because that finds the personal data which the path may repeat.
         body: redacted(written(withHashesAt(json, file.redact ?? [])), this.#stage.secrets),
         path: redacted(request.path, this.#stage.secrets),
         headers: { ...headers.recorded, ...properties },
@@ -206,7 +209,9 @@ export class AttemptBuilder {
     return { ...built, attempt, abortAfterMs: null, waitsUntilFired: false, isThroughLink: false };
   }
 
-  /** From now on the operation's attempts ask the environment at this phase whether a fault fires. */
+  /**
+   * Makes later attempts of the operation name this phase, so that the service's failpoint checks for a fault there.
+   */
   place({ operation, phase }: { operation: string; phase: string }): void {
     this.#phases.set(operation, [...new Set(this.#phases.get(operation)).add(phase)]);
   }
@@ -247,8 +252,9 @@ export class AttemptBuilder {
   }
 
   /**
-   * With a `setup`, a marker stands for a resource. Operations never share one, since the first may use it up. But another
-   * payload under a used key goes to the resource of that key, or the two requests would differ in more than the payload.
+   * The attempt's marker. With a `setup`, a marker identifies a resource. Operations never share one, because the first
+   * may use it up. But a different payload under a used key goes to that key's resource, so that only the payload
+   * differs.
    */
   #referenceOf(plan: AttemptPlan): string {
     const keyOwner =

@@ -13,7 +13,7 @@ import { contractOf, type Target } from "../../model/target/target.ts";
 
 export interface SentAndRecorded {
   readonly sent: Headers;
-  /** Without secrets: a header of a caller has the caller's name as its value. */
+  /** The headers without secrets. The value of each caller header is replaced by the caller's name. */
   readonly recorded: Headers;
 }
 
@@ -24,7 +24,7 @@ export interface HeaderFacts {
   /** The phases at which a fault may fire for the operation. */
   readonly phases: readonly string[];
   readonly hasBody: boolean;
-  /** The values of its `setup`, and the names of a delivery. Left out if it has neither. */
+  /** Placeholder values from the operation's `setup` or from a delivery. Absent if there is neither. */
   readonly values?: Values | undefined;
 }
 
@@ -36,7 +36,7 @@ interface Sessions {
 
 /** Headers that lack only the value of the key. */
 interface Template extends SentAndRecorded {
-  /** The header for the key. Null: the key is not in a header, or another header replaces it. */
+  /** The name of the key's header. Null if the key is not in a header, or if another header replaces it. */
   readonly keyHeader: string | null;
   /** The record does not show the key, because the header belongs to the caller. */
   readonly isKeyHidden: boolean;
@@ -74,7 +74,8 @@ export class AttemptHeaders {
   #template(facts: HeaderFacts): Template {
     const { plan, key, phases, hasBody } = facts;
     const { endpoint, caller, credential, large, forged } = plan;
-    // The lengths keep names distinct even if they contain spaces.
+    // Drop the templates when a caller's headers have changed. The lengths in `name` below keep cache keys distinct
+    // even if they contain spaces.
     if (this.#version !== this.#sessions.version) {
       this.#templates.clear();
       this.#version = this.#sessions.version;
@@ -92,7 +93,7 @@ export class AttemptHeaders {
     const { file, deliveryContract, setupContract } = this.#target;
     const contract = contractOf(this.#target, plan.endpoint);
     const operation = file.operations[plan.endpoint];
-    // The callers belong to the operations.
+    // Only operations get a caller's headers. Deliveries and setup requests do not.
     const own =
       contract === deliveryContract || setupContract ? {} : this.#sessions.headersOf(plan.caller, plan.credential);
     const { placement } = contract.key;
@@ -115,7 +116,10 @@ export class AttemptHeaders {
   }
 }
 
-/** These headers replace the caller's, because a `setup` may create an account with its own token. */
+/**
+ * The headers that contain placeholders. They override the caller's, because a `setup` may create an account with its
+ * own token.
+ */
 function withPlaceholders(headers: Headers = {}): Headers {
   return Object.fromEntries(Object.entries(headers).filter(([, value]) => namesIn(value).length > 0));
 }
@@ -125,15 +129,15 @@ function eventOf({ endpoint, payload }: AttemptPlan): string {
   return payload?.kind === "invalid" ? (payload.eventOf ?? endpoint) : endpoint;
 }
 
-/** An entry such as `x-replay: force`. Without a value it is "true". */
+/** Parses an entry such as `x-replay: force`. The default value is "true". */
 export function internalHeader(entry: string): readonly [name: string, value: string] {
   const [name = "", ...value] = entry.split(":");
   return [name.trim().toLowerCase(), value.join(":").trim() || "true"];
 }
 
 /**
- * Spaces around the value of a header are not part of it. Within the quotes they would be. Quotes and backslashes of the key
- * itself are escaped (RFC 9651 section 4.1.6).
+ * Quotes a key and escapes its quotes and backslashes (RFC 9651 section 4.1.6). Trims it first, because surrounding
+ * spaces are not part of a header value, but would be inside quotes.
  */
 export function quoted(key: string): string {
   return `"${key.trim().replace(/["\\]/g, "\\$&")}"`;

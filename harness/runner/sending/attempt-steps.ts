@@ -21,9 +21,12 @@ import type { Sender } from "./sender.ts";
 
 /** How often a burst that did not overlap is repeated before it counts as unable to overlap. */
 const BURST_TRIES = 5;
-/** Limit for the tries of a request that gets dead connections in a pool. */
+/** Limit for the retries of a request that fails on dead connections in the service's pool. */
 const APPROACHES_MAX = 10;
-/** A repeat retries this many open operations at once. More would be the crowd that left them open. */
+/**
+ * A repeated scenario retries this many unresolved operations at once. More would recreate the overload that left them
+ * unresolved.
+ */
 const RETRIES_AT_ONCE = 10;
 
 export class AttemptSteps {
@@ -53,9 +56,7 @@ export class AttemptSteps {
     }
   }
 
-  /**
-   * The next steps expect slow requests to be in flight. On a busy machine it takes a while until the proxy holds one.
-   */
+  /** Starts the attempts, and waits until the proxy holds the slow ones, because the next steps need them in flight. */
   async startAll(step: Extract<Step, { do: "start" }>): Promise<void> {
     const { target, running } = this.#stage;
     const attempts = step.attempts.filter((plan) => !this.#hasStopped(plan));
@@ -74,7 +75,7 @@ export class AttemptSteps {
     await Promise.all(started);
   }
 
-  /** A rate limit may have shown itself since the plan was made. */
+  /** Splits the burst if a rate limit has been detected since the plan was made. */
   async burst(step: Extract<Step, { do: "burst" }>): Promise<void> {
     const parts = withinLimit([step], this.#burstMax());
     for (const part of parts) if (part.do === "burst") await this.#burst(part);
@@ -117,7 +118,10 @@ export class AttemptSteps {
     if (this.#spent) throw this.#spent;
   }
 
-  /** Their time in the scenario may have passed while they waited for the rate limit. A stored 429 needs their retries. */
+  /**
+   * Waits for rate-limited clients, whose retry time may have run out. If the service stores 429s, sends the retries
+   * that prove it.
+   */
   async #untilThrottledClientsRetry(): Promise<void> {
     const { target } = this.#stage;
     const meter = meterOf(target);
@@ -126,7 +130,7 @@ export class AttemptSteps {
       await this.#sender.send([this.#builder.again(built)], "none");
   }
 
-  /** The clients of these operations of earlier tries retry until they have a final response. */
+  /** Retries these operations from earlier tries until each has a final response. */
   async retry(operations: readonly string[]): Promise<void> {
     const open = operations.flatMap((operation) => this.#sender.open.get(operation) ?? []);
     for (const wave of wavesOf(open, RETRIES_AT_ONCE)) {
@@ -157,7 +161,7 @@ export class AttemptSteps {
     return stopsAtSuccess && this.hasSuccess(operation);
   }
 
-  /** `operation`: its name in the run. */
+  /** Whether a retry is still within the key's retention. `operation` is its name in the run. */
   #isRetained(operation: string): boolean {
     const { now, target } = this.#stage;
     const begunAt = this.#sender.begunAt.get(operation);
@@ -220,14 +224,17 @@ export class AttemptSteps {
     return background.waitFor(operation, client);
   }
 
-  /** A client may outlive its scenario, so the end of its allowance or of its wait must not end the run. */
+  /**
+   * Stops a client at the request limit or on abort. These must not end the run, because a client may outlive its
+   * scenario.
+   */
   #stopClient(error: unknown): readonly never[] {
     if (error instanceof Spent) this.#spent = error;
     else if (!this.#stage.signal.aborted) throw error;
     return [];
   }
 
-  /** `join` throws its error. Until then the error must not end the process. */
+  /** Tracks background work. Its error is suppressed until `join` throws it. */
   #start(work: Promise<unknown>): void {
     work.catch(() => undefined);
     this.#started.push(work);

@@ -25,7 +25,7 @@ export function announceObject(
   body: string,
 ): void {
   const { deliveries, related } = target.file;
-  // A group says itself which of its events have happened.
+  // A group of related messages announces its own events.
   const isOfGroup = target.isRelated || related?.[endpoint] !== undefined;
   if (!isOfGroup && deliveries?.[endpoint] && (related ?? deliveries[endpoint]?.setup))
     running.dependencies?.announce(body);

@@ -15,7 +15,10 @@ const RENEW_AFTER = 0.5;
 const RENEW_MS_MIN = 100;
 /** The largest delay that `setTimeout` accepts. */
 const RENEW_MS_MAX = 2 ** 31 - 1;
-/** Signed tokens often hold a time in whole seconds, so they differ only after a second. */
+/**
+ * How often to log in for a different token. Signed tokens often hold a time in whole seconds, so they change only once
+ * a second.
+ */
 const CHANGE_TRIES = 6;
 const BETWEEN_TRIES_MS = 250;
 
@@ -24,7 +27,7 @@ export class CallerLogin {
   readonly #login: Login;
   readonly #options: AskOptions;
   readonly #onToken: () => void;
-  /** By replica, because a login at a paused replica must not block the others. */
+  /** The running renewals, by replica. A login at a paused replica must not block logins at the others. */
   readonly #renewals = new Map<string | undefined, Promise<boolean>>();
   #timer: NodeJS.Timeout | undefined;
   /** The header with the current token. */

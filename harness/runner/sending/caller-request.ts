@@ -1,4 +1,4 @@
-/** The requests that a caller sends beside its operations: its login, and its `setup`. */
+/** Sends a caller's supporting requests: its login and its `setup`. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { lossInWords, sendOnce } from "../../burst/send-once.ts";
 import { Failure } from "../../core/fail.ts";
@@ -26,16 +26,16 @@ export interface AskOptions {
   readonly signal: AbortSignal;
   /** How often a request that fails is sent. */
   readonly tries?: number;
-  /** Called before each wait after a 429. It ends the request if it throws. */
+  /** Called before each wait after a 429. Throw from it to stop the retries. */
   readonly onThrottled?: (response: Responded) => void;
-  /** Default: a 2xx. */
+  /** Decides whether a response is a success. Default: any 2xx. */
   readonly accepts?: (response: Responded) => boolean;
 }
 
 /** The request may succeed later. */
 export class TemporaryFailure extends Failure {}
 
-/** Puts a plain sentence before the key of the login or the step that has failed. Any other error stays as it is. */
+/** Prefixes the failure of a login or a setup step with `sentence`. Returns any other error unchanged. */
 export function setupFailure(cause: unknown, sentence: string): unknown {
   if (!(cause instanceof Failure) || cause.code !== "not-ready") return cause;
   const Kind = cause instanceof TemporaryFailure ? TemporaryFailure : Failure;
@@ -106,7 +106,7 @@ function isTemporary(outcome: Outcome): boolean {
   return outcome.kind !== "responded" || outcome.status >= 500 || outcome.status === 409;
 }
 
-/** Its failure shows only the names in the response: any value may be the token. */
+/** Reads a field of a response. The error shows only field names, because any value could be the token. */
 export function responseValue(response: string, field: string, place: string): string | number {
   const value = fieldIn(response, field);
   if (typeof value === "string" || typeof value === "number") return value;

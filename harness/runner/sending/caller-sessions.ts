@@ -21,7 +21,7 @@ import { OperationSetups } from "./operation-setups.ts";
 import { SetupEvents } from "./setup-events.ts";
 import { runSteps, type SetupCall } from "./setup-steps.ts";
 
-/** How often one request is sent again with a new token. A short-lived one may expire in flight. */
+/** How often a request is resent with a new token. A short-lived token may expire while the request is in flight. */
 export const RENEWALS_MAX = 4;
 
 interface SessionOptions extends AskOptions {
@@ -38,9 +38,9 @@ export class CallerSessions {
   /** Grows with each new token. */
   version = 0;
   readonly setups: OperationSetups;
-  /** Undefined: no dependency sends webhooks. */
+  /** Undefined if no dependency sends webhooks. */
   readonly events: SetupEvents | undefined;
-  /** In a load it takes the place of `events`. */
+  /** Replaces `events` in a load. */
   follower: Follower | undefined;
 
   constructor(options: SessionOptions) {
@@ -62,8 +62,8 @@ export class CallerSessions {
     const { target, running } = this.#options;
     const callers = Object.entries(target.file.callers);
     if (callers.every(([, { login, setup }]) => login === undefined && setup === undefined)) return;
-    // The statements of a login belong to no operation. Those of `setup` may be the key layer's, which store proxies
-    // must hold.
+    // Treat login statements as background. Those of `setup` are not, because they may match the idempotency statements
+    // that proxies must hold.
     for (const proxy of running?.storeProxies ?? []) proxy.learnBackground();
     for (const [caller, { login }] of callers) {
       if (login === undefined) continue;
@@ -88,7 +88,7 @@ export class CallerSessions {
     const names = this.#options.running?.dependencies?.log.owners.names;
     // A later call, such as a refund, may have only the id of the payment.
     const onPaid = (ids: string): void => void (reference && names?.noteIds({ reference, key: null }, ids));
-    // Only a return page needs the cookies later.
+    // Keep the cookies only if a return page after a payment may need them.
     if ((events ?? follower) !== undefined && reference !== undefined) this.#cookies.set(reference, jar);
     return runSteps(steps, {
       ...this.#options,
@@ -109,7 +109,7 @@ export class CallerSessions {
     });
   }
 
-  /** What the setup of the operation with this marker has set. */
+  /** The cookies set during the setup of the operation with this marker. */
   cookiesOf(marker: string): Cookies {
     return this.#cookies.get(marker) ?? new Map();
   }
@@ -121,7 +121,7 @@ export class CallerSessions {
     this.#logins.set(caller, own);
     await own.open();
     const { storeProxies = [], urls = [] } = this.#options.running ?? {};
-    // Each store proxy learns from its own replica.
+    // Log in at every replica, because each store proxy learns only from its own replica.
     for (const url of urls.slice(1, storeProxies.length)) await own.renew(url);
   }
 
@@ -142,7 +142,10 @@ export class CallerSessions {
     return this.#logins.get(caller);
   }
 
-  /** `credential`: one of `also`, by its index, or after these a new token of a caller who logs in. Null: no token. */
+  /**
+   * Which login token a request carries, or null. `credential` is an index into `also`. The index after the last means
+   * a new token.
+   */
   tokenFor(caller: string, credential?: number): "present" | "new" | null {
     if (!this.#logins.has(caller)) return null;
     if (credential === undefined) return "present";
@@ -172,7 +175,10 @@ export class CallerSessions {
     return { ...request, headers: { ...request.headers, ...this.loginOf(caller)?.headers } };
   }
 
-  /** After a 401 of the replica at `url`. Resolves to whether there is a token to try. Requests share one new token. */
+  /**
+   * Call this method after a 401 from the replica at `url`. Resolves to whether there is a new token to try. Concurrent
+   * requests share one renewal.
+   */
   async renewAfter(caller: string, refused: HttpRequest, url: URL): Promise<boolean> {
     const login = this.loginOf(caller);
     return login !== undefined && (!login.isIn(refused.headers) || login.renew(url));

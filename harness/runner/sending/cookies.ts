@@ -2,19 +2,19 @@
 import type { Headers, HttpRequest } from "../../model/target/operation.ts";
 import { BETWEEN_COOKIES, keepCookie } from "../../model/target/secrets.ts";
 
-/** By name. An empty value stands for a deleted cookie. */
+/** Cookie values by name. An empty value means a deleted cookie. */
 export type Cookies = ReadonlyMap<string, string>;
 
 const PAIR = /^\s*([^=;]+)=([^;]*)/;
-/** A `cookie` header has these too if a step's `header: set-cookie` filled it. */
+/** Cookie attributes. They appear in a `cookie` header that was filled from a step's `header: set-cookie`. */
 const ATTRIBUTE = /^(path|domain|expires|max-age|samesite|priority)$/i;
 
-/** What the headers of a response set. */
+/** The cookies that a response sets. */
 export function cookiesIn(headers: Headers): Cookies {
   return cookiesOf((headers["set-cookie"] ?? "").split(BETWEEN_COOKIES));
 }
 
-/** What the headers of a request carry. */
+/** The cookies that a request carries. */
 export function cookiesSentIn(headers: Headers): Cookies {
   const [, text = ""] = Object.entries(headers).find(([name]) => name.toLowerCase() === "cookie") ?? [];
   const all = cookiesOf(text.split(BETWEEN_COOKIES).flatMap((one) => one.split(";")));
@@ -42,7 +42,7 @@ function cookiesOf(lines: readonly string[]): Cookies {
   );
 }
 
-/** `Max-Age` goes before `Expires` (RFC 6265 section 5.3). */
+/** `Max-Age` takes precedence over `Expires` (RFC 6265 section 5.3). */
 function hasExpired(line: string): boolean {
   const seconds = /;\s*max-age=(-?\d+)/i.exec(line)?.[1];
   if (seconds !== undefined) return Number(seconds) <= 0;

@@ -1,19 +1,24 @@
-/** The customer, who pays what a response of the target asks for, and whose browser then returns. */
+/**
+ * Simulates a customer who makes the payment that a response asks for, and whose browser then opens the return page.
+ */
 import type { OpenPayment } from "../../environment/dependencies/news-feed.ts";
 import type { Headers, HttpRequest, Outcome } from "../../model/target/operation.ts";
 import { type Cookies, cookiesIn, cookiesSentIn, withCookies } from "./cookies.ts";
 
 /** What the browser did before it left for the payment. */
 export interface Visit {
-  /** Of the operation's setup: `sessions.cookiesOf(marker)`. */
+  /** The cookies from the operation's setup: `sessions.cookiesOf(marker)`. */
   readonly cookies: Cookies;
-  /** Of its caller: `sessions.headersOf(caller)`. Only their cookies are used. */
+  /** The caller's headers: `sessions.headersOf(caller)`. Only their cookies are used. */
   readonly callerHeaders: Headers;
   readonly request: Pick<HttpRequest, "headers">;
   readonly response: Outcome | undefined;
 }
 
-/** `response` is the body that the customer's browser got. A payment intent without its secret there stays open. */
+/**
+ * Pays the open payments. A payment intent is paid only if `response`, the body that the browser got, has its client
+ * secret.
+ */
 export function paidAfter<Paid extends object>(
   response: string,
   payments: readonly (Pick<OpenPayment, "clientSecret"> & { pay(): Paid | null })[],
@@ -23,7 +28,10 @@ export function paidAfter<Paid extends object>(
   );
 }
 
-/** The return page with the cookies of the visit. A setup may log in as someone else, so its cookies count least. */
+/**
+ * Adds the visit's cookies to the return request. Setup cookies have the lowest priority, because a setup may log in as
+ * another user.
+ */
 export function returnRequest(back: HttpRequest, { cookies, callerHeaders, request, response }: Visit): HttpRequest {
   const ofResponse = cookiesIn(response?.kind === "responded" ? response.headers : {});
   return withCookies(back, cookies, cookiesSentIn(callerHeaders), cookiesSentIn(request.headers), ofResponse);

@@ -1,13 +1,15 @@
-/** Adds to each request of a load's calibration what follows it in the load, such as Stripe's events. */
+/**
+ * During a load's calibration, sends the follow-up messages of each request, such as Stripe's events, as the load will.
+ */
 import type { sendOnce } from "../../burst/send-once.ts";
 import type { Attempt, HttpRequest, Outcome } from "../../model/target/operation.ts";
 import type { Cookies } from "./cookies.ts";
 
 export interface Step {
-  /** Null: it is a step of a caller's setup. */
+  /** Null for a step of a caller's setup. */
   readonly marker: string | null;
   readonly caller: string;
-  /** Those that the earlier steps have set. */
+  /** The cookies that earlier steps have set. */
   readonly cookies: Cookies;
 }
 
@@ -17,6 +19,6 @@ export interface Follower {
     sent: { readonly attempt: Attempt; readonly request: HttpRequest },
     send: () => Promise<Outcome>,
   ): Promise<Outcome>;
-  /** Of the messages that have followed the operation with this marker, in one text. Undefined: none has. */
+  /** The ids of the messages that followed the operation with this marker, as one text. Undefined if none followed. */
   idsOf(marker: string): string | undefined;
 }

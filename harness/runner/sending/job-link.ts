@@ -14,7 +14,7 @@ import { lowerCased } from "./attempt-headers.ts";
 
 /** A job that has ended may redirect to its result. */
 const REDIRECTS_MAX = 3;
-/** A job may show its whole result beside its state. */
+/** The limit is large, because a job's status response may include its whole result. */
 const RESPONSE_BYTES_MAX = 4 * 1024 * 1024;
 
 /** The parts of a stage that are needed to follow a job. */
@@ -28,7 +28,7 @@ export interface JobLink {
   /** The first attempt that led to the job. */
   readonly attempt: Attempt;
   readonly pending: Pending;
-  /** Null: the response named no job. */
+  /** Null if the response named no job. */
   readonly path: string | null;
 }
 
@@ -70,7 +70,7 @@ function pathOf(link: string, from: string): string | null {
   return /^https?:$/.test(protocol) ? pathname + search : null;
 }
 
-/** Asks once, as the caller of the operation. `waitMs`: when to ask again. */
+/** Polls the job once, as the operation's caller. `waitMs` says when to poll again. */
 export async function lookAt(
   stage: JobStage,
   { attempt, pending, path }: JobLink,

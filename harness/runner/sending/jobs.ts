@@ -26,12 +26,12 @@ export interface Followed extends JobLink {
   readonly acceptedAt: number;
   readonly attempts: string[];
   sight: JobSight;
-  /** A retry has waited for it. */
+  /** A retry has already waited for this job. */
   isAwaited?: true;
 }
 
 export class Jobs {
-  /** By scenario and operation. */
+  /** The jobs, by scenario and operation. */
   readonly #jobs = new Map<string, Followed[]>();
   #busyUntil = 0;
 
@@ -58,7 +58,7 @@ export class Jobs {
     await sleep(TIDY_UP_MS, undefined, { signal: stage.signal });
   }
 
-  /** Follows every job to its end and records it. `stage`: with the signal of the whole run. */
+  /** Polls every job until it ends, and records it. `stage` must have the abort signal of the whole run. */
   async finish(stage: StageParts): Promise<void> {
     const { journal, now, secrets, signal, groundTruth } = stage;
     const jobs = [...this.#jobs.values()].flat();
@@ -73,7 +73,7 @@ export class Jobs {
   }
 }
 
-/** `jobs`: those of one operation. If they have this job already, it gets the further attempt. */
+/** Adds a job to the `jobs` of one operation. If the job is already listed, only its attempts are added. */
 export function addJob(jobs: Followed[], job: Followed | null): void {
   if (job === null) return;
   const same = jobs.find(
@@ -88,7 +88,8 @@ function nameOf({ scenario, operation }: Attempt): string {
 }
 
 /**
- * Null: the response leaves nothing to wait for. A replay with another status may show the current state of its job.
+ * Finds the job in a response, or returns null if there is none to wait for. A replay may have another status than the
+ * first response and show the job's current state.
  */
 export function jobIn(stage: JobStage, attempt: Attempt, outcome: Outcome): Followed | null {
   const { file, contract } = stage.target;
@@ -135,7 +136,7 @@ async function lookAtAll(stage: StageParts, jobs: readonly Followed[], round: nu
       const { sight, waitMs } = await lookAt(stage, job, job.attempt.replica + round);
       job.sight = sight;
       longestMs = Math.max(longestMs, waitMs);
-      // A paused target would cost a timeout for each job.
+      // Stop after one timeout, because a paused target would cost a timeout for each job.
       if (performance.now() - from >= stage.timeoutMs) return;
     }
   };

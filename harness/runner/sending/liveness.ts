@@ -1,4 +1,4 @@
-/** Tells a target that no longer responds from one that is only slow. */
+/** Distinguishes a target that no longer responds from one that is only slow. */
 import { sendOnce } from "../../burst/send-once.ts";
 import type { Micros, Outcome } from "../../model/target/operation.ts";
 import type { Stage } from "../stage.ts";
@@ -9,9 +9,11 @@ import type { Stage } from "../stage.ts";
  */
 const SUSPECT_WEIGHT = 60;
 const TIMEOUT_WEIGHT = 20;
-/** The request to `ready` may be queued behind those that timed out, so it gets this many timeouts. */
+/** The timeout for `ready`, as a multiple of the usual one. The request may be queued behind those that timed out. */
 const READY_TIMEOUTS = 3;
-/** Unless `ready` fails too, this many further attempts, one after another, must get no response. */
+/**
+ * Unless `ready` also fails, the target counts as lost only after this many more consecutive attempts get no response.
+ */
 const CHANCES = 2;
 
 const SILENT = "the service no longer responds: the last attempts in a row got no response";
@@ -36,7 +38,7 @@ export class Liveness {
     this.#stage.state.respondedAt = this.#stage.now();
   }
 
-  /** For an attempt without a response that no fault explains. */
+  /** Records an attempt that got no response although no fault explains it. */
   noteSilence(outcome: Outcome, sentAt: Micros): void {
     const reason = outcome.kind === "indeterminate" ? outcome.reason : null;
     if (reason === "aborted" || (reason === "timeout" && this.#hasRespondedSince(sentAt))) return;
@@ -44,7 +46,7 @@ export class Liveness {
     this.#lastSentAt = Math.max(this.#lastSentAt, sentAt);
   }
 
-  /** Call it after attempts have ended. Those that were in flight together use up one chance. */
+  /** Call this method after attempts have ended. Concurrent attempts together use up only one of the `CHANCES`. */
   async check(): Promise<void> {
     const { now, target, signal } = this.#stage;
     if (this.loss !== null || this.#weight < SUSPECT_WEIGHT || this.#lastSentAt < this.#checkedAt) return;

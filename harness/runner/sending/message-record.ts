@@ -45,7 +45,8 @@ export class MessageRecord {
 
   /** How the message is sent. */
   get way(): Pick<BurstRequest, "open"> {
-    // While a message is passed on to its replica, later ones overtake it. One that always fails must come first.
+    // Let the broker route a poison message. It must arrive first, and later messages could overtake it while it is
+    // forwarded to a chosen replica.
     const replica = isPoison(this.#built) ? null : this.#built.attempt.replica;
     return { open: (options) => this.open(options, replica) };
   }
@@ -72,7 +73,7 @@ export class MessageRecord {
     };
   };
 
-  /** The message has its outcome. One that no replica got is recorded now. */
+  /** Call this method when the message has its outcome. It records a message that no replica received. */
   settle(completion: Completion): Landed {
     const { attempt } = this.#built;
     if (this.#first !== null) {
@@ -114,7 +115,7 @@ export function conditionAtStore(
   { file }: Stage["target"],
   { condition, endpoint }: Pick<Attempt, "condition" | "endpoint">,
 ): Attempt["condition"] {
-  // The gate places the faults of a journey.
+  // Journeys inject their faults through their own gate, so they need no condition here.
   const isElsewhere = condition !== null && (file.journeys ?? file.operations[endpoint]?.[condition]) !== undefined;
   return isElsewhere ? null : condition;
 }

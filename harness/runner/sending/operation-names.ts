@@ -6,7 +6,7 @@ import { hash } from "node:crypto";
 
 /** The names of a planned operation in this run. */
 export interface OperationNames {
-  /** For people: `retry-after-answer/r3`. From the second try on with its number: `retry-after-answer/r3~2`. */
+  /** The readable name, such as `retry-after-answer/r3`. Later tries add their number: `retry-after-answer/r3~2`. */
   readonly operation: string;
   /** The marker, by which the ground truth identifies the operation. */
   readonly reference: string;

@@ -9,7 +9,7 @@ import type { Target } from "../../model/target/target.ts";
 import { setupFailure, TemporaryFailure } from "./caller-request.ts";
 import type { SetupCall } from "./setup-steps.ts";
 
-/** Setups of one call that run at the same time. They must not be a load test of their own. */
+/** How many setups of one `prepare` call run at once. The number is low, so that setups do not overload the service. */
 const PARALLEL = 2;
 /** After a fault, a service may need this long to replace its connections. */
 const RECOVERS_WITHIN_MS = 20_000;
@@ -50,7 +50,7 @@ export class OperationSetups {
     this.#options = options;
   }
 
-  /** How long one setup took on average. 0: there was none. */
+  /** The mean duration of a setup, or 0 if none has run. */
   get meanMs(): number {
     return this.#totalMs / Math.max(1, this.#finished.size);
   }
@@ -59,7 +59,7 @@ export class OperationSetups {
     return this.#finished.values();
   }
 
-  /** Undefined: the operation with this marker was not set up. */
+  /** Returns undefined if the operation with this marker was not set up. */
   valuesOf(reference: string): Values | undefined {
     return this.#finished.get(reference)?.values;
   }

@@ -2,7 +2,7 @@
 import { allSteps } from "../../model/run/recipe.ts";
 import type { AttemptPlan, Step } from "../../model/run/scenario.ts";
 
-/** Without those of interleavings, whose number is not known in advance. */
+/** Excludes the attempts of interleavings, whose number is not known in advance. */
 export function attemptsIn(steps: readonly Step[]): readonly AttemptPlan[] {
   return allSteps(steps).flatMap((step) => ("attempts" in step ? step.attempts : []));
 }

@@ -9,10 +9,10 @@ export function keepSecretsOf(message: HttpMessage): void {
   for (const secret of short) keepShortSecret(secret);
 }
 
-/** `requested`: the path of its request. */
+/** `requested` is the path of the request that got this outcome. */
 export function keepSecretsOfOutcome(outcome: Outcome, requested?: string): void {
   if (outcome.kind !== "responded") return;
   keepSecretsOf({ ...outcome, body: outcome.body.text, requested });
-  // In a response, a plain `token` is one too.
+  // In a response, a field that is named only `token` is also a secret.
   keepToken("", outcome.body.text);
 }

@@ -3,9 +3,9 @@ import type { sendOnce } from "../../burst/send-once.ts";
 import type { Headers, HttpRequest, Outcome } from "../../model/target/operation.ts";
 import { cookiesIn, cookiesSentIn, withCookies } from "./cookies.ts";
 
-/** Ends a loop. */
+/** This limit ends a redirect loop. */
 const REDIRECTS_MAX = 10;
-/** The same request goes to the new address. After any other redirect, a GET does. */
+/** After these statuses, the same request is sent to the new address. Other redirects are followed with a GET. */
 const REPEATING = [307, 308];
 const REDIRECTS = [301, 302, 303, ...REPEATING];
 
@@ -30,7 +30,7 @@ export function following(send: typeof sendOnce, senderFor: (headers: Headers) =
   };
 }
 
-/** Null: the location is not at the target. */
+/** Returns null if the location is outside the target. */
 function pathAt(target: URL, { path }: HttpRequest, location: string | undefined): string | null {
   const prefix = target.pathname.replace(/\/$/, "");
   const next = location === undefined ? null : URL.parse(location, `${target.origin}${prefix}${path}`);

@@ -1,6 +1,6 @@
 /**
- * A burst of callers who log in. As an OAuth client does, it sends a request again with a new token after a 401. Both
- * are one attempt, since a refused token says nothing about the key.
+ * Sends a burst for callers that log in. Like an OAuth client, it resends a request with a new token after a 401. Both
+ * requests count as one attempt, because a refused token says nothing about the key.
  */
 import { type BurstOptions, type BurstRequest, burst, type Completion } from "../../burst/burst.ts";
 import { urlOf } from "../../burst/replica-url.ts";
@@ -12,7 +12,7 @@ export interface CallersRequest extends BurstRequest {
   readonly login: string | null;
 }
 
-/** The attempts with the tokens that they ask for. A new token differs from the one that the others have. */
+/** Gives a new token to each attempt that asks for one. It differs from the token of the other attempts. */
 export async function withNewTokens(
   sessions: CallerSessions,
   built: readonly BuiltAttempt[],
@@ -24,7 +24,7 @@ export async function withNewTokens(
   );
 }
 
-/** As `burst`. Requests that were refused are released together again, so that they still race. */
+/** Like `burst`. Requests that got a 401 are resent together, so that they still race. */
 export async function renewingBurst(
   sessions: CallerSessions,
   requests: readonly CallersRequest[],

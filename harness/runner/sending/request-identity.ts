@@ -17,7 +17,7 @@ export function withIds({ setups }: Stage, { key, reference, endpoint }: Sender)
   return { key, reference, endpoint, ids };
 }
 
-/** Undefined: the fault is not for one plain operation, or the writes of that operation are not known. */
+/** Returns undefined unless the fault targets one plain operation whose writes are known. */
 export function ownWritesOf(
   stage: Stage,
   builder: AttemptBuilder,

@@ -16,7 +16,7 @@ export interface Tried {
   readonly attempt?: Attempt;
   readonly outcome: Outcome;
   readonly completedAt: Micros;
-  /** Its token was refused and the login gave no better one, as during an outage. The client retries. */
+  /** The token was refused and could not be renewed, as during an outage. The client retries. */
   readonly lacksToken?: boolean;
 }
 
@@ -32,7 +32,7 @@ export interface RetryingClient {
   readonly pauseMs?: () => number;
   readonly now: () => Micros;
   readonly signal: AbortSignal;
-  /** Sends the request once more. Null: it was not sent. */
+  /** Sends the request again. Resolves to null if it was not sent. */
   readonly send: () => Promise<Tried | null>;
 }
 
@@ -44,7 +44,9 @@ export interface GivenUp {
   readonly retriedAt: Micros;
 }
 
-/** Resolves when the client has a final response or is stopped, or else to the attempt after which it gave up. */
+/**
+ * Resolves to null when the client has a final response or is stopped. If it gives up, resolves to its last attempt.
+ */
 export async function askUntilFinal(client: RetryingClient): Promise<(Tried & { invokedAt: Micros }) | null> {
   const { contract, slowMs, now, signal, send } = client;
   const retryMs =
@@ -77,12 +79,12 @@ const SCENARIO_WAITS_MS = 3_000;
 const FIRST_RETRY_MS = 300;
 /** How long a client retries at most, unless the target file gives `patienceMs`. */
 const LIMIT_MS = { usual: 120_000, quick: 6_000 };
-/** In the background a client pauses for this share of its time so far, so that it hardly affects later scenarios. */
+/** A background client pauses for this share of its elapsed time, so that it hardly affects later scenarios. */
 const PAUSE_SHARE = 1 / 3;
 
 /** Clients that keep retrying while other scenarios run. Each has a fixed time, however long the rest of the run takes. */
 export class BackgroundClients {
-  /** By operation. */
+  /** The clients that are still retrying, by operation. */
   readonly #asking = new Map<string, Promise<void>>();
   readonly #givenUp = new Map<string, GivenUp>();
   readonly #stop = new AbortController();
@@ -92,7 +94,7 @@ export class BackgroundClients {
   #endsAt = 0;
   isQuick = false;
 
-  /** Gives later clients the time that suits the run and its target. */
+  /** Adapts the time limits of later clients to the kind of run and to the target's timeout. */
   fit(isQuick: boolean, timeoutMs: number): void {
     this.isQuick = isQuick;
     if (isQuick) this.#limitMs = stretchedMs(LIMIT_MS.quick, timeoutMs);
@@ -134,7 +136,7 @@ export class BackgroundClients {
     const work = Promise.all([this.#asking.get(operation), asking]).then(() => {
       if (this.#asking.get(operation) === work) this.#asking.delete(operation);
     });
-    // `end` throws its error. Until then the error must not end the process.
+    // Suppress an unhandled rejection. `end` throws the error later.
     work.catch(() => undefined);
     this.#asking.set(operation, work);
   }
@@ -151,7 +153,9 @@ export class BackgroundClients {
     return this.#endsAt - performance.now();
   }
 
-  /** Waits until all of them are done, or stops them at once. Resolves to those that gave up since the last call. */
+  /**
+   * Waits until all clients are done, or stops them at once. Resolves to the clients that gave up since the last call.
+   */
   async end(isAtOnce: boolean): Promise<readonly GivenUp[]> {
     if (isAtOnce) this.#stop.abort();
     await Promise.all(this.#asking.values());

@@ -27,13 +27,13 @@ import { Slots } from "./slots.ts";
 export class Sender {
   readonly #stage: Stage;
   readonly #placedFaults: PlacedFaults;
-  /** Names further deliveries of a message. */
+  /** Creates the attempt id for a redelivery of a message. */
   readonly #nextId: () => string;
-  /** How attempts ended that went through the client's link, in order. */
+  /** The outcomes of the attempts that went through the client's fault proxy, in order. */
   readonly throughLink: Outcome[] = [];
   /** Operations that have their final response. */
   readonly responded = new Set<string>();
-  /** Those of them that have a success. */
+  /** Operations whose final response is a success. */
   readonly succeeded = new Set<string>();
   /** The operations without a final response, each with its last attempt that was not made to fail. */
   readonly open = new Map<string, BuiltAttempt>();
@@ -61,7 +61,7 @@ export class Sender {
 
   /** Sends attempts together and records how each of them ended, as it ends. */
   async send(planned: readonly BuiltAttempt[], barrier: Barrier): Promise<readonly (Landed & Tried)[]> {
-    // A fault may hold earlier requests until these have ended, so they cannot wait for a slot.
+    // Ignore the slots during a fault. It may hold earlier requests until these have ended, which would deadlock.
     const slots = this.#placedFaults.areAtWork ? null : this.#slots;
     const send = () => this.#sendNow(planned, barrier);
     const landed = await (slots === null ? send() : slots.use(planned.length, send));
@@ -159,7 +159,7 @@ export class Sender {
     if (ended !== null) throw new Failure("target-lost", ended);
   }
 
-  /** Also throws if the target no longer responds. */
+  /** Like `checkProcesses`, but also throws if the target no longer responds. */
   checkTarget(): void {
     this.checkProcesses();
     if (this.#liveness.loss !== null) throw new Failure("target-lost", this.#liveness.loss);
@@ -194,7 +194,10 @@ export function isSuccess(target: Stage["target"], { endpoint }: Attempt, outcom
   return readMeaning(contractOf(target, endpoint), rules, outcome).success;
 }
 
-/** A changed payload may have another marker, by which the ground truth identifies the effect. */
+/**
+ * Whether the attempt must have an effect under its marker. A changed payload is excluded, because it may carry another
+ * marker.
+ */
 export function isAcknowledged(target: Stage["target"], { endpoint, payload }: Attempt, outcome: Outcome): boolean {
   return hasSuccessStatus(target, endpoint, outcome) && payload.kind !== "changed";
 }

@@ -1,6 +1,6 @@
 /**
- * What follows each request of a `setup` at Stripe: the customer pays, and the events arrive in their order. So the next
- * step, and the operation, find a paid order.
+ * Simulates Stripe after each `setup` request: the customer pays, and the events arrive in order. The next step and the
+ * operation then find a paid order.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { type SendOptions, sendOnce } from "../../burst/send-once.ts";
@@ -12,14 +12,17 @@ import { paidAfter, returnRequest, type Visit } from "./customer.ts";
 
 /** A receiver may call Stripe, which makes further events. This limit ends a loop. */
 export const EVENTS_MAX = 60;
-/** Stripe tries for days. These pauses outlast a short lease on an event. */
+/**
+ * The pauses before redeliveries. Stripe retries for days; these are long enough for a short lease on an event to
+ * expire.
+ */
 const PAUSES_MS = [0, 100, 400, 1_500];
 const PAID_IDS = /\b(pi|ch|sub|in)_[0-9a-f]{12,}/g;
 
 export class SetupEvents {
-  /** Keeps an event from the target, if it returns true. */
+  /** If this returns true, the event is not delivered to the target. */
   takes: (event: StripeEvent) => boolean = () => false;
-  /** Types that the target refused to the end in their clean order. Waiting for them again would only cost time. */
+  /** Event types that the target kept refusing although they came in order. They are not redelivered, to save time. */
   readonly #unwanted = new Set<string>();
   readonly #feed: NewsFeed;
 
@@ -86,7 +89,7 @@ export class SetupEvents {
   }
 }
 
-/** Another scenario may have a request in flight meanwhile. */
+/** Filters out calls of other scenarios, which may have requests in flight at the same time. */
 function isOfSetup({ guess }: SeenCall): boolean {
   return guess?.owner.isSetup ?? true;
 }

@@ -11,20 +11,20 @@ export type RowSource = (typeof ROW_SOURCES)[number];
 
 /** How one source shows the operations of one endpoint. */
 export interface RowRule {
-  /** The step whose value is in the column `operation`. Null: the column has the marker. */
+  /** The setup step whose value is in the column `operation`, or null if that column has the marker. */
   readonly step: string | null;
-  /** What a setup alone left there. */
+  /** The rows that a setup creates by itself. */
   readonly before: readonly Effect[];
 }
 
-/** By endpoint. */
+/** The rules of each endpoint. */
 export type RowRules = ReadonlyMap<string, Readonly<Record<RowSource, RowRule>>>;
 
 export class SetupRows {
   readonly #setups: { readonly finished: Iterable<FinishedSetup> };
   /** By marker: the rows of an operation before its first attempt. */
   readonly #before = { effects: new Map<string, readonly Effect[]>(), totals: new Map<string, readonly Effect[]>() };
-  /** Without a rule, any value that only one operation has identifies it. */
+  /** If an endpoint has no rule, any setup value that is unique to an operation identifies it. */
   rules: RowRules = new Map();
 
   constructor(setups: { readonly finished: Iterable<FinishedSetup> }) {
@@ -65,7 +65,10 @@ export class SetupRows {
     );
   }
 
-  /** A setup may write its rows after its response. Then the rows of the first setup are used instead. */
+  /**
+   * The rows that a setup created. If some are missing because it wrote them late, the rows of the first setup are
+   * used.
+   */
   #beforeOf(source: RowSource, { endpoint, reference }: FinishedSetup): readonly Effect[] {
     const own = this.#before[source].get(reference) ?? [];
     const usual = this.rules.get(endpoint)?.[source].before ?? [];
@@ -81,7 +84,10 @@ function onlyOwner(source: RowSource, value: string, owners: Iterable<FinishedSe
   );
 }
 
-/** The operation may have changed a row of its setup, such as a status. So the most similar row is removed. */
+/**
+ * Removes the setup's rows. It matches the most similar row, because the operation may have changed a value such as a
+ * status.
+ */
 function withoutRows(rows: readonly Effect[], before: readonly Effect[]): readonly Effect[] {
   const left = [...rows];
   for (const { columns } of before) {

@@ -22,13 +22,16 @@ export interface StepOptions extends AskOptions {
   /** Values that exist before the first step. */
   readonly given: Values;
   readonly callerHeaders: () => Headers;
-  /** Sends a request with the caller's token. Null: the request has other credentials, such as an administrator's. */
+  /**
+   * Returns a function that sends with the caller's token. Null if the request has other credentials, such as an
+   * administrator's.
+   */
   readonly senderFor: (headers: Headers) => typeof sendOnce | null;
-  /** Adds what follows a step and its redirects. `cookies`: those that the earlier steps have set. */
+  /** Wraps `send` to run follow-up work after a step and its redirects. `cookies` were set by the earlier steps. */
   readonly andThen?: (send: typeof sendOnce, cookies: Cookies) => typeof sendOnce;
-  /** Left out where no step may be a command. */
+  /** Absent if steps may not be commands. */
   readonly commands?: Commands | undefined;
-  /** Gets the cookies that the steps set. */
+  /** Collects the cookies that the steps set. */
   readonly jar?: Map<string, string>;
 }
 
@@ -63,7 +66,7 @@ export async function runSteps(steps: Setup, options: StepOptions): Promise<Valu
   return values;
 }
 
-/** Its output takes the place of a response. */
+/** Runs a command step. The command's output is used as the step's response. */
 async function runCommand(command: string, place: string, options: StepOptions): Promise<Responded> {
   const { commands, given, timeoutMs, signal, secrets } = options;
   if (commands === undefined)
@@ -94,7 +97,7 @@ function bodyValue({ status, body }: Responded, field: string, place: string): s
   );
 }
 
-/** Its failure does not show the header, which may be a token. */
+/** Reads a value from a response header. Errors never show the header's value, because it may be a token. */
 function headerValue({ headers }: Responded, name: string, pattern: string | undefined, place: string): string {
   const value = headers[name];
   if (value === undefined) {

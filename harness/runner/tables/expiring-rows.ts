@@ -3,7 +3,7 @@
 import { isListed } from "../../model/run/writes.ts";
 import type { Commit, RowChange } from "../../probes/tables/change-log.ts";
 
-/** `counted`: the names of `tables.count`. The name of one column keeps its whole table. */
+/** `counted` is `tables.count`. If it names a column, the column's whole table is kept. */
 export function withoutExpiring(commits: readonly Commit[], counted: readonly string[]): readonly Commit[] {
   const isKept = ({ table: { name, isTemporary } }: RowChange): boolean =>
     !isTemporary || isListed(counted, { table: name }) || counted.some((one) => one.startsWith(`${name}.`));

@@ -1,7 +1,12 @@
-/** A worker may take the jobs of the first requests in one batch with that of a sample, which then seems to write more. */
+/**
+ * Detects distorted samples. A worker may process earlier jobs in one batch with a sample's job, so the sample seems to
+ * write more.
+ */
 import { type Sample, type SampleWrite, writeOf } from "../../model/run/writes.ts";
 
-/** One sample has changed older rows of a table that it adds to, in a transaction of its own work, and another has not. */
+/**
+ * True if only some samples changed older rows of a table that they insert into, in a transaction of their own work.
+ */
 export function includeOlderJobs(samples: readonly Sample[]): boolean {
   const plain = samples.filter(({ kind }) => kind === "once" || kind === "retried");
   return plain.some(({ endpoint, writes }) =>

@@ -13,7 +13,7 @@ const NO_STORE =
   "the service wrote no file and has no database of this run: it keeps its data in its own memory, or in a store that is not watched";
 
 export interface Logs {
-  /** Empty if one database has no log: an operation may write to any, so the others would show effects as lost. */
+  /** Empty if any required database has no log. Effects written to that database would otherwise look lost. */
   readonly logs: readonly ChangeLog[];
   /** Why a database that must be watched has no log. */
   readonly missing: readonly string[];
@@ -22,7 +22,7 @@ export interface Logs {
   gaps(): WatchGaps;
 }
 
-/** A `Stage` is one. Apart from its signal, it can go to another thread. */
+/** The parts of a `Stage` that watching needs. Except for `signal`, they can be passed to another thread. */
 export interface Watched {
   readonly target: Pick<Target, "directory" | "rows"> & {
     readonly file: Pick<TargetFile, "tables" | "effects" | "totals" | "operations" | "callers">;
@@ -33,7 +33,10 @@ export interface Watched {
   readonly signal: AbortSignal;
 }
 
-/** Every log is added to `opened`, also if another one fails. `wantsFiles`: watch them even if none was written yet. */
+/**
+ * Adds every log to `opened`, even if another one fails. With `wantsFiles`, files are watched even if none was written
+ * yet.
+ */
 export async function openLogs(
   stage: Watched,
   isOwnServer: boolean,
@@ -110,7 +113,7 @@ export async function openLogs(
   };
 }
 
-/** Names of the run's databases, and URLs. */
+/** The databases to watch, each as a name in this run or as a URL. */
 function placesOf(
   { tables, effects, totals }: Watched["target"]["file"],
   started: readonly string[],

@@ -4,15 +4,15 @@ import { EmptiedAtStart, emptiedDuring, type Restart, truncatedIn } from "../../
 import type { TableProbe } from "../../probes/tables/table-probe.ts";
 
 export interface UsualTables {
-  /** Those in which an operation leaves something. */
+  /** The tables in which an operation leaves lasting rows. */
   readonly written: readonly string[];
   /** Is this a table of an operation's effect? */
   isEffect(table: string): boolean;
 }
 
 /**
- * A service may well empty a table of locks or of logs. One that empties its keys alone has a defect, which the
- * scenarios report. `usual` is asked only if a table was emptied.
+ * Emptying a table of locks or logs is allowed. Emptying only the keys is a defect, which the scenarios report. `usual`
+ * is called only if a table was emptied.
  */
 export async function checkRestarts(
   probe: TableProbe,
@@ -22,11 +22,12 @@ export async function checkRestarts(
 ): Promise<void> {
   const isJudged = (table: string): boolean => !isPattern(table) && !isListed(rules.ignore, { table });
   const sinceMs = Math.min(...restarts.map(({ fromMs }) => fromMs));
-  // A log that has failed says so in its reading.
+  // Ignore a failed log here. Its reading reports the failure.
   const dropped = await Promise.all(probe.databases.map(({ log }) => log.dropped?.().catch(() => []) ?? []));
   const commits = probe.databases.flatMap((database) => database.commits);
   const wiped = [...dropped.flat(), ...truncatedIn(commits.filter(({ atMs }) => atMs >= sinceMs))].filter(isJudged);
-  // A service may delete unfinished work when it starts, so one of the rows must belong to a success.
+  // Deleted rows count only if one belongs to a successful operation, because a service may delete unfinished work at
+  // startup.
   const deleted = probe.databases
     .flatMap((database) => restarts.map((restart) => ({ restart, emptied: emptiedDuring(database.commits, restart) })))
     .flatMap(({ restart, emptied }) =>

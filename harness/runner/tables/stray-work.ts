@@ -1,6 +1,6 @@
 /**
- * The writes of a job that name no operation belong to a footprint only by time. So if a service has such writes, its
- * samples are sent again, and each waits for its job.
+ * Handles job writes that do not identify their operation. Only their time links them to a sample. So the samples are
+ * sent again, and each waits for its job.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { untilQuiet } from "../../environment/until-quiet.ts";
@@ -8,7 +8,7 @@ import type { TableProbe } from "../../probes/tables/table-probe.ts";
 
 /** Job libraries poll every two seconds or more often. */
 const POLL_MS = 2_500;
-/** What has not stopped by then is a timer. */
+/** Writes that continue for longer than this come from a timer, not from jobs. */
 const STOP_WITHIN_MS = 8_000;
 /** A job makes all its writes within this time. */
 const JOB_MS = 150;
@@ -23,7 +23,10 @@ export class StrayWork {
     this.kinds = kinds;
   }
 
-  /** `isExpected`: the target file speaks of jobs, so a slow poller gets its time. Null: there is none. */
+  /**
+   * Returns null if there is no such work. With `isExpected`, the target file mentions jobs, so it waits for a slow
+   * poller.
+   */
   static async find(probe: TableProbe, isExpected: boolean, signal: AbortSignal): Promise<StrayWork | null> {
     const end = performance.now() + (isExpected ? POLL_MS : 0);
     const look = async () => {
@@ -52,12 +55,15 @@ export class StrayWork {
     await this.#untilQuiet(probe, JOB_MS, POLL_MS, signal);
   }
 
-  /** No history has the first requests, so their jobs must not write among those of the scenarios. */
+  /**
+   * Waits for the jobs of calibration requests. These are not in the history, so their writes must not mix with those
+   * of scenarios.
+   */
   async untilDrained(probe: TableProbe, withinMs: number, signal: AbortSignal): Promise<boolean> {
     return this.#untilQuiet(probe, 1.5 * this.#delayMs + JOB_MS, withinMs, signal);
   }
 
-  /** False: the writes kept coming. */
+  /** Resolves to false if the writes did not stop in time. */
   #untilQuiet(probe: TableProbe, quietMs: number, withinMs: number, signal: AbortSignal): Promise<boolean> {
     let writtenAt = 0;
     const activeAt = async (): Promise<number> => {

@@ -31,21 +31,21 @@ import { StrayWork } from "./stray-work.ts";
 
 /** A handler whose client has hung up gets this long for its last statements. */
 const QUIET_MS = 250;
-/** Limits for writes that come after the response: for the pause between two, and for all. */
+/** Limits for waiting for writes after the response: the longest pause between two writes, and the total wait. */
 const QUIET_MS_MAX = 6_000;
 const QUIET_WITHIN_MS = 15_000;
-/** A worker that was seen may need longer to catch up. */
+/** The total wait if a worker is known, because it may have a backlog. */
 const BACKLOG_MS = 60_000;
-/** `Date.now()` cuts off a part of a millisecond, once for the start of the run and once for a commit. */
+/** Tolerance for `Date.now()`, which truncates both the start time of the run and the time of a commit. */
 const CLOCK_MS = 1;
 
 interface Parts {
   readonly stage: StageParts;
-  /** Null: no database of this environment has a stream. */
+  /** Null if no database of this environment has a change stream. */
   readonly probe: TableProbe | null;
   readonly rules: TableRules;
   readonly found: Logs;
-  /** The watch of the environment that has the samples. Null: it is this one. */
+  /** The watch of the environment that sent the samples, or null if this is that watch. */
   readonly first: TableWatch | null;
 }
 
@@ -55,15 +55,15 @@ export class TableWatch {
   /** When the run began, by `Date.now()`. */
   readonly #startMs: number;
   #lessons: Promise<Lessons | undefined> | null = null;
-  /** The tables in which work after the responses still wrote at the last look. Null: there was no look. */
+  /** The tables that background work was still writing to at the last check, or null before the first check. */
   #busy: readonly string[] | null = null;
   #strayWork: StrayWork | null = null;
-  /** A log cannot tell its position while it is read. */
+  /** Serialises access, because a log cannot report its position while it is being read. */
   readonly #queue = new SerialQueue();
-  /** It has not begun, so all who ask meanwhile can share it. */
+  /** A queued read of the logs that has not started yet. All callers until then share it. */
   #nextCollection: Promise<unknown> | null = null;
   #checkedRestarts = 0;
-  /** A load has taken over. */
+  /** True after the watch has been handed over to a load. */
   isOver = false;
 
   constructor(parts: Parts) {
@@ -103,7 +103,7 @@ export class TableWatch {
     return this.#parts.first?.strayWork ?? this.#strayWork;
   }
 
-  /** Waits for the jobs of requests that no history has. What they write meanwhile belongs to no operation. */
+  /** Waits for the jobs of requests that are not in the history. Their writes are attributed to no operation. */
   async drain(): Promise<void> {
     const { strayWork } = this;
     if (strayWork === null) return;
@@ -117,7 +117,10 @@ export class TableWatch {
     );
   }
 
-  /** For requests during the run that no history has. Otherwise their writes would count for other operations. */
+  /**
+   * Sends requests that are not in the history, and discards their writes so that they do not count for other
+   * operations.
+   */
   async unrecorded<Value>(send: () => Promise<Value>): Promise<Value> {
     const fromMs = Date.now();
     const value = await send();
@@ -134,7 +137,9 @@ export class TableWatch {
     return samples.filter((sample) => sample.endpoint === endpoint);
   }
 
-  /** The tables that look like those of this operation's effect, without their schemas. They only help to place faults. */
+  /**
+   * The tables that probably hold this operation's effect, without schema names. They are used only to place faults.
+   */
   async effectTablesOf(endpoint: string): Promise<readonly string[]> {
     const samples = await this.samplesOf(endpoint);
     return (samples.find(({ kind }) => kind === "once")?.writes ?? []).flatMap((write) => {
@@ -161,7 +166,7 @@ export class TableWatch {
     const effects: string[] = [];
     for (const endpoint of new Set(samples.map((sample) => sample.endpoint)))
       effects.push(...(await this.#queue.run(() => this.effectTablesOf(endpoint))));
-    // The environment with the samples may have restarts too.
+    // Use only what was written before the first restart, because the environment with the samples may restart too.
     const written = probe?.lastingTables(stage.running.restarts?.[0]?.fromMs ?? Infinity) ?? [];
     const isEffect = (table: string): boolean =>
       written.includes(table) &&
@@ -171,15 +176,15 @@ export class TableWatch {
 
   /** Waits until the writes that come after a response have stopped. */
   async settle(waitsForBusy = true): Promise<void> {
-    // The work that an earlier wait could not outlast will not stop now.
+    // Do not wait again for tables that were still busy after an earlier wait.
     const endless = waitsForBusy ? [] : (this.#busy ?? []);
     const { stage, first } = this.#parts;
     await this.#use(async (probe) => {
       const [lessons] = await Promise.all([(first ?? this).#lastLessons(), first && probe.collect()]);
-      // The first reading can take long, and that is not the service's delay.
+      // Start the time limit only now, because the first read can be slow for reasons outside the service.
       const until = performance.now() + (stage.running.workers?.patterns?.size ? BACKLOG_MS : QUIET_WITHIN_MS);
       const late = lessons?.lateness;
-      // Without a query, nothing else waits for an effect that a worker writes.
+      // Wait longer if there is no `effects` query, because then nothing else waits for a worker's effect.
       const kinds = new Set([...(late?.kinds ?? []), ...(this.strayWork?.kinds ?? [])]);
       const leastMs = this.strayWork || (kinds.size > 0 && !stage.target.file.effects) ? EFFECT_WITHIN_MS : QUIET_MS;
       const delayMs = Math.max(late?.ms ?? 0, stage.running.workers?.delayMs ?? 0);
@@ -198,20 +203,26 @@ export class TableWatch {
     return this.#read(() => (this.#parts.first ?? this).#lastLessons());
   }
 
-  /** For the environment with the samples, while requests are in flight. Only changes that name an operation count. */
+  /**
+   * Reads the tables of the environment with the samples while requests are in flight. Only changes that name an
+   * operation count.
+   */
   async readSoFar(): Promise<TableReading> {
     const { untied: _, ...tied } = await this.#queue.run(() => this.#read(() => this.#learn()));
     return { ...tied, quiet: true };
   }
 
-  /** For a group, which books them itself: the commits of each database, without the rows that expire. */
+  /**
+   * The commits of each database, without expiring rows. A group of related requests attributes them to its trials
+   * itself.
+   */
   async commits(): Promise<readonly (readonly Commit[])[]> {
     await this.#queue.run(() => this.#use((probe) => probe.collect()));
     const { probe, rules } = this.#parts;
     return probe?.databases.map(({ commits }) => withoutExpiring(commits, rules.count)) ?? [];
   }
 
-  /** The rows that hold the key of this attempt now, or held it at that time of `Date.now()`. */
+  /** The rows that hold this attempt's key now, or at `untilMs`, which is a `Date.now()` time. */
   async claimRows(attempt: Attempt, untilMs?: number): Promise<readonly ClaimRow[]> {
     this.#nextCollection ??= this.#queue.run(() => {
       this.#nextCollection = null;
@@ -221,7 +232,7 @@ export class TableWatch {
     return (await this.#use(async ({ databases }) => claimRowsOf(databases, attempt, untilMs))) ?? [];
   }
 
-  /** Where the log of each database stands. */
+  /** The current position of each database's log. */
   positions(): Promise<readonly bigint[] | undefined> {
     return this.#queue.run(() => this.#use(({ databases }) => Promise.all(databases.map(({ log }) => log.position()))));
   }
@@ -237,7 +248,7 @@ export class TableWatch {
     return { tables: failure.length > 0 ? [] : tables, omitted: [...missing, ...found.omitted()], failure };
   }
 
-  /** Without secrets. */
+  /** What the watch cannot see, with secrets redacted. */
   get gaps(): WatchGaps {
     const clean = (text: string): string => redacted(text, this.#parts.stage.secrets);
     const { stores = [], unread = [], missesWrites = false } = this.#parts.found.gaps();
@@ -258,7 +269,10 @@ export class TableWatch {
     return this.#parts.probe?.databases.flatMap(({ log }) => log.lost ?? []) ?? [];
   }
 
-  /** Ends the watch of a calibration. A text says why its stream was lost. Null: no database has a stream. */
+  /**
+   * Ends the watch and returns its calibration. Returns the error text if the stream was lost, or null if there is no
+   * stream.
+   */
   async handOver(): Promise<TableCalibration | string | null> {
     await this.settle();
     const found = await this.#use(async (probe) => probe.calibration());
@@ -295,7 +309,7 @@ export class TableWatch {
     };
   }
 
-  /** All environments use the same, so that the states of their rows can be compared. */
+  /** Learns only once. All environments must use the same lessons, so that their rows can be compared. */
   #lastLessons(): Promise<Lessons | undefined> {
     this.#lessons ??= this.#learn();
     return this.#lessons;
@@ -308,7 +322,7 @@ export class TableWatch {
     });
   }
 
-  /** Undefined: there is no stream, or it has failed. */
+  /** Runs `work` on the probe. Returns undefined if there is no stream, or if it has failed. */
   async #use<Value>(work: (probe: TableProbe) => Promise<Value>): Promise<Value | undefined> {
     const { probe, stage } = this.#parts;
     if (probe === null || this.#failure !== null || this.isOver) return undefined;

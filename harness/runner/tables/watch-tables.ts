@@ -22,7 +22,10 @@ export interface WatchedTables extends AsyncDisposable {
   add(stages: readonly Stage[]): Promise<void>;
 }
 
-/** Call it after the first plain requests, which may write more than later ones. Dispose of it after the last reading. */
+/**
+ * Call this function after the first plain requests, which may write more than later ones. Dispose of the result after
+ * the last read.
+ */
 export async function watchTables(
   first: Stage,
   backends?: Partial<Backends>,
@@ -31,13 +34,13 @@ export async function watchTables(
   const opened: ChangeLog[] = [];
   const watched: ChangeLog[] = [];
   const end = async (): Promise<void> => void (await Promise.all(opened.map((log) => log[Symbol.asyncDispose]())));
-  // A load opens logs of its own. These must leave no slot behind.
+  // A load opens its own logs later, so the calibration's logs must not leave a replication slot behind.
   const isOwnServer = backends?.database?.kind !== "url" && load === undefined;
   const names = new OperationNames(load?.isShared ? null : first.runId);
   const shared: SharedNames = { names, changedColumns: new Set(), successes: new Map() };
   const rules = rulesOf(first.target.file);
   const open = async (stage: Stage): Promise<void> => {
-    // Only the first environment of a run has had requests by now, and that of a group has had none.
+    // Watch files in advance where no request has run yet: in later environments, and in that of a group.
     const wantsFiles = watched.length > 0 || stage.target.isRelated === true;
     const found = await openLogs(stage, isOwnServer, opened, false, wantsFiles);
     const { logs, missing } = found;
@@ -56,7 +59,7 @@ export async function watchTables(
   }
 }
 
-/** `logs`: those of the first environment. Those of the others are added to it. */
+/** `logs` holds the logs of the first environment. The logs of other environments are appended later. */
 async function begin(first: Stage, logs: readonly ChangeLog[], shared: SharedNames, isRun: boolean): Promise<void> {
   const { journal, target, state } = first;
   checkCounted(target.file, logs);
@@ -76,10 +79,10 @@ async function begin(first: Stage, logs: readonly ChangeLog[], shared: SharedNam
       open.delete(event.attemptId);
     }
   });
-  // A group has its clean trials instead.
+  // A group needs no samples, because it has baseline trials.
   if (target.isRelated) return;
   await sendSamples(first, watch, shared.names);
-  // A load adds such writes up as a whole.
+  // A load skips this step, because it checks only the total of writes that name no operation.
   if (isRun && (await watch.findStrayWork(speaksOfWork(target.file))))
     await sendSamples(first, watch, shared.names, "footprint-of-job");
   else if (await watch.forgetMixedSamples()) await sendSamples(first, watch, shared.names, "second-footprint");
@@ -95,15 +98,15 @@ function noteOutcome({ names, successes }: SharedNames, attempt: Attempt, outcom
     successes.set(reference, bodies.set(body, { attempt: id, operation, reference, endpoint, body, atMs: Date.now() }));
 }
 
-/** A name with a typing error would leave its table unjudged. */
+/** Rejects unknown names in `tables.count` and `tables.sometimes`. A misspelled table would go unchecked. */
 function checkCounted({ name: target, tables }: TargetFile, logs: readonly ChangeLog[]): void {
   const shapes = logs.flatMap((log) => log.tables());
   const exists = (name: string): boolean =>
-    // No catalogue knows these before their first write.
+    // Message tables and patterns are not in any catalogue before their first write.
     name.startsWith(MESSAGE_TABLE) ||
     isPattern(name) ||
     shapes.some(({ name: table, columns }) =>
-      // The catalogue does not have the places within a JSON column.
+      // Ignore a path inside a JSON column, because the catalogue has only the column.
       Object.keys(columns).some((column) => isListed([name, name.replace(/\/.*/, "")], { table, column })),
     );
   const listed = (["count", "sometimes"] as const).flatMap((list) => tables?.[list]?.map((name) => [list, name]) ?? []);

@@ -48,7 +48,7 @@ function callOf(
 ): Omit<TracedCall, "at" | "endedAt"> {
   const { dependency, route, noun, key, result, made, replica, worker } = call;
   const clean = (text: string): string => redacted(text, hidden.secrets).slice(0, KEY_CHARACTERS_MAX);
-  // Each mail has a new id and date.
+  // Remove a mail's id and date, because they differ each time.
   const isMail = method === "DATA";
   const text = isMail ? body.replace(OF_EACH_MAIL, "") : body;
   const isDelivered = typeof reaction === "object" && !reaction.isTruncated && !left.aborted;
@@ -56,7 +56,7 @@ function callOf(
     ...{ type: "call", names: [], dependency, route, noun, result },
     ...(replica !== null && { replica }),
     ...(worker !== undefined && { worker }),
-    // Two keys may differ only in a secret.
+    // Add a hash to a redacted key, because two keys may differ only in a secret.
     key: key === null || clean(key) === key ? key : `${clean(key)} [hash ${saltedHashOf(key)}]`,
     ...(call.undeclaredKey !== undefined && { undeclaredKey: call.undeclaredKey }),
     ...(call.hasIgnoredKey && { hasIgnoredKey: true }),

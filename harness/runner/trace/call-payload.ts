@@ -25,13 +25,16 @@ export interface CallText {
   readonly contentType: string;
 }
 
-/** It is never written, because a card number has so few digits that a plain hash could be turned back. */
+/** The salt is never stored. A card number has so few digits that an unsalted hash could be reversed. */
 const SALT = randomBytes(32);
 const FIELDS_MAX = 40;
 const NAME_CHARACTERS_MAX = 80;
 const VALUE_CHARACTERS_MAX = 100;
 
-/** A service may send what no target file has named: a card, an account, a password, or a signature. */
+/**
+ * Field names that are always hashed, even if the target file does not list them: cards, accounts, passwords, and
+ * signatures.
+ */
 const PRIVATE_NAME =
   /^(number|pan|cv[cv]2?|pin|otp|iban|ssn|pass|pwd|sig|signature|key)$|(card|account)[\W_]?(number|no)/i;
 /** The fields of a response that say how something ended. */
@@ -48,7 +51,9 @@ export function payloadOf({ path, query, body, contentType }: CallText, hidden: 
   );
 }
 
-/** `isRead`: the service asked a question, so any field may be the answer. */
+/**
+ * The response fields that state an outcome. If there are none and the call is a read (`isRead`), any fields are shown.
+ */
 export function outcomesIn(body: string, hidden: Hidden, isRead = false): Record<string, string> {
   if (parseJson(body) === undefined) return {};
   const depthOf = (name: string): number => name.split("/").length;

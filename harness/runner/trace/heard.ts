@@ -1,25 +1,27 @@
-/** A step as the recorder keeps it in memory, until it knows all requests whose names the step may have. */
+/**
+ * A recorded step in memory. It stays there until all requests are known, so that its values can be matched to them.
+ */
 import type { TracedStep } from "../../model/run/trace.ts";
 import type { Micros } from "../../model/target/operation.ts";
 
 export interface Heard<Step extends TracedStep = TracedStep> {
   step: Step;
-  /** Its values in plain text. They never reach the history. */
+  /** The step's values in plain text. They are never written to the history. */
   readonly values: string;
-  /** When it reached the store proxy, if it was held there. */
+  /** When the step reached the store proxy, if it was held there. */
   readonly heldAt?: Micros;
 }
 
-/** A request's names are near the start of its values. */
+/** Only this much of a step's values is kept. A request's key and marker appear near the start. */
 export const VALUE_CHARACTERS_MAX = 16 * 1024;
 /** A service that polls in a tight loop must not fill the memory. */
 const HEARD_MAX = 20_000;
 
 export class HeardSteps {
-  /** False: no trace will have the next statement, so it need not be described. */
+  /** Returns false if no trace needs the next statement, which is then skipped. */
   isWanted = (): boolean => true;
   readonly all: Heard[] = [];
-  /** Of the responses, by the id of their request. */
+  /** The response bodies, by request id. */
   readonly bodies = new Map<string, string>();
   isCut = false;
   /** Steps without a result so far. */

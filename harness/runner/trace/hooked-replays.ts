@@ -1,4 +1,6 @@
-/** Restarts a service with the line hook, for replays of operations that are not judged. */
+/**
+ * Restarts a service with the line hook, which reports the source line of each statement. These replays are not judged.
+ */
 import { settleAll } from "../../core/settle-all.ts";
 import type { Stage } from "../stage.ts";
 import type { Sent } from "./noted-texts.ts";
@@ -7,7 +9,7 @@ import { SentLines } from "./sent-lines.ts";
 /** Resolves to what the service has sent since the last call. */
 export type NewlySent = () => Promise<readonly Sent[]>;
 
-/** Never throws: a failure without lines is still a failure. */
+/** Never throws, because a failure must be reported even if its source lines cannot be found. */
 export async function withLineHook(stage: Stage, replay: (newlySent: NewlySent) => Promise<void>): Promise<void> {
   const { running, signal, secrets, state } = stage;
   if (running.hookLines === undefined || signal.aborted || state.isBroken || state.hasFailedRestart) return;
@@ -20,7 +22,7 @@ export async function withLineHook(stage: Stage, replay: (newlySent: NewlySent) 
     lines.read(hook.newNotes());
     await replay(async () => lines.read(hook.newNotes()));
   } catch {
-    // The service may not start with the hook.
+    // The hook may prevent the service from starting, so restart it without the hook.
     if (!signal.aborted) await restartAll(stage).catch(() => undefined);
   }
 }

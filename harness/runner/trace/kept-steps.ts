@@ -1,4 +1,4 @@
-/** Gives each step to its scenario, notes which requests it names, and leaves out the polls that found nothing. */
+/** Assigns each step to its scenario, notes which requests it mentions, and drops polls that found nothing. */
 import { grouped } from "../../core/grouped.ts";
 import { distinctNamesOf, type Sender } from "../../environment/statements/request-names.ts";
 import type { Trace, TracedStep } from "../../model/run/trace.ts";
@@ -9,19 +9,22 @@ import type { HeardSteps } from "./heard.ts";
 export interface TracedScenario {
   readonly id: string;
   readonly from: Micros;
-  /** By the id of the request. */
+  /** The identifying values of each request, by request id. */
   readonly senders: Map<string, Sender>;
 }
 
 /** A large application sends some hundred statements for one request. */
 export const STEPS_MAX = 900;
-/** How far the steps of one job lie apart, in their order and in time. */
+/** The largest distance between the steps of one job, in positions and in time. */
 const NEIGHBOURS = 3;
 const JOB_MICROS = 200_000;
 /** A text in a field such as `id` or `orderId` that is too long to occur by chance. */
 const LONG_ID = /(?<=(?:"|_)id": ?"|Id": ?")[\w-]{16,64}(?=")/g;
 
-/** A transaction belongs to the scenario whose request it names, even if a worker runs it later. Others go by time. */
+/**
+ * A transaction belongs to the scenario whose request it mentions, even if a worker runs it later. Other steps are
+ * assigned by time.
+ */
 export function keptSteps<Scenario extends TracedScenario>(
   heard: HeardSteps,
   scenarios: readonly Scenario[],
@@ -55,7 +58,7 @@ export function keptSteps<Scenario extends TracedScenario>(
 /** A transaction, or a call. */
 type Unit = readonly [TracedStep, ...TracedStep[]];
 
-/** The steps around a job have only its id. They go with the nearest step of their process that has a name. */
+/** Finds the nearest steps of the process that mention a request. A job's other steps contain only the job's id. */
 function nearestNamed(units: readonly Unit[], index: number): readonly TracedStep[] {
   const distanceOf = ([{ at }]: Unit): number => Math.abs(at - (units[index]?.[0].at ?? 0));
   const near = units.slice(Math.max(0, index - NEIGHBOURS), index + NEIGHBOURS + 1);
@@ -74,7 +77,10 @@ export function hasFound(step: TracedStep): boolean {
   return step.type === "statement" && (rowsIn(step.result) ?? 0) > 0;
 }
 
-/** A job often has only the id that the response gave. An id that several operations got names none of them. */
+/**
+ * Collects the ids in responses, because a job often contains only such an id. Ids that several operations share are
+ * dropped.
+ */
 function idsByMarker({ bodies }: HeardSteps, requests: readonly (readonly [string, Sender])[]) {
   const found = requests.flatMap(([id, { reference }]) =>
     (bodies.get(id)?.match(LONG_ID) ?? []).map((value) => ({ reference, value: value.toLowerCase() })),
@@ -112,7 +118,7 @@ function withPolls(steps: readonly TracedStep[], requests: number): readonly Tra
   return steps.map((step) => (step.type === "statement" && isPoll(step) ? { ...step, isBackground: true } : step));
 }
 
-/** False for a look for work that found none, and for the statements around it. */
+/** False for a poll that found no work, and for its `begin` and `commit`. */
 function isWork(step: TracedStep): boolean {
   if (step.type !== "statement") return step.type === "call";
   if (step.kind === "begin" || step.kind === "none") return false;

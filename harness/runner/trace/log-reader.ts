@@ -8,7 +8,7 @@ import type { TracedLog } from "../../model/run/trace.ts";
 export type LogSource = Pick<TracedLog, "process" | "file">;
 
 const BYTES_MAX = 256 * 1024;
-/** Node.js begins an error with its message, and Python ends with it. */
+/** Keep both ends of a long log: Node.js prints an error's message first, and Python prints it last. */
 const FIRST_LINES = 12;
 const LAST_LINES = 18;
 const LINE_CHARACTERS_MAX = 300;
@@ -18,7 +18,7 @@ const FOREIGN_FRAME =
   /^\s+(at |File "|from )(.*(node_modules|node:|site-packages|\.pyx"|\/lib\/python|<frozen|\/gems\/|<anonymous>\)?$)|(java|jdk|org\.(apache|springframework))\.)/;
 
 export interface FollowedLogs {
-  /** What these processes write from now on is left out. Default: all that have not ended yet. */
+  /** Stops following the logs for which `isEnded` is true. Default: all logs. */
   end(isEnded?: (source: LogSource) => boolean): Promise<void>;
   read(): Promise<readonly TracedLog[]>;
 }
@@ -57,7 +57,7 @@ async function textBetween(path: string, start: number, end: number): Promise<st
   await using file = await open(path);
   const { buffer, bytesRead } = await file.read(Buffer.alloc(length), 0, length, start);
   const text = buffer.toString("utf8", 0, bytesRead);
-  // A line that was cut may end with the beginning of a secret.
+  // Drop an incomplete last line. It may end with part of a secret, which redaction would miss.
   return text.slice(0, text.lastIndexOf("\n") + 1);
 }
 
@@ -71,7 +71,7 @@ function excerptOf(text: string): Pick<TracedLog, "lines" | "omitted"> {
   };
 }
 
-/** Python prints the source of a frame below it, with a deeper indentation. */
+/** Removes library frames, and the more deeply indented source line that Python prints below each. */
 function withoutForeignFrames(lines: readonly string[]): readonly string[] {
   let foreignIndent = Infinity;
   return lines.filter((line) => {

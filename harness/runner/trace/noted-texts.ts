@@ -1,4 +1,4 @@
-/** Gives each note of the line hook the text that its step has in a trace. */
+/** Converts the line hook's records ("notes") to the statement texts that traces use, so that both can be matched. */
 import { grouped } from "../../core/grouped.ts";
 import type { Source } from "../../core/source-line.ts";
 import type { LineNote } from "../../environment/lines/line-notes.ts";
@@ -9,22 +9,22 @@ import { sqlStatements } from "../../stores/sql-statements.ts";
 import { described, isTold } from "./statement-listener.ts";
 
 export interface Sent {
-  /** As in a trace, or the method and the path of a call. */
+  /** The statement's text as in a trace, or the method and path of a call. */
   readonly text: string;
   readonly writes: readonly string[];
-  /** Empty: no line of the project is known. */
+  /** Empty if no source line in the project is known. */
   readonly source: Source;
 }
 
 export interface NotedSent extends Sent, Pick<TracedStatement, "kind" | "reads"> {
   readonly note: SentNote;
-  /** False for what no trace shows, such as a setting. */
+  /** False for a statement that traces omit, such as a setting. */
   readonly isTold: boolean;
 }
 
 type SentNote = Exclude<LineNote, { kind: "rows" }>;
 
-/** Each source still has all frames of its note. */
+/** Each returned `source` has all stack frames of its note, unfiltered. */
 export function notedTexts(notes: readonly LineNote[], redact: (text: string) => string): readonly NotedSent[] {
   const readers = new Map([...new Set(notes.map(({ pid }) => pid))].map((pid) => [pid, redisCommandReader()]));
   return withFetchedRows(notes).flatMap((note): readonly NotedSent[] => {

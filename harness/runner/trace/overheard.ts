@@ -1,6 +1,6 @@
 /**
- * A group runs many objects in one step. The recorder listens meanwhile, and keeps the steps of the service in memory.
- * Only those around a failure reach the history.
+ * Records the service's steps in memory while a group runs its many trials. Only the steps around a failure are written
+ * to the history.
  */
 
 import { distinctNamesOf } from "../../environment/statements/request-names.ts";
@@ -29,7 +29,7 @@ export function overhear(stage: Stage, id: string, plan: readonly Step[]): Dispo
   return { [Symbol.dispose]: listen(stage, own.heard, [own.scenario]) };
 }
 
-/** `objects`: the requests about each. Undefined: not all of their steps were heard. */
+/** `objects` holds the requests about each object. Returns undefined if not all of their steps were recorded. */
 export function overheardTrace(stage: Stage, id: string, objects: readonly (readonly Recorded[])[]): Trace | undefined {
   const own = overheard.get(stage.state)?.get(id);
   if (own === undefined) return undefined;

@@ -5,7 +5,7 @@ import type { Stage } from "../stage.ts";
 import type { NotedSent } from "./noted-texts.ts";
 import { SentLines } from "./sent-lines.ts";
 
-/** A pause between the readings of two clocks spoils one comparison. */
+/** The two clocks are compared several times, because a pause between their readings distorts one comparison. */
 const CLOCK_READINGS = 5;
 
 /** By environment. */
@@ -14,13 +14,13 @@ const all = new WeakMap<Stage["state"], PlayLines>();
 export class PlayLines {
   readonly #hook: LineHook;
   readonly #lines: SentLines;
-  /** From the clock of the notes to that of the run. */
+  /** Add this to a note's time to get the run's time. */
   readonly #offsetMicros: number;
-  /** By marker. */
+  /** The notes of each play, by its marker. */
   readonly #notes = new Map<string, LineNote[]>();
   #current: LineNote[] | undefined;
 
-  /** Undefined: no process of the service has the hook. */
+  /** Returns undefined if no process of the service has loaded the hook. */
   static of(stage: Stage): PlayLines | undefined {
     const { lineHook } = stage.running;
     if (!all.has(stage.state) && lineHook?.isLoaded) all.set(stage.state, new PlayLines(stage, lineHook));
@@ -45,13 +45,13 @@ export class PlayLines {
         this.#collect();
         this.#current = undefined;
         this.#hook.switchOff();
-        // The more statements are known, the better a wrapper shows.
+        // Read the notes even if they are not needed, because more statements make wrapper functions easier to detect.
         this.#lines.read(notes);
       },
     };
   }
 
-  /** So far, with times on the clock of the run. */
+  /** What the service has sent so far in this play, with times on the run's clock. */
   sentIn(marker: string): readonly NotedSent[] {
     this.#collect();
     return this.#lines.read(this.#notes.get(marker) ?? []);

@@ -20,7 +20,7 @@ import { followLogs, type LogSource } from "./log-reader.ts";
 import { withSearchedLines } from "./searched-lines.ts";
 import { StatementListener } from "./statement-listener.ts";
 
-/** Work may follow a response, as a late commit does. */
+/** How long the service must be idle before a trace ends. Work such as a late commit may follow a response. */
 const QUIET_MS = 40;
 const QUIET_WITHIN_MS = 400;
 
@@ -79,7 +79,7 @@ export async function recordTraces(stage: Stage): Promise<void> {
   }
 }
 
-/** What the store proxies can see. `isSqliteHeard`: the line hook has noted its statements. */
+/** Which stores a trace covers. `isSqliteHeard` means that the line hook has recorded SQLite's statements. */
 export function storesOf(
   { running, target }: Stage,
   isSqliteHeard = false,
@@ -143,7 +143,7 @@ function logSourcesOf({ name, target: { file }, running }: Stage): readonly LogS
 
 async function untilQuiet(heard: HeardSteps): Promise<void> {
   const end = performance.now() + QUIET_WITHIN_MS;
-  // The last lines of a log pass another process on their way to the file.
+  // Always wait at least once, because log lines pass through another process before they reach the file.
   do await sleep(QUIET_MS / 2);
   while ((heard.open > 0 || performance.now() - heard.activeAt < QUIET_MS) && performance.now() < end);
 }

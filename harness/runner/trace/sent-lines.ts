@@ -1,4 +1,4 @@
-/** Reads the notes of the line hook: each statement as a trace has it, with the lines that tell a reader most. */
+/** Reads the line hook's notes, and picks the most useful source lines for each statement. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { grouped } from "../../core/grouped.ts";
@@ -7,17 +7,20 @@ import type { LineNote } from "../../environment/lines/line-notes.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import { type NotedSent, notedTexts, type Sent } from "./noted-texts.ts";
 
-/** The text of a statement may stand just before its call, or in the next lines. */
+/** How far from its call a statement's text may be in the source. */
 const NEAR_LINES = { before: 1, after: 3 };
 const OPENING_CHARACTERS = { least: 4, most: 40 };
-/** A middleware hands the request on. If no line of the project follows, a library has the handler. */
+/**
+ * Matches a middleware line that passes the request on. If that is the project's innermost frame, the handler is in a
+ * library.
+ */
 const HANDS_ON = /(?<![\w.])next(\.handle)?\(\)|\b(get_response|call_next)\(|\bapp\((scope|environ)\b/;
 
 export class SentLines {
   readonly #root: string;
   readonly #secrets: readonly string[];
   readonly #files = new Map<string, readonly string[]>();
-  /** All distinct ones so far, with all their frames. */
+  /** All distinct statements so far, with all their stack frames. */
   readonly #seen = new Map<string, Sent>();
 
   constructor(root: string, secrets: readonly string[]) {
@@ -39,14 +42,17 @@ export class SentLines {
       return [];
     const lines = withoutDetours(this.#withoutWrappers(sent));
     const source = [...grouped(lines, lineText).values()].map(([first]) => first);
-    // A build may have made the file in the copy only.
+    // Stop at a line that cannot be read. Its file may be build output that exists only in the project's copy.
     const unknown = source.findIndex(({ file, line }) => this.#linesOf(file)[line - 1] === undefined);
     return unknown < 0 ? source : source.slice(0, unknown);
   }
 
-  /** Begins at the line that has the text. Without one, it skips the lines that send what their callers give them. */
+  /**
+   * Starts the stack at the line that contains the statement. If there is none, skips wrappers that send their caller's
+   * statement.
+   */
   #withoutWrappers({ text, source }: Sent): Source {
-    // A wrapper may stand just above the line that has the text.
+    // Prefer a match on the line itself, because a wrapper may be directly above the line with the statement.
     const exact = source.findIndex((one) => this.#quotes(one, text, { before: 0, after: 0 }));
     const quoting = exact >= 0 ? exact : source.findIndex((one) => this.#quotes(one, text));
     return source.slice(

@@ -1,21 +1,21 @@
-/** No proxy hears SQLite, so the notes of the line hook become its steps. */
+/** No proxy can see SQLite, so its trace steps are built from the line hook's notes. */
 import { senderOf } from "../../environment/lines/line-notes.ts";
 import type { TracedStatement } from "../../model/run/trace.ts";
 import { saltedHashOf } from "./call-payload.ts";
 import type { Heard } from "./heard.ts";
 import type { NotedSent } from "./noted-texts.ts";
 
-/** The rest of a message may quote a value. */
+/** The safe parts of SQLite's error messages. The rest may quote a value. */
 const PLAIN_ERROR =
   /(UNIQUE|NOT NULL) constraint failed: [\w., ]+|\b(CHECK |FOREIGN KEY )?constraint failed|database (table )?is locked/;
 
 interface Connection {
   readonly number: number;
-  /** Left out while none is open. */
+  /** Undefined while no transaction is open. */
   transaction?: number | undefined;
 }
 
-/** `others`: the steps of the same play in other stores, whose numbers are taken. */
+/** `others` are the play's steps in other stores. Connection and transaction numbers continue after theirs. */
 export function sqliteSteps(sent: readonly NotedSent[], others: readonly Heard[]): readonly Heard[] {
   const lastOf = (field: "connection" | "transaction"): number =>
     others.reduce((last, { step }) => Math.max(last, step.type === "call" ? 0 : step[field]), 0);
@@ -26,7 +26,7 @@ export function sqliteSteps(sent: readonly NotedSent[], others: readonly Heard[]
     const id = `${note.pid} ${note.connection}`;
     const connection = connections.get(id) ?? { number: connectionsBefore + connections.size + 1 };
     connections.set(id, connection);
-    // The outcome of a script is that of its end.
+    // A script's note has only the final result, so use the result only for a single statement.
     const isAlone = sent[index - 1]?.note !== note && sent[index + 1]?.note !== note;
     const hasFailed = note.error !== undefined;
     const wasOpen = connection.transaction !== undefined;
@@ -58,7 +58,7 @@ export function sqliteSteps(sent: readonly NotedSent[], others: readonly Heard[]
   });
 }
 
-/** In the words of the proxy for MySQL. */
+/** Formats a result as the MySQL proxy does. */
 function resultOf(kind: TracedStatement["kind"], rows: number | undefined, error: string | undefined): string {
   if (error !== undefined) return `error: ${PLAIN_ERROR.exec(error)?.[0] ?? "SQLite refused it"}`;
   if (rows === undefined) return "OK";

@@ -12,10 +12,10 @@ import { type Heard, type HeardSteps, VALUE_CHARACTERS_MAX } from "./heard.ts";
 const TEXT_CHARACTERS = { wanted: 400, most: 800 };
 const KEY_CHARACTERS_MAX = 80;
 const RESULT_CHARACTERS_MAX = 200;
-/** Shortening uses patterns that are slow on a very long text. */
+/** Texts are cut to this length first, because the patterns that shorten them are slow on very long input. */
 const READ_CHARACTERS_MAX = 16 * 1024;
 
-/** Of the statements that change no data, these decide what a transaction does. */
+/** Statements that change no data but are traced, because they control a transaction. */
 const SHAPES_TRANSACTION = /^(savepoint|rollback)\b|\bisolation level\b(?= [rs])/;
 
 /** The parts of a key of Redis that differ from one operation to the next. */
@@ -23,7 +23,7 @@ const VALUE_IN_KEY = /[\w-]*\d[\w-]*|[\w-]{24,}/g;
 
 /** A long word of a command, in which the proxy has replaced the digits with `?`. It may be Base64. */
 const LONG_WORD = /[\w?+/=%-]{12,}/g;
-/** A name has few capitals, and numbers only between its words. */
+/** Distinguishes a random token from a name, which has few capitals and has digits only between words. */
 const LOOKS_RANDOM = /[a-zA-Z]\?+[a-zA-Z]|[a-zA-Z?]{24}|^(?=.*[a-z])(?:[^A-Z]*[A-Z]){5}/;
 
 interface Connection {
@@ -88,14 +88,14 @@ export class StatementListener {
 
   #answered(session: HeldSession, heard: Heard<TracedStatement>, { result, hasFailed }: StepResult): void {
     const connection = this.#connectionOf(session);
-    // The end of a connection is no result: the store may have executed the statement.
+    // A closed connection is not a result, because the store may still have executed the statement.
     if (session.isEnded || connection.waiting.shift() !== heard) return;
     const { isInTransaction } = session;
     connection.isInTransaction = isInTransaction;
     heard.step = {
       ...heard.step,
       endedAt: this.#now(),
-      // A value that was cut may end with the beginning of a secret.
+      // Hide a truncated value. It may end with part of a secret, which redaction would miss.
       result: result.endsWith("…") ? "a value" : this.#clean(result).slice(0, RESULT_CHARACTERS_MAX),
       ...(hasFailed && { hasFailed }),
       ...(isInTransaction && { staysOpen: true }),
@@ -131,7 +131,7 @@ export class StatementListener {
   }
 }
 
-/** A statement as a trace has it. */
+/** Shortens and redacts a statement for a trace. */
 export function described(
   { text, kind, reads, writes, namesKeys }: Statement,
   identity: string,
@@ -149,7 +149,7 @@ export function described(
           ),
         ]
       : names;
-  // The text of a command lacks a long key altogether.
+  // The proxy replaces a long key in a command with `?`, so put the masked key back.
   const [key] = namesKeys ? shown([...writes, ...reads]) : [];
   const named =
     key === undefined ? clean : clean.replace(/^(?!eval|fcall)(\w+) \?(?= |$)/, (_, name) => `${name} ${key}`);
@@ -157,7 +157,7 @@ export function described(
   return { text: short, kind, reads: shown(reads), writes: shown(writes) };
 }
 
-/** A session id is a credential, and the run does not know those that no response has shown. */
+/** Masks random-looking words. They may be session ids, which redaction misses if no response contained them. */
 function withoutTokens(text: string): string {
   return text.replace(LONG_WORD, (word) => (LOOKS_RANDOM.test(word) ? "?" : word));
 }

@@ -1,6 +1,6 @@
 /**
- * Gives the steps of a play the lines that the hook noted during it. A step comes from a note of its process that has its
- * text, is older, and has no step yet. If several notes are like that, it gets only the lines that they have in common.
+ * Adds source lines to the steps of a play. A step matches an earlier, unused note of the line hook with the same
+ * process and text. If several notes match, the step gets only the lines that they share.
  */
 import { grouped } from "../../core/grouped.ts";
 import type { Source } from "../../core/source-line.ts";
@@ -34,7 +34,10 @@ export function withTimedLines(heard: readonly Heard[], sent: readonly NotedSent
   });
 }
 
-/** A client may send other bytes than it was given, such as a script in place of its hash. */
+/**
+ * Identifies a Redis command by name and keys. Its text may differ on the wire, as when a client sends a script instead
+ * of its hash.
+ */
 function commandOf({ text, reads, writes }: Pick<TracedStatement, "text" | "reads" | "writes">): string {
   return JSON.stringify([text.split(" ", 1)[0]?.replace("evalsha", "eval"), reads, writes]);
 }
@@ -42,7 +45,8 @@ function commandOf({ text, reads, writes }: Pick<TracedStatement, "text" | "read
 function* sourcesByTime(steps: readonly Heard[], sent: readonly NotedSent[]): Iterable<readonly [Heard, Source]> {
   const arrivalOf = ({ step, heldAt = step.at }: Heard): number => heldAt;
   const notes = sent.toSorted((one, other) => one.note.at - other.note.at);
-  // All notes before `first` have their steps. Of the later ones before `next`, `taken` have, but which is not known.
+  // All notes before `first` are matched. Between `first` and `next`, `taken` notes are matched, but it is unknown
+  // which.
   let [first, next, taken] = [0, 0, 0];
   for (const step of steps.toSorted((one, other) => arrivalOf(one) - arrivalOf(other))) {
     while ((notes[next]?.note.at ?? Infinity) <= arrivalOf(step)) next += 1;

@@ -1,6 +1,7 @@
 /**
- * The traces of trials on checkpoints. One trial runs at a time, so all steps until the next one are its own, also those
- * of its jobs. Only a second play can fail, so the steps of other plays are dropped, and a long run needs no more memory.
+ * Records the traces of journey trials. One trial runs at a time, so all steps until the next trial belong to it,
+ * including those of jobs. Only a second play (the confirmation run) can fail, so steps of other plays are dropped to
+ * bound the memory.
  */
 
 import { grouped } from "../../core/grouped.ts";
@@ -21,15 +22,18 @@ import { withSearchedLines } from "./searched-lines.ts";
 import { sqliteSteps } from "./sqlite-steps.ts";
 import { withTimedLines } from "./timed-lines.ts";
 
-/** A service sends these when it starts again after a kill. */
+/** Migration statements, which a service sends when it restarts after a kill. */
 const MIGRATION = /^(create|alter|drop|do) /;
-/** A poll may find the same rows again and again. Two show a job that was taken twice. */
+/**
+ * How many equal polls a trace keeps. A poll may find the same rows repeatedly, and two show a job that was taken
+ * twice.
+ */
 const EQUAL_POLLS_MAX = 3;
-/** Stands for the marker of a play. */
+/** Used instead of a play's marker for the time before the first request. */
 const IDLE_TIME = "idle";
 
 interface HeardPlay {
-  /** Among the plays of its environment. */
+  /** The play's sequence number in its environment. */
   readonly number: number;
   readonly heard: HeardSteps;
   readonly scenario: TracedScenario;
@@ -39,9 +43,9 @@ interface HeardPlay {
 export class TrialTraces implements Disposable {
   readonly #stage: Stage;
   readonly #stops: readonly (() => void)[];
-  /** The words of the trials so far. */
+  /** The descriptions of the trials that have been played. */
   readonly #played: Set<string>;
-  /** By marker. */
+  /** The recorded plays, by marker. */
   readonly #plays = new Map<string, HeardPlay>();
   readonly #polls = new Set<string>();
   readonly #idleNotes: Disposable | undefined;
@@ -59,7 +63,7 @@ export class TrialTraces implements Disposable {
       this.#add(heard);
     };
     this.#stops = [listen(stage, sink, []), stage.journal.listen((event) => this.#note(event))];
-    // Only the line hook hears the polls of SQLite.
+    // Only the line hook can see SQLite's polls.
     this.#idleNotes = this.#hasSqlite ? PlayLines.of(stage)?.during(IDLE_TIME) : undefined;
   }
 
@@ -157,7 +161,7 @@ export class TrialTraces implements Disposable {
     };
     const units = [...grouped(all, (step) => (step.type === "call" ? step : step.transaction)).values()];
     const kept = new Set(units.filter(isTelling).flat());
-    // While the first request is held, only the second one can send something from their process.
+    // While the first request is held, any step of the shared process must come from the second request.
     const [[, first] = [], [rival = "", second] = []] = flights;
     const isOfRival = (step: TracedStep): boolean =>
       isInFlight(step) &&

@@ -1,16 +1,18 @@
-/** Gives the steps in the trace of an operation the lines that sent them in its replay. In doubt, a step gets none. */
+/**
+ * Adds source lines from a replay to the steps of an operation's trace. A step without a certain match gets no lines.
+ */
 import { grouped } from "../../core/grouped.ts";
 import { lineText, type Source } from "../../core/source-line.ts";
 import type { Trace, TracedStep } from "../../model/run/trace.ts";
 import type { Sent } from "./noted-texts.ts";
 
-/** `isBurst`: equal requests ran in an order that no replay repeats. */
+/** With `isBurst`, steps are not matched by order, because a replay cannot repeat the order of concurrent requests. */
 export function withLines(trace: Trace, replay: readonly Sent[], isBurst: boolean): Trace {
   const steps = trace.steps.filter(mayHaveLine);
   const sources = isBurst ? new Map<TracedStep, Source>() : sourcesByOrder(steps, replay);
   for (const [text, same] of grouped(steps, textOf)) {
     const sent = replay.filter((one) => isSentAs(one, text));
-    // A step that the replay did not reach may come from another line.
+    // Skip a text that the replay sent less often than the trace has it. The missing steps may come from another line.
     for (const step of isBurst || same.some(isPoll) || sent.length >= same.length ? same : [])
       if (!sources.has(step)) sources.set(step, sharedSource(sent));
   }
@@ -25,7 +27,7 @@ export function isCovered({ steps }: Trace, replay: readonly Sent[]): boolean {
   );
 }
 
-/** The lines that all have in common, from the innermost one. */
+/** The source lines that all these statements share, from the innermost frame outwards. */
 export function sharedSource(sent: readonly Sent[]): Source {
   const first = sent[0]?.source ?? [];
   const end = first.findIndex((line, at) =>
@@ -34,7 +36,7 @@ export function sharedSource(sent: readonly Sent[]): Source {
   return end < 0 ? first : first.slice(0, end);
 }
 
-/** `text`: of a statement, or the route of a call, which may have parameters. */
+/** `text` is a statement, or the route of a call, which may have parameters. */
 export function isSentAs(sent: Sent, text: string): boolean {
   if (!/^[A-Z]+ \//.test(text)) return sent.text === text;
   const partsOf = (route: string) => route.replace(/\/$/, "").split("/");
@@ -42,7 +44,9 @@ export function isSentAs(sent: Sent, text: string): boolean {
   return given.length === wanted.length && wanted.every((part, at) => part === given[at] || /^[:{*]/.test(part));
 }
 
-/** As long as both take the same steps, their order tells two lines with one text apart. */
+/**
+ * Matches steps by position while the trace and the replay agree. This distinguishes two lines that send the same text.
+ */
 function sourcesByOrder(steps: readonly TracedStep[], replay: readonly Sent[]): Map<TracedStep, Source> {
   const own = steps.filter((step) => !isPoll(step));
   const texts = [...new Set(own.map(textOf))];
@@ -53,7 +57,7 @@ function sourcesByOrder(steps: readonly TracedStep[], replay: readonly Sent[]): 
     if (twin === undefined || !isSentAs(twin, textOf(step))) break;
     sources.set(step, twin.source);
   }
-  // A surplus shows that the replay took another way, and not where it did so.
+  // Drop the matches of a text that the replay sent more often. The replay took another path, at an unknown point.
   for (const [text, same] of grouped(own, textOf))
     if (sent.filter((one) => isSentAs(one, text)).length > same.length) for (const step of same) sources.delete(step);
   return sources;

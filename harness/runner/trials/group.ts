@@ -6,27 +6,27 @@ import type { GroupOutline } from "../../model/target/related.ts";
 import type { KnownResponses } from "./known-responses.ts";
 
 export interface Group extends GroupOutline {
-  /** In the declared order. */
+  /** The members, in the declared order. */
   readonly members: readonly Member[];
   /** Makes a fresh object. Its marker and its values tie rows and calls to it. */
   setUp(object: RelatedObject): Promise<Values>;
-  /** False: no work follows `setUp`. */
+  /** False if `setUp` causes no work in the service. */
   readonly hasSetup: boolean;
   readonly read?: Read;
   /** What no group sends, in sentences. */
   readonly omitted?: readonly string[];
-  /** Only for a race. */
+  /** How many members may succeed. Set only for a race. */
   readonly winners?: number;
-  /** Only if the first member is a request that makes a mock send the others. */
+  /** Set only if the first member is a request that makes a mock send the other members. */
   readonly flow?: Sender;
 }
 
 interface Sender {
-  /** Undefined: the object has no such message so far. */
+  /** Returns undefined if the mock has not yet created this message for the object. */
   memberOf(object: RelatedObject, name: string): Member | undefined;
-  /** The request was accepted, and the object's story goes on. For example, the customer pays. */
+  /** Simulates what follows the accepted request. For example, the customer pays. */
   goOn(object: RelatedObject): Promise<void>;
-  /** While `work` runs, the response to each call that has a consequence waits for `held`. */
+  /** While `work` runs, the mock delays its response to each call that has a consequence until `held` resolves. */
   duringCalls(held: () => Promise<void>, work: () => Promise<void>): Promise<void>;
 }
 
@@ -34,31 +34,31 @@ export interface RelatedObject {
   readonly marker: string;
   readonly plan: TrialPlan;
   values: Values;
-  /** What the request that begins a flow got. */
+  /** The response to the request that begins a flow. */
   readonly response: Outcome | undefined;
 }
 
 export interface Member {
   readonly name: string;
-  /** In the history. Default: its name. */
+  /** The member's endpoint in the history. Default: `name`. */
   readonly endpoint?: string;
   /** Only a 2xx acknowledges a webhook or a message. A `request` may be redirected, and its 4xx is final. */
   readonly way: "webhook" | "queue" | "request";
-  /** It begins a flow. */
+  /** The member is the request that begins a flow. */
   readonly isOpening?: boolean;
-  /** Whose headers and token it carries. */
+  /** The caller whose headers and token the member carries. */
   readonly caller?: string;
-  /** It is this shell command, and no request. */
+  /** Set if the member is a shell command instead of a request. */
   readonly command?: string;
-  /** Only without a key. */
+  /** What the member's responses mean. Set only for a member without a key. */
   readonly responses?: KnownResponses;
-  /** Called right before each send. Null: it has no such variant. */
+  /** Builds the message right before each send. Returns null if the member has no such variant. */
   message(object: Pick<RelatedObject, "marker" | "values">, variant: Variant): Message | null;
 }
 
 export interface Message {
   readonly request: HttpRequest;
-  /** The id of the event, or an idempotency key. Every delivery of this member for this object has the same. */
+  /** The event id or idempotency key. It is the same in every delivery of this member for this object. */
   readonly id: string | null;
 }
 
@@ -67,7 +67,7 @@ export interface Read {
   readonly caller: string;
   /** JSON pointers of the fields that may differ. */
   readonly ignore: readonly string[];
-  /** Those that must not. */
+  /** JSON pointers of the fields that must not differ. */
   readonly count: readonly string[];
   request(object: RelatedObject): HttpRequest;
 }

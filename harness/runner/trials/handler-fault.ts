@@ -76,7 +76,7 @@ export async function underFault(tools: TrialTools, failing: Failing): Promise<b
     watchStatements(stage, ({ name, nth }, passing, position) => {
       if (name !== due.name || nth !== due.nth || position !== (isAfter ? "after" : "before")) return null;
       const words = `${id === "kill" ? `${position} ` : ""}${shortName(passing.name)}`;
-      // Healing throws the error of an injection.
+      // Ignore a failed injection here. Healing the fault throws its error.
       return Promise.resolve(meanwhile?.())
         .then(() => strike(passing.replica, words))
         .then(
@@ -87,7 +87,10 @@ export async function underFault(tools: TrialTools, failing: Failing): Promise<b
   return faults.around(fault, names, send, arm);
 }
 
-/** The outage begins when the call waits at the mock, so it hits no earlier call and none of a duplicate. */
+/**
+ * Starts the outage only when the chosen call is held at the mock, so that it hits no earlier call and no call of a
+ * duplicate.
+ */
 async function underFailedCall({ stage, faults }: TrialTools, failing: Failing): Promise<boolean> {
   const { trial, member, fault, send, meanwhile } = failing;
   const { place: call, nth = 1 } = fault.at;
@@ -120,7 +123,7 @@ async function underFailedCall({ stage, faults }: TrialTools, failing: Failing):
   }
 }
 
-/** Only for a command. Its call takes effect, and it does not get the response. */
+/** Kills a command during a call. The call takes effect, but the command does not get the response. */
 function underKillAtCall({ stage, faults }: TrialTools, { trial, member, fault, send }: Failing): Promise<boolean> {
   const { place, nth = 1 } = fault.at;
   const calls = stage.running.dependencies?.faults;
@@ -128,7 +131,7 @@ function underKillAtCall({ stage, faults }: TrialTools, { trial, member, fault, 
   const arm: Arm = (strike) => {
     let count = 0;
     calls.gate = async (call) => {
-      // Healing throws the error of an injection.
+      // Ignore a failed injection here. Healing the fault throws its error.
       if (siteOf(call) === place && ++count === nth)
         await strike(call.replica, `during ${place}`).catch(() => undefined);
     };
@@ -148,7 +151,7 @@ function watchStatements({ running }: Stage, decide: Decide): () => void {
     likelyOwnerOf: () => null,
     decide(passing, position, result) {
       const { namesKeys, text } = passing.step.statement;
-      // The key in a command differs from one object to the next.
+      // Name a Redis command by its verb only, because its key differs for each object.
       const name = namesKeys ? text.replace(/ .*/s, "") : passing.name;
       const statement = numbered.get(passing) ?? { name, nth: (counts.get(name) ?? 0) + 1 };
       if (position === "before") counts.set(name, statement.nth);
@@ -158,13 +161,13 @@ function watchStatements({ running }: Stage, decide: Decide): () => void {
   }).begin();
 }
 
-/** Undefined: it has changed nothing, as a poll or a lock. */
+/** The table or store that a statement wrote to. Undefined if it changed nothing, like a poll or a lock. */
 export function placeWrittenBy({ step, name }: Passing, result: StepResult): string | undefined {
   const { kind, writes, calls = [], namesKeys, text } = step.statement;
   const isIdle = result.hasChangedNothing || result.hasOnlyLocked || rowsIn(result.result) === 0;
   if (kind !== "write" || step.isSplitCommit || isIdle) return undefined;
   if (namesKeys) return `${step.session.database} (${text.replace(/ .*/s, "")})`;
-  // A query that locks rows counts as a write for that alone. Its functions only compute its values.
+  // A locking `select` is classed as a write only because of its lock. Its function calls are assumed not to write.
   const callsWriter = calls.length > 0 && !/\bfor (no key |key )?(update|share)\b|\block in share mode\b/.test(text);
   if (/^select\b/.test(text)) return callsWriter ? `${calls.join(", ")}()` : undefined;
   return writes[0] ?? shortName(name);

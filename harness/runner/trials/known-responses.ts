@@ -1,4 +1,7 @@
-/** What the responses to a request without a key mean. Its repeat may be refused, redirected, or given the present state. */
+/**
+ * Learns what the responses to a request without a key mean. A repeat may get a refusal, a redirect, or the current
+ * state.
+ */
 import { type Contract, matches, type ResponsePattern } from "../../model/target/contract.ts";
 import { SAYS_NO } from "../../model/target/english-words.ts";
 import { readMeaning } from "../../model/target/meaning.ts";
@@ -8,12 +11,12 @@ import type { TargetOperation } from "../../model/target/target.ts";
 import { isRefusal, patternsOf } from "../calibration/refused-repeats.ts";
 
 export class KnownResponses {
-  /** What the repeat of a success got in the first sample. */
+  /** The response to the repeat of a success in the first sample. */
   repeat: Outcome | undefined;
   readonly #contract: Contract;
   readonly #operation: TargetOperation;
   #done: readonly ResponsePattern[] = [];
-  /** Only in a race: what it got when it came alone. */
+  /** For a member of a race: its responses when it was sent alone. */
   #wins: readonly Responded[] = [];
 
   constructor(contract: Contract, operation: TargetOperation) {
@@ -21,7 +24,10 @@ export class KnownResponses {
     this.#operation = operation;
   }
 
-  /** From clean samples, each about another object. `repeats` followed `firsts`. */
+  /**
+   * Learns from fault-free samples, each with its own object. `firsts` are the first responses, and `repeats` those to
+   * the repeats.
+   */
   learn(firsts: readonly Outcome[], repeats: readonly Outcome[]): void {
     if (!firsts.every((one) => this.isAccepted(one))) return;
     [this.repeat] = repeats;
@@ -29,31 +35,31 @@ export class KnownResponses {
     this.#done = [firsts, repeats.filter(meansDone)].flatMap(patternOf);
   }
 
-  /** For a member of a race, from samples in which it came alone. */
+  /** Learns the winning responses of a race member, from samples in which it was sent alone. */
   learnWins(outcomes: readonly Outcome[]): void {
     this.#wins = outcomes.filter((one): one is Responded => one.kind === "responded" && this.isAccepted(one));
   }
 
-  /** What clean first requests and their repeats got. */
+  /** The response patterns of fault-free first requests and their repeats. */
   get done(): readonly ResponsePattern[] {
     return this.#done;
   }
 
-  /** A redirect is a success, unless `success` names another one. */
+  /** A redirect counts as a success, unless `success` lists a different redirect status. */
   isAccepted(outcome: Outcome): boolean {
     if (outcome.kind !== "responded" || this.#isLoss(outcome) || this.#isUnfinished(outcome)) return false;
     const isRedirected = isRedirect(outcome.status) && !this.#operation.success.some(isRedirect);
     return isRedirected || readMeaning(this.#contract, this.#operation, outcome).success || this.saysDone(outcome);
   }
 
-  /** It is what a clean first request or its repeat got. */
+  /** Whether the response matches that of a fault-free first request or its repeat. */
   saysDone(outcome: Outcome): boolean {
     return this.#patternOf(outcome) !== undefined;
   }
 
   /**
-   * For a duplicate whose first request is still at work. A redirect leads to the present state. So may a page whose text
-   * differs too much to be learned.
+   * Whether the response to a duplicate in flight claims that the effect exists. A redirect does not, because it only
+   * leads to the current state. Neither does a page whose text varies too much to be learned.
    */
   promisesEffect(outcome: Outcome): boolean {
     const pattern = this.#patternOf(outcome);
@@ -65,7 +71,9 @@ export class KnownResponses {
     return status === 202 && this.#done.length > 0 && !this.#done.some((one) => one.status === status);
   }
 
-  /** A loser may get the status of a winner. Its words say no, or it is sent to another page. */
+  /**
+   * Detects the loser of a race that got a winner's status: its text is a refusal, or it is redirected to another page.
+   */
   #isLoss(outcome: Responded): boolean {
     const [page, other] = new Set(this.#wins.map(pageOf));
     if (page === undefined) return false;
@@ -99,7 +107,7 @@ function hasText(pattern: ResponsePattern): boolean {
   return "pointer" in pattern;
 }
 
-/** The narrowest one that fits all samples. */
+/** The narrowest response pattern that matches all samples. */
 function patternOf(samples: readonly Outcome[]): ResponsePattern | [] {
   const all = samples.filter((one): one is Responded => one.kind === "responded");
   const [first] = all;

@@ -32,7 +32,7 @@ export class Trial implements RelatedObject {
   readonly plan: TrialPlan;
   values: Values = {};
   response: Outcome | undefined;
-  /** It has not reached its situation, so it takes no further steps and is not judged. */
+  /** The trial did not reach its planned situation, so it takes no further steps and is not judged. */
   isMoot = false;
   readonly messages: Message[] = [];
   /** How many responses had a status below 400. */
@@ -61,7 +61,8 @@ export class Trial implements RelatedObject {
 
   /** The members that a sender or a client would send again. */
   get open(): readonly Member[] {
-    // Without a key, any refusal may only mean that another request was in the way.
+    // Resend a keyless request once after an overlap, because any refusal may only mean that the other request was in
+    // progress.
     const mayBeBusy = (member: Member): boolean =>
       member.responses !== undefined && this.plan.steps.some(isOverlap) && !this.#sentAgain.has(member);
     return [...this.#refused].flatMap(([one, outcome]) => (isSentAgain(one, outcome) || mayBeBusy(one) ? one : []));
@@ -95,7 +96,7 @@ export class Trial implements RelatedObject {
     return this.sendBuilt(members, built);
   }
 
-  /** For a member that was refused. */
+  /** Resends a member that was refused. */
   sendAgain(member: Member, replica: number): Promise<readonly Outcome[]> {
     this.#sentAgain.add(member);
     return this.sendBuilt([member], [this.#built(member, replica)]);
@@ -159,7 +160,7 @@ export class Trial implements RelatedObject {
     if (message === null) throw new Error(`${member.name} has no plain message`);
     this.messages.push(message);
     const own = member.caller === undefined ? {} : lowerCased(sessions.headersOf(member.caller));
-    // A `setup` may create an account with its own token.
+    // The message's headers override the caller's, because a `setup` may create an account with its own token.
     const request = { ...message.request, headers: { ...own, ...message.request.headers } };
     const ofCaller = Object.fromEntries(Object.entries(own).filter(([name, value]) => request.headers[name] === value));
     const caller = member.caller ?? (member.command === undefined ? "the sender" : "the scheduler");

@@ -19,11 +19,14 @@ const IDLE_MS = 600;
 const LONG_IDLE_MS_MAX = 4_000;
 /** The jobs of earlier requests get this long to end. */
 const BACKLOG_MS = 10_000;
-/** Job libraries poll every two seconds or more often, unless the target file says that work takes longer to come. */
+/**
+ * The wait for a job's first step. Job libraries poll at least every two seconds. `work.comesBackMs` can extend the
+ * wait up to `max`.
+ */
 const FIRST_STEP_MS = { usual: 3_000, max: 15_000 };
 /** The longest pause within the work, as when an outbox feeds a queue that is polled too. */
 const PAUSE_MS = 1_200;
-/** A timer that the idle time did not show must not keep a sample open. */
+/** Limit for one sample, so that a timer that was not seen during the idle time cannot keep it open. */
 const SAMPLE_MS_MAX = 10_000;
 
 export async function learnWork(
@@ -47,7 +50,10 @@ export async function learnWork(
     if (!isIdleLong) idle = [...idle, ...(await withoutJobs(stage, workers, Math.min(ms, LONG_IDLE_MS_MAX)))];
     isIdleLong = true;
   };
-  /** `isCutShort`: what looked like its work ended a sample before a slow poller could have begun. */
+  /**
+   * `isCutShort` means that statements which looked like the job ended a sample before a slow poller could have
+   * started.
+   */
   const learn = async (plans: ReturnType<typeof plansOf>) => {
     const samples: WorkSample[] = [];
     let isCutShort = false;
@@ -77,7 +83,10 @@ export async function learnWork(
   return patterns;
 }
 
-/** Earlier requests may have left jobs that name no operation. What is in every watch is a timer, and no work of theirs. */
+/**
+ * Watches the idle service repeatedly. Earlier requests may have left jobs that name no operation, so only statements
+ * that keep coming are timers.
+ */
 async function idleSightings(stage: Stage, workers: Workers): Promise<readonly Sighting[]> {
   const end = performance.now() + FIRST_STEP_MS.usual;
   let seen = await withoutJobs(stage, workers, IDLE_MS);
@@ -85,7 +94,7 @@ async function idleSightings(stage: Stage, workers: Workers): Promise<readonly S
   return seen;
 }
 
-/** A job that is seen in the idle time would count as a timer. So it watches again while statements name an operation. */
+/** Watches until no statement names an operation. Otherwise a remaining job would be mistaken for a timer. */
 async function withoutJobs(stage: Stage, workers: Workers, ms: number): Promise<readonly Sighting[]> {
   const end = performance.now() + BACKLOG_MS;
   let seen = await watched(stage, workers, ms);
@@ -94,7 +103,7 @@ async function withoutJobs(stage: Stage, workers: Workers, ms: number): Promise<
   return seen;
 }
 
-/** Every marker begins with the id of the run. */
+/** Records statements for `ms`. It looks for the run id, because every marker begins with it. */
 function watched({ runId, signal }: Stage, { watch }: Workers, ms: number): Promise<readonly Sighting[]> {
   return watch.record([runId], () => untilQuiet({ quietMs: () => ms, signal }));
 }

@@ -5,24 +5,28 @@ import { siteOf } from "../../model/run/outbound.ts";
 import type { Step } from "../../model/run/scenario.ts";
 import type { Stage } from "../stage.ts";
 
-/** Job libraries try a failed job again within this time, or much later. */
+/** Job libraries retry a failed job either within this time or much later. */
 const RETRY_MS = 4_000;
-/** Work that keeps failing must not hold its scenario up. */
+/** Limit for the wait, in quiet periods, so that work that keeps failing cannot block its scenario. */
 const QUIET_TIMES_MAX = 4;
 /** The jobs of earlier scenarios get this long to end. */
 const BACKLOG_MS = 15_000;
-/** The steps of another job can look like a takeover, so a pause lasts its whole lease up to this length. */
+/**
+ * A pause lasts for the whole lease, up to this limit. It cannot end sooner, because another job's steps can look like
+ * a takeover.
+ */
 const WHOLE_LEASE_MS_MAX = 5_000;
 const LOOK_EVERY_MS = 50;
 
 /**
- * A first try does not wait for a job to come back, so that all leases run at the same time. The job may then meet the
- * next fault too. If that leaves anything open, the scenario is repeated, and then it waits.
+ * A scenario's first try does not wait for a failed job to be retried, so that all leases expire in parallel. That job
+ * may then also hit the next fault. If the result is unclear, the scenario is repeated with the wait.
  */
 export async function settle(stage: Stage, step: Extract<Step, { do: "settle" }>, isRepeat: boolean): Promise<void> {
   const { running, target, timeoutMs, signal } = stage;
   const { comesBackMs = 0 } = target.file.work ?? {};
-  // An earlier job would take the steps of the next one, so that its fault comes at another step, and ends too early.
+  // Drain earlier jobs first. Their steps would count as those of the next job, so its fault would hit the wrong step
+  // and end too early.
   if (running.workers?.mayHaveBacklog) {
     await sleep(Math.min(comesBackInMs(stage), RETRY_MS), undefined, { signal });
     await running.workers.untilIdle(BACKLOG_MS, signal);
@@ -33,13 +37,13 @@ export async function settle(stage: Stage, step: Extract<Step, { do: "settle" }>
     running.workers?.watch.untilSettled(quietMs, backMs + QUIET_TIMES_MAX * (quietMs - backMs), signal),
     step.untilBack && sleep(Math.min(comesBackMs, WHOLE_LEASE_MS_MAX), undefined, { signal }),
   ]);
-  // Only then do calls without a name belong to the next operation.
+  // Wait for pending calls that name no operation, so that they are not attributed to the next one.
   if (running.dependencies?.plans.late?.unnamed.size) await running.dependencies.late.settle(signal);
 }
 
 /**
- * Sends requests after faults in the work, and waits for their jobs. Else the next scenario would aim its faults at a
- * worker that is not back yet, or hit these jobs, and it would have to be repeated.
+ * Sends requests after faults in background work, and waits for their jobs. Otherwise the next scenario's faults could
+ * target a worker that is still down, or hit these jobs, and that scenario would need a repeat.
  */
 export function withTheirJobs({ running, signal }: Stage, send: () => Promise<void>): Promise<void> {
   const { workers, dependencies } = running;
@@ -54,7 +58,7 @@ export async function untilPassedBy({ running }: Stage, signal: AbortSignal): Pr
   while (!running.workers?.watch.hasPassedBy && !signal.aborted) await sleep(LOOK_EVERY_MS);
 }
 
-/** How long the jobs that a fault has met may still take to come back. */
+/** The remaining time within which jobs that a fault has hit may be retried. */
 export function comesBackInMs({ target, running, state }: Stage): number {
   const { comesBackMs } = target.file.work ?? {};
   if (comesBackMs === undefined || state.healedAt === undefined) return 0;

@@ -1,6 +1,6 @@
 /**
- * Decides whether a run looks for work after the response, and shares what it finds. A look takes seconds, so it needs a
- * sign from the requests that the run sends anyway.
+ * Decides whether a run searches for background work, and shares the result between environments. The search takes
+ * seconds, so it runs only if earlier requests show a sign of such work.
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
@@ -12,11 +12,11 @@ import { learnWork } from "./learn-work.ts";
 
 type Stages = readonly [Stage, ...Stage[]];
 
-/** A slow poller gives its sign this long after the calibration. */
+/** The check is repeated this long after the calibration, to catch a slow poller. */
 const SECOND_LOOK_MS = 2_500;
 
 export class WorkLesson {
-  /** There was a sign before the first scenario. */
+  /** There was a sign of background work before the first scenario. */
   readonly isExpected: boolean;
   readonly #stages: Stages;
   readonly #endpoints: Promise<readonly string[]>;
@@ -30,7 +30,7 @@ export class WorkLesson {
     this.#endpoints = isDecided
       ? Promise.resolve(signed)
       : sleep(SECOND_LOOK_MS, undefined, { signal: first.signal }).then(() => endpointsWithSign(first));
-    // `learnIn` throws its error, if a scenario needs it.
+    // Avoid an unhandled rejection. `learnIn` throws the error if a scenario needs the result.
     this.#endpoints.catch(() => undefined);
   }
 
@@ -76,7 +76,7 @@ export async function endpointsWithSign({
   });
 }
 
-/** A request log and a key record are often written just after the response. */
+/** Ignores request logs and key records, which are often written right after the response without any job. */
 function hasLateWrite(samples: readonly Sample[]): boolean {
   return samples
     .flatMap(({ writes }) => writes)

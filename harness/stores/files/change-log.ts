@@ -75,7 +75,7 @@ export class FileLog implements ChangeLog {
     yield this.#commits.splice(0);
   }
 
-  /** The event loop reads the system's reports between two turns. */
+  /** Reads the changes after two turns of the event loop, so that queued file events have been delivered. */
   async #look(isComplete: boolean): Promise<void> {
     const beganMs = Date.now();
     await nextTurn();
@@ -92,13 +92,13 @@ export class FileLog implements ChangeLog {
     const atMs = Math.max(this.#readMs, Math.min(Date.now(), Math.ceil(writtenMs) + FILE_CLOCK_MS));
     for (const change of changes) {
       this.#position += 1n;
-      // A number in a document can hold the steps of several operations.
+      // Mark the commit as merged, because one change of a number can include the increments of several operations.
       this.#commits.push({ position: this.#position, fromMs: this.#readMs, atMs, isMerged: true, changes: [change] });
       this.#count(change, folder);
     }
   }
 
-  /** The table that changes most is given up first. It is mostly a log. */
+  /** Counts a change against the limits. The busiest table, usually a log, is dropped first. */
   #count({ table, before, after }: RowChange, folder: WatchedFolder): void {
     const share = Math.max(1 / CHANGES_MAX, bytesIn(after ?? before) / CHANGED_BYTES_MAX);
     const used = (this.#used.get(table.name) ?? 0) + share;

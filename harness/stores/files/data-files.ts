@@ -9,7 +9,7 @@ const OF_PROCESS = /(-shm|-journal|\.(pid|pyc))$|(^|\/)(history\.ndjson|nohup\.o
 const MAY_BE_LOG = /\.(log|out|err)([.-][\d-]+)?$|(^|\/)logs?\//;
 const LOG = /(^|\/)(logs?\/|(access|app|application|combined|debug|errors?|http|requests?|server)\b[^/]*$)/;
 
-/** A cache is restored, but what it holds is no effect. */
+/** Whether a file is in a cache folder. Caches are restored, but their contents are not effects. */
 export function isCache(name: string): boolean {
   return /(^|\/)\.?caches?\//.test(name);
 }
@@ -24,7 +24,10 @@ export class DataFiles implements Disposable {
   readonly #base: string;
   readonly #copiedMs: number;
   readonly #watch: FolderWatch;
-  /** Such a file as `mail.log` may hold effects. It is a log if the service wrote to it before any request. */
+  /**
+   * The files that count as logs because the service wrote to them before any request. Others, such as `mail.log`, may
+   * hold effects.
+   */
   readonly #logs: ReadonlySet<string>;
   #lookedMs = Date.now();
 
@@ -42,7 +45,7 @@ export class DataFiles implements Disposable {
     return this.#watch.folders;
   }
 
-  /** Since the last call. A folder that was removed ends with a separator. */
+  /** The paths that changed since the last call. The path of a removed folder ends with a separator. */
   async changedUntilNow(): Promise<readonly string[]> {
     // A whole turn of the event loop delivers the events that the system has queued.
     await nextTurn();
@@ -52,7 +55,10 @@ export class DataFiles implements Disposable {
     return this.#watch.changed(sinceMs, true).filter((path) => this.#isData(path));
   }
 
-  /** A new file that came with the copy is a result of `start.install` or the output of a run, and not data of the service. */
+  /**
+   * Whether the service wrote the file. A recent file that was copied with the project comes from `start.install` or
+   * from a run's output.
+   */
   isWrittenInRun(path: string): boolean {
     const { size = 0, mtimeMs = 0, ctimeMs = 0 } = statOf(path) ?? {};
     return size > 0 && mtimeMs >= performance.timeOrigin && ctimeMs > this.#copiedMs;

@@ -10,11 +10,11 @@ import { TEXT_COLUMN, type Values } from "../../probes/tables/change-log.ts";
 import { ANY_MARKER } from "../../probes/tables/operation-names.ts";
 
 export interface Entry {
-  /** Distinguishes it from other entries of its file. Equal entries have the same. */
+  /** Identifies the entry within its file. Equal entries have the same key. */
   readonly key: string;
   /** The list of a JSON file that it is in, such as `/orders`. */
   readonly list?: string;
-  /** Other values under the same key are an update. Otherwise the first values stay. */
+  /** If set, new values under the same key are an update. Otherwise the first values are kept. */
   readonly isMutable?: true;
   readonly values: Values;
 }
@@ -29,7 +29,10 @@ export function lineEntries(text: string): Entry[] {
   return lines.map((line) => ({ key: digestOf(line), values: valuesOfLine(line) }));
 }
 
-/** A text of any form has one entry for each marker in it, else for each line, else for each copy of itself. */
+/**
+ * Splits free text into one entry per marker. Without markers it uses lines, and without lines the repetitions of the
+ * text.
+ */
 export function textEntries(text: string): Entry[] {
   const markers = [...text.matchAll(ANY_MARKER)];
   if (markers.length === 0) return text.endsWith("\n") ? lineEntries(text) : copiesIn(text, valuesOfLine);
@@ -43,12 +46,12 @@ export function textEntries(text: string): Entry[] {
   });
 }
 
-/** Bytes have one entry for each copy of themselves. Only the path can name an operation. */
+/** Binary content has one entry for each repetition. Only the file's path can identify an operation. */
 export function binaryEntries(bytes: Buffer): Entry[] {
   return copiesIn(bytes.toString("latin1"), () => ({})).map((entry) => ({ ...entry, key: "bytes" }));
 }
 
-/** Null: the text is no number. */
+/** Returns null if the text is not a number. */
 export function numberEntry(text: string): Entry | null {
   return NUMBER.test(text) ? { key: "number", isMutable: true, values: { value: text.trim() } } : null;
 }
@@ -80,7 +83,7 @@ function digestOf(text: string): string {
   return hash("sha1", text, "base64url").slice(0, 12);
 }
 
-/** A run of one character, such as padding, is no copy. */
+/** Splits a text that consists of one repeated piece. A single repeated character, such as padding, is not split. */
 function copiesIn(text: string, valuesOf: (piece: string) => Values): Entry[] {
   const period = `${text}${text}`.indexOf(text, 1);
   const piece = period > 1 ? text.slice(0, period) : text;
@@ -88,7 +91,7 @@ function copiesIn(text: string, valuesOf: (piece: string) => Values): Entry[] {
   return Array.from({ length: text === "" ? 1 : text.length / piece.length }, () => entry);
 }
 
-/** The fields of a line show the amount of a request, as the columns of a table do. */
+/** Extracts a line's fields as columns, so that a request's amount can be found as in a table. */
 function valuesOfLine(whole: string): Values {
   const document = documentOf(whole);
   if (document !== undefined) return fieldsOf(document, TEXT_CHARACTERS_MAX);
@@ -99,7 +102,10 @@ function valuesOfLine(whole: string): Values {
   return { ...Object.fromEntries(numbers), [TEXT_COLUMN]: line };
 }
 
-/** A name that may be data, such as an id, must not become the name of a column: a history has those. */
+/**
+ * A key that may be data, such as an id, must not become a column name, because column names are written to the
+ * history.
+ */
 function fieldsOf(value: unknown, charactersMax = Infinity): Values {
   const textOf = (one: unknown): string | null =>
     one === null ? null : (isContainer(one) ? JSON.stringify(one) : String(one)).slice(0, charactersMax);
@@ -112,7 +118,7 @@ function fieldsOf(value: unknown, charactersMax = Infinity): Values {
   };
 }
 
-/** A copy, because a slice would keep the whole text in memory. */
+/** Truncates a text into a new string, because a slice would keep the whole text in memory. */
 function bounded(text: string): string {
   return Buffer.from(text.slice(0, TEXT_CHARACTERS_MAX)).toString();
 }

@@ -1,4 +1,7 @@
-/** Root restores the volumes of containers, whose service may run as another user and must still write its files. */
+/**
+ * Preserves file owners when root restores a container's volume, so that a service with another user can still write
+ * its files.
+ */
 import { lchownSync } from "node:fs";
 import { statOf } from "./folder-watch.ts";
 import { isDirect } from "./own-writes.ts";

@@ -8,9 +8,9 @@ export interface OpenFile {
 }
 
 export interface FileReader {
-  /** The changes since the last call. A text says why files of this pattern can no longer be followed. */
+  /** The changes since the last call, or the reason why files of this pattern can no longer be tracked. */
   read(file: OpenFile): readonly EntryChange[] | string;
-  /** The file is gone. */
+  /** Call this method when the file has been removed. */
   remove(): readonly EntryChange[];
 }
 

@@ -8,12 +8,12 @@ import { basename, dirname, join, sep } from "node:path";
 import { RUN_MARKS } from "../../core/run-marks.ts";
 import { isRunFolder } from "../../environment/own-files.ts";
 
-/** Programs and tools keep their own files there. */
+/** Folders of tools and dependencies, which are not watched. */
 const FOREIGN =
   /^(node_modules|bower_components|vendor|site-packages|__pycache__|\.(git|hg|svn|idea|vscode|gradle|next|nuxt|turbo|yarn|pnpm-store|tox))$/;
-/** They mark a virtualenv, and the cache of a tool. */
+/** These files mark a virtualenv or a tool's cache. */
 const FOREIGN_SIGNS = ["pyvenv.cfg", "CACHEDIR.TAG"];
-/** Most files of a project. The first walk saves the time to look at them. */
+/** Source files, which make up most of a project. The first walk skips them to save time. */
 export const CODE = /\.([cm]?[jt]sx?|map|py|rb|go|rs|java|class|kt|cs|php|vue|s?css)$/;
 /** Limits for the first walk, which takes the highest folders first. */
 const FIRST_FOLDERS_MAX = 1_000;
@@ -48,17 +48,20 @@ export class FolderWatch implements Disposable {
     return this.#walk(this.#root, true);
   }
 
-  /** As `begin`, with code, and without the limits of the first walk. */
+  /** Like `begin`, but includes source files and has no limits. */
   beginWithAll(): readonly string[] {
     return this.#walk(this.#root, false);
   }
 
-  /** As of the last call of `changed`. */
+  /** The watched folders, as of the last call of `changed`. */
   get folders(): readonly string[] {
     return [...this.#watchers.keys()];
   }
 
-  /** The paths that were written or removed since the last call. `isComplete`: also on a system that reports late. */
+  /**
+   * The paths written or removed since the last call. With `isComplete`, folders are rescanned on systems that report
+   * events late.
+   */
   changed(sinceMs: number, isComplete: boolean): readonly string[] {
     if (this.#error !== null) throw this.#error;
     const mayHaveMissed = events - this.#eventsAtLook > EVENTS_MAX || (isComplete && process.platform !== "linux");
@@ -91,7 +94,7 @@ export class FolderWatch implements Disposable {
         this.leftOut = folder;
         break;
       }
-      // The watcher comes first, so that no file falls between it and the listing.
+      // Start the watcher before listing the folder, so that no new file is missed.
       this.#open(folder);
       for (const entry of entriesOf(folder)) {
         const path = `${folder}${sep}${entry.name}`;
@@ -143,7 +146,7 @@ export class FolderWatch implements Disposable {
   }
 }
 
-/** The service may remove a file at any time, and has no use for one that its user cannot read. */
+/** Whether a file error can be ignored: the service may remove a file at any time, and cannot use an unreadable one. */
 export function isOutOfReach(error: unknown): boolean {
   return ["ENOENT", "ENOTDIR", "EACCES", "EPERM", "ELOOP"].includes((error as NodeJS.ErrnoException).code ?? "");
 }

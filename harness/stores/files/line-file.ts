@@ -3,9 +3,9 @@ import { lineEntries, numberEntry, textEntries } from "./entries.ts";
 import { bytesOf, type FileReader, isBinary, type OpenFile, READ_BYTES_MAX } from "./file-reader.ts";
 import { type EntryChange, KnownEntries } from "./known-entries.ts";
 
-/** If these bytes before the offset are unchanged, the file has grown. */
+/** If this many bytes before the offset are unchanged, the file was only appended to. */
 const ANCHOR_BYTES = 256;
-/** A file with more lines can only be followed as long as it grows. */
+/** Above this many lines, only appends to the file can be tracked. */
 const KNOWN_LINES_MAX = 10_000;
 const NEWLINE = 10;
 
@@ -18,7 +18,7 @@ export class LineFile implements FileReader {
   readonly #rest = new KnownEntries();
   #hasForgotten = false;
 
-  /** `offset`: the size that it had before the watch began. */
+  /** `offset` is the file's size before the watch began. */
   constructor(offset = 0) {
     this.#offset = offset;
   }
@@ -42,7 +42,7 @@ export class LineFile implements FileReader {
     return [...this.#moveTo(bytes, from, end), ...added];
   }
 
-  /** A log that is rotated takes nothing back. */
+  /** Removing the file deletes no entries, because it may be a log rotation. */
   remove(): readonly EntryChange[] {
     return [];
   }
@@ -52,7 +52,7 @@ export class LineFile implements FileReader {
     const end = bytes.lastIndexOf(NEWLINE) + 1;
     const lines = lineEntries(bytes.toString("utf8", 0, end));
     const kept = lines.filter((line) => this.#lines.has(line)).length;
-    // The service is writing the file again, and has not come to its end.
+    // The service is rewriting the file and has not finished.
     if (bytes.length < this.#offset && kept === lines.length) return [];
     const isRotated = kept === 0 && this.#lines.size > 1;
     if (isRotated) this.#lines.forget();

@@ -16,11 +16,11 @@ interface Search {
   readonly ignored: readonly string[];
   /** Watch also if the service has not yet written a file. */
   readonly isWanted: boolean;
-  /** It is for a load, which has one environment. */
+  /** The log is for a load, which has one environment. */
   readonly isEndless: boolean;
 }
 
-/** Null: there is nothing to watch. */
+/** Returns null if there is nothing to watch. */
 export async function openFileLog({
   folder,
   scratch,

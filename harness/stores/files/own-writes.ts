@@ -5,12 +5,12 @@ import { statOf } from "./folder-watch.ts";
 
 const OWNER_WRITES = 0o200;
 
-/** It exists, and neither it nor a folder above it is a link. */
+/** Whether the path exists and contains no symbolic link. */
 export function isDirect(path: string): boolean {
   return statOf(path)?.isSymbolicLink() === false && realpathSync.native(path) === path;
 }
 
-/** In place if it can, because the service may keep the file open. */
+/** Writes in place if possible, because the service may keep the file open. */
 export function writeOwnFile(path: string, bytes: Buffer, mode: number): void {
   makeOwnFolder(dirname(path));
   const found = statOf(path);
@@ -31,7 +31,7 @@ export function removeOwnFile(path: string): void {
   if (isDirect(path)) rmSync(path);
 }
 
-/** A folder stays if it holds what no checkpoint has, such as a log. */
+/** Removes a folder only if it is empty. It may hold files that checkpoints ignore, such as a log. */
 export function removeOwnFolder(path: string): void {
   if (isDirect(path) && readdirSync(path).length === 0) rmdirSync(path);
 }

@@ -5,13 +5,13 @@ const DATE = /(?<![0-9a-z])20\d\d[-_./]?[01]\d(?:[-_./]?[0-3]\d(?:[-_T][0-2]\d)?
 const EXTENSIONS = /(?:\.(?:[a-z]{1,7}|[a-z][a-z0-9]{2}))*$/i;
 /** Words before an id, as in `receipt-17`. Letters that could begin a hash need a separator. */
 const PREFIX = /^\.?(?:[a-z]+[-_.=])*(?:[a-z]*[g-z][a-z]*(?=\d+$))?/;
-/** Such an id need not have a digit, and may have a `-` anywhere. */
+/** Matches a random mixed-case id, which may lack digits and may contain `-` anywhere. */
 const MIXED_CASE_ID = /^(?=(?:.*?[a-z][A-Z]){2})(?=.*[A-Z]{2})[\w-]{12,}$/;
 /** A folder for the first two characters of a hash. */
 const SHARD = /^(?!db)[0-9a-f]{2}$/;
 /** Two folders for the first two characters of an id. */
 const LETTER_SHARDS = /(?<=^|\/)(\w)\/(\w)\/(?=\1\2[^/]{14,}$)/;
-/** So many ids in a folder show that a word of their length is an id too. */
+/** If a folder has this many id names, another name of the same length counts as an id too. */
 const SIBLINGS_MIN = 3;
 const ID_CHARACTERS_MIN = 8;
 
@@ -21,7 +21,7 @@ export function patternOf(path: string): string {
   return steps.map((step, index) => (index < steps.length - 1 && SHARD.test(step) ? "*" : starred(step))).join("/");
 }
 
-/** Apart from a date, its name is fixed. So many operations write to it. */
+/** Whether the path has no id other than a date, so that many operations write to the same file. */
 export function hasFixedName(path: string): boolean {
   return !patternOf(path.replace(DATE, "date")).includes("*");
 }
@@ -40,9 +40,9 @@ function split(name: string): readonly [stem: string, extensions: string] {
   return [name.slice(0, name.length - extensions.length), extensions];
 }
 
-/** Also knows a random name that happens to have no digit, by the files beside it. */
+/** Like `patternOf`, but uses sibling files to recognise a random name without digits. */
 export class Patterns {
-  /** By pattern and length of the path. */
+  /** The number of files with id names, by pattern and path length. */
   readonly #counts = new Map<string, number>();
 
   of(path: string): { readonly pattern: string; readonly isFixed: boolean } {

@@ -28,7 +28,7 @@ export class RestorableFolder implements RestorableStore {
   readonly segments = new SegmentFolders();
   readonly #owners = new FileOwners();
   readonly #watch: DataFiles;
-  /** The files of the project as they were at the start. They have no rows for as long as they stay so. */
+  /** The project's files as they were at the start. They have no rows while they are unchanged. */
   readonly #project = new Map<string, SavedFile>();
   /** All other files. */
   readonly #files = new Map<string, SavedFile>();
@@ -36,7 +36,7 @@ export class RestorableFolder implements RestorableStore {
   readonly #databases = new Set<string>();
   #last = { ...NO_TABLES, files: new Map<string, SavedFile>() };
   #shown = NO_TABLES.tables;
-  /** The files of the last reading by their names. Null: a restore came after it. */
+  /** The files of the last read, by name. Null after a restore. */
   #seen: ReadonlyMap<string, SavedFile> | null = null;
   #hasChanged = true;
 
@@ -131,7 +131,7 @@ export class RestorableFolder implements RestorableStore {
     this.#hasChanged = true;
   }
 
-  /** Null: it is gone, too large, or no plain file, or it belongs to SQLite. */
+  /** Returns null if the file is missing, too large, not a regular file, or belongs to SQLite. */
   #load(path: string, room: number): { readonly bytes: Buffer; readonly mode: number } | null {
     const found = statOf(path);
     if (!found?.isFile() || path.endsWith("-wal") || (found.size === 0 && SQLITE_NAME.test(path))) return null;

@@ -13,7 +13,7 @@ import { isBinary } from "./file-reader.ts";
 import { hasFixedName, patternOf } from "./path-pattern.ts";
 
 export interface SavedFile {
-  /** Null: a file of the project that the service has deleted. */
+  /** Null for a project file that the service has deleted. */
   readonly bytes: Buffer | null;
   readonly mode: number;
   readonly parts: readonly TablePart[];
@@ -21,7 +21,7 @@ export interface SavedFile {
 
 /** A larger file is one row with its digest. */
 const TEXT_BYTES_MAX = 1_000_000;
-/** The parts of a text that a moved time can change. */
+/** Matches the timestamps that backdating can change. */
 const TIMES = /\d{4}-\d\d-\d\d[T ][\d:.]+|\d{10,}(?:\.\d+)?/g;
 
 /** `name`: the relative path. */
@@ -34,7 +34,7 @@ export function partsOf(name: string, bytes: Buffer | null): readonly TablePart[
   });
 }
 
-/** The bytes with the times that the caller has moved in the rows. */
+/** The file's bytes, with the timestamp changes that the caller made in its rows. */
 export function editedBytes({ bytes, parts }: SavedFile, edited: ReadonlyMap<Row, Row>): Buffer | null {
   const moves = new Map<string, string>();
   for (const row of parts.flatMap(({ rows }) => rows))

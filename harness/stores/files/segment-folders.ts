@@ -1,6 +1,7 @@
 /**
- * Finds the folders whose files show their history and not their content, as those of a search index do. A write there
- * replaces a binary file by its next generation, and adds one of another kind. They are restored, but not compared.
+ * Finds folders of segment files, such as a search index, whose files depend on the order of writes and not only on the
+ * data. A write there replaces one binary file with its next generation and adds another. Such folders are restored,
+ * but not compared.
  */
 import { posix } from "node:path";
 import type { StoreState, TableState } from "../../model/run/store-state.ts";
@@ -11,7 +12,9 @@ import type { SavedFile } from "./saved-file.ts";
 /** By name. */
 type Files = ReadonlyMap<string, SavedFile>;
 
-/** PDF, ZIP and Office, gzip, and pictures. A person gets such a file, so it always counts. */
+/**
+ * Signatures of PDF, ZIP and Office, gzip, and image files. These are meant for people, so they are always compared.
+ */
 const DOCUMENT = /^(25504446|504b0304|1f8b|89504e47|ffd8ff|47494638|52494646|.{8}66747970)/;
 const NO_ROWS: TableState["rows"] = new Map();
 
@@ -19,7 +22,7 @@ export class SegmentFolders {
   readonly found = new Set<string>();
   readonly #shown = new WeakMap<TableState, TableState>();
 
-  /** Only the service has written between the two. */
+  /** Compares two states to find segment folders. Only the service may have written between them. */
   learn(before: Files, now: Files): void {
     const added = patternsOnlyIn(now, before);
     // A file that came with the project is listed only once it has changed.
@@ -33,7 +36,7 @@ export class SegmentFolders {
     }
   }
 
-  /** The tables of such files lose their rows when their folder is found, also in earlier checkpoints. */
+  /** Hides the rows of segment files once their folder is detected, even in earlier checkpoints. */
   shown(tables: StoreState["tables"], files: Files): StoreState["tables"] {
     const all = [...files].flatMap(([name, file]) => file.parts.map(({ table }) => ({ name, file, table })));
     const compared = new Set(all.flatMap(({ file, table }) => (isOpaque(file) || !file.bytes?.length ? [] : table)));

@@ -34,7 +34,7 @@ interface Known {
   readonly sharing: TableShape["sharing"];
 }
 
-/** SQLite has a log of its own, and the others belong to a process. */
+/** Ignored files: SQLite has its own change log, and the others are process files, not data. */
 const NO_DATA = /(-wal|-shm|-journal|\.(pid|pyc|sqlite3?))$|(^|\/)history\.ndjson$/;
 const SQLITE = "SQLite format 3\0";
 const LINES = /\.(log|ndjson|jsonl)$/;
@@ -83,7 +83,7 @@ export class WatchedFolder implements Disposable {
       else this.#firstSizes.set(path, size);
       if (!isRead || this.#files.has(path)) this.writtenMs = Math.max(this.writtenMs, atMs);
     }
-    // A file that cannot be followed matters only if it changes.
+    // Reset the files that cannot be tracked. They matter only if they change later.
     for (const [path, { table }] of this.#files) if (this.lost.has(table)) this.#files.delete(path);
     this.lost.clear();
     this.tables.clear();
@@ -111,7 +111,7 @@ export class WatchedFolder implements Disposable {
     return typeof read === "string" || isForgotten ? null : { changes: this.#rowsOf(path, known, read), writtenMs };
   }
 
-  /** Null: it is gone, or it belongs to SQLite. */
+  /** `read` is null if the file is missing or belongs to SQLite. */
   #contentOf(path: string, reader: FileReader) {
     let descriptor: number | undefined;
     try {
@@ -132,7 +132,7 @@ export class WatchedFolder implements Disposable {
     const { pattern, isFixed } = this.#patterns.of(name);
     const isJson = name.endsWith(".json");
     const hasLines = LINES.test(name) || (isFixed && !isJson);
-    // The databases of two environments give out the same short ids.
+    // File names with short ids can collide, because the databases of two environments generate the same ids.
     const mayCollide = isFixed ? !hasLines : idsIn(name).length === 0 && !/\d{12}/.test(name);
     const sharing = !this.#options.isShared ? undefined : mayCollide ? "files" : "folder";
     const reader = hasLines
@@ -154,7 +154,7 @@ export class WatchedFolder implements Disposable {
     }
   }
 
-  /** A file with a fixed name may come back with its old entries. */
+  /** A removed file with a fixed name is remembered, because it may be recreated with its old entries. */
   #remove(path: string): FileChange | null {
     const known = this.#files.get(path);
     this.#firstSizes.delete(path);

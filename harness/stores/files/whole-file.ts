@@ -7,14 +7,14 @@ import { binaryEntries, documentEntry, type Entry, listEntries, textEntries } fr
 import { bytesOf, type FileReader, isBinary, type OpenFile } from "./file-reader.ts";
 import { type EntryChange, KnownEntries } from "./known-entries.ts";
 
-/** `documentOf` parses no more. */
+/** The largest text that `documentOf` parses. */
 const BYTES_MAX = 1_000_000;
-/** A file that gets more entries at once is one entry, such as an export. */
+/** A file that gains more entries than this at once, such as an export, counts as a single entry. */
 const NEW_ENTRIES_MAX = 200;
 const HEAD_BYTES = 4_000;
 
 interface WholeFileOptions {
-  /** It has a fixed name, so its lists hold the entries of many operations. */
+  /** The file has a fixed name, so its lists hold the entries of many operations. */
   readonly isDatabase: boolean;
   readonly isJson: boolean;
   /** Another environment may write a file of its own to this path. */
@@ -24,7 +24,7 @@ interface WholeFileOptions {
 export class WholeFile implements FileReader {
   readonly #options: WholeFileOptions;
   readonly #known = new KnownEntries();
-  /** The size at which it last was a whole document. 0: it is none. */
+  /** The file's size when it was last a complete JSON document, or 0. */
   #documentBytes = 0;
 
   constructor(options: WholeFileOptions) {
@@ -44,12 +44,12 @@ export class WholeFile implements FileReader {
     return this.#known.replaceBy(isLarge ? [largeEntry(bytes)] : entries);
   }
 
-  /** A service may replace a database in two steps. */
+  /** Removing a database file deletes no entries, because a service may delete and then rewrite it. */
   remove(): readonly EntryChange[] {
     return this.#options.isDatabase ? [] : this.#known.replaceBy([]);
   }
 
-  /** Null: the service is writing the file again, and has not come to its end. */
+  /** Returns null if the service is rewriting the file and has not finished. */
   #entriesOf(bytes: Buffer): readonly Entry[] | null {
     const { isDatabase, isJson, mayBeOverwritten } = this.#options;
     if (bytes.length === 0 && (this.#known.size > 0 || isDatabase)) return null;

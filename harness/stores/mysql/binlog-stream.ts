@@ -14,7 +14,7 @@ export interface LogPlace {
   readonly position: number;
 }
 
-/** With neither row, it stands for a `truncate`. */
+/** A row change. If both rows are null, it is a `truncate`. */
 export interface LoggedRow {
   readonly table: string;
   readonly before: RowData | null;
@@ -43,11 +43,11 @@ export class BinlogStream implements Disposable {
   hasStatements = false;
   readonly dropped = new Set<string>();
   readonly #commits: LoggedCommit[] = [];
-  /** Of the rows that have arrived since the last `takeCommits`. */
+  /** The number and size of the rows that have arrived since the last `takeCommits`. */
   #held = { rows: 0, bytes: 0 };
   readonly #url: string;
   readonly #database: string;
-  /** The server ends the stream of another replica with the same id. */
+  /** The id is random, because the server disconnects another replica with the same id. */
   readonly #serverId = randomInt(2 ** 30, 2 ** 31);
   /** The rows of XA transactions that await their commit. */
   readonly #prepared = new Map<string, LoggedRow[]>();
@@ -66,7 +66,7 @@ export class BinlogStream implements Disposable {
     this.#connect();
   }
 
-  /** Those that have arrived since the last call. */
+  /** Removes and returns the commits that have arrived since the last call. */
   takeCommits(): readonly LoggedCommit[] {
     this.#held = { rows: 0, bytes: 0 };
     return this.#commits.splice(0);
@@ -120,7 +120,7 @@ export class BinlogStream implements Disposable {
     checkChanges(this.#held.rows, this.#held.bytes);
   }
 
-  /** The rows that this event commits. Null: it ends no transaction. */
+  /** The rows that this event commits, or null if it ends no transaction. */
   #endedBy(event: AnyBinlogEvent): readonly LoggedRow[] | null {
     if (event.getEventName() === "xid") return this.#rows;
     if ("onePhase" in event) return event.onePhase ? this.#rows : [];

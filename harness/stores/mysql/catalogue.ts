@@ -5,7 +5,7 @@ import type { MysqlSession } from "./session.ts";
 
 const OWN = "not in ('mysql', 'sys', 'information_schema', 'performance_schema')";
 
-/** Other sessions see a write to a table of another engine before its commit. */
+/** Tables outside InnoDB are linked to all tables, because other sessions see their writes before the commit. */
 const LINKS = `
   select table_name as one, 'reads' as how, '*' as other from information_schema.tables
     where table_schema ${OWN} and not engine <=> 'InnoDB'

@@ -11,7 +11,7 @@ import { rewriteAt } from "./rewrite.ts";
 import type { MysqlSession } from "./session.ts";
 import { storedTables, valuesOf } from "./table-shapes.ts";
 
-/** Only MySQL has the last two. */
+/** The server settings that the binary log needs. The last two exist only in MySQL. */
 const NEEDED: Readonly<Record<string, string>> = {
   log_bin: "ON",
   binlog_format: "ROW",
@@ -21,7 +21,7 @@ const NEEDED: Readonly<Record<string, string>> = {
 };
 const SETTINGS = `show global variables where variable_name in ('version', '${Object.keys(NEEDED).join("', '")}')`;
 
-/** A text says why this user can read neither. */
+/** Opens the change log, or returns the reason why this user can read neither the binary log nor the tables. */
 export async function openChangeLog(
   url: string,
   { signal, isOwnDatabase }: ChangeLogOptions,

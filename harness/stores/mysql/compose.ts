@@ -3,7 +3,7 @@ import { type ComposeStore, databaseOf, loginIn, optionIn } from "../../environm
 import { BINARY_LOG } from "./log-settings.ts";
 import { MysqlSession } from "./session.ts";
 
-/** In place of a random password. Only Idemproof can reach the server. */
+/** Replaces a random root password. A fixed password is safe, because only Idemproof can reach the server. */
 const ROOT_PASSWORD = "idemproof";
 
 export const mysqlService: ComposeStore = {
@@ -13,7 +13,7 @@ export const mysqlService: ComposeStore = {
   defaultPort: 3306,
   portOf: (service) => optionIn(service, "--port|-P") ?? service.env["MYSQL_TCP_PORT"],
 
-  // Only root sees which session waits for a lock.
+  // Enables the root login, because only root can see which session waits for a lock.
   adapt({ command, env }, { isBench, showsChanges }) {
     const random = Object.keys(env).filter((name) => name.endsWith("_RANDOM_ROOT_PASSWORD") && env[name]);
     const known = random.flatMap((name) => [
@@ -40,7 +40,7 @@ export const mysqlService: ComposeStore = {
     ].map((login) => ({ ...login, path }));
   },
 
-  // The application's database may not exist before its migration.
+  // Connect without a database, because the application's database may not exist before its migration.
   check: async (url) => (await MysqlSession.open(new URL("/", url).href))[Symbol.asyncDispose](),
   controls: async (_, container) => ({ store: { restart: () => container.restart("SIGKILL") } }),
 };

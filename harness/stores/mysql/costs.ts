@@ -1,6 +1,6 @@
 /**
- * What one request costs in MySQL or MariaDB, exactly. Like in PostgreSQL, the server counts before and after single
- * requests, one after another.
+ * Measures the exact cost of one request in MySQL or MariaDB. As for PostgreSQL, requests are sent one at a time, and
+ * the server's counters are read before and after each.
  */
 import { messageOf } from "../../core/fail.ts";
 import { median } from "../../core/median.ts";
@@ -8,12 +8,12 @@ import { type Calls, callsBetween, callsOfOne } from "../calls.ts";
 import type { Costs } from "../request-costs.ts";
 import { MysqlSession } from "./session.ts";
 
-/** The end of the redo log, as MariaDB and MySQL call it. */
+/** The status variables for the end of the redo log, in MariaDB and in MySQL. */
 const LOG_END = ["Innodb_lsn_current", "Innodb_redo_log_current_lsn"];
 const COUNTS = `show global status where variable_name like 'Com\\_%' or variable_name in ('${LOG_END.join("', '")}')`;
-/** Not sent by the target, or sent once for each connection. */
+/** Commands that are not counted, because the target does not send them or sends them once per connection. */
 const OTHER_COMMANDS = /^Com_(show_|stmt_|admin_)/;
-/** Only transactions that wrote something must be flushed to disk. */
+/** Counts only transactions that wrote something, because only they must be flushed to disk. */
 const COMMITS = "select count as commits from information_schema.innodb_metrics where name = 'trx_rw_commits'";
 
 interface Counters {
@@ -28,7 +28,7 @@ export class MysqlCostMeter implements AsyncDisposable {
     this.#session = session;
   }
 
-  /** `reason`: why this server cannot count. */
+  /** Returns a meter, or the reason why this server cannot count costs. */
   static async open(url: string): Promise<{ readonly meter: MysqlCostMeter } | { readonly reason: string }> {
     const session = await MysqlSession.open(url);
     try {
@@ -45,7 +45,7 @@ export class MysqlCostMeter implements AsyncDisposable {
     const counts: { calls: Calls; commits: number; logBytes: number }[] = [];
     for (let count = 0; count < times; count += 1) {
       await before();
-      // In this order, because the query for the commits counts as a statement.
+      // Read the commits first, because that query itself counts as a statement.
       const commits = await this.#commits();
       const start = await this.#counters();
       await request();

@@ -59,17 +59,17 @@ interface Request {
   readonly bytes: Buffer;
   readonly statements: readonly Statement[];
   readonly identity: string;
-  /** Null: the server does not respond to it. */
+  /** The kind of response to expect, or null if the server sends none. */
   readonly kind: ResponseKind | null;
   /** The text of a statement that this command prepares. */
   readonly prepares?: string;
-  /** For a statement of a split batch. The client must get one response with consecutive packets. */
+  /** Set for a statement of a split batch. The client must get one response with consecutive sequence numbers. */
   readonly batch?: { readonly sequence: { last: number }; readonly hasMore: boolean };
 }
 
 interface Expected {
   readonly answer: ResponseReader;
-  /** The client has not sent this command. */
+  /** Whether the proxy, and not the client, sent this command. */
   readonly isOwn: boolean;
   readonly prepares: string | undefined;
   readonly batch?: Request["batch"];
@@ -82,7 +82,7 @@ export class MysqlDialect implements Dialect {
   hasSaidGoodbye = false;
   splitCommit: Dialect["splitCommit"] = null;
   nextPart: Part | null = null;
-  /** False: each statement begins a transaction, which the client ends. JDBC and Python's clients work like that. */
+  /** If false, a statement begins a transaction that the client must end. JDBC and Python clients use that mode. */
   isAutocommit = true;
   readonly #wire: Wire;
   readonly #fromClient = new PacketReader();
@@ -91,7 +91,7 @@ export class MysqlDialect implements Dialect {
   readonly #expected: Expected[] = [];
   #phase: "greeting" | "login" | "commands" = "greeting";
   #isInTransaction = false;
-  /** Null: the client has not begun its login. */
+  /** Null until the client begins its login. */
   #allowsBatches: boolean | null = null;
   #seesWrites = false;
   #hasTableLocks = false;
@@ -128,12 +128,12 @@ export class MysqlDialect implements Dialect {
     const read = together(statements);
     this.#seesWrites ||= read.kind === "none" && SEES_WRITES.test(identity);
     const statement = this.#seesWrites && read.kind === "read" ? { ...read, locks: true } : read;
-    // These open a transaction or handle locks, and make no rows visible to other sessions.
+    // These statements open a transaction or handle locks. They make no rows visible to other sessions.
     const mayPublish = !/^(begin|start|lock|unlock|do)\b/.test(statement.text);
     return {
       statement,
       identity,
-      // A session that has locked its tables waits for no row.
+      // A session with table locks never waits for a row, so it cannot get a deadlock.
       faults: sqlFaults(statement).filter((fault) => fault !== "deadlock" || !this.#hasTableLocks),
       publishes: () => (mayPublish && this.#commitsAtOnce && !this.#canSplit(request) ? lockedBy(statement) : []),
       whole: () => {
@@ -146,14 +146,15 @@ export class MysqlDialect implements Dialect {
       refuse: (refusal) => {
         // InnoDB rolls the whole transaction back. With autocommit, each later statement then commits by itself.
         if (refusal === "deadlock") return this.#refuse(true, DEADLOCK);
-        // No server refuses to unlock tables. The locks would stay on a pooled connection and block every request.
+        // Never refuse `unlock tables`, because no real server does. The locks would stay on a pooled connection and
+        // block every request.
         if (/^unlock tables?$/.test(statement.text)) return this.#execute(request);
         return this.#refuse(statement.kind === "commit");
       },
     };
   }
 
-  /** In a batch of MySQL each statement commits by itself, as if it had been sent alone. */
+  /** Splits a batch. This is safe in MySQL, where each statement of a batch commits as if it had been sent alone. */
   #split({ bytes, statements }: Request): Part | null {
     const isBatch = this.#allowsBatches && bytes[4] === COMMAND.query && statements.length > 1;
     const parts = isBatch && bytes.length < FULL_BYTES ? batchParts(bytes.subarray(5)) : null;
@@ -171,7 +172,7 @@ export class MysqlDialect implements Dialect {
     return this.#partOf(requests);
   }
 
-  /** The first of these statements that is a step, with the settings before it. */
+  /** Returns the next part of a batch: the first statement that is a step, together with the settings before it. */
   #partOf(requests: readonly Request[]): Part | null {
     const index = requests.findIndex(({ statements }) => statements.some(isStep));
     const main = requests.at(index);
@@ -186,7 +187,7 @@ export class MysqlDialect implements Dialect {
       if (!found.hasFailed) this.nextPart = this.#partOf(requests.slice(count));
       return found;
     };
-    // A setting before it can switch autocommit on.
+    // The statement may commit at once, because a setting before it can switch autocommit on.
     return {
       ...command,
       execute,

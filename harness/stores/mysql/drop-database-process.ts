@@ -1,4 +1,7 @@
-/** The reaper starts this process at the end of a run. Its last line is the reason when it fails. */
+/**
+ * The reaper starts this process at the end of a run to drop the run's database. If it fails, its last output line
+ * gives the reason.
+ */
 import { messageOf } from "../../core/fail.ts";
 import { SERVER_VARIABLE } from "./existing-server.ts";
 import { MysqlSession } from "./session.ts";

@@ -9,7 +9,10 @@ import { ownEnvironment, type Reaper } from "../../environment/process/reaper.ts
 import type { ServerOptions } from "../../environment/server.ts";
 import { MysqlSession, mysqlPlaceOf } from "./session.ts";
 
-/** Tells the process that drops the database the URL of the server. Other users could read it in an argument. */
+/**
+ * The environment variable that passes the server's URL to the process that drops the database. Other users could read
+ * a command-line argument.
+ */
 export const SERVER_VARIABLE = "IDEMPROOF_DROP_AT";
 
 /** Returns the URL of the new database. */
@@ -21,7 +24,7 @@ export async function databaseOnServer(
 ): Promise<string> {
   const name = `idemproof_${randomBytes(8).toString("hex")}`;
   await using session = await MysqlSession.open(url, { signal });
-  // This comes first, so that no database is left behind if Idemproof is killed at any moment.
+  // Register the cleanup first, so that no database is left behind if Idemproof is killed at any moment.
   await reaper.runAtEnd({
     file: process.execPath,
     args: [fileURLToPath(new URL("./drop-database-process.js", import.meta.url)), name],

@@ -8,5 +8,5 @@ export const DATABASE = "idemproof";
  */
 export const SERVICE_LOGIN = { user: "idemproof", password: "Idemproof-Test-1" };
 
-/** Without a file of settings, MariaDB before 11.6 uses latin1. Distributions and images choose this. */
+/** Without a settings file, MariaDB before 11.6 uses latin1. Distributions and images use utf8mb4. */
 export const CHARACTER_SET = "--character-set-server=utf8mb4";

@@ -15,7 +15,9 @@ function foldersToSearch(): readonly string[] {
   return ["", ...folders.filter((folder) => folder.endsWith("/bin")).map((folder) => `${folder.slice(0, -3)}sbin/`)];
 }
 
-/** The server checks the size at each start, so both commands must name it. */
+/**
+ * The size of the redo log. The server checks it at each start, so both the initialisation and the start must set it.
+ */
 const LOG_SIZE = "8M";
 const SETTINGS = [
   "--bind-address=127.0.0.1",
@@ -59,7 +61,7 @@ interface InstalledServer {
   run(port: number): Promise<KeptProcess>;
 }
 
-/** Null if this machine has none. */
+/** Returns null if neither MariaDB nor MySQL is installed. */
 export async function installedServer(
   reaper: Reaper,
   log: string,
@@ -71,7 +73,8 @@ export async function installedServer(
   const directory = await reaper.makeDirectory("idemproof-mysql-");
   const data = join(directory, "data");
   const asRoot = process.getuid?.() === 0 ? ["--user=root"] : [];
-  // A server that starts deletes the temporary tables in its folder, also those of another server.
+  // Use a private temporary folder, because a starting server deletes all temporary tables there, even those of another
+  // server.
   const env = { ...ownEnvironment(), TMPDIR: directory };
   const run = (file: string, args: readonly string[]): Promise<KeptProcess> =>
     reaper.start({ file, args, env, directory, log, secrets, stopSignal: "SIGKILL" });
@@ -85,14 +88,14 @@ export async function installedServer(
   const madeFrom = [version, flavour.initialise("")];
   const tar = (args: readonly string[]) => run("tar", args);
   await unlessAborted(signal, new ClusterTemplate().fill({ reaper, data, madeFrom, initialise, tar }));
-  // The length of the socket's path is limited, so it is relative to the data.
+  // The length of a socket path is limited, so the path is relative to the data directory.
   const settings = [...SETTINGS, ...flavour.settings, ...asRoot, `--datadir=${data}`, "--socket=socket"];
   settings.push(...(showsChanges ? BINARY_LOG : ["--skip-log-bin"]));
   // A bench measures commits that reach the disk.
   if (isBench) settings.push("--innodb-flush-log-at-trx-commit=1");
   return {
     data,
-    // A table keeps the character set with which its migration made it.
+    // The character set is part of the cache key, because a table keeps the one that it was created with.
     madeFrom: [...madeFrom, CHARACTER_SET],
     run: (port) => run(`${folder}${flavour.file}`, ["--no-defaults", ...settings, `--port=${port}`]),
   };

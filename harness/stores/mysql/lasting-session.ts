@@ -1,4 +1,4 @@
-/** A session that lasts for a run: it takes one piece of work at a time, and connects again after a restart. */
+/** A session that lasts for a whole run. It runs one task at a time, and reconnects after a server restart. */
 import { SerialQueue } from "../../environment/serial-queue.ts";
 import { MysqlSession } from "./session.ts";
 

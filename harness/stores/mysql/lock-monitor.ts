@@ -47,7 +47,10 @@ export async function openLockMonitor(url: string, signal: AbortSignal): Promise
   };
 }
 
-/** Such a lock has the same holder as long as no statement has left its queue. */
+/**
+ * Reads the waits for locks whose holder is unknown. The holder is assumed unchanged until a statement leaves the
+ * queue.
+ */
 function otherWaitsOf(session: MysqlSession): () => Promise<readonly LockWait[]> {
   let before: readonly string[] = [];
   let changes = 0;

@@ -1,11 +1,14 @@
-/** Switches on the binary log, with whole rows, for a server that the run starts. Older servers skip what is `loose`. */
+/**
+ * Enables the binary log with full rows, for a server that the run starts. Older servers ignore unknown `--loose-`
+ * options.
+ */
 export const BINARY_LOG = [
   "--log-bin=binlog",
   "--server-id=1",
   "--loose-binlog-format=ROW",
   "--loose-binlog-row-metadata=FULL",
-  // The log survives a killed server without waiting for the disk.
+  // Do not wait for the disk. The log still survives if the server is killed.
   "--sync-binlog=0",
-  // Otherwise a server with a log refuses some functions and triggers of a migration.
+  // Without this option, a server with a binary log rejects some functions and triggers in migrations.
   "--loose-log-bin-trust-function-creators=1",
 ];

@@ -1,6 +1,6 @@
 /** Reads the statements that the binary log has as text. */
 
-/** The server executes a comment that begins with `!`. */
+/** Matches leading comments, except those that begin with `!`, because the server executes them. */
 const LEADING_COMMENTS = /^(?:\s|\/\*(?!M?!).*?\*\/|(?:--\s|#)[^\n]*)*/s;
 const NAME = '`(?:[^`]|``)+`|"(?:[^"]|"")+"|[\\w$\\u0080-\\uffff]+';
 const TABLES = new RegExp(String.raw`(?:^|,)\s*(?:(${NAME})\s*\.\s*)?(${NAME})\s*`, "gy");
@@ -15,7 +15,7 @@ export function writesRows(query: string): boolean {
   return /^(insert|update|delete|replace)\b/i.test(query.replace(LEADING_COMMENTS, ""));
 }
 
-/** The tables of `database` that the statement empties or drops. `used`: the database of its session. */
+/** Returns the tables of `database` that the statement empties or drops. `used` is the session's current database. */
 export function removalIn(query: string, used: string, database: string): Removal | null {
   const text = query.replace(LEADING_COMMENTS, "");
   const [head, truncate] = REMOVAL.exec(text) ?? [];

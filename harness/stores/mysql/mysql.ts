@@ -1,4 +1,6 @@
-/** MySQL or MariaDB for targets that name it: the server of a URL, a program of this machine, or a container. */
+/**
+ * Provides MySQL or MariaDB to a target: an existing server given by URL, a locally installed server, or a container.
+ */
 import { join } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import { hasImage, startDockerRun } from "../../environment/containers/docker-run.ts";

@@ -2,11 +2,11 @@
 import { ByteQueue } from "../../core/byte-queue.ts";
 
 export interface Packet {
-  /** With its header, and with the packets that continue it. */
+  /** The whole packet, including its header and its continuation packets. */
   readonly bytes: Buffer;
-  /** A change to it reaches `bytes` unless the packet is continued. */
+  /** Shares memory with `bytes`, unless the packet has continuation packets. */
   readonly payload: Buffer;
-  /** 0: a client begins a command. */
+  /** The sequence number. It is 0 when a client begins a command. */
   readonly sequence: number;
 }
 
@@ -38,7 +38,7 @@ function joined(parts: readonly Buffer[]): Buffer {
   return parts.length === 1 && parts[0] !== undefined ? parts[0] : Buffer.concat(parts);
 }
 
-/** Gives it the sequence numbers after `last`, and returns the last of them. */
+/** Renumbers the packet and its continuation packets, starting after `last`. Returns the last number used. */
 export function renumber({ bytes }: Packet, last: number): number {
   let sequence = last;
   for (let at = 0; at < bytes.length; at += HEADER_BYTES + FULL_BYTES) {
@@ -71,7 +71,7 @@ const OFFERS = { low: 0x0820, high: 0x0900 };
 /** Offsets after the zero byte that ends the version. */
 const PLACES = { low: 14, high: 19, mariadb: 28 };
 
-/** The greeting without what the proxy cannot read. A client then does not use it. */
+/** Removes the capabilities that the proxy cannot read from the server's greeting, so that clients do not use them. */
 export function plainGreeting({ bytes }: Packet): Buffer {
   const greeting = Buffer.from(bytes);
   const end = greeting.indexOf(0, HEADER_BYTES + 1);
@@ -83,7 +83,7 @@ export function plainGreeting({ bytes }: Packet): Buffer {
   return greeting;
 }
 
-/** A number of one to nine bytes, and where the next field begins. */
+/** Reads a length-encoded integer of one to nine bytes. Returns its value and the offset of the next field. */
 export function lengthAt(payload: Buffer, at: number): { readonly value: number; readonly next: number } {
   const first = payload[at] ?? 0;
   if (first < 0xfb) return { value: first, next: at + 1 };
@@ -91,10 +91,10 @@ export function lengthAt(payload: Buffer, at: number): { readonly value: number;
   return { value: payload.readUIntLE(at + 1, bytes), next: at + 1 + (first === 0xfe ? 8 : bytes) };
 }
 
-/** The flag of a login that names a database, and the place of its user. */
+/** In a login packet: the flag that says that a database is named, and the offset of the user name. */
 const LOGIN = { withDatabase: 0x8, userAt: 32 };
 
-/** The database follows the user and the proof of the password. */
+/** Reads the database name, which follows the user name and the authentication data. */
 export function databaseInLogin(payload: Buffer): string | undefined {
   if (((payload[0] ?? 0) & LOGIN.withDatabase) === 0 || payload.length <= LOGIN.userAt) return undefined;
   const proofAt = payload.indexOf(0, LOGIN.userAt) + 1;

@@ -33,8 +33,9 @@ export class ResponseReader {
   preparedId: number | null = null;
 
   /**
-   * `hidesTransaction`: the transaction is the proxy's, so `add` clears its flag in the packets. Drivers act on that flag.
-   * `announcesMore`: further statements of a split batch follow, so `add` sets the flag that says so.
+   * Set `hidesTransaction` if the proxy opened the transaction. `add` then clears the transaction flag in the packets,
+   * because drivers act on it. Set `announcesMore` if more statements of a split batch follow. `add` then sets the flag
+   * for more results.
    */
   constructor(kind: ResponseKind, hidesTransaction = false, announcesMore = false) {
     this.#announcesMore = announcesMore;
@@ -43,12 +44,12 @@ export class ResponseReader {
     this.#stage = kind === "rows" ? "rows" : "first";
   }
 
-  /** Null: the response did not say it. */
+  /** Null if the response has no status flags. */
   get isInTransaction(): boolean | null {
     return this.#status === null ? null : (this.#status & STATUS.inTransaction) !== 0;
   }
 
-  /** Null: the response did not say it. */
+  /** Null if the response has no status flags. */
   get isAutocommit(): boolean | null {
     return this.#status === null ? null : (this.#status & STATUS.autocommit) !== 0;
   }

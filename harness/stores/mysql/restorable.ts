@@ -6,9 +6,9 @@ import { keyConditions, listsOf, quoted, type RestoredTable } from "./restored-s
 import { MysqlSession } from "./session.ts";
 import { StateReader } from "./state-reader.ts";
 
-/** It accepts each value that a table can hold, such as the id 0 or a date of zeros. */
+/** This mode accepts every value that a table can hold, such as the id 0 or a zero date. */
 const SQL_MODE = "sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES'";
-/** MySQL 8 would cache the next automatic ids for a day. */
+/** The last setting stops MySQL 8 from caching the next auto-increment ids for a day. */
 const SETTINGS = `set names utf8mb4, ${SQL_MODE}, time_zone = '+00:00', foreign_key_checks = 0, autocommit = 1,
   lock_wait_timeout = ${RESTORE_LOCK_MS / 1000}, innodb_lock_wait_timeout = ${RESTORE_LOCK_MS / 1000}
   /*!80003 , information_schema_stats_expiry = 0 */`;
@@ -28,7 +28,7 @@ export async function openRestorable(url: string, signal: AbortSignal, logsWrite
 class RestorableDatabase implements RestorableStore {
   readonly #session: MysqlSession;
   readonly #reader: StateReader;
-  /** The triggers that are dropped. One stays here until it is back, even if a restore fails. */
+  /** The dropped triggers. Each stays in the list until it is recreated, even if a restore fails. */
   readonly #dropped: { readonly mode: string; readonly sql: string }[] = [];
 
   constructor(session: MysqlSession, logsWrites: boolean) {
@@ -70,7 +70,7 @@ class RestorableDatabase implements RestorableStore {
     await this.#session[Symbol.asyncDispose]();
   }
 
-  /** No setting switches triggers off. */
+  /** Drops a trigger temporarily, because MySQL has no setting that disables triggers. */
   async #dropTrigger(name: string): Promise<void> {
     const [found] = (await this.#session.query(`show create trigger ${quoted(name)}`)).rows;
     await this.#run(`drop trigger ${quoted(name)}`);

@@ -1,4 +1,4 @@
-/** What a restore must know about the tables of a database, and how their values become texts and come back. */
+/** Reads the table definitions that a restore needs, and converts column values to text and back. */
 import { grouped } from "../../core/grouped.ts";
 import type { Row } from "../../model/run/store-state.ts";
 import type { TypedColumn } from "../column-types.ts";
@@ -20,15 +20,15 @@ export interface RestoredTable {
   readonly key: readonly string[];
   readonly unique: readonly string[];
   readonly columns: readonly Column[];
-  /** In the order in which they fire. */
+  /** The trigger names, in firing order. */
   readonly triggers: readonly string[];
-  /** Those of a `WriteLog`. They are not in `triggers`. */
+  /** The triggers of a `WriteLog`. They are not in `triggers`. */
   readonly logTriggers: readonly string[];
   readonly cascades: readonly Cascade[];
   readonly isInnoDb: boolean;
 }
 
-/** How the names of the database and the triggers of a `WriteLog` begin. */
+/** The name prefix of a `WriteLog`'s database and triggers. */
 export const WRITE_LOG = "idemproof_log_";
 /** Keeps a statement below the server's limit for a packet. */
 const STATEMENT_CHARACTERS = 500_000;
@@ -46,7 +46,7 @@ const INNODB = `select table_name as owner, engine as name from information_sche
 const CASCADING = `select table_name as owner, constraint_name as name from information_schema.referential_constraints
   where constraint_schema = database()
     and not (delete_rule in ('RESTRICT', 'NO ACTION') and update_rule in ('RESTRICT', 'NO ACTION'))`;
-/** A parent in another database gets no name. */
+/** `parent` is empty if the parent table is in another database. */
 const PARENTS = `select table_name as owner, constraint_name as name, referenced_column_name as detail,
     if(referenced_table_schema = database(), referenced_table_name, '') as parent
   from information_schema.key_column_usage where table_schema = database() and referenced_table_name is not null`;
@@ -95,13 +95,13 @@ export function keyColumnsOf({ key, columns }: RestoredTable): readonly Column[]
   return key.flatMap((name) => columns.filter((column) => column.name === name));
 }
 
-/** Together they choose the rows with these keys. */
+/** Returns SQL conditions that together select the rows with these keys. */
 export function keyConditions(table: RestoredTable, rows: readonly Row[]): readonly string[] {
   const key = keyColumnsOf(table);
   return listsOf(key, rows).map((list) => `(${key.map(({ name }) => quoted(name))}) in (${list})`);
 }
 
-/** Each is such as `(1,'a'),(2,'b')`. */
+/** Returns the rows as SQL value lists of limited length, such as `(1,'a'),(2,'b')`. */
 export function listsOf(columns: readonly Column[], rows: readonly Row[]): readonly string[] {
   const lists: string[] = [];
   for (const row of rows) {

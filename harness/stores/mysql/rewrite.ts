@@ -4,7 +4,7 @@ import { updateStatement } from "../update-statement.ts";
 import { quoted } from "./restored-schema.ts";
 import { MysqlSession } from "./session.ts";
 
-/** A row that stays locked for longer keeps its values. */
+/** If a row stays locked for longer than this, it is not changed. */
 const LOCK_MS = 2_000;
 
 export function rewriteAt(url: string, signal: AbortSignal): RowRewrite {

@@ -5,14 +5,14 @@ import { Failure, messageOf } from "../../core/fail.ts";
 import type { Reading, Row } from "../../probes/reading.ts";
 
 const CONNECT_MS = 5_000;
-/** A server that hangs does not confirm the end of a session. */
+/** The timeout for ending a session, because a hung server never confirms the end. */
 const END_MS = 1_000;
 
-/** The driver gives times and JSON as the texts of the server. */
+/** With these options, the driver returns times and JSON as the server's own text. */
 export const EXACT_VALUES = { dateStrings: true, jsonStrings: true, timezone: "Z" };
 
 export interface MysqlSessionOptions {
-  /** With `EXACT_VALUES`. */
+  /** Whether to use `EXACT_VALUES`. */
   readonly isExact?: boolean;
   readonly connectMs?: number;
   /** Limit for each statement. Default: none. */
@@ -21,7 +21,7 @@ export interface MysqlSessionOptions {
   readonly signal?: AbortSignal;
 }
 
-/** Called after each row. It throws when the result has too many. */
+/** Called after each row. It throws if the result is too large. */
 type Check = (row: Row, rows: number) => void;
 
 /** `await using session = await MysqlSession.open(url)` ends the session whatever happens. */
@@ -42,7 +42,7 @@ export class MysqlSession implements AsyncDisposable {
       supportBigNumbers: true,
       ...(options.isExact && EXACT_VALUES),
     });
-    // Queries report a connection that broke.
+    // Ignore the event, because queries report a broken connection.
     this.#connection.on("error", () => undefined);
   }
 
@@ -111,7 +111,7 @@ export class MysqlSession implements AsyncDisposable {
   }
 }
 
-/** Host and port. The rest of the URL may be a secret. */
+/** Returns only the host and port, because the rest of the URL may be secret. */
 export function mysqlPlaceOf(url: string): string {
   const { hostname, port } = new URL(url);
   return `${hostname}:${port || "3306"}`;

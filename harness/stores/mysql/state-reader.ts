@@ -1,4 +1,7 @@
-/** Reads all rows and automatic ids of a database. It fetches only the tables whose checksum has changed, or the rows in its log. */
+/**
+ * Reads all rows and auto-increment ids of a database. It fetches only tables whose checksum has changed, or rows that
+ * the write log lists.
+ */
 import type { Row, StoreState, TableState } from "../../model/run/store-state.ts";
 import { rowWithKey, tableOf, withRowMap, withRows } from "../../model/run/table-state.ts";
 import { typesOf } from "../column-types.ts";
@@ -12,18 +15,18 @@ const TABLES = `select table_name as name, table_type as type, auto_increment as
   where table_schema = database() and table_type in ('BASE TABLE', 'SYSTEM VERSIONED', 'SEQUENCE') order by 1`;
 const SCHEMA_CHANGES = `status where variable_name in
   ('Com_create_table', 'Com_alter_table', 'Com_rename_table', 'Com_create_trigger', 'Com_drop_trigger', 'Com_truncate')`;
-/** The server counts a statement when it begins, so the first reading after that may still miss its effect. */
+/** Scan twice, because the server counts a schema change when it begins, so the first scan may miss its effect. */
 const SCANS_AFTER_SCHEMA_CHANGE = 2;
 
 interface Known {
-  /** What the last scan gave. Null: the log has shown a write since. */
+  /** The checksum of the last scan, or null if the log has shown a write since then. */
   readonly mark: string | null;
   readonly state: TableState;
 }
 
 export class StateReader implements AsyncDisposable {
   schema: readonly RestoredTable[] = [];
-  /** Only MariaDB has them. */
+  /** Only MariaDB has sequences. */
   readonly sequences = new Set<string>();
   readonly #session: MysqlSession;
   readonly #log: WriteLog | undefined;
@@ -78,7 +81,7 @@ export class StateReader implements AsyncDisposable {
     return rows.reduce((sum, row) => sum + Number(row["Value"]), 0);
   }
 
-  /** With a cache, the next value cannot be read. */
+  /** Reads a sequence's next value. This works only after its cache is disabled. */
   async #nextOf(sequence: string): Promise<unknown> {
     if (!this.sequences.has(sequence)) await this.#session.query(`alter sequence ${quoted(sequence)} nocache`);
     this.sequences.add(sequence);
@@ -91,7 +94,7 @@ export class StateReader implements AsyncDisposable {
       this.#scansDue === 0 &&
       this.#watched.has(table) &&
       !written?.unknown.has(table.name) &&
-      // The order of the rows counts in a small table.
+      // A small table is always scanned, because the order of its rows matters.
       (this.#known.get(table.name)?.state.rows.size ?? 0) - (written?.keys.get(table.name)?.length ?? 0) >
         SMALL_TABLE_ROWS;
     const scanned = await this.#scan(this.schema.filter((table) => !isLogged(table)));
@@ -136,7 +139,7 @@ export class StateReader implements AsyncDisposable {
     if (keys.length === 0) return known;
     let added: readonly Row[] = [];
     for (const condition of keyConditions(table, keys)) added = added.concat(await this.#fetch(table, condition));
-    // A collation may find one row under several keys.
+    // Remove duplicates, because a collation may match one row for several keys.
     const once = new Map(added.map((row) => [JSON.stringify(table.key.map((column) => row[column])), row]));
     const removed = [...keys, ...added].map((key) => rowWithKey(known.state, key)).filter((row) => row !== undefined);
     const state = withRows(known.state, [...new Set(removed)], [...once.values()]);
@@ -159,7 +162,7 @@ export class StateReader implements AsyncDisposable {
     return { name: table.name, rows, columns: table.columns.length, characters };
   }
 
-  /** The one value of a query for each table. */
+  /** Runs a single-value query for each table, all in one statement. */
   async #values(
     tables: readonly RestoredTable[],
     queryOf: (table: RestoredTable) => string,
@@ -178,7 +181,7 @@ function lengthOf({ name, columns }: RestoredTable): string {
   return `select ${lengths.join(" + ")} from ${quoted(name)}`;
 }
 
-/** It begins with the number of rows. */
+/** Returns SQL for a table's checksum. The checksum begins with the row count. */
 function checksumOf({ name, columns }: RestoredTable): string {
   const row = `concat_ws(',', ${columns.map((column) => `quote(${textOf(column)})`)})`;
   return `select concat_ws(' ', count(*), sum(cast(conv(left(sha2(${row}, 256), 15), 16, 10) as unsigned))) from ${quoted(name)}`;

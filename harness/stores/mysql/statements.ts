@@ -3,20 +3,23 @@ import { afterMark, afterQuotes, lineEnd, withQuotedParts } from "../../core/quo
 import { statementsIn, together } from "../../store-proxy/batch.ts";
 import { overlongStatement, readStatement, type Statement } from "../../store-proxy/statement.ts";
 
-/** Functions that read nothing but the clock. They get a name that the reader of statements knows. */
+/** Functions that read only the clock. They are replaced with `now`, which the statement parser knows. */
 const CLOCK =
   /\b(utc_timestamp|current_timestamp|sysdate|timestampdiff|timestampadd|date_add|date_sub|unix_timestamp)\s*\(/gi;
 
-/** Texts, names, and comments. Unlike in standard SQL, a backslash escapes a quote, and `#` begins a comment. */
+/**
+ * Matches the start of a string, quoted name, or comment. Unlike in standard SQL, a backslash escapes a quote, and `#`
+ * begins a comment.
+ */
 const OPENERS = /['"`#]|--\s|\/\*/g;
-/** Other statements may commit by themselves, as a procedure does after each of its writes. */
+/** Statements that are atomic. Others may commit by themselves, as a procedure does after each write. */
 const ATOMIC = /^(insert|update|delete|replace|with|select)\b/;
 /** `begin` would release these locks. */
 const LOCKS_TABLES = /^lock tables?\b|^flush\b.*\b(read lock|for export)\b/;
 
 /** The server runs the code in these comments. */
 const CODE_IN_COMMENT = /\/\*M?!/;
-/** Such statements contain no semicolon of their own, as a compound statement does. */
+/** Statements that contain no semicolon, unlike compound statements. */
 const SIMPLE =
   /^(insert|update|delete|replace|with|select|set|do|call|begin$|start transaction|commit|rollback|savepoint|release|lock tables?|unlock tables?)/;
 
@@ -28,7 +31,10 @@ export function mysqlStatements(sql: string): readonly Statement[] {
   return hidesCode ? statements.map((one) => ({ ...one, kind: "write", touchesAll: true, locks: true })) : statements;
 }
 
-/** The statements of a batch, byte for byte. Null: their boundaries are not certain, or the batch must stay whole. */
+/**
+ * Splits a batch into statements, keeping their exact bytes. Returns null if the boundaries are uncertain or the batch
+ * must stay whole.
+ */
 export function batchParts(bytes: Buffer): readonly { readonly sql: Buffer; readonly statement: Statement }[] | null {
   const text = bytes.toString("latin1");
   // A setting of the session decides whether this backslash escapes the quote.
@@ -75,7 +81,10 @@ function standardQuoted(part: string): string {
   return /^["`]/.test(part) ? `"${part.slice(1, -1)}"` : " ";
 }
 
-/** Is this one write that means the same between `begin` and `commit`? In a batch each statement commits by itself. */
+/**
+ * Whether this is a single write that means the same between `begin` and `commit`. A batch does not, because each of
+ * its statements commits separately.
+ */
 export function isSplittable([first, second]: readonly Statement[]): boolean {
   return second === undefined && first?.kind === "write" && ATOMIC.test(first.text) && !readsRowCount(first.text);
 }
@@ -87,12 +96,15 @@ export function hasTableLocksAfter(statements: readonly Statement[], hadLocks: b
   );
 }
 
-/** `row_count()` is about the last statement of the session, which may be a `begin` or `commit` of the proxy. */
+/** `row_count()` refers to the session's last statement, which may be a `begin` or `commit` that the proxy added. */
 export function readsRowCount(sql: string): boolean {
   return /\brow_count\b/i.test(sql);
 }
 
-/** Statements after which `row_count()` has this value. It cannot be set, so they fill a table that only the session sees. */
+/**
+ * Returns statements that make `row_count()` return `count`. The value cannot be set directly, so they fill a temporary
+ * table.
+ */
 export function restoringRowCount(count: number): readonly string[] {
   if (count < 0) return ["select 1"];
   const rows = ["a", "b", "c"].map((alias) => `information_schema.collations ${alias}`).join(", ");

@@ -18,7 +18,7 @@ export async function tableBytes(url: string, table: string): Promise<StoreBytes
   return { row: pagesOf(true) * PAGE_BYTES, index: pagesOf(false) * PAGE_BYTES };
 }
 
-/** `name`: in lower case, as the store proxy has it. */
+/** `name` is in lower case, as the store proxy reports it. */
 export async function tableSize(url: string, name: string): Promise<StoreBytes & { readonly records: number }> {
   await using session = await MysqlSession.open(url);
   const tables = (await session.query("show tables")).rows.map((row) => String(Object.values(row)[0]));

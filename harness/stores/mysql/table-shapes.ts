@@ -6,7 +6,7 @@ import type { MysqlSession } from "./session.ts";
 
 export interface StoredTable {
   readonly shape: TableShape;
-  /** By column, such as `decimal(10,2)`. */
+  /** The type of each column, such as `decimal(10,2)`. */
   readonly types: ReadonlyMap<string, string>;
 }
 
@@ -20,7 +20,7 @@ const KEYS = `select table_name as owner, column_name as name, referenced_table_
   where table_schema = database() and (constraint_name = 'PRIMARY' or referenced_table_name is not null)
   order by ordinal_position`;
 
-/** By name. */
+/** Returns the tables by name. */
 export async function storedTables(session: MysqlSession): Promise<ReadonlyMap<string, StoredTable>> {
   const byTable = async (sql: string) => {
     const rows = (await session.query(sql)).rows.map(({ owner, name, detail }) => ({
@@ -52,7 +52,10 @@ function kindOf(type: string): TableShape["columns"][string] {
   return /^(date|time|year)/.test(type) ? "time" : "other";
 }
 
-/** `row`: as a query or the binary log gives it. MariaDB's log also has hidden hashes of long unique keys. */
+/**
+ * Converts a row from a query or the binary log to text. Drops the hidden hashes that MariaDB logs for long unique
+ * keys.
+ */
 export function valuesOf(row: Readonly<Record<string, unknown>>, { types }: StoredTable): Values {
   const cells = Object.entries(row).filter(([column]) => !column.startsWith("DB_ROW_HASH_"));
   return Object.fromEntries(cells.map(([column, value]) => [column, textOf(value, types.get(column) ?? "")]));

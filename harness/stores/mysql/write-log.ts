@@ -1,6 +1,6 @@
 /**
- * Triggers note the key of each row that is written in a large table, so that a checkpoint need not scan that table.
- * The notes commit with the writes. They are in a database of their own, where no tool of the service looks.
+ * Triggers log the key of each row that is written in a large table, so that a checkpoint need not scan that table. The
+ * log entries commit with the writes. They are in a separate database, which the service's tools do not read.
  */
 import { createHash, randomBytes } from "node:crypto";
 import { grouped } from "../../core/grouped.ts";
@@ -10,7 +10,7 @@ import { type Cascade, keyColumnsOf, quoted, type RestoredTable, textOf, WRITE_L
 import type { MysqlSession } from "./session.ts";
 
 const EVENTS = { insert: ["new"], update: ["old", "new"], delete: ["old"] } as const;
-/** The text of such a value is the same in every session, and finds its row. */
+/** Key types whose text is the same in every session, and can be used to look up the row. */
 const EXACT_TYPE = /^(\w*int|decimal|(var)?(char|binary)|\w*text|uuid|date|datetime|enum)\b/;
 /** Keeps a statement short. */
 const DELETED_AT_ONCE = 500;
@@ -18,15 +18,15 @@ const DELETED_AT_ONCE = 500;
 export interface LoggedWrites {
   /** By table: the key columns of the rows that were written. */
   readonly keys: ReadonlyMap<string, readonly Row[]>;
-  /** The tables that have had writes without keys in the log. */
+  /** The tables with writes whose keys are not in the log. */
   readonly unknown: ReadonlySet<string>;
-  /** Call it after the transaction of a reading that has succeeded. */
+  /** Deletes these log entries. Call this method after the reading transaction has succeeded. */
   forget(): Promise<void>;
 }
 
 export class WriteLog implements AsyncDisposable {
   readonly #session: MysqlSession;
-  /** Of its database. The names of its triggers begin with it. */
+  /** The name of the log's database, which is also the prefix of its trigger names. */
   readonly #name = `${WRITE_LOG}${randomBytes(4).toString("hex")}`;
   readonly #tries = new Map<string, number>();
   readonly #triggers = new Set<string>();
@@ -36,7 +36,10 @@ export class WriteLog implements AsyncDisposable {
     this.#session = session;
   }
 
-  /** A cascade fires no trigger, so the tables at which one may begin need theirs too. */
+  /**
+   * Whether all writes to the table are logged. A cascade fires no trigger, so the tables where a cascade can start
+   * also need triggers.
+   */
   isWatching(table: RestoredTable, schema: readonly RestoredTable[]): boolean {
     const isInSight = ({ cascades }: RestoredTable): boolean => cascades.every(({ parent }) => parent !== "");
     return (
@@ -45,21 +48,24 @@ export class WriteLog implements AsyncDisposable {
     );
   }
 
-  /** Call it outside of a transaction. Resolves to whether the schema may have changed. */
+  /**
+   * Adds triggers to the tables. Call this method outside a transaction. Resolves to whether the schema may have
+   * changed.
+   */
   async watch(tables: readonly RestoredTable[], schema: readonly RestoredTable[]): Promise<boolean> {
-    // The write to a table of another engine would outlive the rollback of its note.
+    // Watch only InnoDB tables. In other engines, a rollback would undo the log entry but not the write.
     const open = [...new Set(tables.flatMap((table) => withAncestors(table, schema)))].filter(
       (one) => one.isInnoDb && !this.#hasTriggers(one, schema) && (this.#tries.get(one.name) ?? 0) < WATCH_TRIES_MAX,
     );
     for (const table of open) {
       this.#tries.set(table.name, (this.#tries.get(table.name) ?? 0) + 1);
-      // If the user lacks a right, or the service holds a lock, the table is scanned.
+      // Ignore errors, such as a missing privilege or a lock that the service holds. The table is then scanned.
       await this.#addTriggers(table, schema).catch(() => undefined);
     }
     return open.length > 0;
   }
 
-  /** What the present transaction sees. */
+  /** Reads the log entries that the current transaction sees. */
   async read(schema: readonly RestoredTable[]): Promise<LoggedWrites> {
     const all = `select id, owner, written from ${this.#name}.writes limit ${LOGGED_WRITES_MAX}`;
     const rows = this.#isMade ? (await this.#session.query(all)).rows : [];
@@ -88,7 +94,7 @@ export class WriteLog implements AsyncDisposable {
       for (const name of this.#triggers) await this.#session.query(`drop trigger if exists ${name}`);
       if (this.#isMade) await this.#session.query(`drop database ${this.#name}`);
     } catch {
-      // What stays does no harm, and ends with the server.
+      // Leftover objects are harmless, and are removed with the server.
     }
   }
 
@@ -109,7 +115,10 @@ export class WriteLog implements AsyncDisposable {
     }
   }
 
-  /** A name follows from its body. So a trigger does not count after its table has got another key or another child. */
+  /**
+   * A trigger's name contains a hash of its body. So an old trigger is not recognised after the table's key or child
+   * tables change.
+   */
   #triggersOf(table: RestoredTable, schema: readonly RestoredTable[]) {
     const key = keyColumnsOf(table);
     const hasKey = key.length > 0 && key.every(({ type }) => EXACT_TYPE.test(type));
@@ -128,7 +137,7 @@ export class WriteLog implements AsyncDisposable {
     });
   }
 
-  /** By their ids, because a range would wait for the notes of an open transaction. */
+  /** Deletes log entries by id, because a range delete would wait for the entries of an open transaction. */
   async #forget(ids: readonly string[]): Promise<void> {
     for (let from = 0; from < ids.length; from += DELETED_AT_ONCE) {
       const own = ids.slice(from, from + DELETED_AT_ONCE).map((id) => `select ${id} as id`);
@@ -138,7 +147,10 @@ export class WriteLog implements AsyncDisposable {
   }
 }
 
-/** A restore switches the checks off. */
+/**
+ * Returns the SQL condition under which a write may cascade. It is false during a restore, which disables foreign key
+ * checks.
+ */
 function mayCascade(event: string, cascades: readonly Cascade[]): string {
   const changed = cascades.map(
     ({ column }) => `not cast(old.${quoted(column)} as binary) <=> cast(new.${quoted(column)} as binary)`,
@@ -146,7 +158,7 @@ function mayCascade(event: string, cascades: readonly Cascade[]): string {
   return `@@foreign_key_checks and (${event === "delete" ? "true" : changed.join(" or ")})`;
 }
 
-/** The table, and each one from which a cascade can reach it. */
+/** Returns the table and all tables from which a cascade can reach it. */
 function withAncestors(table: RestoredTable, schema: readonly RestoredTable[]): readonly RestoredTable[] {
   const found = new Set([table]);
   for (const { cascades } of found)

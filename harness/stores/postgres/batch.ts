@@ -14,14 +14,14 @@ export interface BatchPart {
 
 export interface Batch {
   readonly parts: readonly BatchPart[];
-  /** PostgreSQL would run it as one transaction of its own, and commit that at its end. */
+  /** Whether PostgreSQL would run the batch in one implicit transaction, which commits at the end. */
   readonly isImplicit: boolean;
 }
 
 /** These statements mean the same in a transaction block as in the implicit transaction of a batch. */
 const PLAIN = [...DATA_STATEMENTS, "VariableSetStmt", "VariableShowStmt", "LockStmt", "NotifyStmt", "ExecuteStmt"];
 
-/** Null: it has to stay whole. `isIdle`: no transaction is open. */
+/** Returns null if the group must stay whole. `isIdle` means that no transaction is open. */
 export function batchOf(group: Group, isIdle: boolean): Batch | null {
   const { statements, end } = group;
   if (statements.length < 2 || !statements.some(({ statement }) => isStep(statement))) return null;
@@ -32,7 +32,10 @@ export function batchOf(group: Group, isIdle: boolean): Batch | null {
   return parts.length > 1 || (parts.length === 1 && isImplicit && end !== "H") ? { parts, isImplicit } : null;
 }
 
-/** Outside of the client's blocks, statements would join an implicit transaction that a split would end. */
+/**
+ * Whether all statements are inside the client's transaction blocks. Outside, they would join an implicit transaction,
+ * which a split would end.
+ */
 function staysInBlocks(statements: readonly SqlStatement[], isIdle: boolean): boolean {
   let isInBlock = !isIdle;
   return statements.every(({ statement }) => {

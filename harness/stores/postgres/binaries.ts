@@ -8,7 +8,7 @@ import { Failure, messageOf } from "../../core/fail.ts";
 import { isOpenToAll } from "../../environment/machine/open-to-all.ts";
 import type { Owner } from "../../environment/process/reaper-messages.ts";
 
-/** PostgreSQL refuses to run as root. For root, this is another user that the system already has. */
+/** Returns an existing user to run PostgreSQL as if this process is root, because PostgreSQL refuses to run as root. */
 export function postgresOwner(): Owner | undefined {
   if (process.getuid?.() !== 0) return undefined;
   const owner = ownerIn(readFileSync("/etc/passwd", "utf8"));
@@ -33,7 +33,7 @@ export function ownerIn(passwd: string): Owner | undefined {
 export interface Binaries {
   /** The folder with `bin`, `lib`, and `share`. */
   readonly native: string;
-  /** The version of their package. */
+  /** The version of the npm package with the binaries. */
   readonly version: string;
 }
 
@@ -112,7 +112,7 @@ async function isReachable(native: string): Promise<boolean> {
   return modes.every((mode) => (mode & 0o005) === 0o005);
 }
 
-/** A copy keeps the modes of the installed files, which other users may not be allowed to read. */
+/** Gives the copied files to `owner`, because they keep the installed permissions, which may exclude other users. */
 async function handOver(folder: string, owner: Owner): Promise<void> {
   await chown(folder, owner.uid, owner.gid);
   for (const entry of await readdir(folder, { withFileTypes: true })) {

@@ -6,7 +6,7 @@ const UUID_BYTES = 16;
 /** SHA-512 is the longest hash under which a key is searched for. */
 const HASH_BYTES_MAX = 64;
 
-/** `body`: what follows the names of the portal and the statement. The server reports a message that is truncated. */
+/** `body` is the part after the portal and statement names. A truncated message is left for the server to report. */
 export function boundValues(body: Buffer): readonly string[] {
   const int16 = (at: number): number => (at + 2 <= body.length ? body.readUInt16BE(at) : 0);
   const formats = int16(0);

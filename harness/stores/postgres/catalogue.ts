@@ -33,7 +33,7 @@ const FUNCTIONS = `
   select distinct lower(proname) as name from pg_proc join pg_language on pg_language.oid = prolang
   where pg_proc.oid >= ${FIRST_OWN_OID} and provolatile = 'v' and lanname not in ('c', 'internal')`;
 
-/** The application may use another role than this session. */
+/** Also checks the settings of roles, because the application may use a different role than this session. */
 const SNAPSHOTS = `
   select current_setting('default_transaction_isolation') in ('repeatable read', 'serializable')
     or exists (select from pg_db_role_setting where setconfig::text ~* 'repeatable read|serializable') as "usesSnapshots"`;
@@ -50,7 +50,7 @@ export async function readCatalogue(session: PostgresSession): Promise<Catalogue
   };
 }
 
-/** Most triggers only set `updated_at` or raise an error. */
+/** Whether a trigger's body may access tables. Most triggers only set `updated_at` or raise an error. */
 function mayUseTables(body: string): boolean {
   const text = plainText(body);
   return STATEMENT_WORDS.test(text) || !sqlNames(text).calls.every(isPlainFunction);

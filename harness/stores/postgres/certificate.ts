@@ -10,11 +10,11 @@ import type { Owner } from "../../environment/process/reaper-messages.ts";
 import type { ServerTls } from "../../environment/server.ts";
 
 export const CERTIFICATE_FILES = { authority: "root.crt", cert: "server.crt", key: "server.key" } as const;
-/** The cache has no expiry. */
+/** The certificate is valid for a long time, because its cache never expires. */
 const VALID_DAYS = 3650;
 
 export async function writeCertificate(data: string, owner: Owner | undefined): Promise<void> {
-  // Loading its library takes a noticeable time.
+  // Import lazily, because the certificate library is slow to load.
   const { testCertificates } = await import("../../environment/processor/test-authority.ts");
   const made = await testCertificates([], VALID_DAYS);
   for (const part of ["authority", "cert", "key"] as const) {

@@ -20,7 +20,7 @@ import { DatabaseError, PostgresSession, statementLimit } from "./session.ts";
 import { BATCH_LINES, slotLines } from "./slot-lines.ts";
 import { type StoredTable, storedTables } from "./table-shapes.ts";
 
-/** A new slot waits for all open transactions that have written. */
+/** The timeout for creating the slot, which waits for all open transactions that have written. */
 const SLOT_MS = 5_000;
 const READ_MS = 60_000;
 
@@ -31,7 +31,7 @@ const POSITION = "pg_current_wal_insert_lsn() - '0/0'";
 const IS_FLUSHED = "pg_current_wal_flush_lsn() >= pg_current_wal_insert_lsn()";
 const CLOCK_MS = "extract(epoch from clock_timestamp()) * 1000";
 
-/** A text says why the server has no log for this user. */
+/** Opens the change log, or returns the reason why this user cannot read one. */
 export async function openChangeLog(url: string, options: ChangeLogOptions): Promise<ChangeLog | string> {
   const log = new SlotLog(url, options);
   try {
@@ -51,14 +51,14 @@ class SlotLog implements ChangeLog {
   readonly #memory: RowMemory;
   readonly #messages = new LogicalMessages();
   readonly #clock = new ServerClock(async () => Number(await this.#value(CLOCK_MS)));
-  /** What the log has not shown yet was written after this time. */
+  /** All unread log entries were written after this time. */
   #lastMs = Date.now();
   #session: Promise<PostgresSession> | null = null;
   readonly #queue = new SerialQueue();
   #tables: ReadonlyMap<string, StoredTable> = new Map();
-  /** The forms of row that were compared with the catalogue. */
+  /** The row layouts that were already compared with the catalogue. */
   readonly #seen = new Set<string>();
-  /** After a crash the slot repeats commits that it has returned already. */
+  /** The position of the last commit read. After a crash, the slot repeats commits that it has already returned. */
   #readUntil = 0n;
 
   constructor(url: string, options: ChangeLogOptions) {
@@ -102,7 +102,8 @@ class SlotLog implements ChangeLog {
   }
 
   async *read(): AsyncIterable<readonly Commit[]> {
-    // A reading consumes the slot, so it cannot be repeated. This also replaces a session that a fault has ended.
+    // Reading consumes the slot, so it cannot be retried. This query comes first, and reconnects if a fault has ended
+    // the session.
     await this.#clock.compare();
     const session = await this.#connected();
     if (this.#options.isOwnDatabase && (await this.#value(IS_FLUSHED)) === "false") await flush(session);
@@ -118,7 +119,7 @@ class SlotLog implements ChangeLog {
         if (!isCommit && !isLoneMessage(data)) continue;
         const changes = BigInt(position) > this.#readUntil ? await this.#changesIn(lines, session) : [];
         lines = [];
-        // A lone message has no time. It was written after the commit before it.
+        // A message outside a transaction has no timestamp. It was written after the previous commit.
         const bounds = isCommit ? this.#clock.bounds(timeIn(data)) : { fromMs: this.#lastMs, atMs: readMs };
         this.#lastMs = Math.max(this.#lastMs, bounds.fromMs);
         if (changes.length === 0) continue;
@@ -143,7 +144,7 @@ class SlotLog implements ChangeLog {
     return changes;
   }
 
-  /** A table whose other partitions stay has lost some rows, and the log does not say which. */
+  /** If only some partitions of a table are truncated, the change counts as a delete of unknown rows. */
   #truncations(stored: readonly string[]): readonly RowChange[] {
     const shapes = stored.flatMap((name) => this.#tables.get(name)?.shape ?? []);
     return [...new Map(shapes.map((shape) => [shape.name, shape])).values()].map((table) =>
@@ -153,7 +154,7 @@ class SlotLog implements ChangeLog {
     );
   }
 
-  /** The log has no line for a `drop table`. */
+  /** Finds dropped tables in the catalogue, because the log has no line for `drop table`. */
   async dropped(): Promise<readonly string[]> {
     const tables = [...this.#tables.values()];
     const ids = `'{${tables.map(({ oid }) => oid).join()}}'`;
@@ -162,7 +163,10 @@ class SlotLog implements ChangeLog {
     return tables.flatMap(({ oid, shape }) => (kept.has(oid) ? [] : shape.name));
   }
 
-  /** The service may add tables and columns during the run. Undefined: the database no longer has the table. */
+  /**
+   * Looks up a table, and rereads the catalogue if the service has added tables or columns. Returns undefined if the
+   * table no longer exists.
+   */
   async #tableOf({ table: name, after }: DecodedChange, session: PostgresSession): Promise<StoredTable | undefined> {
     const known = this.#tables.get(name);
     const form = `${name} ${after?.length} ${after?.at(-1)?.column}`;
@@ -186,7 +190,7 @@ class SlotLog implements ChangeLog {
     try {
       return await (await this.#connected()).query<Row>(sql);
     } catch (error) {
-      // A temporary slot has ended with its session.
+      // Do not reconnect, because a temporary slot ends with its session.
       if (!this.#options.isOwnServer) throw error;
       await this[Symbol.asyncDispose]();
       return (await this.#connected()).query<Row>(sql);
@@ -194,7 +198,8 @@ class SlotLog implements ChangeLog {
   }
 
   #connected(): Promise<PostgresSession> {
-    // The process that drops a run's database first ends the sessions that have its name. A slot in use would stop it.
+    // Name the session after the run's database. The process that drops the database first ends such sessions, because
+    // an active slot would block the drop.
     const name = this.#options.isOwnDatabase ? new URL(this.#url).pathname.slice(1) : "idemproof";
     this.#session ??= PostgresSession.open(this.#url, { signal: this.#options.signal, statementMs: READ_MS, name });
     return this.#session;
@@ -208,15 +213,15 @@ class SlotLog implements ChangeLog {
   }
 }
 
-/** In milliseconds, from `COMMIT 741 (at 2026-01-31 12:00:00.123456+00)`. */
+/** Parses the time in milliseconds from a line such as `COMMIT 741 (at 2026-01-31 12:00:00.123456+00)`. */
 function timeIn(line: string): number {
   const [, seconds, fraction = "0", zone] = /\(at (.+?)(\.\d+)?([+-][\d:]+)\)/.exec(line) ?? [];
   return Date.parse(`${seconds}${zone}`) + 1000 * Number(fraction);
 }
 
 /**
- * The slot shows only what is on the disk. A lone message or an asynchronous commit can take seconds to get there, but
- * a transaction that drops a table always waits for the disk.
+ * Flushes the log, because the slot shows only what is on disk. A message outside a transaction or an asynchronous
+ * commit can take seconds to get there. A transaction that drops a table always waits for the disk.
  */
 async function flush(session: PostgresSession): Promise<void> {
   try {
@@ -224,14 +229,14 @@ async function flush(session: PostgresSession): Promise<void> {
       `${WITHOUT_EVENT_TRIGGERS}; set local synchronous_commit = local; create temporary table idemproof () on commit drop`,
     );
   } catch (error) {
-    // A fault may refuse all writes. A later reading then has the rest.
+    // Ignore database errors, because a fault may refuse all writes. A later read returns the remaining changes.
     if (!(error instanceof DatabaseError)) throw error;
   }
 }
 
 /**
- * A pooler would keep our session, and so the slot, after the run. A pooler is recognised by the fake process id that
- * it reports.
+ * Rejects a connection pooler, which would keep the session and its slot after the run. A pooler is recognised by its
+ * fake process id.
  */
 async function checkDirect(session: PostgresSession): Promise<void> {
   const { rows } = await session.query<{ pid: number }>("select pg_backend_pid() as pid");

@@ -1,19 +1,20 @@
 /**
- * Asks whether an open transaction has changed or locked a row: PostgreSQL gives it an id only then. A claim that lost
- * has done neither, so its commit is not a step, and two such commits need not be tried in both orders.
+ * Checks whether an open transaction has changed or locked a row. Only then does PostgreSQL give it an id. A failed
+ * attempt to claim a key has done neither. So its commit is not a step, and two such commits need not be tried in both
+ * orders.
  */
 import { rowsIn, type StepResult } from "../../store-proxy/held-session.ts";
 import type { Statement } from "../../store-proxy/statement.ts";
 import { type Message, message } from "./messages.ts";
 import { PostgresResponse } from "./response.ts";
 
-/** A name of its own leaves the client's unnamed statement and portal as they are. */
+/** The probe is named, so that it does not replace the client's unnamed statement and portal. */
 const NAME = "idemproof_probe\0";
 const SQL = "select where pg_catalog.pg_current_xact_id_if_assigned() is null\0";
 
 const bytes = (text: string): Buffer => Buffer.from(text, "latin1");
 
-/** For an open transaction. Its result is `SELECT 1` if nothing was changed. */
+/** The messages to send inside an open transaction. The result is `SELECT 1` if nothing was changed. */
 export const CHANGE_PROBE = Buffer.concat([
   message("P", bytes(`${NAME}${SQL}\0\0`)),
   message("B", bytes(`${NAME}${NAME}\0\0\0\0\0\0`)),
@@ -23,12 +24,15 @@ export const CHANGE_PROBE = Buffer.concat([
   message("H"),
 ]);
 
-/** It ends with the second CloseComplete. */
+/** The probe's response ends with the second CloseComplete. */
 const CLOSES = 2;
-/** An error, a notice, a notification, and a changed setting. */
+/** The message types that are forwarded to the client: error, notice, notification, and changed setting. */
 const FOR_CLIENT = ["E", "N", "A", "S"];
 
-/** Advisory locks, sequences, and unknown functions need no id. A result that counts changed rows needs no probe. */
+/**
+ * Whether a probe is useful. It would miss advisory locks, sequences, and unknown functions, which need no transaction
+ * id. It is unnecessary if the result reports changed rows.
+ */
 export function mayBeUnchanged({ touchesAll, text, writes }: Statement, { result }: StepResult): boolean {
   const usesSequence = /setval/.test(text) || (writes.length === 0 && /nextval/.test(text));
   return (

@@ -4,7 +4,10 @@ import { databaseControls } from "./database-faults.ts";
 import { PostgresSession } from "./session.ts";
 import { argumentsFor } from "./settings.ts";
 
-/** As for Idemproof's own server. The service's own settings come later in the command, so they win. */
+/**
+ * The same settings as for Idemproof's own server. The service's settings come later in the command, so they take
+ * precedence.
+ */
 const SETTINGS = { max_connections: 200, fsync: "off", deadlock_timeout: "100ms", wal_level: "logical" };
 /** Bitnami's superuser cannot log in without a password. Only Idemproof can reach the server. */
 const BITNAMI_PASSWORD = "idemproof";
@@ -51,12 +54,17 @@ export const postgresService: ComposeStore = {
   },
 };
 
-/** The application's database may not exist before its migration. */
+/**
+ * Returns the URL of the `postgres` database, because the application's database may not exist before its migration.
+ */
 function maintenanceUrl(url: string): string {
   return new URL("/postgres?sslmode=disable", url).href;
 }
 
-/** For a server whose command cannot take settings. Resolves to whether it needs a restart. */
+/**
+ * Sets `wal_level` by SQL, for a server whose command cannot take settings. Resolves to whether the server needs a
+ * restart.
+ */
 async function enableChangeStream(url: string): Promise<boolean> {
   await using session = await PostgresSession.open(url);
   const { rows } = await session.query(

@@ -6,10 +6,10 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { placeOf } from "../../probes/address.ts";
 import { openServerSession } from "./server-session.ts";
 
-/** A pool keeps its connections for much longer. */
+/** This interval is short enough, because a pool keeps its connections for much longer. */
 const LOOK_EVERY_MS = 100;
 
-/** No row: the run's database is gone. Every user may read these columns. */
+/** Returns no row once the run's database is dropped. Every user may read these columns. */
 const REACHED_LIMIT = `
   select case
     when total >= current_setting('max_connections')::int - case when rolsuper then 0 else reserved end
@@ -28,7 +28,7 @@ const REACHED_LIMIT = `
 export function watchConnections(url: string, database: string): () => string | null {
   let reached: string | null = null;
   const watch = async (): Promise<void> => {
-    // Outside the run's database, so that no fault ends the session.
+    // Connect outside the run's database, so that no fault ends the session.
     await using session = await openServerSession(url, { isBackground: true });
     while (reached === null) {
       const [row] = (await session.query<{ reached: string | null }>(REACHED_LIMIT, [database])).rows;
@@ -37,7 +37,7 @@ export function watchConnections(url: string, database: string): () => string | 
       await sleep(LOOK_EVERY_MS, undefined, { ref: false });
     }
   };
-  // The end of the run checks whether the server is lost.
+  // Ignore errors, because a lost server is detected at the end of the run.
   watch().catch(() => undefined);
   return () =>
     reached &&

@@ -26,7 +26,7 @@ export async function postgresInContainer(
     environment: { POSTGRES_DB: "idemproof", POSTGRES_USER: "postgres", POSTGRES_PASSWORD: password },
     command: ["postgres", ...argumentsFor(settings)],
     port: 5432,
-    // By TCP: the image prepares its data with a server that listens on a socket only.
+    // Check over TCP, because the image first prepares its data with a server that listens only on a Unix socket.
     readyCommand: "pg_isready --host=127.0.0.1 --username=postgres --dbname=idemproof",
   };
   const { host, port } = await startContainer(reaper, logs, server, {

@@ -1,7 +1,7 @@
 /**
- * What one request costs in the database, exactly. The server counts before and after single requests, one after
- * another, so that other requests cannot affect the counts. The target's background work adds to only some of the
- * counts, but the cost of a request is in all of them.
+ * Measures the exact database cost of one request. Requests are sent one at a time, and the server's counters are read
+ * before and after each. Background work of the target affects only some samples, but every sample includes the
+ * request's cost.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../../core/fail.ts";
@@ -18,7 +18,7 @@ const IDLE_MS = 500;
 /** What the server has counted so far. */
 interface Counters {
   readonly calls: Calls;
-  /** Null: they cannot be counted for this target. */
+  /** Null if round trips cannot be counted for this target. */
   readonly roundTrips: number | null;
   /** The end of the write-ahead log. */
   readonly lsn: string;
@@ -89,7 +89,7 @@ export class DatabaseCostMeter implements AsyncDisposable {
     this.#roundTrips = roundTrips;
   }
 
-  /** `reason`: why this database cannot count. */
+  /** Returns a meter, or the reason why this database cannot count costs. */
   static async open(
     url: string,
     roundTrips: (() => number) | null = null,
@@ -159,7 +159,7 @@ export class DatabaseCostMeter implements AsyncDisposable {
       "wal-bytes": median(counts.map(({ walBytes }) => walBytes)),
       "row-bytes": perRequest(sizes.rowBytes - sizesBefore.rowBytes, times),
       "index-bytes": perRequest(sizes.indexBytes - sizesBefore.indexBytes, times),
-      // PostgreSQL may have removed dead rows meanwhile, and more than these requests made.
+      // The difference can be negative, because PostgreSQL may have removed more dead rows than these requests made.
       "dead-rows": Math.max(0, perRequest(sizes.deadRows - sizesBefore.deadRows, times)),
     };
   }

@@ -26,8 +26,8 @@ export function databaseControls(
 }
 
 /**
- * Only the sessions that this user may end: a superuser's monitoring, the server's processes, and our change stream are
- * not the target's.
+ * Ends only sessions that this user may end. It spares a superuser's monitoring, the server's processes, and
+ * Idemproof's change stream.
  */
 const END_SESSIONS = `
   select pg_terminate_backend(pid) from pg_stat_activity
@@ -41,9 +41,9 @@ async function endSessions(url: string): Promise<void> {
 }
 
 /**
- * Kills one process of the server, as the kernel would when it runs out of memory. PostgreSQL then assumes that its
- * shared memory is damaged, ends every session, and recovers from its log. What is not in the log, such as an unlogged
- * table, is lost. The returned cure resolves when the server has recovered.
+ * Kills one server process, as the kernel does when memory runs out. PostgreSQL then assumes that its shared memory is
+ * damaged, ends every session, and recovers from its log. Data that is not in the log, such as an unlogged table, is
+ * lost. The returned function waits until the server has recovered.
  */
 async function crash(url: string, kill: Kill): Promise<() => Promise<void>> {
   await using session = await PostgresSession.open(url);

@@ -6,7 +6,7 @@ import { openRestorable } from "./restorable.ts";
 import { withDatabase } from "./server-session.ts";
 import { PostgresSession } from "./session.ts";
 
-/** The service could not copy a template while Idemproof has a session there. */
+/** Excludes templates, because the service cannot copy a template while Idemproof is connected to it. */
 const NAMES = `select datname as name from pg_database
   where datallowconn and not datistemplate and datname !~ 'template$|^template' and datname <> current_database() order by 1`;
 

@@ -3,12 +3,12 @@ import { afterQuotes, nextMatch } from "../../core/quoted.ts";
 import type { Cell } from "../written-row.ts";
 
 export interface DecodedChange {
-  /** With its schema, as SQL names it. */
+  /** The table name with its schema, quoted as in SQL. */
   readonly table: string;
   readonly kind: "insert" | "update" | "delete";
-  /** Null: the line does not have the row as it was. Columns that are null are left out. */
+  /** The old row without its null columns, or null if the line has no old row. */
   readonly before: readonly Cell[] | null;
-  /** Without long values that an update left alone. */
+  /** The new row, without long values that an update did not change. */
   readonly after: readonly Cell[] | null;
 }
 
@@ -22,7 +22,10 @@ const TYPE = String.raw`(?:${NAME}\.)?(?:${QUOTED}|[^"[\]]{1,200})(?:\[\])?`;
 const CELL = new RegExp(String.raw` (old-key:|new-tuple:|\(no-tuple-data\))| (${NAME})\[(${TYPE})\]:('|[^ ]+)`, "y");
 const KINDS = { INSERT: "insert", UPDATE: "update", DELETE: "delete" } as const;
 
-/** Null: the line is not a row change. Throws if it is one that cannot be read, because it must not go unnoticed. */
+/**
+ * Returns null if the line is not a row change. Throws if a row change cannot be parsed, so that no change is missed
+ * silently.
+ */
 export function decodedChange(line: string): DecodedChange | null {
   if (!line.startsWith("table ")) return null;
   const [head = "", table, verb] = HEAD.exec(line) ?? [];
@@ -52,7 +55,7 @@ export function truncatedTables(line: string): readonly string[] {
   return [...line.matchAll(TRUNCATED)].map(([, table = ""]) => table);
 }
 
-/** Without the line, which may hold secrets. */
+/** The error omits the line, which may contain secrets. */
 function unreadable(table: string): Error {
   return new Error(`PostgreSQL logged a change of ${table} in a form that Idemproof cannot read`);
 }

@@ -21,7 +21,7 @@ import { DATA_STATEMENTS } from "./statements.ts";
 
 const CANCEL_REQUEST = 80_877_102;
 
-/** Clients of a database do not repeat a transaction by themselves after this error. */
+/** The error for a refused write. Database clients do not retry a transaction automatically after it. */
 const DISK_FULL = raising("53100", "could not extend file: No space left on device");
 /** The server raises the error itself, so it also aborts the transaction, and savepoints work. */
 const ERRORS: Readonly<Record<Refusal, Buffer>> = {
@@ -48,11 +48,11 @@ export class PostgresDialect implements Dialect {
   readonly #isolation = new Isolation();
   readonly #groups = new GroupReader();
   /**
-   * ReadyForQuery's transaction state: I (idle), T (in a transaction), E (in a failed one). Null: the login is not
-   * finished.
+   * The transaction state from ReadyForQuery: I (idle), T (in a transaction), or E (in a failed transaction). Null
+   * until the login is finished.
    */
   #state: string | null = null;
-  /** A Flush came last, after which the transaction of the statements before it stays open. */
+  /** Whether the last group ended with a Flush, which leaves its transaction open. */
   #hasFlushed = false;
   /** Groups that were passed on and have no ReadyForQuery yet. */
   #outstanding = 0;
@@ -117,7 +117,7 @@ export class PostgresDialect implements Dialect {
     this.#outstanding = Math.max(0, this.#outstanding - 1);
   }
 
-  /** Most clients send their data only after this response, so it cannot be kept back. */
+  /** Forwards the copy response at once, because most clients send their data only after they receive it. */
   #beginCopy(): void {
     if (this.#wire.isKeeping) {
       this.#wire.flush();

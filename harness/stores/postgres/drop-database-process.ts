@@ -1,6 +1,6 @@
 /**
- * The reaper starts this process at the end of a run to drop the run's database. Its last line is the reason when it
- * fails.
+ * The reaper starts this process at the end of a run to drop the run's database. If it fails, its last output line
+ * gives the reason.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../../core/fail.ts";
@@ -11,7 +11,10 @@ import type { PostgresSession } from "./session.ts";
 const CONNECT_MS = 3_000;
 const BETWEEN_LOOKS_MS = 50;
 const TRIES_MAX = 20;
-/** Monitoring connects to every database for a moment. The reaper waits somewhat longer than this. */
+/**
+ * How long to wait for other users' sessions, such as monitoring that briefly connects to every database. The reaper
+ * waits a little longer.
+ */
 const OTHERS_MS = 8_000;
 
 /** A worker of autovacuum has no user. */
@@ -30,7 +33,9 @@ try {
   process.exitCode = 1;
 }
 
-/** A pooler may hand out a connection that was ended a moment ago, and then ends the session. */
+/**
+ * Retries the drop, because a pooler may hand out a connection that was ended a moment ago, and then end the session.
+ */
 async function dropThroughPoolers(database: string, url: string): Promise<void> {
   for (let tries = 1; ; tries += 1) {
     try {
@@ -68,11 +73,11 @@ async function dropMain(session: PostgresSession, database: string): Promise<voi
       return;
     } catch (error) {
       const other = await sessionOfOthers(session, database);
-      // The session that was in the way may have left since then.
+      // Try once more, because the blocking session may have ended meanwhile.
       if (other === null) return void (await session.query(sql));
       if (performance.now() > end)
         throw new Error(`${messageOf(error)}: ${other} is still connected`, { cause: error });
-      // No new session gets in, not even that of a superuser.
+      // Block all new sessions, including those of superusers.
       await session.query(`alter database ${database} with allow_connections false`);
       await sleep(BETWEEN_LOOKS_MS);
     }
@@ -91,7 +96,7 @@ async function endCreators(session: PostgresSession, database: string): Promise<
   }
 }
 
-/** A session that this user may not end, such as one of a superuser. */
+/** Describes a session that this user may not end, such as a superuser's. Returns null if there is none. */
 async function sessionOfOthers(session: PostgresSession, database: string): Promise<string | null> {
   const { rows } = await session.query<{ name: string; application: string }>(OTHERS, [database]);
   const [other] = rows;

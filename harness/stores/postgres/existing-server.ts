@@ -17,7 +17,10 @@ import { PostgresSession } from "./session.ts";
 const CONNECT_MS = 10_000;
 /** Copying the template takes a second on a slow disk. */
 const CREATE_MS = 30_000;
-/** Tells the process that drops the database the URL of the server. Other users could read it in an argument. */
+/**
+ * The environment variable that passes the server's URL to the process that drops the database. Other users could read
+ * a command-line argument.
+ */
 export const SERVER_VARIABLE = "IDEMPROOF_DROP_AT";
 
 export async function postgresOnServer(
@@ -34,7 +37,7 @@ export async function postgresOnServer(
     checkVersion(
       (await session.query<{ server_version: string }>("show server_version")).rows[0]?.server_version ?? "",
     );
-    // This comes first, so that no database is left behind if Idemproof is killed at any moment.
+    // Register the cleanup first, so that no database is left behind if Idemproof is killed at any moment.
     await reaper.runAtEnd({
       file: process.execPath,
       args: [fileURLToPath(new URL("./drop-database-process.js", import.meta.url)), name],
@@ -50,7 +53,7 @@ export async function postgresOnServer(
   }
   const own = withDatabase(url, name);
   await checkOwnDatabase(own, name, signal);
-  // A bench has one environment, and counts the work of the server.
+  // A bench does not watch the connections, because it has only one environment and measures the server's work.
   return { url: own, isShared: true, mayBeKilled: false, ended: isBench ? () => null : watchConnections(url, name) };
 }
 
@@ -63,12 +66,15 @@ export function checkVersion(version: string): void {
   }
 }
 
-/** A pooler may know only the databases of its configuration, or lead every name to one of them. */
+/**
+ * Checks that the new database is reachable. A pooler may know only its configured databases, or route every name to
+ * one of them.
+ */
 async function checkOwnDatabase(url: string, name: string, signal: AbortSignal): Promise<void> {
   let found: string;
   try {
     await using session = await PostgresSession.open(url, { connectMs: CONNECT_MS, signal });
-    // A transaction, because some poolers allow none.
+    // Test a transaction too, because some poolers allow none.
     await session.query("begin");
     const { rows } = await session.query<{ name: string }>("select current_database() as name");
     await session.query("commit");

@@ -1,15 +1,15 @@
 /**
  * Makes exactly one write or commit of the target fail.
  *
- * Each table of the target gets two triggers. One fires for every row that is written. The other fires at the commit of
- * a transaction that wrote rows, and counts once for all of them. Each call of a trigger is a moment. The triggers
- * count the moments down in a sequence, because a rollback does not undo a sequence and every snapshot sees its latest
- * value. The trigger that counts it down to 0 fails, and leaves the place in another sequence.
+ * Each table of the target gets two triggers. One fires for every written row. The other fires at the commit of a
+ * transaction that wrote rows, and counts once per transaction. Each counted call is a "moment". The triggers count the
+ * moments down in a sequence, because a rollback does not undo a sequence and every snapshot sees its latest value. The
+ * trigger that reaches 0 raises the error, and records the table and the kind of write in another sequence.
  *
- * A transaction counts from its first write that belongs to the request.
+ * A transaction is counted from its first write that belongs to the request.
  *
- * Deletes are not counted: nearly all of them clean up old rows, at any time. The triggers are made before the fault
- * fires, because PostgreSQL cannot create them while a transaction holds the table.
+ * Deletes are not counted, because nearly all of them clean up old rows and can happen at any time. The triggers are
+ * created before the fault is injected, because PostgreSQL cannot create them while a transaction holds the table.
  */
 
 import { Failure } from "../../core/fail.ts";
@@ -19,7 +19,7 @@ import { isOwnFunction } from "./own-writes.ts";
 import { PostgresSession } from "./session.ts";
 import { BEGIN_WITH_LOCKS, DEADLOCK, LOCK_MS, sqlStateOf, type Table, tryAgainOn, userTables } from "./user-tables.ts";
 
-/** Above 0, `moments` is the number of moments until one fails. */
+/** While `moments` is above 0, it is the number of writes and commits until the failure. */
 const SCHEMA = `
   create schema if not exists idemproof_faults;
   create sequence if not exists idemproof_faults.moments
@@ -67,9 +67,9 @@ const triggersOf = ({ oid }: Table) => ({
 });
 
 /**
- * Makes the triggers. The cure drops them and leaves the schema, which goes with the database: after a partition was
- * made or dropped meanwhile, PostgreSQL can believe that a dropped trigger still needs the function, and refuse to drop
- * it.
+ * Creates the triggers, and returns a function that drops them. The schema stays until the database is dropped. If a
+ * partition was created or dropped meanwhile, PostgreSQL may keep a stale dependency on the trigger function and refuse
+ * to drop it.
  */
 export async function readyToFail(url: string, error: DatabaseError, own?: OwnWrites): Promise<Cure> {
   await using session = await PostgresSession.open(url);
@@ -141,7 +141,7 @@ const PLACE = `
     || coalesce((last_value / 4)::oid::regclass::text, 'a table') as place
   from idemproof_faults.place`;
 
-/** Needs the triggers of `readyToFail`. The cure says which write or commit failed, if any. */
+/** Arms the triggers that `readyToFail` created. The returned function reports which write or commit failed, if any. */
 export async function failOnce(url: string, moment = 1, own?: OwnWrites): Promise<() => Promise<Injection>> {
   await using session = await PostgresSession.open(url);
   if (own !== undefined) await session.query(isOwnFunction(own));

@@ -13,12 +13,17 @@ export interface Group {
   readonly messages: readonly Message[];
   /** Q: a simple query. S: Sync. H: Flush, after which the session is not idle. F: a function call. */
   readonly end: "Q" | "S" | "H" | "F";
-  /** How many statements it executes. Zero: it only prepares something, and affects no other request. */
+  /**
+   * The number of statements that the group executes. If 0, it only prepares something and affects no other request.
+   */
   readonly executes: number;
-  /** All of its statements together, as one. */
+  /** All statements of the group, combined into one. */
   readonly statement: Statement;
   readonly statements: readonly SqlStatement[];
-  /** Its values, inline or bound. They show which request sent it, and tell a repeated poll from progress. */
+  /**
+   * The group's inline and bound values. They show which request sent it, and distinguish a repeated poll from
+   * progress.
+   */
   readonly parameters: string;
 }
 
@@ -48,7 +53,7 @@ export class GroupReader {
     return this.#messages.length > 0;
   }
 
-  /** COPY data that came in a group of its own, if that is all there is. */
+  /** Removes and returns the pending messages if all of them are COPY data. */
   takeCopyData(): readonly Message[] {
     if (!this.#messages.every(({ type }) => COPY_DATA.includes(type))) return [];
     const data = this.#messages;

@@ -2,7 +2,7 @@ import { readSql } from "./query.ts";
 import { syntax } from "./syntax.ts";
 
 const STATEMENT_MS = 10_000;
-/** A session that Idemproof keeps open has the name of its database. */
+/** Excludes Idemproof's long-lived sessions, which are named after their database. */
 const OTHER_CLIENTS = `
   select 1 from pg_stat_activity
   where datname = current_database() and pid <> pg_backend_pid() and backend_type = 'client backend'

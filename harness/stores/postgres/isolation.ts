@@ -9,12 +9,12 @@ export class Isolation {
   #ofSession = "";
   #ofTransaction: string | null = null;
 
-  /** `parameters`: those of the startup message. */
+  /** `parameters` is the text of the startup message. */
   login(parameters: string): void {
     this.#ofSession = levelIn(parameters) ?? "";
   }
 
-  /** Call it for each statement in turn. `sql`: its text with its values. */
+  /** Call this method for every statement, in order. `sql` is the statement's text with its values. */
   levelOf(statement: Statement, sql: string): SnapshotLevel | undefined {
     const asked = /^(begin|start|set)\b/.test(statement.text) ? levelIn(sql) : null;
     if (asked !== null && OF_SESSION.test(sql)) this.#ofSession = asked;

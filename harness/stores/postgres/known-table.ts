@@ -2,17 +2,17 @@
 import type { Row, TableState } from "../../model/run/store-state.ts";
 import { withRows } from "../../model/run/table-state.ts";
 
-/** By the text that names one version of one row. An update gives a row another. */
+/** Rows by version id. An update gives a row a new version id. */
 export type Versions = ReadonlyMap<string, Row>;
 
 export class KnownTable {
   state: TableState;
-  /** Those of the last time that it was fetched whole. */
+  /** The versions from the last full fetch of the table. */
   readonly #old: Map<string, Row>;
-  /** A restore removes mostly these. */
+  /** The versions added since then. They are kept separately, because a restore mostly removes these rows. */
   readonly #new = new Map<string, Row>();
 
-  /** It takes `versions` over. */
+  /** Takes ownership of `versions`, and changes that map later. */
   constructor(state: TableState, versions: Map<string, Row>) {
     this.state = state;
     this.#old = versions;
@@ -36,7 +36,7 @@ export class KnownTable {
     this.state = withRows(this.state, removed, [...added.values()]);
   }
 
-  /** One version for each of these rows. Without a key, any equal row will do. */
+  /** Returns a version id for each row. In a table without a key, any equal row matches. */
   versionsOf(rows: readonly Row[]): readonly string[] {
     const { key } = this.state;
     const textOf = (row: Row): string => JSON.stringify(key.length > 0 ? key.map((column) => row[column]) : row);

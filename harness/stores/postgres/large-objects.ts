@@ -14,7 +14,7 @@ const READ = `select oid::text as id, lomowner::regrole::text as owner, md5(byte
     case when md5(bytes) <> all($1) then encode(bytes, 'hex') end as hex
   from pg_largeobject_metadata, lo_get(oid) bytes where ${IS_READABLE} order by oid`;
 
-/** It fetches only the contents that `known` lacks. */
+/** Reads all large objects, but fetches only the contents that `known` lacks. */
 export async function readLargeObjects(
   session: PostgresSession,
   known: readonly LargeObject[],
@@ -28,7 +28,10 @@ export async function readLargeObjects(
   return rows.map((one) => ({ ...one, hex: contents.get(one.digest) ?? one.hex }));
 }
 
-/** Only those that a row names. Hibernate leaves an orphan with each update, and that is no effect. */
+/**
+ * Lists only the large objects that a row refers to. Hibernate leaves an orphan with each update, which does not count
+ * as an effect.
+ */
 export function largeObjectTable(
   all: readonly LargeObject[],
   tables: StoreState["tables"],
@@ -36,7 +39,7 @@ export function largeObjectTable(
 ): TableState {
   const orphans = new Set<string | null>(all.map(({ id }) => id));
   for (const row of [...tables.values()].flatMap(rowsOf)) for (const cell of Object.values(row)) orphans.delete(cell);
-  // A digest in hexadecimal would be masked as a new id.
+  // Use base64, because a hexadecimal digest would be masked as a new id.
   const rows = all.map(({ id, digest }) => ({ id, digest: Buffer.from(digest, "hex").toString("base64") }));
   return tableOf(
     rows.filter(({ id }) => !orphans.has(id)),

@@ -6,13 +6,16 @@ import { PostgresSession } from "./session.ts";
 
 /** Autovacuum or the background writer may add to the log during one try. */
 const TRIES_MAX = 3;
-/** A start after a crash empties unlogged tables, which another database may have too. An open transaction would be lost. */
+/**
+ * Finds obstacles to a live copy. Crash recovery empties unlogged tables, which other databases may also have, and
+ * loses open transactions.
+ */
 const OBSTACLES = `
   select from pg_class where relpersistence = 'u'
   union all select from pg_database where not datistemplate and datname not in ('postgres', current_database())
   union all select from pg_stat_activity where backend_type = 'client backend' and backend_xid is not null`;
 
-/** False: only a stopped server gives a true copy. */
+/** Returns false if the server must be stopped to get a correct copy. */
 export async function copyWhileRunning(url: string, copy: () => Promise<void>): Promise<boolean> {
   await using session = await PostgresSession.open(`${url}?sslmode=disable`);
   if ((await session.query(OBSTACLES)).rows.length > 0) return false;

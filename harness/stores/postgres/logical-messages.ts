@@ -6,12 +6,12 @@ const MESSAGE = /^message: transactional: [01] prefix: (.*?), sz: \d+ content:(.
 export class LogicalMessages {
   readonly #tables = new Map<string, TableShape>();
 
-  /** One for each prefix so far. */
+  /** Returns one table for each message prefix seen so far. */
   tables(): readonly TableShape[] {
     return [...this.#tables.values()];
   }
 
-  /** Null: this line of `test_decoding` is not a message. */
+  /** Returns null if this line of `test_decoding` is not a message. */
   changeIn(line: string): RowChange | null {
     const [, prefix, content = ""] = MESSAGE.exec(line) ?? [];
     if (prefix === undefined) return null;
@@ -26,7 +26,7 @@ export class LogicalMessages {
   }
 }
 
-/** Such a message has no transaction around it, and stays after a rollback. */
+/** Whether the line is a non-transactional message, which survives a rollback. */
 export function isLoneMessage(line: string): boolean {
   return line.startsWith("message: transactional: 0");
 }

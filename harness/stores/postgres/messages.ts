@@ -23,7 +23,9 @@ export class MessageReader {
   readonly #waiting = new ByteQueue();
   #isTyped: boolean;
 
-  /** `isTyped`: false for what a client sends first; call `beginTyped` after its startup message. */
+  /**
+   * Pass false for a client's stream, whose first messages have no type. Call `beginTyped` after the startup message.
+   */
   constructor(isTyped: boolean) {
     this.#isTyped = isTyped;
   }
@@ -33,7 +35,10 @@ export class MessageReader {
     this.#isTyped = true;
   }
 
-  /** Gives every message that these bytes complete. Ask for them one by one: `beginTyped` may come in between. */
+  /**
+   * Yields every message that these bytes complete. Consume them one by one, because `beginTyped` may be needed between
+   * two messages.
+   */
   *read(bytes: Buffer): Generator<Message> {
     this.#waiting.push(bytes);
     for (;;) {

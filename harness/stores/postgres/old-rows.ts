@@ -1,12 +1,12 @@
-/** How a log learns the values that a row had before its first update. By default the change stream lacks them. */
+/** Gets the values that a row had before its first update. By default, the change stream lacks them. */
 import type { Cell } from "../written-row.ts";
 import { DatabaseError, type PostgresSession, statementLimit } from "./session.ts";
 import type { StoredTable } from "./table-shapes.ts";
 
-/** The target must not wait long behind a lock that we wait for. */
+/** The lock timeout is short, because the target's statements queue behind Idemproof's lock request. */
 const LOCK_MS = 200;
 const READ_MS = 5_000;
-/** For all tables that are read, of one database. Their rows stay in memory. */
+/** The limits for all tables of one database together, because their rows stay in memory. */
 const READ_BYTES_MAX = 2 ** 24;
 const READ_ROWS_MAX = 50_000;
 
@@ -37,7 +37,10 @@ const COLUMNS = `
 
 const AS_TEXTS = { getTypeParser: () => (text: string) => text };
 
-/** Only for a database that ends with the run, because the setting stays. Resolves to the tables as they then are. */
+/**
+ * Sets `replica identity full`, and returns the updated tables. The setting is permanent, so use this only on a
+ * database that ends with the run.
+ */
 export async function withFullIdentity(
   session: PostgresSession,
   tables: ReadonlyMap<string, StoredTable>,
@@ -56,8 +59,8 @@ export async function withFullIdentity(
 }
 
 /**
- * The rows of the tables whose old values the stream still lacks, smallest first. Call it when the slot exists: the stream
- * then corrects a row that changes meanwhile.
+ * Yields the rows of the tables whose old values the stream still lacks, smallest table first. Call this function after
+ * the slot is created, so that the stream corrects rows that change meanwhile.
  */
 export async function* presentRows(
   session: PostgresSession,
@@ -93,7 +96,10 @@ function cellOf(column: string, text: string | null): Cell {
   return { column: `"${column.replaceAll('"', '""')}"`, type: "", text };
 }
 
-/** Null: the table is in use, or the user lacks a right. The log names it if one of its old values is then missing. */
+/**
+ * Returns null if the table is in use or the user lacks a privilege. The log reports the table if an old value is
+ * missing later.
+ */
 function unlessRefused<Value>(work: Promise<Value>): Promise<Value | null> {
   return work.catch((error: unknown) => {
     if (error instanceof DatabaseError) return null;

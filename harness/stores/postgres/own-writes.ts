@@ -24,8 +24,8 @@ function conditionOfKind({ table, columns, isCommit }: WriteKind): string {
 }
 
 /**
- * A row without a name of the request counts as its write unless there is evidence against that. A fault that never
- * fires would hide a defect.
+ * A row that does not identify the request still counts as its write, unless there is evidence against that. A fault
+ * that never fires would hide a defect.
  */
 function conditionOf({ names, all, unnamed, ofJobs }: OwnWrites): string {
   return `
@@ -36,7 +36,7 @@ function conditionOf({ names, all, unnamed, ofJobs }: OwnWrites): string {
     from pg_class where oid = coalesce(pg_partition_root(relation), relation)`;
 }
 
-/** In hexadecimal, because the texts come from the target and must not end a quote. */
+/** Encodes the texts in hexadecimal, because they come from the target and must not break out of the SQL quotes. */
 function arrayOf(texts: readonly string[]): string {
   const items = texts.map((text) => `convert_from(decode('${Buffer.from(text).toString("hex")}', 'hex'), 'utf8')`);
   return `array[${items.join(", ")}]::text[]`;

@@ -1,4 +1,7 @@
-/** Reads the results of statements that pass an open proxy. A client may send several before it reads the first. */
+/**
+ * Reads the results of statements that the proxy forwards without holding them. A client may send several before it
+ * reads the first result.
+ */
 import type { StepResult } from "../../store-proxy/held-session.ts";
 import type { Message } from "./messages.ts";
 import { type Expectation, PostgresResponse } from "./response.ts";

@@ -3,7 +3,7 @@ import { afterQuotes, type PartEnd, withQuotedParts } from "../../core/quoted.ts
 
 export interface ValueForm {
   readonly isArray: boolean;
-  /** Of the value, or of the array's elements. */
+  /** Whether the value, or each element of the array, is a number. */
   readonly isNumber: boolean;
   /** For `money`: how many of its digits are the fraction, in the locale of the session. */
   readonly moneyScale: number | null;

@@ -10,7 +10,7 @@ import type { PostgresOptions, PostgresServer } from "./postgres-server.ts";
 const SETTINGS = {
   /** Enough for 16 replicas with a pool each. */
   max_connections: 200,
-  /** Only a crash of the operating system needs it, and the data does not outlive the run. */
+  /** `fsync` protects only against a crash of the operating system, and the data does not outlive the run. */
   fsync: "off",
   /** By default two transactions that wait for each other are blocked for a second. */
   deadlock_timeout: "100ms",

@@ -1,4 +1,4 @@
-/** A session that outlives a crash of its server: after it has ended, its next use opens another one. */
+/** A session that survives a server crash, by reconnecting on its next use. */
 import type { PostgresSession } from "./session.ts";
 
 export interface RenewedSession extends AsyncDisposable {
@@ -14,7 +14,7 @@ export async function renewedSession(open: () => Promise<PostgresSession>): Prom
   const current = (): Promise<PostgresSession> => {
     if (session === undefined) {
       session = open();
-      // The caller gets the error.
+      // The error is not handled here, because the caller gets it from the returned promise.
       session.then((opened) => opened.once("end", forget), forget);
     }
     return session;

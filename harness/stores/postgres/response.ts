@@ -24,7 +24,7 @@ export class PostgresResponse {
     this.#own = [...own];
   }
 
-  /** `isOwn`: the client must not get this message. */
+  /** `isOwn` means that the message answers a statement of the proxy, so the client must not get it. */
   add(one: Message): { readonly isOwn: boolean; readonly isLast: boolean } {
     if (this.#own[0] === one.type) {
       this.#own.shift();

@@ -12,7 +12,10 @@ import { PostgresSession } from "./session.ts";
 import { type Hidden, StateReader } from "./state-reader.ts";
 import { sqlStateOf, tryAgainOn } from "./user-tables.ts";
 
-/** A replica's session fires no triggers, and so checks no foreign keys. The rest undoes settings of the database. */
+/**
+ * In the replica role, a session fires no triggers and so checks no foreign keys. The other settings override the
+ * database's own defaults.
+ */
 const SETTINGS = `
   set session_replication_role = replica; set lock_timeout = ${RESTORE_LOCK_MS}; set statement_timeout = 0;
   set timezone = 'UTC'; set datestyle = 'ISO'; set extra_float_digits = 3; set row_security = off;
@@ -21,7 +24,10 @@ const SETTINGS = `
 const BEGIN = "begin isolation level repeatable read";
 
 const NO_PRIVILEGE = "42501";
-/** The service has changed a row, or dropped a table, since the transaction began. */
+/**
+ * The SQLSTATE codes for a row that the service has changed, or a table that it has dropped, since the transaction
+ * began.
+ */
 const OVERTAKEN = ["40001", "42P01"];
 
 export async function openRestorable(url: string, signal: AbortSignal): Promise<RestorableStore | string> {
@@ -29,7 +35,7 @@ export async function openRestorable(url: string, signal: AbortSignal): Promise<
   const session = await sessions.current();
   try {
     await session.query(SETTINGS);
-    // The values that a session of the service has cached would outlive a restore.
+    // Disable sequence caches, because values cached by the service's sessions would survive a restore.
     for (const { stored, isCached } of (await readSchema(session)).sequences)
       if (isCached) await session.query(`alter sequence ${stored} cache 1`);
     return new RestorableDatabase(sessions, session);
@@ -71,7 +77,7 @@ class RestorableDatabase implements RestorableStore {
       });
       const saved = state.hidden as Hidden | undefined;
       const ofObjects = restoringLargeObjects(this.#reader.hidden.largeObjects, saved?.largeObjects ?? []);
-      // A materialized view cannot be written. It must at least lose what later requests have put there.
+      // A materialized view cannot be written. Refresh it, so that it at least loses the rows of later requests.
       const marks = new Map(saved?.views.map(({ stored, mark }) => [stored, mark]));
       const ofViews = this.#reader.hidden.views.flatMap(({ stored, mark }) =>
         marks.get(stored) === mark ? [] : `refresh materialized view ${stored}`,
@@ -110,7 +116,9 @@ class RestorableDatabase implements RestorableStore {
     });
   }
 
-  /** A crash empties unlogged tables, and the log of writes is one. So a new reader reads all rows again. */
+  /**
+   * After a reconnect, a new reader reads all rows again. The write log is an unlogged table, so a crash empties it.
+   */
   async #followSession(): Promise<void> {
     const session = await this.#sessions.current();
     if (session === this.#session) return;

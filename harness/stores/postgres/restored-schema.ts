@@ -3,19 +3,19 @@ import type { TypedColumn } from "../column-types.ts";
 import type { PostgresSession } from "./session.ts";
 
 export interface RestoredTable {
-  /** As reports show it. */
+  /** The name that reports show. */
   readonly name: string;
   readonly id: string;
   /** Changes when its rows move or its columns are replaced, as by `truncate` or a new partition. */
   readonly storage: string;
-  /** With its schema, quoted. */
+  /** The quoted name with its schema. */
   readonly stored: string;
-  /** For `from`: with its partitions, and without the tables that inherit from it. */
+  /** The table for a `from` clause. It includes partitions, but not inheriting tables. */
   readonly source: string;
   readonly key: readonly string[];
   readonly unique: readonly string[];
   readonly columns: readonly (TypedColumn & { quoted: string; isGenerated: boolean })[];
-  /** Statements for the triggers that fire even in a replica's session. */
+  /** Statements that disable and enable the triggers that fire even in the replica role. */
   readonly triggers: readonly { off: string; on: string }[];
 }
 
@@ -28,7 +28,7 @@ export interface Schema {
   readonly sequences: readonly Sequence[];
 }
 
-/** How the names of the schema and the triggers of a `WriteLog` begin. */
+/** The name prefix of a `WriteLog`'s schema and triggers. */
 export const WRITE_LOG = "idemproof_log_";
 
 const RELATIONS = "pg_class t join pg_namespace space on space.oid = relnamespace";
@@ -36,7 +36,7 @@ const IS_OF_USER = `nspname !~ '^(pg_|${WRITE_LOG})' and nspname not in ('inform
 const NAMES = `case nspname when 'public' then relname::text else nspname || '.' || relname end as name,
   format('%I.%I', nspname, relname) as stored`;
 
-/** Changes with each change of the schema. Objects of the system have ids below 16384. */
+/** Computes a hash that changes with every schema change. System objects have ids below 16384. */
 export const SCHEMA_MARK = `
   with own as (select oid, xmin from pg_class where oid >= 16384 and relpersistence <> 't' and relkind in ('r', 'p', 'S'))
   select concat_ws(' ', (select sum(hashtext(xmin::text)) from own),

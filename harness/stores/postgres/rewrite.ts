@@ -3,7 +3,7 @@ import type { RowRewrite } from "../../probes/tables/change-log.ts";
 import { updateStatement } from "../update-statement.ts";
 import { PostgresSession, statementLimit } from "./session.ts";
 
-/** A row that stays locked for longer keeps its values. */
+/** If a row stays locked for longer than this, it is not changed. */
 const LOCK_MS = 2_000;
 
 const quoted = (name: string): string => `"${name.replaceAll('"', '""')}"`;

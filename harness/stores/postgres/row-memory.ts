@@ -1,4 +1,4 @@
-/** Completes the changes of the log, which by default has an updated or deleted row's old values only for its key. */
+/** Adds the old values to logged updates and deletes. By default, the log has old values only for the key columns. */
 import { RecentMap } from "../../core/recent-map.ts";
 import { identityOf, type RowChange, type Values } from "../../probes/tables/change-log.ts";
 import type { Cell } from "../written-row.ts";
@@ -19,7 +19,7 @@ export class RowMemory {
     this.#rows = new RecentMap(isEndless ? LATEST_ROWS : Infinity);
   }
 
-  /** For a row that was there before the log began. */
+  /** Remembers a row that existed before the log began. */
   remember({ shape, forms }: StoredTable, cells: readonly Cell[]): void {
     const values = valuesOf(cells, forms);
     this.#rows.set(identityOf(shape, values), values);
@@ -44,7 +44,7 @@ export class RowMemory {
   }
 }
 
-/** Without quotes. */
+/** Returns the column name without quotes. */
 export function columnOf({ column }: Cell): string {
   return column.startsWith('"') ? column.slice(1, -1).replaceAll('""', '"') : column;
 }

@@ -1,6 +1,6 @@
 /**
- * The service gets a superuser, because its migrations may need one. A superuser bypasses even forced row security,
- * which its user in production does not. So the user loses that right while requests run.
+ * The service connects as a superuser, because its migrations may need that. Unlike a production user, a superuser
+ * bypasses even forced row security. So the superuser status is removed while requests run.
  */
 
 import type { RowSecurity } from "../store.ts";
@@ -9,7 +9,7 @@ import { PostgresSession } from "./session.ts";
 
 const KEEPER = "idemproof_checkpoints";
 
-/** The owner of a table bypasses the policies that are not forced, also in production. */
+/** Finds only tables with forced row security. A table's owner bypasses other policies in production too. */
 const BYPASSED = `select oid::regclass::text as name from pg_class where relrowsecurity and relforcerowsecurity
   and (select rolsuper from pg_roles where rolname = current_user) order by 1`;
 
@@ -28,9 +28,9 @@ end $$`;
 /** The role may exist, and after a crash it still owns its temporary function. */
 const CREATE_KEEPER = `do $$ begin if to_regrole('${KEEPER}') is null then create role ${KEEPER}; end if; end $$`;
 
-/** `alter role` refuses to do this for the first user of a server. */
+/** Updates the catalogue directly, because `alter role` refuses this change for a server's first user. */
 const SET_RIGHTS = "update pg_authid set rolsuper = $2, rolbypassrls = $2 where rolname = $1";
-/** A prepared statement keeps its plan, with or without policies, until a schema changes. */
+/** Invalidates cached plans. A prepared statement keeps its plan, with or without policies, until a schema changes. */
 const FORGET_PLANS = `create schema ${KEEPER}; drop schema ${KEEPER}`;
 
 export async function openRowSecurity(
@@ -47,11 +47,11 @@ export async function openRowSecurity(
   await own.query(`${GRANTS}; ${CREATE_KEEPER};
     alter role ${KEEPER} superuser login password ${own.escapeLiteral(password || KEEPER)}`);
   const keeperUrl = Object.assign(new URL(url), { username: KEEPER }).href;
-  // Without the signal, because an interrupted run must give the rights back too.
+  // This session ignores the abort signal, because an interrupted run must also restore the privileges.
   const keeper = await renewedSession(() => PostgresSession.open(keeperUrl));
   const enforce = async (isOn: boolean): Promise<void> => {
     const session = await keeper.current();
-    // No event trigger of the service fires in a replica's session.
+    // The replica role stops the service's event triggers from firing.
     await session.query("set session_replication_role = replica");
     await session.query(SET_RIGHTS, [username, !isOn]);
     await session.query(FORGET_PLANS);

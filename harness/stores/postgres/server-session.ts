@@ -45,7 +45,7 @@ const CERTIFICATE_CODES = [
 
 export class OldServer extends Error {}
 
-/** What is missing, as the end of a sentence. */
+/** Returns advice on fixing the error, for the end of an error message. */
 export function adviceOn(error: unknown): string {
   const message = messageOf(error);
   if (CERTIFICATE_CODES.includes(codeOf(error))) {

@@ -9,12 +9,9 @@ export type { QueryResult, QueryResultRow } from "pg";
 export { DatabaseError } from "pg";
 
 const CONNECT_MS = 5_000;
-/**
- * The server may end a statement that takes too long. If the server does not respond, the session gives up this much
- * later.
- */
+/** Extra time for the server to end a slow statement itself. After that, the client times out. */
 const RESPONSE_MS = 500;
-/** A server that hangs does not confirm the end of a session. */
+/** The timeout for ending a session, because a hung server never confirms the end. */
 const END_MS = 1_000;
 
 export interface SessionOptions {
@@ -47,7 +44,7 @@ export class PostgresSession extends pg.Client implements AsyncDisposable {
     signal?.throwIfAborted();
     const socket = new Socket();
     const session = new PostgresSession(url, options, socket);
-    // The next query reports a connection that broke.
+    // Ignore the event, because the next query reports a broken connection.
     session.on("error", () => undefined);
     const cut = (): void => void socket.destroy();
     signal?.addEventListener("abort", cut, { once: true });
@@ -73,8 +70,8 @@ export class PostgresSession extends pg.Client implements AsyncDisposable {
 }
 
 /**
- * For the beginning of a transaction: the server ends its statements after this time. A setting of the whole session would
- * stay behind in a pooler's connection, which the target gets next. Poolers also refuse it at the start of a session.
+ * Returns SQL that sets the statement timeout for the current transaction. A session-wide setting would stay on a
+ * pooler's connection, which the target gets next. Poolers also reject it as a startup parameter.
  */
 export function statementLimit(ms: number): string {
   return `set local statement_timeout = ${Math.ceil(ms)}`;

@@ -1,13 +1,13 @@
 /**
- * Takes the next lines from a replication slot. PostgreSQL ends a batch only at a commit, so one transaction can make it
- * any size. The query therefore leaves on the server what is beyond the limits.
+ * Reads the next lines from a replication slot. PostgreSQL ends a batch only at a commit, so one transaction can make
+ * it any size. The query therefore does not transfer a batch that exceeds the limits.
  */
 import { CHANGED_BYTES_MAX, CHANGES_MAX, checkChanges } from "../../probes/tables/change-limits.ts";
 import type { PostgresSession } from "./session.ts";
 
 export const BATCH_LINES = 20_000;
 
-/** With empty transactions: older servers take one that only emits a message for empty. */
+/** Empty transactions are included, because older servers treat a transaction that only emits a message as empty. */
 const LINES = `
   with batch as (
     select lsn, data, number
@@ -25,10 +25,10 @@ export interface SlotLine {
   readonly data: string;
 }
 
-/** Throws if the batch is beyond a limit. It is lost then. */
+/** Throws if the batch exceeds a limit. The batch is then lost. */
 export async function slotLines(session: PostgresSession, slot: string): Promise<readonly SlotLine[]> {
   const { rows } = await session.query<SlotLine>(LINES, [slot]);
-  // Without lines, the only row has the size of the batch.
+  // If the query returns no lines, its only row contains the size of the batch.
   if (rows[0] === undefined || rows[0].position !== null) return rows;
   const [changes = 0, bytes = 0] = rows[0].data.split(" ").map(Number);
   checkChanges(changes, bytes);

@@ -21,18 +21,18 @@ import { WriteLog } from "./write-log.ts";
 
 interface Known {
   readonly table: KnownTable;
-  /** Its rows are fetched again when this changes. */
+  /** The table's definition. All rows are fetched again when it changes. */
   readonly definition: string;
-  /** What the last scan gave. Null: the log has shown a write since. */
+  /** The checksum of the last scan, or null if the log has shown a write since then. */
   mark: string | null;
-  /** The mark of its trigger. */
+  /** The version of the table's write log trigger. */
   trigger: string | undefined;
 }
 
-/** Applies what was fetched. A reading that fails halfway must leave nothing behind. */
+/** Applies fetched data. Updates are deferred, so that a read that fails halfway changes nothing. */
 type Update = () => void;
 
-/** A refresh changes the mark. */
+/** A materialized view. Its `mark` changes with each refresh. */
 type View = Readonly<Record<"stored" | "mark", string>>;
 
 /** What a state holds beside its tables. */
@@ -47,7 +47,7 @@ const VIEWS = `select oid::regclass::text as stored, xmin::text as mark from pg_
 
 const UNUSED = "select array(select id::text from unnest($1::oid[]) id where pg_relation_size(id) = 0) as ids";
 
-/** The driver keeps a whole result in a form that takes several times its memory. */
+/** Large tables are fetched in batches, because the driver needs several times a result's size in memory. */
 const BATCH_ROWS = 10_000;
 
 export class StateReader implements AsyncDisposable {
@@ -77,7 +77,7 @@ export class StateReader implements AsyncDisposable {
     this.#quick = new QuickReading(session);
   }
 
-  /** Call it before the transaction of a reading. */
+  /** Call this method before the transaction in which `read` runs. */
   async prepare(): Promise<void> {
     const unwatched = this.schema.tables.filter(({ name }) => this.#known.get(name)?.trigger === undefined);
     await this.#log.watch(worthWatching(unwatched, ({ name }) => this.#tables.get(name)?.rows.size ?? 0));
@@ -104,7 +104,7 @@ export class StateReader implements AsyncDisposable {
     return this.#stateWith(found.next);
   }
 
-  /** Call it in a transaction with repeatable reads. */
+  /** Call this method in a `repeatable read` transaction. */
   async read(): Promise<StoreState> {
     // The end of any transaction that wrote changes this text.
     const { snapshot } = (await this.#session.query("select txid_current_snapshot()::text as snapshot")).rows[0];
@@ -124,7 +124,7 @@ export class StateReader implements AsyncDisposable {
     return this.#stateWith(await this.#values(this.schema.sequences.map(selectNextOf)));
   }
 
-  /** A condition for these rows of the last reading. */
+  /** Returns an SQL condition that selects these rows from the last read. */
   conditionFor(table: string, rows: readonly Row[]): string {
     return conditionOf(this.#known.get(table)?.table.versionsOf(rows) ?? []);
   }
@@ -198,7 +198,7 @@ export class StateReader implements AsyncDisposable {
     return new Set(rows[0]?.ids);
   }
 
-  /** `written`: the versions that have come or gone. */
+  /** `written` lists the row versions that were added or removed. */
   async #readWritten(table: RestoredTable, known: Known, written: readonly string[]): Promise<Update> {
     const gone = written.filter((version) => known.table.has(version));
     const fresh = written.filter((version) => !known.table.has(version));
@@ -266,7 +266,7 @@ export class StateReader implements AsyncDisposable {
     this.#known.set(name, { table: known, definition: this.#definitions.get(table) ?? "", mark, trigger: undefined });
   }
 
-  /** It is fetched whole, because the order of its rows counts. */
+  /** A small table is fetched whole, because the order of its rows matters. */
   #isSmall({ name }: RestoredTable, count: number): boolean {
     return count <= SMALL_TABLE_ROWS && !this.#withFiles.has(name);
   }
@@ -289,7 +289,10 @@ export class StateReader implements AsyncDisposable {
     return { name, rows, columns: columns.length, characters };
   }
 
-  /** One value of each query. The statement is prepared, because planning it takes longer than running it. */
+  /**
+   * Runs several single-value queries in one statement. The statement is prepared, because planning takes longer than
+   * running it.
+   */
   async #values(queries: readonly string[]): Promise<readonly (string | null)[]> {
     if (queries.length === 0) return [];
     const text = `select ${listOf(queries)} as list`;

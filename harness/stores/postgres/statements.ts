@@ -19,13 +19,13 @@ await loadModule();
 export interface SqlStatement {
   readonly sql: string;
   readonly statement: Statement;
-  /** The type of its node in the parse tree, such as `InsertStmt`. Empty: the parser refused it. */
+  /** The type of its node in the parse tree, such as `InsertStmt`. Empty if the statement could not be parsed. */
   readonly type: string;
 }
 
 const CHANGES = ["InsertStmt", "UpdateStmt", "DeleteStmt", "MergeStmt"];
 export const DATA_STATEMENTS = ["SelectStmt", ...CHANGES];
-/** They concern only their own session. */
+/** Statements that affect only their own session. */
 const SETTINGS = new Set(
   "VariableSetStmt VariableShowStmt DiscardStmt DeallocateStmt PrepareStmt ListenStmt UnlistenStmt ClosePortalStmt".split(
     " ",
@@ -49,11 +49,14 @@ const SHARED_RESOURCES: readonly (readonly [RegExp, string])[] = [
   [/^(pg_catalog\.)?(nextval|setval|currval|lastval)$/, "all sequences"],
 ];
 
-/** By their text without values. Some clients write values into the SQL, and parsing costs more than removing them. */
+/**
+ * A cache of parsed statements, by their text without values. Some clients write values into the SQL, and parsing costs
+ * more than removing them.
+ */
 const known = new Map<string, Omit<SqlStatement, "sql">>();
 const KNOWN_MAX = 2_000;
 
-/** The scanner of PostgreSQL reads such a row of operators again for each comment that begins in it. */
+/** A long run of operator characters. PostgreSQL's scanner rereads it for each comment that begins inside it. */
 const SLOW_TO_SCAN = /\/\*[-+*/%<>=~!@#^&|`?]{500}/;
 
 /** The statements of one message. There is at least one. */
@@ -77,7 +80,7 @@ function one(sql: string, text: string): SqlStatement {
   if (found === undefined) {
     found = read(sql, text);
     if (known.size >= KNOWN_MAX) known.clear();
-    // Another value can repair a syntax error.
+    // Do not cache a syntax error, because the same text may be valid with other values.
     if (found.type !== "" && text.length <= KNOWN_CHARACTERS_MAX) known.set(text, found);
   }
   return { sql, ...found };
@@ -107,7 +110,7 @@ function parsed(sql: string): readonly RawStmt[] | null {
   try {
     return parseSync(sql).stmts ?? [];
   } catch {
-    // The caller treats it as a statement that may do anything.
+    // The caller treats unparsed SQL as a statement that may do anything.
     return null;
   }
 }

@@ -11,7 +11,7 @@ const BETWEEN_LOOKS_MS = 20;
 const HAS_WAITERS = `
   select exists (select from pg_locks where not granted and pg_backend_pid() = any(pg_blocking_pids(pid))) as has_waiters`;
 
-/** The cure frees the tables, and says whether a statement waited for one. */
+/** The returned function unlocks the tables, and reports whether a statement waited for one. */
 export async function lockTables(url: string): Promise<() => Promise<Injection>> {
   const session = await PostgresSession.open(url);
   try {
@@ -25,7 +25,8 @@ export async function lockTables(url: string): Promise<() => Promise<Injection>>
 
 async function lockAll(session: PostgresSession): Promise<void> {
   const names = (await userTables(session)).map(({ name }) => name).join(", ");
-  // A transaction of the target may hold one table and wait for another. Then it goes first.
+  // Retry after a deadlock. A transaction of the target may hold one table and wait for another, and must then finish
+  // first.
   await tryAgainOn([DEADLOCK], async () => {
     await session.query(BEGIN_WITH_LOCKS);
     if (names !== "") await session.query(`lock table ${names} in access exclusive mode`);

@@ -7,16 +7,19 @@ import { WRITE_LOG } from "./restored-schema.ts";
 import type { PostgresSession } from "./session.ts";
 
 export interface StoredTable {
-  /** A partition has the shape of its table. */
+  /** A partition has the shape of its parent table. */
   readonly shape: TableShape;
-  /** For the columns of `money` and of arrays. */
+  /** How to convert the values of `money` and array columns. */
   readonly forms: ReadonlyMap<string, ValueForm>;
-  /** The id of the table, or of the one whose partition it is. A table that is made again gets another. */
+  /** The id of the table, or of its parent if it is a partition. A recreated table gets a new id. */
   readonly oid: string;
   readonly isUnlogged: boolean;
-  /** The log shows the whole row as it was before an update or a delete. */
+  /** Whether the log contains the whole old row for an update or a delete. */
   readonly logsOldRows: boolean;
-  /** Its old values cannot be known from the log alone: it has rows already, or no primary key. */
+  /**
+   * Whether old values cannot be derived from earlier log entries, because the table already has rows or has no primary
+   * key.
+   */
   readonly needsOldRows: boolean;
   readonly bytes: number;
   /** The values that `add column … default` gave the rows that were there. */
@@ -65,10 +68,10 @@ interface Row {
   readonly foreign_keys: Readonly<Record<string, string>> | null;
 }
 
-/** By `pg_type.typcategory`. */
+/** The column kind for each `pg_type.typcategory`. */
 const KINDS: TableShape["columns"] = { N: "number", B: "boolean", D: "time" };
 
-/** By the name that the log uses. */
+/** Returns the tables by the names that the log uses. */
 export async function storedTables(session: PostgresSession): Promise<ReadonlyMap<string, StoredTable>> {
   const { rows } = await session.query<Row>(TABLES);
   const names = rows.flatMap(({ name }) => name ?? []);

@@ -4,11 +4,11 @@ import type { PostgresSession } from "./session.ts";
 
 export interface Table {
   readonly oid: number;
-  /** With its schema, quoted. */
+  /** The quoted name with its schema. */
   readonly name: string;
 }
 
-/** Without partitions: what is done to their table is done to them. */
+/** Excludes partitions, because an operation on the parent table also applies to them. */
 const TABLES = `
   select pg_class.oid, format('%I.%I', nspname, relname) as name
   from pg_class join pg_namespace on pg_namespace.oid = relnamespace
@@ -20,18 +20,19 @@ export async function userTables(session: PostgresSession): Promise<readonly Tab
   return rows;
 }
 
-/** Limit for a lock that the target holds. After it the fault cannot be injected or healed. */
+/** How long to wait for a lock that the target holds. After this time, injecting or removing the fault fails. */
 export const LOCK_MS = 5_000;
 const BETWEEN_TRIES_MS = 20;
-/** Partitions are rarely created or dropped. */
+/** This many tries are enough, because partitions are rarely created or dropped. */
 const TRIES_MAX = 50;
 
 /**
- * Begins a transaction that will take locks on tables, and ends an earlier one. Its settings end with it, so that none stays
- * behind in a pooler's connection.
+ * Rolls back any earlier transaction, and begins one that will lock tables. Its settings are local, so that none stays
+ * on a pooler's connection.
  *
- * A transaction that the target forgot to end holds its locks as long as the target runs, so the waiting has a limit. In a
- * deadlock the session that notices it first gives up. That must not be the target's, but only superusers may set this.
+ * The lock timeout is needed, because a transaction that the target never ends holds its locks for as long as the
+ * target runs. In a deadlock, the session that detects it first is aborted. A short `deadlock_timeout` spares the
+ * target's session, but only superusers may set it.
  */
 export const BEGIN_WITH_LOCKS = `
   rollback;
@@ -39,7 +40,7 @@ export const BEGIN_WITH_LOCKS = `
   set local lock_timeout = ${LOCK_MS};
   select set_config('deadlock_timeout', '${BETWEEN_TRIES_MS}', true) where current_setting('is_superuser') = 'on'`;
 
-/** Another session, such as one that makes or drops a partition, holds a lock that this one needs, and the reverse. */
+/** The SQLSTATE of a deadlock, for example with a session that creates or drops a partition. */
 export const DEADLOCK = "40P01";
 
 /** Tries again while the work fails with one of these SQLSTATE codes. */

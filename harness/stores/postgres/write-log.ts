@@ -1,6 +1,7 @@
 /**
- * A trigger notes each version of a row that is written or removed in a large table, so that a checkpoint need not scan
- * that table. The note commits with the write. A table whose trigger is missing or was touched is scanned as any other.
+ * A trigger logs each row version that is written or removed in a large table, so that a checkpoint need not scan that
+ * table. The log entry commits with the write. A table whose trigger is missing or was altered is scanned like any
+ * other.
  */
 import { randomBytes } from "node:crypto";
 import { grouped } from "../../core/grouped.ts";
@@ -8,19 +9,19 @@ import { LOGGED_WRITES_MAX, WATCH_TRIES_MAX } from "../restoring.ts";
 import { type RestoredTable, WRITE_LOG } from "./restored-schema.ts";
 import { DatabaseError, type PostgresSession } from "./session.ts";
 
-/** The statements of the service queue behind a lock that is waited for. */
+/** The lock timeout is short, because the service's statements queue behind a waiting lock request. */
 const LOCK_MS = 100;
 
 export interface LoggedWrites {
-  /** By the id of a table. It stays the same only while the trigger fires for every write. */
+  /** The trigger's version, by table id. It stays the same only while the trigger fires for every write. */
   readonly marks: ReadonlyMap<string, string>;
-  /** By the id of a table. Null: there are too many. */
+  /** The written row versions by table id, or null if there are too many. */
   readonly versions: ReadonlyMap<string, readonly string[]> | null;
 }
 
 export class WriteLog implements AsyncDisposable {
   readonly #session: PostgresSession;
-  /** Of its schema and its triggers. */
+  /** The name of the log's schema and triggers. */
   readonly #name = `${WRITE_LOG}${randomBytes(4).toString("hex")}`;
   readonly #tries = new Map<string, number>();
   #isMade = false;
@@ -30,7 +31,7 @@ export class WriteLog implements AsyncDisposable {
     this.#session = session;
   }
 
-  /** Call it outside of a transaction. */
+  /** Adds the trigger to the tables. Call this method outside a transaction. */
   async watch(tables: readonly RestoredTable[]): Promise<void> {
     for (const { id, stored } of tables) {
       const tries = (this.#tries.get(id) ?? 0) + 1;
@@ -44,7 +45,7 @@ export class WriteLog implements AsyncDisposable {
     }
   }
 
-  /** What the present transaction sees, and that snapshot did not. */
+  /** Returns the writes that the current transaction sees and `snapshot` did not see. */
   async since(snapshot: string): Promise<LoggedWrites> {
     if (!this.#isMade) return { marks: new Map(), versions: new Map() };
     const triggers = await this.#session.query<{ id: string; mark: string }>({
@@ -76,13 +77,13 @@ export class WriteLog implements AsyncDisposable {
     return this.#hasTriggers ? `exists(${this.#writes})` : "false";
   }
 
-  /** A statement that deletes what a reading with this snapshot has seen. */
+  /** Returns a statement that deletes the log entries that a read with this snapshot has seen. */
   forgetting(snapshot: string): string {
     return `delete from ${this.#name}.writes where xid < txid_snapshot_xmin('${snapshot}')`;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    // What stays does no harm, and ends with the database.
+    // Ignore errors, because a leftover schema is harmless and is removed with the database.
     if (this.#isMade) await this.#session.query(`drop schema ${this.#name} cascade`).catch(() => undefined);
   }
 
@@ -109,7 +110,9 @@ export class WriteLog implements AsyncDisposable {
       end $$`;
   }
 
-  /** In one transaction. False: the user lacks a right, or the service holds a lock. */
+  /**
+   * Runs the statements in one transaction. Returns false if the user lacks a privilege or the service holds a lock.
+   */
   async #tried(statements: string): Promise<boolean> {
     try {
       await this.#session.query(`set local lock_timeout = ${LOCK_MS}; ${statements}`);

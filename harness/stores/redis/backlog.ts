@@ -1,4 +1,7 @@
-/** The transactions of a stream that are no commits yet. The keys of a command that cannot be applied are read on arrival. */
+/**
+ * The transactions of the replication stream that are not yet converted to commits. If `writes.ts` cannot apply a
+ * command, its keys are read when it arrives.
+ */
 import type { RedisConnection } from "./connection.ts";
 import type { KeyValues } from "./key-values.ts";
 import type { Replication, Transaction, Words } from "./replication.ts";
@@ -8,7 +11,7 @@ import { readWritten } from "./written-keys.ts";
 export interface Command {
   readonly words: Words;
   readonly database: number;
-  /** Only for a command that cannot be applied. Null: its keys were not read. */
+  /** The values of the written keys, only for a command that cannot be applied. Null if they were not read. */
   read?: KeyValues | null;
   isReading?: boolean;
 }
@@ -21,7 +24,7 @@ export class Backlog {
   readonly #stream: Replication;
   readonly #pending: Pending[] = [];
 
-  /** It leaves out all up to the offset `first`. `watched` null: it has all databases. */
+  /** Ignores all commands up to the offset `first`. If `watched` is null, all databases are included. */
   constructor(stream: Replication, connection: RedisConnection, first: number, watched: number | null) {
     this.#stream = stream;
     let database = 0;
@@ -40,12 +43,15 @@ export class Backlog {
     stream.onArrival();
   }
 
-  /** Was everything up to this offset taken? */
+  /** Whether `take` has returned all transactions up to this offset. */
   hasPassed(offset: number): boolean {
     return this.#stream.reached >= offset && (this.#pending[0]?.offset ?? Infinity) > offset;
   }
 
-  /** Those whose readings are complete, each with the transactions up to its last reading. `isLast`: all of them. */
+  /**
+   * Takes the transactions whose keys have been read, or all of them if `isLast` is set. Each comes with the later
+   * transactions up to its last read.
+   */
   take(isLast: boolean): readonly (readonly [Pending, readonly Pending[]])[] {
     const taken: (readonly [Pending, readonly Pending[]])[] = [];
     for (const [index, one] of this.#pending.entries()) {

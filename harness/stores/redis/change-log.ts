@@ -1,6 +1,6 @@
 /**
- * The changes of a Redis server, from its replication stream. After a restart or a failover the log begins again with the
- * keys that are left. What was lost, and what was written in the first moments, is not a change.
+ * Reads the changes of a Redis server from its replication stream. After a restart or a failover, the log starts again
+ * from the remaining keys. Lost keys, and writes before the log reconnects, do not count as changes.
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
@@ -20,13 +20,16 @@ import { Replication } from "./replication.ts";
 import { rewriteKey } from "./rewrite.ts";
 import { apply } from "./writes.ts";
 
-/** For a server that a fault has stopped. A server of your own waits five seconds for further replicas. */
+/**
+ * How long to wait for a server that a fault has stopped. A user's own server also waits five seconds for more replicas
+ * before it replicates.
+ */
 const PATIENCE_MS = 30_000;
 const PAUSE_MS = 5;
-/** A load remembers so many rows, so that its memory stays flat. */
+/** A load run remembers at most this many rows, so that its memory does not grow. */
 const ENDLESS_ROWS_MAX = 20_000;
 
-/** One history of the server. */
+/** The state of one replication, which lasts until a restart or a failover. */
 interface Following {
   readonly stream: Replication;
   readonly connection: RedisConnection;
@@ -53,7 +56,7 @@ class RedisLog implements ChangeLog {
   readonly #url: string;
   readonly #ended = new AbortController();
   readonly #signal: AbortSignal;
-  /** Null: the server belongs to the run, so all its databases are watched. */
+  /** The watched database. Null means all databases, for a server that belongs to the run. */
   readonly #database: number | null;
   readonly #keys: Keyspace;
   readonly #marks = new LogMarks();
@@ -124,7 +127,7 @@ class RedisLog implements ChangeLog {
     yield this.#commits.splice(0);
   }
 
-  /** Asks where the log ends. It follows the server first, if it does not yet. */
+  /** Returns the position of the log's end. Starts replication first if necessary. */
   #end(): Promise<bigint> {
     return this.#queue.run(async () => {
       const { stream, connection } = this.#following ?? {};
@@ -155,7 +158,7 @@ class RedisLog implements ChangeLog {
       }
       this.#keys.takeChanges();
       const backlog = new Backlog(stream, connection, offset, this.#database);
-      // Beyond all earlier positions.
+      // `base` is higher than all earlier positions.
       return { stream, connection, backlog, base: this.#reached + this.#marks.last + 1n };
     } catch (error) {
       stream[Symbol.dispose]();
@@ -209,7 +212,10 @@ class RedisLog implements ChangeLog {
   }
 }
 
-/** A server of a compose file would wait for further replicas. One that refuses the setting only starts later. */
+/**
+ * Stops a server from a compose file from waiting for more replicas. If it rejects the setting, replication only starts
+ * later.
+ */
 async function withoutDelay(url: string): Promise<void> {
   using connection = await RedisConnection.open(url);
   await connection.ask("CONFIG", "SET", "repl-diskless-sync-delay", "0").catch(() => undefined);

@@ -6,14 +6,17 @@ import { NOTHING, type Statement } from "../../store-proxy/statement.ts";
 const SETTINGS = new Set(
   "auth client command config echo hello info ping quit readonly readwrite reset select time".split(" "),
 );
-/** They read the key that follows them. */
+/** Commands that read the key in their first argument. */
 const READS = new Set(
   (
     "exists get getbit getrange hexists hget hgetall hkeys hlen hmget hvals lindex llen lpos lrange mget pttl scard sismember " +
     "smembers smismember strlen substr ttl type watch xlen xrange zcard zcount zrange zrangebyscore zrank zscore expiretime pexpiretime"
   ).split(" "),
 );
-/** They write the key that follows them. A command in none of these lists, such as a script, may use any key. */
+/**
+ * Commands that write the key in their first argument. A command in none of these lists, such as a script, may use any
+ * key.
+ */
 const WRITES = new Set(
   (
     "append decr decrby expire expireat getdel getex getset hdel hincrby hincrbyfloat hmset hset hsetnx incr incrby " +
@@ -22,7 +25,7 @@ const WRITES = new Set(
     "zremrangebyscore del touch unlink mset msetnx rename renamenx copy smove lmove rpoplpush"
   ).split(" "),
 );
-/** Every word after them is a key. */
+/** Commands whose arguments are all keys. */
 const MANY_KEYS = new Set("del exists mget touch unlink watch".split(" "));
 const TWO_KEYS = new Set("rename renamenx copy smove lmove rpoplpush".split(" "));
 const SCRIPTS = new Set("eval evalsha eval_ro evalsha_ro fcall fcall_ro".split(" "));
@@ -45,7 +48,10 @@ export function readCommand(words: readonly string[]): Statement {
   return waits ? { ...write, waitsInStore: true } : write;
 }
 
-/** What can happen to a command. A worker's wait for a job is no write of a request. */
+/**
+ * Returns the faults that can be injected into a command. A worker's blocking wait for a job gets none, because it is
+ * not a request's write.
+ */
 export function faultsOf({ kind, text, waitsInStore }: Statement): readonly StatementFault[] {
   if (kind !== "write" || waitsInStore) return [];
   const [name = ""] = text.split(/[ ;]/, 1);

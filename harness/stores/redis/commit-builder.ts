@@ -1,6 +1,6 @@
 /**
- * Turns the transactions of the replication stream into commits. A command that `writes.ts` cannot apply is known by the
- * values of its keys, which are read a moment later. If a key was written again in that moment, its writes are merged.
+ * Turns the transactions of the replication stream into commits. If `writes.ts` cannot apply a command, its effect is
+ * found by reading its keys a moment later. If a key is written again before that read, its writes are merged.
  */
 import type { Commit, RowChange } from "../../probes/tables/change-log.ts";
 import type { Command, Pending } from "./backlog.ts";
@@ -19,12 +19,12 @@ interface Compared {
   readonly until: number;
   readonly first: Omit<Commit, "changes">;
   readonly isWrittenAgain: boolean;
-  /** The commands until then that cannot be applied. */
+  /** The number of commands up to `until` that cannot be applied. */
   writes: number;
 }
 
 export class CommitBuilder {
-  /** The tables that have missed a write, each with a command that made one. */
+  /** The tables in which a write was missed, each with the name of such a command. */
   readonly unread = new Map<string, string>();
   readonly #keys: Keyspace;
   readonly #compared = new Map<string, Compared>();
@@ -33,7 +33,7 @@ export class CommitBuilder {
     this.#keys = keys;
   }
 
-  /** `later` has the transactions that followed, up to the last reading of this one. */
+  /** `later` has the following transactions, up to the last read of this transaction's keys. */
   commitsOf({ commands, offset }: Pending, later: readonly Pending[], time: Omit<Commit, "changes">): Commit[] {
     for (const [index, command] of commands.entries()) {
       this.#keys.database = command.database;
@@ -52,7 +52,7 @@ export class CommitBuilder {
     return [{ ...time, changes }, ...merged].filter((commit) => commit.changes.length > 0);
   }
 
-  /** Is a write up to this position not in a commit yet? */
+  /** Whether a write up to this position is not yet part of a commit. */
   isComparing(position: bigint): boolean {
     return [...this.#compared.values()].some(({ first }) => first.position <= position);
   }
@@ -60,9 +60,9 @@ export class CommitBuilder {
   #apply({ words, database }: Command, atMs: number): void {
     const [, key = ""] = words;
     const compared = this.#compared.get(`${database} ${key}`);
-    // The value that was read has this write.
+    // Skip the write, because the value that was read already includes it.
     if (compared !== undefined && !hasFurtherKeys(words)) return;
-    // It may move a value that is not known yet.
+    // Record a missed write, because the command may move a value that is not known yet.
     if (compared !== undefined) this.#miss(key, compared.command);
     apply(this.#keys, words, atMs);
   }

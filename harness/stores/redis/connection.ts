@@ -6,7 +6,7 @@ import { hostOf } from "../../core/host.ts";
 import { RespReader } from "./resp.ts";
 
 const PORT = 6379;
-/** The machine can be busy, and a script reads all keys. */
+/** The timeout is long, because the machine can be busy and some scripts read all keys. */
 const RESPONSE_MS = 30_000;
 
 export class RedisConnection implements Disposable {
@@ -63,7 +63,7 @@ export class RedisConnection implements Disposable {
     return reply;
   }
 
-  /** For a command after which the server no longer sends replies. The caller reads the socket from now on. */
+  /** Gives the socket to the caller, for a command after which the server no longer sends normal replies. */
   handOver(): Socket {
     return this.#socket.removeAllListeners("data");
   }

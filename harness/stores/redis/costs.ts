@@ -31,7 +31,7 @@ export class RedisCounter implements CommandCounter {
     }
   }
 
-  /** By the name of the command. */
+  /** Returns the call count of each command. */
   async calls(): Promise<Calls> {
     const text = String(await this.#connection.ask(COUNTS_COMMAND, "commandstats"));
     const lines = [...text.matchAll(/^cmdstat_([^:]+):calls=(\d+)/gm)];

@@ -6,7 +6,10 @@ import type { Wire } from "../../store-proxy/wire.ts";
 import { faultsOf, isSubscription, readCommand, transaction } from "./command.ts";
 import { RespReader, replyText, wordsOf } from "./resp.ts";
 
-/** Messages of a subscription reply to no command. RESP3 gives them a type, and in RESP2 they begin with their name. */
+/**
+ * Subscription messages are not replies to a command. RESP3 gives them their own type, and in RESP2 they begin with
+ * their name.
+ */
 const PUSH = ">".charCodeAt(0);
 const MESSAGE = /^\*[34]\r\n\$\d+\r\n[ps]?(message|(un)?subscribe)\r\n/;
 
@@ -22,9 +25,9 @@ export class RedisDialect implements Dialect {
   readonly #wire: Wire;
   readonly #commands = new RespReader();
   readonly #replies = new RespReader();
-  /** One for each command that has no reply yet. Null: it is not a step. */
+  /** One callback for each command that has no reply yet, or null if the command is not a step. */
   readonly #expected: (((reply: StepResult) => void) | null)[] = [];
-  /** Commands since MULTI. Null: no transaction is open. */
+  /** The commands since MULTI, or null if no transaction is open. */
   #queued: Statement[] | null = null;
   #hasSubscribed = false;
 
@@ -68,7 +71,7 @@ export class RedisDialect implements Dialect {
     };
   }
 
-  /** Commands inside a transaction only wait in Redis, so EXEC is the step. */
+  /** Redis only queues the commands of a transaction, so EXEC is the step. */
   #statementOf(words: readonly string[]): Statement {
     const statement = readCommand(words);
     const nothing: Statement = { ...statement, kind: "none" };
@@ -88,7 +91,7 @@ export class RedisDialect implements Dialect {
   }
 
   async #refuse(isTransaction: boolean): Promise<StepResult> {
-    // Redis still has the commands since MULTI.
+    // Discard the commands that Redis has queued since MULTI.
     if (isTransaction) await new Promise((resolve) => this.#send(DISCARD, resolve));
     this.#wire.takeKept();
     this.#wire.toClient(Buffer.from(`-${OUT_OF_MEMORY}\r\n`));

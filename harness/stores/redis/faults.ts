@@ -12,10 +12,7 @@ export function evictionOf(url: string): NonNullable<StoreControls["evict"]> {
   return () => evictAll(url);
 }
 
-/**
- * Redis removes keys when its memory is full. By the usual policy it takes only those that have an expiry, and here it
- * takes all of them.
- */
+/** Evicts all keys that have an expiry. Under the usual policy, Redis evicts only such keys when its memory is full. */
 async function evictAll(url: string): Promise<Injection> {
   const before = await evictedKeys(url);
   for (let tries = 0; tries < TRIES_MAX; tries += 1) {
@@ -24,7 +21,7 @@ async function evictAll(url: string): Promise<Injection> {
       if (tries === 0 && keyspace.includes("# Keyspace")) return { hasFired: false, impossible: NOTHING_TO_EVICT };
       break;
     }
-    // In one packet, so that no request of the target finds the memory full.
+    // Send the commands in one packet, so that no request of the target sees the memory full.
     await ask(url, ["CONFIG SET maxmemory-policy volatile-ttl", "CONFIG SET maxmemory 1", "CONFIG SET maxmemory 0"]);
   }
   const evicted = (await evictedKeys(url)) - before;
@@ -52,7 +49,7 @@ export function ask(url: string, commands: readonly (string | readonly string[])
   });
 }
 
-/** A text is an inline command. The words of a list can hold any text. */
+/** A string is sent as an inline command. An array is encoded, so its words can contain any text. */
 function asSent(command: string | readonly string[]): string {
   return typeof command === "string" ? `${command}\r\n` : encoded(command);
 }

@@ -3,21 +3,24 @@ import { SUFFIXED_KEY } from "../../model/run/suffixed-keys.ts";
 
 const USUAL_KEY = "00000000-0000-0000-0000-000000000000";
 const UUID_OR_HASH = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|[0-9a-f]{24,}/i;
-/** What a programmer writes into a key. Anything else is data, and must not reach a history. */
+/**
+ * Matches the fixed words that a programmer puts in a key. Anything else is data, and must not be written to the run's
+ * history.
+ */
 const WORDS = /^[a-z_./{} -]{0,32}$/i;
 /** A random id without a digit has more capitals than a name in camel case. */
 const CAPITALS_MAX = 3;
-/** A shorter word beside ids, such as `seq` or `total`, is no id. */
+/** A shorter word in the position of an id, such as `seq` or `total`, is not an id. */
 const ID_LENGTH_MIN = 6;
-/** Beyond this, keys are known by their first part alone. */
+/** Above this number of patterns, new keys are grouped by their first part only. */
 const PATTERNS_MAX = 1_000;
 
 export class KeyPatterns {
-  /** With the type of their keys. */
+  /** The known patterns, each prefixed with the type of its keys. */
   readonly #known = new Set<string>();
   readonly #values: ReadonlySet<string>;
 
-  /** `values`: words that requests carry, such as the name of a caller. They are data too. */
+  /** `values` lists words from requests, such as a caller's name. They also count as data. */
   constructor(values: readonly string[]) {
     this.#values = new Set(values.map((value) => value.toLowerCase()));
   }
@@ -27,11 +30,12 @@ export class KeyPatterns {
     const isKnown = (pattern: string): boolean => this.#known.has(`${type} ${pattern}`);
     const own = joined(parts);
     if (isKnown(own)) return own;
-    // A suffix that the run sent is part of its key, unless the service adds the same one to other keys.
+    // A suffix that Idemproof sent counts as part of the idempotency key, unless the service adds the same suffix to
+    // other keys.
     const likeUsual = SUFFIXED_KEY.test(key) ? [`${USUAL_KEY}$1`, USUAL_KEY] : [];
     const usual = likeUsual.map((one) => joined(this.#partsOf(key.replace(SUFFIXED_KEY, one)))).find(isKnown);
     if (usual !== undefined) return usual;
-    // A short random id has no digit now and then.
+    // A short random id sometimes has no digit. So try each long part as an id, and look for a known pattern.
     const likeOthers = parts.flatMap((part, index) =>
       index > 0 && part.length >= ID_LENGTH_MIN ? joined(parts.with(index, "*")) : [],
     );
@@ -67,7 +71,7 @@ function isWords(part: string): boolean {
   return WORDS.test(part) && (capitals <= CAPITALS_MAX || !/[a-z]/.test(part));
 }
 
-/** An id may hold colons, as an IPv6 address does. */
+/** Joins the parts and merges adjacent wildcards, because an id, such as an IPv6 address, may contain colons. */
 function joined(parts: readonly string[]): string {
   return parts
     .join(":")

@@ -1,17 +1,17 @@
-/** Reads what keys hold at one offset of the replication stream, as the commands that would write it. */
+/** Reads the values of keys at one offset of the replication stream, in the form of commands that would write them. */
 import type { RedisConnection } from "./connection.ts";
 import type { Words } from "./replication.ts";
 import { wordsOf } from "./resp.ts";
 
-/** A script blocks the server while it reads them. */
+/** The limits are needed, because a script blocks the server while it reads. */
 const KEYS_MAX = 100_000;
 const MEMBERS_MAX = 10_000;
-/** Stands for the commands of a key with more members. */
+/** Replaces the commands for a key with more than `MEMBERS_MAX` members. */
 export const TOO_LARGE = "too-large";
 
 /**
- * Each command follows the number of its words. Binary texts and the types of modules get a digest, because decoding
- * would hide their differences. A hash expires with its last field.
+ * In this script's output, each command is preceded by its word count. Binary strings and module types become digests,
+ * because decoding would hide their differences. A hash expires with its last field.
  */
 const READ = `local out = { redis.call('info', 'replication') }
 local function add(name, key, words)
@@ -78,11 +78,11 @@ interface Values {
 }
 
 export interface KeyValues extends Values {
-  /** A key that does not exist has no command. */
+  /** All keys that were read. A key that does not exist has no entry in `commands`. */
   readonly keys: Words;
 }
 
-/** `database` null: those of all databases. */
+/** Reads all databases if `database` is null. */
 export async function readAllValues(connection: RedisConnection, database: number | null): Promise<Values> {
   return valuesIn(await connection.ask("EVAL", OF_ALL, "0", String(database ?? "")));
 }

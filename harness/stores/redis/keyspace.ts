@@ -12,16 +12,19 @@ export type KeyType = "number" | "string" | "hash" | "list" | "set" | "zset" | "
 export interface Entry {
   readonly key: string;
   readonly type: KeyType;
-  /** Null: its changes are left out. */
+  /** Null if the key's changes are ignored. */
   readonly table: Table | null;
-  /** It holds jobs of a queue. A job is a row that is inserted and deleted at once, whatever a worker does to it. */
+  /**
+   * Whether the key holds jobs of a queue. A job counts as a row that is inserted and deleted at once, whatever a
+   * worker does to it.
+   */
   readonly hasJobs: boolean;
-  /** By member, in the same order as the keys. The row of the key itself has the member `OWN`. */
+  /** The rows by member, least recently written first. The row of the key itself has the member `OWN`. */
   readonly rows: Map<string, Values>;
   /** The members of a list, from left to right. */
   readonly order: string[];
   expiresAt: string | null;
-  /** It has so many members that some were forgotten. */
+  /** Set if the key has so many members that some were dropped from memory. */
   isPartial?: true;
 }
 
@@ -31,7 +34,7 @@ interface Table extends TableShape {
 }
 
 export const OWN = "";
-/** A hash may have fields with these names. */
+/** Built-in column names. A hash field with such a name gets the prefix `_`. */
 const RESERVED = ["key", "expires_at"];
 
 export class Keyspace {
@@ -39,7 +42,7 @@ export class Keyspace {
   readonly patterns: KeyPatterns;
   /** The number of the database to which commands go. */
   database = 0;
-  /** From the least recently written to the most. By database and key. */
+  /** The entries by database and key, least recently written first. */
   readonly #entries = new Map<string, Entry>();
   readonly #tables = new Map<string, Table>();
   readonly #queues = new QueueKeys();
@@ -48,7 +51,7 @@ export class Keyspace {
   #items = 0;
   #changes: RowChange[] = [];
 
-  /** Beyond `rowsMax` rows, the keys that were not written for longest are forgotten. They then count as new. */
+  /** Above `rowsMax` rows, the least recently written keys are dropped from memory. They then count as new. */
   constructor(values: readonly string[], rowsMax: number) {
     this.values = values;
     this.patterns = new KeyPatterns(values);
@@ -74,19 +77,19 @@ export class Keyspace {
     return this.#entries.get(`${this.database} ${key}`);
   }
 
-  /** Also for a key that is not known. Null: its changes are left out. */
+  /** Also works for an unknown key. Returns null if the key's changes are ignored. */
   tableNameOf(key: string): string | null {
     return (this.find(key) ?? this.#newEntry(key, "hash")).table?.name ?? null;
   }
 
-  /** In any database. */
+  /** Finds a key in any database. */
   locate(key: string): { readonly database: number; readonly entry: Entry } | undefined {
     for (const [name, entry] of this.#entries)
       if (entry.key === key) return { database: Number.parseInt(name, 10), entry };
     return undefined;
   }
 
-  /** Creates it if it is new. `fields`: those that a command gives to a hash. */
+  /** Returns the key's entry, and creates it if necessary. `fields` lists the hash fields that the command sets. */
   open(key: string, type: KeyType, fields: readonly string[] = []): Entry {
     if (this.#queues.learn(key, fields, (other) => this.find(other) !== undefined)) this.#forgetBookkeeping();
     const entry = this.find(key) ?? this.#newEntry(key, type, fields);
@@ -95,7 +98,7 @@ export class Keyspace {
     return entry;
   }
 
-  /** A name for a new item of a list. Items can be equal. */
+  /** Returns a unique name for a new list item, because items can have equal values. */
   newMember(): string {
     this.#items += 1;
     return String(this.#items);
@@ -131,7 +134,7 @@ export class Keyspace {
     this.forget(entry, members);
   }
 
-  /** Without a change. A collection that is cut to a size or an age takes no write back. */
+  /** Removes members without recording a change, because trimming a collection by size or age does not undo a write. */
   forget(entry: Entry, members: readonly string[]): void {
     for (const member of members) if (entry.rows.delete(member)) this.#rows -= 1;
     if (entry.order.length > entry.rows.size) {
@@ -146,7 +149,7 @@ export class Keyspace {
     if (entry !== undefined) this.remove(entry, [...entry.rows.keys()]);
   }
 
-  /** `atMs` null: it never expires. The row of the key shows it with the next write. */
+  /** Sets the expiry, or removes it if `atMs` is null. The key's row shows it after the next write. */
   expire(entry: Entry, atMs: number | null): void {
     entry.expiresAt = atMs === null ? null : new Date(Math.min(atMs, TIME_MS_MAX)).toISOString();
     if (atMs !== null && entry.table !== null && !entry.hasJobs) entry.table.isTemporary = true;
@@ -157,13 +160,13 @@ export class Keyspace {
     return [...this.#entries].flatMap(([name, { key }]) => (name === `${this.database} ${key}` ? key : []));
   }
 
-  /** Without a change. */
+  /** Removes all entries without recording a change. */
   clear(): void {
     this.#entries.clear();
     this.#rows = 0;
   }
 
-  /** The keys that a queue wrote before it was known have looked like data. */
+  /** Drops a queue's bookkeeping keys, which looked like data before the queue was recognised. */
   #forgetBookkeeping(): void {
     for (const [name, { key, type, table, rows }] of this.#entries) {
       if (table === null || this.#queues.kindOf(key, type) !== "bookkeeping") continue;

@@ -1,10 +1,10 @@
 /**
- * Job queues keep many keys for each job. One of them shows that a job was added. The others follow from it, or from
- * the workers' timers, and would raise a question each.
+ * Job queues keep many keys for each job. One of them shows that a job was added. The others are bookkeeping for that
+ * job or for the workers' timers. Each of them would otherwise cause a question to the user.
  */
 import type { JobState } from "../../model/run/store-state.ts";
 
-/** `job`: a new row there is a new job. */
+/** In a `job` key, each new row is a new job. */
 type QueueKey = "job" | "bookkeeping";
 
 const BULL_OWN = new RegExp(
@@ -12,34 +12,40 @@ const BULL_OWN = new RegExp(
     "stalled-check|limiter|repeat|waiting-children|lock|logs|dependencies|processed|unsuccessful)$|:(metrics|de|repeat|limiter):",
 );
 const BULL_DEFAULT = /^\{?bull(mq)?\}?:[^:]*(?=:|$)/;
-/** Each job of Bull and BullMQ has them. */
+/** The fields that every Bull and BullMQ job has. */
 const BULL_JOB_FIELDS = ["data", "opts", "timestamp"];
-/** The scripts of a worker name one of these, beside other keys of their queue. */
+/** A worker's scripts name one of these keys, together with other keys of the queue. */
 const BULL_SCRIPT_KEY = /:(wait|meta|meta-paused|marker|stalled|stalled-check)$/;
-/** Celery and Kombu, Sidekiq, and RQ. Their jobs are the items of a list. */
+/** The bookkeeping keys of Celery, Kombu, Sidekiq, and RQ. Their jobs are list items. */
 const OTHERS_OWN = new RegExp(
   "(^|[:_])(_kombu\\.|unacked(_index|_mutex)?$|celery-task(set)?-meta-|chord-unlock-)|\\.celery\\.pidbox|" +
     "^(stat:(processed|failed)|queues$|processes$|j\\||h\\|)|^rq:(?!queue:)|^rq:.*:intermediate:first_seen:",
 );
 const JOB_LIST = /^(celery|queue:.+|rq:queue:.+)$/;
 
-/** Redis removes such a key with its last job. Celery's workers also hold the jobs that are to run later. */
+/**
+ * Keys that hold due jobs. Redis removes such a key with its last job. Celery's workers also hold jobs that will run
+ * later.
+ */
 const DUE_JOBS = /(^|[:_])unacked$|^rq:wip:|^asynq:.*:(pending|active)$/;
 const DELAYED_JOBS = /^rq:scheduled:|^(retry|schedule)$|^asynq:.*:(retry|scheduled|groups)$/;
 
-/** Bull and BullMQ take any prefix, so their queues are known by what the keys of one server have shown so far. */
+/** Bull and BullMQ allow any key prefix, so this class learns their queues from the keys seen on one server. */
 export class QueueKeys {
-  /** With their prefixes, such as `{shop}:orders`. */
+  /** The queue names with their prefixes, such as `{shop}:orders`. */
   readonly #queues = new Set<string>();
 
-  /** `fields`: those of a hash. `has`: does the server hold that key? True: this key has shown a new queue. */
+  /**
+   * Returns true if this key reveals a new queue. `fields` lists a hash's fields, and `has` checks whether the server
+   * has a key.
+   */
   learn(key: string, fields: readonly string[], has: (key: string) => boolean): boolean {
     const queue = this.#queueOf(key) === undefined ? queueShownBy(key, fields, has) : undefined;
     if (queue !== undefined) this.#queues.add(queue);
     return queue !== undefined;
   }
 
-  /** Null: no known queue has this key. */
+  /** Returns null if the key belongs to no known queue. */
   kindOf(key: string, type: string, fields: readonly string[] = []): QueueKey | null {
     if (BULL_DEFAULT.test(key)) return type === "hash" && !BULL_OWN.test(key) ? "job" : "bookkeeping";
     // The service may keep its own data under a prefix that it has chosen.
@@ -57,7 +63,7 @@ export class QueueKeys {
     return queue === undefined ? key.replace(/(?<=^[^:]*:[^:]*:).*/s, "1") : `${queue}:1`;
   }
 
-  /** Undefined: no known queue has any of these keys. */
+  /** Returns undefined if none of the keys belongs to a known queue. */
   jobStateOf(keys: readonly (readonly [key: string, type: string])[]): JobState | undefined {
     const ofQueues = keys.filter(([key, type]) => this.kindOf(key, type) !== null);
     if (ofQueues.length === 0) return undefined;
@@ -79,14 +85,14 @@ export class QueueKeys {
   }
 }
 
-/** For the keys of one command of a worker. */
+/** Whether the keys of a worker's command belong to a job queue. */
 export function namesQueue(keys: readonly string[]): boolean {
   const [known, ofBull] = [new QueueKeys(), new Set(keys.filter((key) => BULL_OWN.test(key)))];
   const isBullScript = ofBull.size > 1 && keys.some((key) => BULL_SCRIPT_KEY.test(key));
   return isBullScript || keys.some((key) => known.kindOf(key, "") !== null);
 }
 
-/** The command names neither a job nor any data of the service. */
+/** Whether a command's keys are only queue bookkeeping, with no job and no data of the service. */
 export function keepsBooksOfQueue(keys: readonly string[]): boolean {
   const known = new QueueKeys();
   return keys.length > 0 && keys.every((key) => known.kindOf(key, "hash") === "bookkeeping");

@@ -3,14 +3,14 @@ import type { Command, SavedKey } from "./saved-key.ts";
 
 /** A score counts seconds or milliseconds. Bull keeps a counter in 12 further bits. */
 const UNITS_PER_MS = [0.001, 1, 4096];
-/** A score that is further from now is no lease and no retry. */
+/** A score further from now than this is not the time of a lease or a retry. */
 const NEAR_MS = 25 * 3_600_000;
-/** No job waits longer. */
+/** The longest time that a job is assumed to wait. */
 const FAR_MS = 400 * 24 * 3_600_000;
-/** For each group of a stream. A script blocks the server. */
+/** The limit for each consumer group of a stream, because a script blocks the server. */
 const PENDING_MAX = 10_000;
 
-/** When the first job of a sorted set is due. 0: its scores are no times that are known. */
+/** Returns when the first job of a sorted set is due, or 0 if the scores are not recognised as times. */
 export function firstDueMs({ content: { type, items } }: SavedKey): number {
   const scores = type === "zset" ? items.filter((_, at) => at % 2 === 1).map(Number) : [0];
   const msOf = (score: number) =>

@@ -1,4 +1,4 @@
-/** Redis for targets that name it: the server of a URL, a program on PATH, or a container. */
+/** Provides Redis to a target: an existing server given by URL, a program on PATH, or a container. */
 import { join } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import { hasImage, startDockerRun } from "../../environment/containers/docker-run.ts";
@@ -71,7 +71,7 @@ export async function startRedis(reaper: Reaper, logs: string, options: ServerOp
 interface InstalledServer {
   readonly file: string;
   readonly version: string;
-  /** It can listen at another port without a restart. */
+  /** Whether the server can change its port without a restart. */
   readonly canMove: boolean;
 }
 

@@ -5,7 +5,10 @@ import { type Entry, Keyspace, OWN } from "./keyspace.ts";
 import type { Words } from "./replication.ts";
 import { apply } from "./writes.ts";
 
-/** `commands` write the value into an empty server. `writes`: how many commands led to it. */
+/**
+ * `commands` would write the value into an empty server. `writes` is the number of the service's commands that produced
+ * the value.
+ */
 export function replaceValue(
   keys: Keyspace,
   key: string,
@@ -35,12 +38,15 @@ export function replaceValue(
   if (found.type === "list") entry.order.splice(0, Infinity, ...members);
   const kept = new Set(members);
   const gone = [...entry.rows.keys()].filter((member) => !kept.has(member));
-  // The log does not follow the cuts of a stream, so these entries may have gone long ago.
+  // Record no deletes for a stream. The log ignores trimming, so these entries may have been removed long ago.
   if (found.type === "stream") keys.forget(entry, gone);
   else keys.remove(entry, gone);
 }
 
-/** A bitmap or a document may hold a sum or a list. As a text that is overwritten, a second write would look harmless. */
+/**
+ * Counts the changes of a string value. A bitmap or a document may hold a sum or a list, and without the count a second
+ * write would look like a harmless overwrite.
+ */
 function countOf({ rows }: Entry, { value }: Values, writes: number): Values {
   const before = rows.get(OWN);
   return { changes: String(Number(before?.["changes"] ?? 0) + (before?.["value"] === value ? 0 : writes)) };

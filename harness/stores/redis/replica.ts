@@ -19,8 +19,8 @@ export interface ReplicaOptions {
 const BETWEEN_TRIES_MS = 5;
 
 /**
- * Starts a replica that has everything up to now, and ends the replication, as if the network between the two were slow.
- * The cure is the failover.
+ * Starts an up-to-date replica and then stops the replication, as if the network were slow. The returned function
+ * performs the failover.
  */
 export async function fallBehind({ port, primary, start, readyMs, signal }: ReplicaOptions): Promise<Cure> {
   const settings = ["--repl-diskless-load", "swapdb", "--replicaof", `127.0.0.1 ${port}`];
@@ -44,7 +44,9 @@ async function checkFollowing(port: number): Promise<void> {
   if (!state.includes("master_link_status:up")) throw new Error("it does not follow its primary yet");
 }
 
-/** The operating system may free the port of a killed process a moment later. */
+/**
+ * Moves the replica to `port`. It retries, because the operating system may free a killed process's port with a delay.
+ */
 async function moveTo(
   port: number,
   from: number,

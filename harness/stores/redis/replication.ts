@@ -23,7 +23,7 @@ const HEAD = /^\n*\+FULLRESYNC (\w+) (\d+)\r\n\n*\$(?:EOF:(.{40})|(\d+))\r\n/s;
 const REFUSAL = /^\n*-(.*)\r\n/;
 
 export class Replication implements Disposable {
-  /** The history of the server. A restart or a failover begins another. Empty: the stream has not begun. */
+  /** The replication id, which changes after a restart or a failover. Empty until the stream begins. */
   id = "";
   /** Everything up to this offset has arrived. */
   reached = 0;
@@ -35,7 +35,7 @@ export class Replication implements Disposable {
   #transactions: Transaction[] = [];
   /** The commands since MULTI. */
   #open: Words[] | null = null;
-  /** Reads what comes before the stream, and returns the bytes after it. Null: the stream has begun. */
+  /** Consumes the data before the stream, and returns the bytes after it. Null once the stream has begun. */
   #skip: ((bytes: Buffer) => Buffer | null) | null;
   #isFlowing = false;
   #timer: NodeJS.Timeout | undefined;
@@ -52,7 +52,7 @@ export class Replication implements Disposable {
   static async open(url: string): Promise<Replication> {
     const connection = await RedisConnection.open(url);
     try {
-      // So that the server need not write the copy to its disk.
+      // With this capability, the server need not write its copy of the keys to disk.
       await connection.ask("REPLCONF", "capa", "eof");
     } catch (error) {
       connection[Symbol.dispose]();
@@ -61,7 +61,7 @@ export class Replication implements Disposable {
     return new Replication(connection.handOver());
   }
 
-  /** Those that have arrived since the last call. */
+  /** Removes and returns the transactions that have arrived since the last call. */
   take(): readonly Transaction[] {
     const taken = this.#transactions;
     this.#transactions = [];
@@ -103,7 +103,7 @@ export class Replication implements Disposable {
     };
   }
 
-  /** Older servers ignore an acknowledgement that comes before they have noticed the end of the copy. */
+  /** Acknowledges repeatedly, because older servers ignore an acknowledgement until they notice the end of the copy. */
   #acknowledge(tries = 0): void {
     this.#socket.write(encoded(["REPLCONF", "ACK", String(this.reached)]));
     const pauseMs = this.#isFlowing ? ACKNOWLEDGE_MS : Math.min(ACKNOWLEDGE_MS, FIRST_ACKNOWLEDGE_MS * 1.5 ** tries);

@@ -8,16 +8,16 @@ import { readText } from "../../store-proxy/unreadable.ts";
 const NEWLINE = "\r\n";
 /** Redis accepts 64 KiB for a command of one line. Only a script can make it send a longer line. */
 const LINE_BYTES_MAX = 16 * 1024 * 1024;
-/** By the first character: how many values follow the line, for each that it counts. */
+/** The number of values per element for each aggregate type, by its first character. A map has two. */
 const MEMBERS: Readonly<Record<string, number>> = { "*": 1, "~": 1, ">": 1, "%": 2, "|": 2 };
 
 export class RespReader {
   readonly #waiting = new ByteQueue();
   /** The bytes of the current value that were read already. */
   #parts: Buffer[] = [];
-  /** Values that the current one still lacks, counting itself and all levels. */
+  /** The number of values still needed to complete the current one, including itself and all nested values. */
   #missing = 1;
-  /** Fewer waiting bytes than this cannot complete the next part. */
+  /** The minimum number of buffered bytes that can complete the next part. */
   #least = 1;
 
   /** Gives every value that these bytes complete, each as it was sent. */
@@ -33,7 +33,7 @@ export class RespReader {
     }
   }
 
-  /** Returns how many bytes of the current value it has passed. */
+  /** Returns how many bytes of the current value were consumed. */
   #advance(bytes: Buffer): number {
     let at = 0;
     this.#least = 1;
@@ -50,7 +50,10 @@ export class RespReader {
   }
 }
 
-/** A line, with its text if it announces one. An `end` beyond the bytes says how many are needed at least. */
+/**
+ * Finds the end of a line, including the bulk string that it announces. An `end` beyond the buffer gives the minimum
+ * length needed.
+ */
 function partAt(bytes: Buffer, from: number): { readonly end: number; readonly members: number } {
   const line = bytes.indexOf(NEWLINE, from);
   if (line < 0 && bytes.length - from > LINE_BYTES_MAX) throw new RangeError("its line does not end");

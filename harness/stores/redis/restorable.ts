@@ -1,4 +1,6 @@
-/** Restores all databases of a Redis server in one script, so that its clients stay connected and see no step between. */
+/**
+ * Restores all databases of a Redis server in one script, so that clients stay connected and see no intermediate state.
+ */
 import type { RestorableStore, Row, StoreState } from "../../model/run/store-state.ts";
 import { editedRows, NO_TABLES, tablesOf } from "../restoring.ts";
 import { RedisConnection } from "./connection.ts";
@@ -17,7 +19,9 @@ import {
   shown,
 } from "./saved-key.ts";
 
-/** A line of JSON for each key. It leaves out the content whose digest is in ARGV. PEXPIRETIME needs Redis 7. */
+/**
+ * This script returns a line of JSON for each key. It omits content whose digest is in ARGV. PEXPIRETIME needs Redis 7.
+ */
 const READ = String.raw`
   local readers = { hash = {'hgetall'}, set = {'smembers'}, list = {'lrange', 0, -1},
     zset = {'zrange', 0, -1, 'withscores'}, stream = {'xrange', '-', '+'}, string = {'mget'} }
@@ -44,7 +48,9 @@ const READ = String.raw`
   end
   return table.concat(lines, '\n')`;
 
-/** The connection sends UTF-8, so each byte above 127 arrives as two. */
+/**
+ * This script first decodes its argument, because the connection sends UTF-8, so each byte above 127 arrives as two.
+ */
 const WRITE = String.raw`
   local text = ARGV[1]:gsub('[\194\195].', function(two) return string.char((two:byte(1) - 194) * 64 + two:byte(2)) end)
   for _, command in ipairs(cjson.decode(text)) do redis.call(unpack(command)) end`;
@@ -53,7 +59,7 @@ const WRITE = String.raw`
 const JITTER_MS = 2;
 
 interface Saved {
-  /** By database and name. */
+  /** The keys by database and name. */
   readonly keys: ReadonlyMap<string, SavedKey>;
   readonly exact: StoreState["tables"];
   readonly atMs: number;

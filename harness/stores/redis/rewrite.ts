@@ -2,7 +2,9 @@
 import type { StoredRow } from "../../probes/tables/change-log.ts";
 import { RedisConnection } from "./connection.ts";
 
-/** The log shows a binary value as a text that differs from it. Such a value stays as it is. */
+/**
+ * Replaces a value only if it equals the logged text. So a binary value, whose logged text differs, stays unchanged.
+ */
 const REPLACE = `
   local key, field, old, new = KEYS[1], ARGV[1], ARGV[2], ARGV[3]
   local kind = redis.call('type', key).ok

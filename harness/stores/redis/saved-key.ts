@@ -1,4 +1,7 @@
-/** One key in a checkpoint: the bytes that bring it back, and the rows that show it. Bytes are Latin-1 texts here. */
+/**
+ * One key in a checkpoint: the bytes that restore it, and the rows that represent it. Bytes are stored as Latin-1
+ * strings.
+ */
 import type { Row } from "../../model/run/store-state.ts";
 import { cellOf } from "../../model/run/table-state.ts";
 import { REDIS_TABLE } from "../../model/run/writes.ts";
@@ -12,7 +15,7 @@ export interface KeyContent {
   readonly type: string;
   /** The reply to DUMP. */
   readonly dump: string;
-  /** Its members, as the command that reads all of them gives them. */
+  /** The key's members, as returned by a command such as HGETALL. */
   readonly items: readonly unknown[];
 }
 
@@ -20,33 +23,36 @@ export interface FoundKey {
   readonly database: string;
   readonly name: string;
   readonly digest: string;
-  /** Negative: never. */
+  /** Negative if the key never expires. */
   readonly expiresMs: number;
   readonly content: KeyContent;
 }
 
 export interface SavedKey extends FoundKey {
-  /** Null: it is the bookkeeping of a job queue, which is restored but not compared. */
+  /** Null for the bookkeeping of a job queue, which is restored but not compared. */
   readonly part: TablePart | null;
-  /** One for each row. */
+  /** One member for each row of `part`. */
   readonly members: readonly Member[];
 }
 
 interface Member {
   readonly cells: Row;
-  /** The command that gives a column other bytes. */
+  /** Returns the command that sets a column to these bytes. */
   readonly set?: (column: string, bytes: string) => Command;
 }
 
 const OWN_COLUMNS = ["key", "member", "expires"];
-/** The other fields of a job count the attempts of its worker. */
+/** The job fields that are compared. The others track the worker's attempts. */
 const JOB_FIELDS = ["name", "data"];
-/** The place in a list and the id in a stream depend on other entries, or on the clock. */
+/**
+ * The key columns for each type. Lists and streams have none, because their positions and ids depend on other entries
+ * or on the clock.
+ */
 const KEYS: Readonly<Record<string, readonly string[]>> = { string: ["key"], list: [], stream: [] };
 /** The last time that a `Date` can hold. */
 const TIME_MS_MAX = 8.64e15;
 
-/** `tables` remembers the table of each key, because patterns learn from later keys. */
+/** `tables` caches the table of each key, because its pattern could change when more keys are seen. */
 export function savedKey(
   found: FoundKey,
   patterns: KeyPatterns,

@@ -1,4 +1,7 @@
-/** Snapshots as RDB files. Only the first process and a restored one know the folder: a restart still loses all keys. */
+/**
+ * Snapshots as RDB files. Only the first process and a restored process use the snapshot folder, so a restart still
+ * loses all keys.
+ */
 import { copyFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Snapshots } from "../../environment/databases/snapshots.ts";
@@ -9,14 +12,14 @@ interface SavingServer {
   readonly version: string;
   /** Where the server writes and reads its RDB file. */
   readonly folder: string;
-  /** Starts it again from that folder. */
+  /** Restarts the server with the data in `folder`. */
   reload(): Promise<void>;
 }
 
 export function redisSnapshots({ url, version, folder, reload }: SavingServer): Snapshots {
   const dump = join(folder, "dump.rdb");
   const save = async (file: string): Promise<void> => {
-    // Without compression, so that a stored address can be found.
+    // Disable compression, so that the file can be searched for a stored address.
     const response = await ask(url, ["CONFIG SET rdbcompression no", "SAVE"]);
     if (/^-/m.test(response)) throw new Error(`Redis did not save its keys: ${response}`);
     await copyFile(dump, file);

@@ -1,6 +1,7 @@
 /**
- * Applies the common commands of the replication stream to the keys. All others are compared by value (`commit-builder.ts`),
- * so a new command needs no entry. These stay because no reading sees a job that a waiting worker takes, or a short lock.
+ * Applies the common commands of the replication stream to the keys. For all other commands, `commit-builder.ts` reads
+ * the new values, so a new command needs no entry here. Reading alone would miss a short lock, or a job that a waiting
+ * worker takes at once.
  */
 import { columnOf, type Entry, isNumber, type Keyspace, OWN } from "./keyspace.ts";
 import type { Words } from "./replication.ts";
@@ -113,12 +114,12 @@ export function apply(keys: Keyspace, [name = "", key = "", ...words]: Words, at
   BY_NAME.get(name.toLowerCase())?.(keys, key, words, atMs);
 }
 
-/** For a command that can be applied. */
+/** Whether the command writes more than one key. Valid only for commands that `canApply` accepts. */
 export function hasFurtherKeys([name = "", ...words]: Words): boolean {
   return words.length > 1 && /^(mset|del|unlink|rename|rpoplpush|[ls]move)/i.test(name);
 }
 
-/** For a command that does nothing to a key that is not known. */
+/** Wraps a command that has no effect on an unknown key. */
 function ofEntry(write: (keys: Keyspace, entry: Entry, words: Words) => void): Write {
   return (keys, key, words) => {
     const entry = keys.find(key);
@@ -215,7 +216,7 @@ function ranked(entry: Entry): readonly string[] {
   );
 }
 
-/** Both ends count. A negative index counts from the end. */
+/** Both ends are inclusive. A negative index counts from the end. */
 function between(members: readonly string[], [start, stop]: Words): readonly string[] {
   return members.slice(Number(start), Number(stop) + 1 || undefined);
 }
@@ -224,7 +225,7 @@ function textOf(entry: Entry, member: string): string | null {
   return entry.rows.get(member)?.["value"] ?? null;
 }
 
-/** A member may be empty, as `OWN` is. */
+/** Adds a space, so that an empty member differs from `OWN`. */
 function spaced(member: string): string {
   return ` ${member}`;
 }

@@ -4,7 +4,7 @@ import { type KeyValues, readValues } from "./key-values.ts";
 import type { Words } from "./replication.ts";
 import { membersOf, wordsOf } from "./resp.ts";
 
-/** Null: Redis did not say it, for example because a fault has stopped it. */
+/** Returns null if the keys cannot be read, for example because a fault has stopped Redis. */
 export async function readWritten(
   connection: RedisConnection,
   database: number,
@@ -12,7 +12,7 @@ export async function readWritten(
 ): Promise<KeyValues | null> {
   try {
     const keys = await keysOf(connection, command);
-    // Redis names these keys without the other database that they go to.
+    // For these commands, Redis reports the keys but not the destination database.
     if (/^move$/i.test(command[0] ?? "") || (/^copy$/i.test(command[0] ?? "") && command.length > 4)) return null;
     // A name that is not UTF-8 was damaged when it was decoded.
     if (keys.length === 0 || keys.some((key) => key.includes("\uFFFD"))) return null;
@@ -24,7 +24,7 @@ export async function readWritten(
 
 async function keysOf(connection: RedisConnection, command: Words): Promise<Words> {
   const flagged = await connection.ask("COMMAND", "GETKEYSANDFLAGS", ...command).catch(() => null);
-  // Redis 6 has no flags. A key that the command only reads shows no difference.
+  // Redis 6 has no flags, so use all keys. A key that the command only reads shows no change.
   if (flagged === null) return wordsOf(await connection.ask("COMMAND", "GETKEYS", ...command));
   const all = membersOf(flagged).map((pair) => ({
     key: wordsOf(pair)[0] ?? "",

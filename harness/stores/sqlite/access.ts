@@ -7,10 +7,10 @@ import { copyBaseOf } from "../../core/user-paths.ts";
 import type { SqlAccess } from "../store.ts";
 import { sqlText } from "../written-row.ts";
 
-/** The path of the file follows it, without percent-encoding. */
+/** The file's path follows this prefix, without percent-encoding. */
 export const SQLITE_PREFIX = "sqlite://";
 
-/** What a path in a target file is relative to, and the values of the names in it. */
+/** The base directory for paths in a target file, and the values of their placeholders. */
 export interface FileContext {
   readonly directory: string;
   readonly names: Readonly<Record<string, string>>;
@@ -34,7 +34,7 @@ const syntax: SqlAccess["syntax"] = {
 
 export function pathOf(url: string, { directory, names }: FileContext): string {
   const path = resolve(directory, filledIn(url.slice(SQLITE_PREFIX.length), names));
-  // An absolute path may name the original of the file that the service writes.
+  // An absolute path may point to the original file, while the service writes to a copy of it.
   const copied = `${copyBaseOf(directory)}${path}`;
   return url.startsWith(`${SQLITE_PREFIX}/`) && existsSync(copied) ? copied : path;
 }

@@ -9,7 +9,7 @@ import { quoted, rowText, storedTables, valuesOf } from "./table-shapes.ts";
 import { openTriggerLog } from "./trigger-log.ts";
 import { WatchedFile } from "./watched-file.ts";
 
-/** A text says why the file has no log. */
+/** Opens the change log, or returns the reason why the file has none. */
 export async function openChangeLog(path: string, options: ChangeLogOptions): Promise<ChangeLog | string> {
   const name = `the SQLite file ${basename(path)}`;
   if (!existsSync(path)) return `${name} does not exist`;

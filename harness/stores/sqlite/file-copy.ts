@@ -8,17 +8,20 @@ import { setTimeout as sleep } from "node:timers/promises";
 /** A larger file is not copied. */
 const COPY_BYTES_MAX = 2 ** 28;
 const COPY_PAUSE_MS = 2;
-/** The header of a file, up to its count of commits. */
+/** The length of the file header, up to and including its commit counter. */
 const HEADER_BYTES = 28;
 /** These first bytes of a journal are zeros until its transaction writes to the file. */
 const MAGIC_BYTES = 8;
 
-/** Where a copy may be for a moment. The process that chooses it removes it, because the reader may be killed. */
+/**
+ * Returns a path for a temporary copy. The caller must remove the copy, because the process that reads it may be
+ * killed.
+ */
 export function newCopyPath(): string {
   return join(tmpdir(), `idemproof-copy-${randomBytes(8).toString("hex")}`);
 }
 
-/** Resolves to whether it has made a copy during which no transaction wrote to the file. It tries at least once. */
+/** Copies the file, and resolves to whether that succeeded while no transaction wrote to it. Tries at least once. */
 export async function copied(path: string, copy: string, timeoutMs: number): Promise<boolean> {
   const until = performance.now() + timeoutMs;
   const isBeingWritten = (): boolean =>
@@ -37,7 +40,7 @@ export async function copied(path: string, copy: string, timeoutMs: number): Pro
   return false;
 }
 
-/** Zeros for a file that is missing. */
+/** Returns the first bytes of a file, or zeros if it is missing. */
 export function headOf(path: string, bytes = HEADER_BYTES): Buffer {
   const head = Buffer.alloc(bytes);
   try {

@@ -16,10 +16,10 @@ interface Search extends FileContext {
   readonly isEndless?: boolean;
 }
 
-/** A project has too many files to open each. */
+/** Only files with these extensions are checked in a project, because it has too many files to open them all. */
 const USUAL_NAME = /\.(db|sqlite)3?$/i;
 
-/** `places`: URLs, of any store. A text says why a file has no log. */
+/** `places` may contain URLs of any store. Each result is a log, or the reason why the file has none. */
 export async function sqliteLogs(
   places: readonly string[],
   search: Search,
@@ -41,7 +41,7 @@ export async function sqliteLogs(
   };
   const { folder } = search;
   const inCopy = folder?.copy && search.searches ? await sqliteFilesBelow(folder.path, USUAL_NAME) : [];
-  // Beside another database, such a file is mostly a fixture or a leftover.
+  // If the service has another database, a SQLite file in the project is usually a fixture or a leftover.
   const hasOthers = search.hasSqlServer === true || named.size + found.length > 0;
   const ofCopy = inCopy
     .filter((path) => !named.has(path))

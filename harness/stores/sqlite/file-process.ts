@@ -1,4 +1,4 @@
-/** Runs statements on a SQLite file for its parent, until that ends. */
+/** A child process that runs statements on a SQLite file until its parent exits. */
 import { rmSync } from "node:fs";
 import type Libsql from "libsql";
 import { messageOf } from "../../core/fail.ts";
@@ -11,9 +11,9 @@ export type FileOptions = Partial<Pick<FileUse, "timeoutMs" | "scratch">>;
 
 export interface FileJob extends FileOptions {
   readonly path: string;
-  /** Where a copy may be for a moment. */
+  /** The path for a temporary copy. */
   readonly copy: string;
-  /** They run in one transaction, with the file as the schema `watched`. */
+  /** The statements run in one transaction, with the file attached as the schema `watched`. */
   readonly statements: readonly string[];
   readonly isWrite: boolean;
 }
@@ -31,14 +31,17 @@ process.on("message", (job) => {
 });
 
 async function run(job: FileJob): Promise<FileResult> {
-  // Here, so that a platform without the driver's binary gets its message.
+  // Import the driver here, so that the parent gets the error message if this platform has no binary for it.
   const { default: Database } = await import("libsql");
   const own = database ?? new Database(":memory:");
   database = own;
   return useFile({ timeoutMs: BUSY_MS, ...job, Database }, (url, busyMs) => runAt(own, url, busyMs, job));
 }
 
-/** The driver closes a file only when its statements are collected. `detach` closes it at once. */
+/**
+ * Attaches the file, because `detach` closes it at once. The driver closes a file only after its statements are
+ * garbage-collected.
+ */
 function runAt(own: Libsql.Database, url: string, busyMs: number, { copy, statements, isWrite }: FileJob): FileResult {
   own.exec(`pragma busy_timeout = ${busyMs}; pragma writable_schema = ${isWrite}; pragma foreign_keys = off`);
   own.exec(`attach ${sqlText(url)} as watched`);

@@ -1,6 +1,6 @@
 /**
- * Uses a SQLite file so that its service never meets a lock of ours, because some services never recover from that. It
- * reads a copy if it can, and holds a lock only while the replicas are paused.
+ * Accesses a SQLite file without ever blocking the service with a lock, because some services never recover from that.
+ * It reads a copy if possible, and holds a lock only while the replicas are paused.
  */
 import { existsSync, rmSync } from "node:fs";
 import { basename, join } from "node:path";
@@ -17,12 +17,12 @@ const COPY_MS = 1_000;
 const RETRY_MS = 10;
 
 export interface FileUse {
-  /** The driver, which only a process of its own may load. */
+  /** The driver. Only a separate process may load it. */
   readonly Database: new (
     path: string,
   ) => { exec(sql: string): unknown; close(): unknown };
   readonly path: string;
-  /** Where a copy may be for a moment. */
+  /** The path for a temporary copy. */
   readonly copy: string;
   readonly isWrite: boolean;
   /** How long to wait for a lock of the service. */
@@ -31,7 +31,7 @@ export interface FileUse {
   readonly scratch?: string | undefined;
 }
 
-/** It blocks the thread. `work` may run again, and must hold no lock when it returns or throws. */
+/** Blocks the thread. `work` may be retried, and must hold no lock when it returns or throws. */
 export async function useFile<T>(use: FileUse, work: (url: string, busyMs: number) => T): Promise<T> {
   const { path, copy, isWrite, timeoutMs } = use;
   const url = `${pathToFileURL(path).href}?mode=${isWrite ? "rw" : "ro"}`;
@@ -39,7 +39,7 @@ export async function useFile<T>(use: FileUse, work: (url: string, busyMs: numbe
   const until = performance.now() + timeoutMs;
   try {
     for (let isCopied = !isWrite && (await copied(path, copy, COPY_MS)); !isCopied; await sleep(RETRY_MS)) {
-      // With WAL, a reader locks out no writer.
+      // A read with WAL needs no pause, because it blocks no writer.
       using pause = isWrite || !existsSync(`${path}-wal`) ? await pauseUsersOf(inScratch) : null;
       if (pause === null) return work(url, timeoutMs);
       try {
@@ -47,7 +47,7 @@ export async function useFile<T>(use: FileUse, work: (url: string, busyMs: numbe
         isCopied = !isWrite && (await copied(path, copy, 0));
         if (!isCopied) return work(url, 0);
       } catch (error) {
-        // A paused replica may hold the lock itself.
+        // Retry if the file is locked, because a paused replica may hold the lock.
         if (!messageOf(error).includes("database is locked") || performance.now() > until) throw error;
       }
     }
@@ -57,7 +57,9 @@ export async function useFile<T>(use: FileUse, work: (url: string, busyMs: numbe
   }
 }
 
-/** Without a journal file, only its lock shows that a replica was paused in the middle of a commit. */
+/**
+ * Throws if the file is locked. Without a journal file, only the lock shows that a replica was paused during a commit.
+ */
 function checkUnlocked({ Database }: FileUse, url: string): void {
   const database = new Database(":memory:");
   try {

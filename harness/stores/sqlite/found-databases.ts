@@ -19,7 +19,7 @@ interface Options {
 export class FoundDatabases implements RestorableStore {
   readonly #search: Search;
   readonly #options: Options;
-  /** By path. Null: it cannot be read. */
+  /** The stores by path. Null means that the file cannot be read. */
   readonly #stores = new Map<string, Promise<RestorableStore | null>>();
   readonly #failures = new Map<string, string>();
   readonly #openedMs = Date.now();

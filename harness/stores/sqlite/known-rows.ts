@@ -22,7 +22,10 @@ export class KnownRows {
     for (const key of this.#keysOf(row)) this.#rows.set(key, row);
   }
 
-  /** The change, after the deletes that it has caused. An insert that replaces its own primary key is an update. */
+  /**
+   * Returns the implicit deletes that a change caused, followed by the change. An insert that replaces a row with the
+   * same primary key becomes an update.
+   */
   completed(change: RowChange): readonly RowChange[] {
     const { kind, before, after } = change;
     const isKnown = before === null || this.#forget(before);
@@ -51,7 +54,7 @@ export class KnownRows {
     return known.length > 0;
   }
 
-  /** A null never conflicts. */
+  /** Skips keys that contain a null, because nulls never conflict. */
   #keysOf(row: Values): readonly string[] {
     return this.#table.uniqueKeys.flatMap((columns, index) => {
       const values = columns.map((column) => row[column]);

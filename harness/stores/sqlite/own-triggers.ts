@@ -3,7 +3,7 @@ import { realpathSync } from "node:fs";
 
 const counts = new Map<string, number>();
 
-/** Call it after the statements have succeeded. */
+/** Call this function after the statements have succeeded. */
 export function noteOwnTriggers(path: string, count: number): void {
   counts.set(realpathSync(path), ownTriggersIn(path) + count);
 }

@@ -7,7 +7,7 @@ import { useFile } from "./file-use.ts";
 
 export interface QueryJob {
   readonly path: string;
-  /** Where a copy may be for a moment. */
+  /** The path for a temporary copy. */
   readonly copy: string;
   readonly queries: readonly string[];
   readonly timeoutMs: number;
@@ -26,15 +26,15 @@ process.once("message", (job) => {
 async function run({ path, copy, queries, timeoutMs, isWrite = false }: QueryJob): Promise<QueryResult> {
   const readings: Reading[] = [];
   try {
-    // Here, so that a platform without the driver's binary gets its message.
+    // Import the driver here, so that the parent gets the error message if this platform has no binary for it.
     const { default: Database } = await import("libsql");
-    // The driver ignores its option `readonly`.
+    // The URL sets the read-only mode, because the driver ignores its `readonly` option.
     await useFile({ Database, path, copy, timeoutMs, isWrite }, (url, busyMs) => {
       const database = new Database(url);
       rmSync(copy, { force: true });
       try {
         database.exec(`pragma busy_timeout = ${busyMs}`);
-        // Both take their lock at once.
+        // Both ways to begin the transaction take the lock immediately.
         database.exec(isWrite ? "pragma synchronous = off; begin exclusive" : "begin; pragma schema_version");
         for (const sql of queries) {
           if (isWrite) database.prepare(sql).run();
@@ -68,8 +68,8 @@ function read(database: Libsql.Database, sql: string): Reading {
 }
 
 /**
- * The driver crashes on a text that is not UTF-8. So texts come as blobs, and blobs as hexadecimal texts. Null: this is
- * not possible, as for a pragma.
+ * Wraps the query so that it returns texts as blobs and blobs as hexadecimal text, because the driver crashes on
+ * invalid UTF-8. Returns null if the query cannot be wrapped, as for a pragma.
  */
 function withTextsAsBlobs(database: Libsql.Database, sql: string, count: number): Libsql.Statement | null {
   if (String(database.prepare("pragma encoding").raw().get()) !== "UTF-8") return null;
@@ -85,7 +85,7 @@ function withTextsAsBlobs(database: Libsql.Database, sql: string, count: number)
   }
 }
 
-/** An id of 64 bits keeps all its digits. */
+/** A large 64-bit integer becomes a string, so that it keeps all its digits. */
 function jsonValueOf(value: unknown, blobs: "hex" | "utf8"): unknown {
   if (typeof value === "bigint") return Number.isSafeInteger(Number(value)) ? Number(value) : String(value);
   if (value instanceof ArrayBuffer) return Buffer.from(value).toString(blobs);

@@ -19,7 +19,7 @@ export async function readSqlite(
   throw new QueryFailed(result.index, result.error);
 }
 
-/** In one transaction. */
+/** Runs the statements in one transaction. */
 export async function writeSqlite(path: string, queries: readonly string[], timeoutMs: number): Promise<void> {
   const result = await resultOf({ path, queries, timeoutMs, isWrite: true }, new AbortController().signal);
   if ("error" in result) throw new Error(`cannot inject a fault into ${path}: ${result.error}`);

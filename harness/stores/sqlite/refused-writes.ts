@@ -1,6 +1,7 @@
 /**
- * Refuses a write in a SQLite file with a trigger. A rollback would also undo a trigger's count of the writes. So two or
- * three plain requests first show which kinds of write they make, and each kind is then refused during one whole request.
+ * Uses a trigger to refuse a write in a SQLite file. The trigger cannot count writes, because a rollback would undo the
+ * count. So two or three requests without faults first show which kinds of write occur. Each kind is then refused
+ * during one whole request.
  */
 
 import type { SqliteControls, SqliteWrite } from "../../model/run/controls.ts";
@@ -41,7 +42,7 @@ export async function sqliteControls(path: string, isGuess: boolean): Promise<Sq
   };
 }
 
-/** For the file with the most tables in these folders, which the run must own. */
+/** Returns the fault controls for the file with the most tables in these folders. The run must own the folders. */
 export async function sqliteControlsBelow(folders: readonly string[]): Promise<SqliteControls | undefined> {
   const paths = (await Promise.all(folders.map((folder) => sqliteFilesBelow(folder)))).flat();
   // A file that cannot be read gets no faults, and the run says that no write was failed.
@@ -50,7 +51,10 @@ export async function sqliteControlsBelow(folders: readonly string[]): Promise<S
   return largest?.tables ? sqliteControls(largest.path, false) : undefined;
 }
 
-/** In the order of their first rows. A background job rarely makes the same write during two requests. */
+/**
+ * Returns the kinds of write that two requests both make, in order of first occurrence. A background job rarely makes
+ * the same write during both.
+ */
 async function recurringWrites(path: string, send: () => Promise<unknown>): Promise<readonly SqliteWrite[]> {
   const all = (await column(path, TABLES)).flatMap((table) =>
     (["insert", "update", "delete"] as const).map((verb) => ({ table, verb })),

@@ -12,7 +12,7 @@ import { quoted } from "./table-shapes.ts";
 import { WatchedFile } from "./watched-file.ts";
 import { forgetting, NOTE, watching } from "./write-log.ts";
 
-/** Two writes within this time may give a file the same time. */
+/** Two writes within this interval may leave a file with the same modification time. */
 const FILE_CLOCK_MS = 20;
 
 export class RestorableFile implements RestorableStore {
@@ -22,7 +22,10 @@ export class RestorableFile implements RestorableStore {
   #version: string | null = null;
   #watchTriesLeft: number;
 
-  /** `scratch`: the scratch folder of the replicas that use the file. `logsWrites`: large tables get triggers. */
+  /**
+   * `scratch` is the scratch folder of the replicas that use the file. If `logsWrites` is set, large tables get
+   * triggers that log their writes.
+   */
   constructor(path: string, signal: AbortSignal, scratch?: string, logsWrites = false) {
     this.#path = path;
     this.#file = new WatchedFile(path, signal, { timeoutMs: RESTORE_LOCK_MS, scratch });
@@ -32,7 +35,7 @@ export class RestorableFile implements RestorableStore {
 
   async read(): Promise<StoreState> {
     const hasChanged = (version: string | null): boolean => version === null || version !== this.#version;
-    // A file that the service only reads stays as it is.
+    // Add triggers only after a change, so that a file that the service only reads stays untouched.
     if (hasChanged(versionOf(this.#path))) await this.#watchLargeTables();
     const version = versionOf(this.#path);
     if (hasChanged(version)) await this.#reader.read();
@@ -52,7 +55,7 @@ export class RestorableFile implements RestorableStore {
     });
     if (ofTables.length === 0 && [...present.counters].every(([name, next]) => next === (counters.get(name) ?? 1n)))
       return;
-    // No statement switches triggers off.
+    // Drop and recreate the service's triggers, because no statement can disable them.
     const triggers = schema.triggers.filter(({ name }) => !name.startsWith(NOTE));
     await this.#file.write([
       ...triggers.map(({ name }) => `drop trigger watched.${quoted(name)}`),
@@ -68,7 +71,7 @@ export class RestorableFile implements RestorableStore {
     this.#reader[Symbol.dispose]();
     const own = this.#reader.schema.triggers.filter(({ name }) => name.startsWith(NOTE));
     const dropping = own.map(({ name }) => `drop trigger if exists watched.${quoted(name)}`);
-    // A trigger that stays does no harm, and ends with the file.
+    // Ignore errors, because a leftover trigger is harmless and is removed with the file.
     if (own.length > 0) await this.#file.write(dropping).catch(() => undefined);
     await this.#file[Symbol.asyncDispose]();
   }
@@ -83,7 +86,10 @@ export class RestorableFile implements RestorableStore {
   }
 }
 
-/** Changes with each commit: the headers of the file and of the WAL's index count them. Null: it is too early to tell. */
+/**
+ * Returns a version that changes with each commit, from the commit counters in the headers of the file and its WAL
+ * index. Returns null if the last write is too recent to be sure.
+ */
 function versionOf(path: string): string | null {
   const times = [path, `${path}-wal`].map((one) => statSync(one, { throwIfNoEntry: false })?.mtimeMs ?? 0);
   if (Math.max(...times) > Date.now() - FILE_CLOCK_MS) return null;

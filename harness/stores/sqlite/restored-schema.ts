@@ -7,14 +7,17 @@ import type { WatchedFile } from "./watched-file.ts";
 
 export interface RestoredTable {
   readonly name: string;
-  /** Without generated columns. */
+  /** The column names, without generated columns. */
   readonly columns: readonly string[];
   readonly key: readonly string[];
   readonly unique: readonly string[];
   readonly types: TableState["types"];
   readonly hasRowid: boolean;
   readonly hasUniqueIndex: boolean;
-  /** It holds the index of a virtual table, or the automatic ids. It is restored, but not compared. */
+  /**
+   * Whether the table holds a virtual table's index or the auto-increment ids. Such a table is restored, but not
+   * compared.
+   */
   readonly isInternal: boolean;
 }
 
@@ -28,7 +31,10 @@ export interface Schema {
 
 export const SEQUENCES = "sqlite_sequence";
 
-/** A restore makes the triggers again, which changes their order. */
+/**
+ * A query for the schema as one text. It sorts by name, because a restore recreates the triggers and so changes their
+ * order.
+ */
 export const SCHEMA_MARK = `select count(*) || coalesce(group_concat(sql), '')
   from (select * from watched.sqlite_schema order by name)`;
 const TRIGGERS = "select name, tbl_name, sql from watched.sqlite_schema where type = 'trigger'";

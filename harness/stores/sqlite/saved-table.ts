@@ -10,9 +10,12 @@ import type { RestoredTable } from "./restored-schema.ts";
 import { quoted } from "./table-shapes.ts";
 
 export interface SavedTable extends RestoredTable {
-  /** Of what `contentOf` gave for all rows. Null: the log has shown a write since. */
+  /** The digest of the `contentOf` result for all rows, or null if the log has shown a write since then. */
   readonly digest: string | null;
-  /** By rowid, or else by position. Each row has only `cells`, which is its part of the content. */
+  /**
+   * The exact rows by rowid, or by position if there is none. Each has one field, `cells`, with its part of the
+   * `contentOf` result.
+   */
   readonly exact: Rows;
   readonly state: TableState;
 }
@@ -51,12 +54,12 @@ export function savedTable(
   };
 }
 
-/** `content` has those of the rows with these rowids that still exist. */
+/** Updates the rows with these rowids. `content` contains the ones that still exist. */
 export function withWritten(table: SavedTable, rowids: readonly string[], content: string): SavedTable {
   return withExact(table, rowids, exactIn(table, content));
 }
 
-/** Only the name of a table is certain to stay. */
+/** Whether two tables have the same definition. A table may keep its name while everything else changes. */
 function isLike(one: RestoredTable, other: RestoredTable): boolean {
   const formOf = ({ columns, key, unique, types, hasRowid, hasUniqueIndex }: RestoredTable): string =>
     JSON.stringify([columns, key, unique, types, hasRowid, hasUniqueIndex]);
@@ -75,7 +78,7 @@ function withExact(table: SavedTable, rowids: readonly string[], present: Rows):
   return { ...table, digest: null, exact, state: withRows(table.state, among(table.exact), among(exact)) };
 }
 
-/** Statements that make the table as wanted. `edited`: rows of its state, and what they must be instead. */
+/** Returns the statements that turn `present` into `wanted`. `edited` maps rows of `wanted` to their replacements. */
 export function rewriting(
   present: SavedTable,
   wanted: SavedTable | undefined,
@@ -100,7 +103,7 @@ export function rewriting(
 function editsByRowid(table: SavedTable, edited: ReadonlyMap<Row, Row>): ReadonlyMap<string, Row> {
   const open = grouped([...edited], ([row]) => JSON.stringify(row));
   const found = new Map<string, Row>();
-  // Mostly the times of recent rows are moved.
+  // Search recently changed rows first, because most edits move the timestamps of recent rows.
   for (const some of [editsOf(table.exact), table.exact])
     for (const [id, exact] of some) {
       if (found.size === edited.size) return found;
@@ -123,12 +126,12 @@ function storedColumns({ columns, hasRowid }: RestoredTable): readonly string[] 
   return [...columns.map(quoted), ...(hasRowid ? ["_rowid_"] : [])];
 }
 
-/** It shares the rows that `before` has. */
+/** Parses the rows, and reuses equal rows from `before`. */
 function exactIn({ hasRowid }: RestoredTable, content: string, before?: Rows): Rows {
   const entries = (content === "" ? [] : content.split(";")).map((cells, at) => {
     const id = hasRowid ? cells.slice(cells.lastIndexOf(",") + 1) : String(at);
     const old = before?.get(id);
-    // A part of a text would keep all of that text in memory.
+    // Copy the substring, because it would otherwise keep the whole content in memory.
     return [id, old?.["cells"] === cells ? old : { cells: before ? Buffer.from(cells).toString() : cells }] as const;
   });
   return new Map(entries);

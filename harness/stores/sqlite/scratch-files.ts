@@ -4,10 +4,10 @@ import { join, sep } from "node:path";
 
 const MAGIC = "SQLite format 3\0";
 const LEVELS_MAX = 4;
-/** A service may keep a copy of its program in the folder. */
+/** Folders to skip, because a service may keep a copy of its program in the scratch folder. */
 const FOREIGN = /^(node_modules|vendor|\.git|\.?venv|\.cache)$/;
 
-/** It follows no links. */
+/** Does not follow symbolic links. */
 export async function sqliteFilesBelow(folder: string, name = /./, levels = LEVELS_MAX): Promise<readonly string[]> {
   const found: string[] = [];
   // The service may delete a folder meanwhile.
@@ -26,7 +26,7 @@ export async function isSqlite(path: string): Promise<boolean> {
   return buffer.toString("latin1") === MAGIC;
 }
 
-/** A link in the folder may lead to a file of the user. */
+/** Resolves symbolic links first, because a link in the folder may point to a user's file. */
 export async function isInside(folder: string, path: string): Promise<boolean> {
   const [inner, outer] = await Promise.all([path, folder].map((one) => realpath(one).catch(() => null)));
   return typeof outer === "string" && inner?.startsWith(`${outer}${sep}`) === true;

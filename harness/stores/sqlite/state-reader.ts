@@ -1,4 +1,6 @@
-/** Reads all rows and automatic ids of a SQLite file. Of a table with a log of its writes, it fetches only those rows. */
+/**
+ * Reads all rows and auto-increment ids of a SQLite file. If a table has a write log, only the logged rows are fetched.
+ */
 import type { StoreState } from "../../model/run/store-state.ts";
 import { rowsOf } from "../../model/run/table-state.ts";
 import { SharedRows, SMALL_TABLE_ROWS } from "../restoring.ts";
@@ -13,9 +15,9 @@ import { type Anchor, anchored, isWatched, LAST_NOTE, writtenSince } from "./wri
 
 export type Saved = ReadonlyMap<string, SavedTable>;
 
-/** It counts the changes of the schema. A `vacuum`, which may give rows other rowids, counts too. */
+/** The counter of schema changes. It also counts a `vacuum`, which may change rowids. */
 const SCHEMA_VERSION = "pragma watched.schema_version";
-/** A row is kept as cells, and as literals in hexadecimal. */
+/** Factors for the memory estimate, because each row is stored twice: as cells, and as hexadecimal literals. */
 const KEPT_TIMES = { columns: 2, characters: 2 };
 /** Limit for a service that keeps changing its schema. */
 const TRIES_MAX = 5;
@@ -23,16 +25,19 @@ const TRIES_MAX = 5;
 export class StateReader implements Disposable {
   schema: Schema = { mark: "", tables: [], triggers: [], counted: [] };
   saved: Saved = new Map();
-  /** Undefined: the next reading cannot use the log. */
+  /** Undefined if the next read cannot use the write log. */
   anchor: Anchor | undefined;
   readonly #file: WatchedFile;
   readonly #path: string;
   readonly #budget = new RowBudget();
   readonly #shared = new SharedRows();
   #watched: readonly RestoredTable[] = [];
-  /** Most tables of a large product never get a row, and the query for the content of each would take long to plan. */
+  /**
+   * The empty tables, which are skipped. Most tables of a large product never get a row, and planning a content query
+   * for each would be slow.
+   */
   #unused: ReadonlySet<RestoredTable> = new Set();
-  /** Without the changes that the run has made. */
+  /** The schema version, without the changes that the run has made. */
   #version = Number.NaN;
 
   constructor(file: WatchedFile, path: string) {
@@ -45,13 +50,13 @@ export class StateReader implements Disposable {
     return new Map(this.schema.counted.map((name) => [name, BigInt(last.get(name) ?? 0) + 1n]));
   }
 
-  /** Those that could have a log, and have none. */
+  /** The tables that could have a write log but have none. */
   get unwatched(): readonly RestoredTable[] {
     return this.schema.tables.filter((one) => one.hasRowid && !one.isInternal && !this.#watched.includes(one));
   }
 
   async read(): Promise<void> {
-    // The queries fail if a table has gone. Any other error comes again.
+    // Ignore a first error, because the queries fail if a table was dropped. Any other error occurs again below.
     if (this.schema.mark !== "" && (await this.#readTables().catch(() => false))) return;
     for (let tries = 0; tries < TRIES_MAX; tries += 1) {
       await this.#readSchema();
@@ -76,10 +81,10 @@ export class StateReader implements Disposable {
     this.schema = schema;
   }
 
-  /** False: the schema has changed. */
+  /** Returns false if the schema has changed. */
   async #readTables(): Promise<boolean> {
     const { anchor } = this;
-    // The order of the rows counts in a small table.
+    // A small table is always read whole, because the order of its rows matters.
     const logged = this.#watched.filter(
       ({ name }) => anchor && (this.saved.get(name)?.exact.size ?? 0) > SMALL_TABLE_ROWS,
     );
@@ -116,7 +121,7 @@ export class StateReader implements Disposable {
     return true;
   }
 
-  /** For a log that may have a gap. */
+  /** Reads all tables whole, because the write log may have a gap. */
   #withoutLog(): Promise<boolean> {
     this.anchor = undefined;
     return this.#readTables();
@@ -144,14 +149,14 @@ function changesOf(table: RestoredTable, written: string): string {
   return `select (select group_concat(distinct new) from (${written})), (${contentOf(table, `_rowid_ in (${written})`)}), ${count}`;
 }
 
-/** Null: the table must be read whole. */
+/** Returns null if the table must be read whole. */
 function withChanges(table: SavedTable, [rowids, content, count]: TextRow): SavedTable | null {
   if (!rowids) return table;
   const now = withWritten(table, rowids.split(","), content ?? "");
   return now.exact.size > SMALL_TABLE_ROWS && now.exact.size === Number(count ?? now.exact.size) ? now : null;
 }
 
-/** A query for a text with a 1 or a 0 for each table. */
+/** Returns a query for a string with one digit per table: 1 if it has rows, and 0 if it is empty. */
 function filledAmong(tables: readonly RestoredTable[]): string {
   const rows = tables.map(({ name }) => `(exists(select 1 from watched.${quoted(name)}))`);
   return `select group_concat(column1, '') from (values ${[...rows, "('')"]})`;

@@ -3,9 +3,9 @@ import { afterMark, afterQuotes, lineEnd, withQuotedParts } from "../../core/quo
 import { statementsIn } from "../../store-proxy/batch.ts";
 import { NOTHING, overlongStatement, readStatement, type Statement } from "../../store-proxy/statement.ts";
 
-/** Texts, three kinds of names, and comments. */
+/** Matches the start of a string, a comment, or one of three kinds of quoted name. */
 const OPENERS = /['"`[]|--|\/\*/g;
-/** Django's `%s` is among them, because the line hook may get its SQL first. */
+/** Matches parameters, including Django's `%s`, because the line hook may see the SQL before Django converts it. */
 const PARAMETER = /\?\d+|(?<![\w"])[:@$]\w+|%s|%\(\w+\)s|\b0x[0-9a-f]+\b|\b\d+(\.\d+)?e[+-]?\d+\b/gi;
 /** Where a word in double quotes stands for a value. SQLite takes it as a text if no column has that name. */
 const VALUE_PLACE =

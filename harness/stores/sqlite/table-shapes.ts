@@ -6,7 +6,7 @@ import type { WatchedFile } from "./watched-file.ts";
 
 export interface StoredTable {
   readonly shape: TableShape;
-  /** In the order of `rowText`. */
+  /** The column names, in the order that `rowText` uses. */
   readonly columns: readonly string[];
   /** The columns of the primary key, and of each unique index that covers all rows. */
   readonly uniqueKeys: readonly (readonly string[])[];
@@ -36,7 +36,7 @@ export async function storedTables(file: WatchedFile): Promise<readonly StoredTa
     };
     const all = own.map(([, column]) => String(column));
     const indexes = grouped(unique?.get(name) ?? [], ([, index]) => index).values();
-    // An index may also have expressions and generated columns.
+    // Skip indexes on expressions or generated columns.
     const uniqueKeys = [declared.primaryKey, ...[...indexes].map((rows) => rows.map((row) => row[2] ?? ""))].filter(
       (key) => key.length > 0 && key.every((column) => all.includes(column)),
     );

@@ -21,8 +21,9 @@ import {
 import type { WatchedFile } from "./watched-file.ts";
 
 /**
- * SQLite has not used this table since 2011, but migration tools still know its name and leave it alone. They would drop
- * or report any other table when the service starts again. `drop table` expects the columns `tbl` and `idx` in it.
+ * The log uses the name of a system table that SQLite has not used since 2011, because migration tools still ignore
+ * that name. They would drop or report any other table when the service restarts. `drop table` expects this table to
+ * have the columns `tbl` and `idx`.
  */
 export const LOG = "sqlite_stat2";
 export const CREATE_LOG = `create table if not exists watched.${LOG} (position integer primary key, tbl, idx, source, kind, day, old, new)`;
@@ -36,10 +37,10 @@ const DAY_MS = 86_400_000;
 /** The rows of a table of at most this size are copied into the log at the start. */
 const COPIED_ROWS_MAX = 10_000;
 
-/** `present`: no change, but a row that `insert or replace` may delete later. */
+/** `present` is not a change. It records an existing row that `insert or replace` may delete later. */
 const KINDS = ["insert", "update", "delete", "present"] as const;
 
-/** It replaces an earlier log of the file. `isEndless`: it deletes the changes that it has read. */
+/** Replaces any earlier log of the file. If `isEndless` is set, the log deletes changes after reading them. */
 export async function openTriggerLog(file: WatchedFile, isEndless = false): Promise<ChangeLog> {
   const tables = await storedTables(file);
   const beyondLimit = await file.read(
@@ -67,7 +68,8 @@ function loggingOf(table: StoredTable, source: number, isLarge: boolean): readon
   if (table.uniqueKeys.length === 0) return changes;
   if (!isLarge)
     return [...changes, `insert into watched.${logged("present", `${present}, null from watched.${name} met`)}`];
-  // Only for a large table: this also writes if the insert gives way, which a service can notice in `total_changes()`.
+  // Only a large table gets this trigger. It also writes when a conflicting insert is skipped, which a service can
+  // notice in `total_changes()`.
   const keys = table.uniqueKeys.map((key) => key.map(quoted).map((column) => `met.${column} = new.${column}`));
   const meets = keys.map((key) => key.join(" and ")).join(" or ");
   return [...changes, trigger("present", "before insert", `${present}, null from ${name} met where ${meets}`)];
@@ -121,16 +123,16 @@ class TriggerLog implements ChangeLog {
     }
   }
 
-  /** A table takes its triggers with it. */
+  /** Finds dropped tables by their missing triggers, because dropping a table also drops its triggers. */
   async dropped(): Promise<readonly string[]> {
     const [triggers = []] = await this.#file.read([TRIGGERS]);
     const isLost = (source: number): boolean => triggers.every(([name]) => name !== `${TRIGGER}_${source}_insert`);
     return this.#tables.flatMap(({ shape }, source) => (isLost(source) ? shape.name : []));
   }
 
-  /** The last row stays, because the next position follows from it. */
+  /** Deletes the log rows that were read, except the last one, from which SQLite derives the next position. */
   async #deleteRead(): Promise<void> {
-    // A service that never frees the write lock keeps these rows until the next try.
+    // Ignore errors. If the service holds the write lock, the rows stay until the next try.
     await this.#file.write([`delete from watched.${LOG} where position < ${this.#readUntil}`]).catch(() => undefined);
     this.#deletedUntil = this.#readUntil;
   }

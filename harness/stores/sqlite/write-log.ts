@@ -1,6 +1,6 @@
 /**
- * Triggers note the rowid of each row that is written in a large table, so that a checkpoint need not read that table.
- * The notes commit with the writes. They share the table of the change log, which migration tools leave alone.
+ * Triggers log the rowid of each row that is written in a large table, so that a checkpoint need not read that table.
+ * The entries commit with the writes. They share the change log's table, which migration tools ignore.
  */
 import { sqlText } from "../written-row.ts";
 import type { RestoredTable } from "./restored-schema.ts";
@@ -10,7 +10,10 @@ import { CREATE_LOG, LOG } from "./trigger-log.ts";
 export const NOTE = "idemproof_note";
 const EVENTS = { insert: ["new"], update: ["old", "new"], delete: ["old"] } as const;
 
-/** The last note that a reading has seen. Its random number shows that the log was not emptied or replaced since. */
+/**
+ * The last log entry that a read has seen. Its random number proves that the log was not emptied or replaced since
+ * then.
+ */
 export interface Anchor {
   readonly position: string;
   readonly number: string;
@@ -34,17 +37,17 @@ export function watching(tables: readonly RestoredTable[]): readonly string[] {
   return [CREATE_LOG, `insert into watched.${noting("", "null")}`, ...triggers];
 }
 
-/** `triggers`: the table of each trigger in the file, by its name. */
+/** `triggers` maps the name of each trigger in the file to its table. */
 export function isWatched({ name }: RestoredTable, triggers: ReadonlyMap<string, string>): boolean {
   return Object.keys(EVENTS).every((event) => triggers.get(triggerOf(name, event)) === name);
 }
 
-/** A query with one row if the log is whole. */
+/** Returns a query that gives one row if the log still has the anchor, and so has no gap. */
 export function anchored({ position, number }: Anchor): string {
   return `select 1 from watched.${LOG} where position = ${position} and day = ${number}`;
 }
 
-/** A query for the rowids. */
+/** Returns a query for the rowids that were written after the anchor. */
 export function writtenSince({ position }: Anchor, { name }: RestoredTable): string {
   return `select new from watched.${LOG} where position > ${position} and kind = '${NOTE}' and old = ${sqlText(name)}`;
 }

@@ -2,7 +2,7 @@
 
 export type DecimalMark = "." | ",";
 
-/** A double holds so many digits. A longer number is an id. */
+/** A double holds this many digits. A longer number is treated as an id. */
 const DIGITS_MAX = 15;
 /** Codes of ISO 4217, and the usual short names. They need a space, because `USD100` may be an id. */
 const NAMED = String.raw`(?:${Intl.supportedValuesOf("currency").join("|")}|kr|zł|Kč|Ft|lei|Fr|Rp|Rs|RM)\.?`;
@@ -17,9 +17,11 @@ const FORMS: Readonly<Record<DecimalMark, RegExp>> = {
   ",": /^(\d*|[1-9]\d{0,2}(?:[.'’\s]\d{3})+)(?:,(\d+))?$/,
 };
 
-/** The number as JSON writes it, with all decimals of the cell. Null: with this mark the cell is no number. */
+/**
+ * Returns the number in JSON format with all its decimals, or null if the cell is not a number with this decimal mark.
+ */
 export function numberIn(cell: string, mark: DecimalMark): string | null {
-  // Without its sign, the exponent may be a part of an id such as 12e4.
+  // An exponent needs a sign, because a cell such as 12e4 may be an id.
   if (/^-?\d(?:[.,]\d+)?e[+-]\d\d?$/i.test(cell))
     return cell.includes(mark === "." ? "," : ".") ? null : String(Number(cell.replace(",", ".")));
   const [, bracket, before, within, digits = "", after] = AMOUNT.exec(cell) ?? [];
@@ -29,12 +31,12 @@ export function numberIn(cell: string, mark: DecimalMark): string | null {
   return `${sign}${whole.replace(/\D/g, "") || "0"}${decimals === undefined ? "" : `.${decimals}`}`;
 }
 
-/** As a number it would lose a zero or a digit, like a postcode or an account. */
+/** Whether the cell would lose a leading zero or a digit as a number, as a postcode or an account number would. */
 export function isId(cell: string): boolean {
   return /^0\d+$/.test(cell) || (/^\d+$/.test(cell) && cell.length > DIGITS_MAX);
 }
 
-/** As in `612 345 678`. Amounts look the same only from a hundred million on. */
+/** Matches a number such as `612 345 678`. Only amounts of a hundred million or more look the same. */
 export function isPhoneNumber(cell: string): boolean {
   return /^\d{3}( \d{3}){2,}$/.test(cell);
 }

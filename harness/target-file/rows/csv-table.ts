@@ -13,7 +13,7 @@ const NO_DELIMITER = "\0";
 const HEADER_LINES_MAX = 30;
 
 interface Header {
-  /** From 0. */
+  /** The index of the header line, counted from 0. */
   readonly index: number;
   readonly delimiter: string;
   readonly ids: readonly string[];
@@ -67,7 +67,7 @@ export function csvTable(text: string, wanted: WantedColumns): DataTable {
   return { lines, cells: new Map(places.map(({ id, cells }) => [id, cells])), delimiter };
 }
 
-/** Without the empty rows at its end. */
+/** Counts the lines, without empty rows at the end. */
 function lineCountOf(body: string): number {
   return body.split("\n").findLastIndex((line) => /[^\s,;|"]/.test(line)) + 1;
 }
@@ -90,7 +90,7 @@ function headerOf(lines: readonly string[], { needed, optional }: WantedColumns)
   const header = headers.reduce((best, one) => (lackingIn(one).length < lackingIn(best).length ? one : best));
   const lacking = lackingIn(header);
   if (lacking.length === 0) return header;
-  // A line without any of the names may be a row with a token.
+  // Show the line only if it has one of the names. Otherwise it may be a data row with a token.
   const has = lacking.length < names.length ? `, which has ${header.ids.filter(Boolean).join(", ")}` : "";
   const expected = `each \${row.name} of the target file in the line with the names of the columns${has}`;
   throw new DataMistake(header.index + 1, `found no column ${lacking.join(", ")}, expected ${expected}`);
@@ -103,7 +103,7 @@ function cellsIn(line: string, delimiter: string): readonly string[] {
       cells = row;
     });
   } catch {
-    // With this delimiter the line is no header.
+    // With this delimiter, the line is not a header.
   }
   return cells;
 }
@@ -113,7 +113,7 @@ function eachRow(text: string, delimiter: string, onRow: (row: readonly string[]
     delimiter,
     record_delimiter: "\n",
     trim: true,
-    // As in 5" nails.
+    // Allow a quote inside an unquoted cell, as in `5" nails`.
     relax_quotes: true,
     relax_column_count: true,
     on_record: (row: string[], { lines }) => {

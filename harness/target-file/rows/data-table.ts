@@ -3,9 +3,9 @@
 export interface DataTable {
   /** For each row, its line in the file, from 1. */
   readonly lines: readonly number[];
-  /** By `columnIdOf`: the cells of each column that was asked for. */
+  /** The cells of each requested column, keyed by `columnIdOf`. */
   readonly cells: ReadonlyMap<string, readonly unknown[]>;
-  /** Null: it is JSON, so its cells have their types. */
+  /** Null for JSON, whose cells already have types. */
   readonly delimiter: string | null;
 }
 

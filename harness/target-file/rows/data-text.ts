@@ -4,14 +4,14 @@ import { readFileSync, statSync } from "node:fs";
 import { messageOf } from "../../core/fail.ts";
 import { decodedText } from "../text/text-encoding.ts";
 
-/** All rows stay in memory, in every shard. */
+/** The size is limited, because every shard keeps all rows in memory. */
 const DATA_BYTES_MAX = 16 * 1024 * 1024;
 /** The first bytes of xlsx, ods, and numbers, and those of xls. */
 const WORKBOOKS = ["504b0304", "d0cf11e0"];
 
 /** What is wrong with a data file. */
 export class DataMistake extends Error {
-  /** From 1. Null: it is about the whole file. */
+  /** The line number from 1, or null if the mistake concerns the whole file. */
   readonly line: number | null;
 
   constructor(line: number | null, problem: string) {
@@ -20,7 +20,7 @@ export class DataMistake extends Error {
   }
 }
 
-/** Every line ends with a line feed. Throws a `DataMistake`. */
+/** Reads the file and converts all line endings to line feeds. Throws a `DataMistake`. */
 export function dataTextAt(path: string): string {
   const bytes = bytesAt(path);
   if (WORKBOOKS.includes(bytes.toString("hex", 0, 4)))

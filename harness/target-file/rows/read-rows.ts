@@ -17,7 +17,7 @@ const CALLER = "caller";
 
 type Settings = Exclude<ReturnType<typeof data.parse>, string>;
 
-/** `file`: as its author wrote it. The rows are null without `data`, or if the schema will refuse it. */
+/** `file` is the target file before validation. `rows` is null if `data` is missing or invalid. */
 export function rowsOf(
   file: unknown,
   directory: string,

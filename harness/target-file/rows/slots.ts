@@ -7,7 +7,7 @@ import type { Mistake } from "../mistake.ts";
 const REQUEST = /^(?:operations\n.*\n(?:setup\n.*\n)?request|deliveries\n.*)\n(path|webhook|headers|body|form)(?:\n|$)/;
 const CALLER_HEADER = /^callers\n.*\nheaders\n/;
 
-/** `file`: as its author wrote it. */
+/** `file` is the target file before validation. */
 export function slotsIn(file: unknown): { readonly slots: readonly Slot[]; readonly mistakes: readonly Mistake[] } {
   const texts = textsIn(file, []).filter(({ text }) => columnNamesIn(text).length > 0);
   const found = texts.map((text) => slotOf(file, text));

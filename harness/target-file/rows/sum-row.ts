@@ -1,4 +1,4 @@
-/** Tells a last row that adds up the others from one with data, such as that of a customer named Total. */
+/** Distinguishes a final row of totals from a data row, such as that of a customer named Total. */
 import { numberIn } from "./cell-numbers.ts";
 
 type Row = readonly string[];
@@ -7,7 +7,7 @@ const LABEL = /^((grand )?totals?|sum|summe|gesamt(summe|ergebnis)?|ergebnis|tot
 /** A spreadsheet adds exact values, and shows each rounded to cents. */
 const ROUNDING = 0.005;
 
-/** `readAbove`: all rows of data before it. It is called only if the row may be a sum. */
+/** `readAbove` returns all earlier data rows. It is called only if the row may be a sum. */
 export function isSumRow(row: Row, previous: Row, readAbove: () => readonly Row[]): boolean {
   const filled = row.flatMap((cell, place) => (cell === "" ? [] : { cell, place }));
   const hasLabel = LABEL.test(filled[0]?.cell ?? "");
@@ -23,6 +23,7 @@ export function isSumRow(row: Row, previous: Row, readAbove: () => readonly Row[
       const sum = above.reduce((total, one) => total + Number(numberIn(one[place] ?? "", mark) ?? 0), 0);
       return sum !== 0 && Math.abs(Number(numberIn(cell, mark) ?? Number.NaN) - sum) <= ROUNDING * above.length;
     });
-  // A second row may have the same amount as the first.
+  // Without a label, a sum needs at least two rows above it, because a second row may have the same amount as the
+  // first.
   return hasLabel ? figures.some(addsUp) : above.length > 1 && figures.every(addsUp);
 }

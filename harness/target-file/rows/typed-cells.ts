@@ -1,4 +1,4 @@
-/** Gives the cells of a CSV column one type. Where a cell could mean two things, it names the line. */
+/** Gives all cells of a CSV column the same type. An ambiguous cell causes an error that names its line. */
 import type { Column } from "../../model/target/rows.ts";
 import { type DecimalMark, isId, isPhoneNumber, numberIn } from "./cell-numbers.ts";
 import { DataMistake } from "./data-text.ts";
@@ -11,12 +11,12 @@ export interface CsvColumn {
 
 type Typed = Pick<Column, "texts" | "values">;
 
-/** As spreadsheets write them in English, German, French, Spanish, Italian, Portuguese, and Dutch. */
+/** The booleans of spreadsheets in English, German, French, Spanish, Italian, Portuguese, and Dutch. */
 const TRUE = /^(true|wahr|vrai|verdadero|vero|verdadeiro|waar)$/i;
 const FALSE = /^(false|falsch|faux|falso|onwaar)$/i;
 const SHOWN_CHARACTERS_MAX = 40;
 
-/** `mark`: null if the file leaves it open. */
+/** `mark` is null if the decimal mark is unknown. */
 export function typedCells(column: CsvColumn, mark: DecimalMark | null): Typed {
   const { cells } = column;
   if (isMostly(cells, isBoolean)) {
@@ -39,7 +39,7 @@ export function typedCells(column: CsvColumn, mark: DecimalMark | null): Typed {
   return { texts, values: texts.map(Number) };
 }
 
-/** The mark of the first number that has only one reading. Null: there is none. */
+/** Returns the decimal mark of the first unambiguous number, or null if there is none. */
 export function decimalMarkIn(columns: readonly CsvColumn[]): DecimalMark | null {
   for (const cell of columns.flatMap(({ cells }) => (hasNumbers(cells) ? cells : []))) {
     const [point, comma] = [numberIn(cell, "."), numberIn(cell, ",")];

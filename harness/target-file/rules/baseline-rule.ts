@@ -1,4 +1,7 @@
-/** `bench` compares with a way around the key layer. It must differ from the usual way, or every cost would be zero. */
+/**
+ * `bench` compares against a baseline that bypasses key handling. The baseline must differ from the normal setup, or
+ * every cost would be zero.
+ */
 
 import { isMap } from "../../core/json.ts";
 import { type Json, type Path, valueIn } from "../file-value.ts";

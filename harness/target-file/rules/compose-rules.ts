@@ -14,7 +14,7 @@ const UNSUPPORTED: readonly (readonly [Path, string])[] = [
   [["start", "baseline"], "a bench cannot start the service a second time"],
   [["http2"], "Idemproof reaches only one port of the container"],
 ];
-/** A container has its own ports and folders. */
+/** Placeholders that are invalid with compose, because a container has its own ports and folders. */
 const HOST_NAMES = ["port", "sharedPort", "http2Port", "scratch"];
 
 export function usesCompose(file: Json): boolean {

@@ -14,7 +14,7 @@ function profile(file: Json): readonly Mistake[] {
   const given = valueIn(file, path);
   const known = contracts.map(({ id }) => id);
   if (typeof given !== "string" || known.includes(given)) return [];
-  // A publisher is nearer to its own versions than to a name with similar letters.
+  // For a publisher's name, suggest that publisher's versions rather than a name with similar spelling.
   const versions = known.filter((id) => id.startsWith(`${given.toLowerCase()}-`));
   return [
     {

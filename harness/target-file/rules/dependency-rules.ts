@@ -34,7 +34,10 @@ export function dependencyRules(file: Json): readonly Mistake[] {
   });
 }
 
-/** Why `${name}` stands for nothing. Null: it has a value. Undefined: it is no name of a dependency or of the proxy. */
+/**
+ * Returns why `${name}` has no value, or null if it has one. Returns undefined if the name belongs to neither a
+ * dependency nor the proxy.
+ */
 export function dependencyNameProblem(name: string, file: Json): string | null | undefined {
   const [kind, which = "", part] = name.split(".");
   const all = mapIn(file, ["dependencies"]);
@@ -50,7 +53,7 @@ export function dependencyNameProblem(name: string, file: Json): string | null |
   return `expected the name of an entry in \`dependencies\`${suggestion(which, Object.keys(all))}`;
 }
 
-/** A type with a typing error would stay untested. */
+/** Rejects unknown event types, because a misspelt type would never be tested. */
 function unknownEvents(file: Json, name: string): readonly Mistake[] {
   const path = ["dependencies", name, "webhook"];
   return [mapIn(file, path)["events"] ?? []].flat().flatMap((type, index) => {

@@ -19,7 +19,9 @@ const COLUMNS = [
   { sourceName: "records", column: "state", meaning: "with the record's state" },
 ];
 
-/** Ground truth over HTTP names its columns in the file. Those of a query are only known when it has run. */
+/**
+ * Checks the columns of an HTTP source, which the file names. The columns of a query are known only after it has run.
+ */
 function columns(file: Json): readonly Mistake[] {
   return COLUMNS.flatMap(({ sourceName, column, meaning }) => {
     const path = [sourceName, "columns"];

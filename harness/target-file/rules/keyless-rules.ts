@@ -81,7 +81,7 @@ function callerProblem(file: Json, name: string): string | null {
         : `add \`callers: { ${caller}: { headers: … } }\``;
     return `found the unknown name ${found(caller)}, expected one from \`callers\`: ${fix}`;
   }
-  // A mistyped member is reported where it stands.
+  // Stay silent if a group has a misspelt member, because that mistake is reported at the group.
   const isMistyped =
     relatedRules(file).length > 0 || groupNamesIn(file).some((one) => membersOf(file, one).length === 0);
   if (once !== undefined || scheduled || isMistyped || groupsWith(file, name).length > 0) return null;

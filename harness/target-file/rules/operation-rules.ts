@@ -1,4 +1,7 @@
-/** Rules for one operation: its name, its request, and the way around the key layer. Paths start at the operation. */
+/**
+ * Rules for one operation: its name, its request, and its baseline without key handling. Paths are relative to the
+ * operation.
+ */
 
 import { contracts } from "../../contracts/list.ts";
 import { isPattern } from "../../core/field.ts";
@@ -49,7 +52,7 @@ function reference(file: Json, operation: Json): readonly Mistake[] {
   return [{ path: ["request"], isName: true, problem }];
 }
 
-/** Effects without a key must be found in the ground truth too. */
+/** The baseline request also needs `${operation}`, so that its effects can be found in the ground truth. */
 function baselineReference(file: Json, operation: Json): readonly Mistake[] {
   const path = valueIn(operation, ["baseline", "path"]);
   const body = JSON.stringify(valueIn(operation, ["request", "body"]) ?? "");

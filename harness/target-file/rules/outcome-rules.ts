@@ -12,7 +12,7 @@ export function outcomeRules(operation: Json): readonly Mistake[] {
   return [...listedFields(operation), ...fieldsWithValues(operation)];
 }
 
-/** `outcome: [/amount]`: Idemproof makes up the other value. */
+/** Checks the list form, `outcome: [/amount]`, in which Idemproof generates the other value. */
 function listedFields(operation: Json): readonly Mistake[] {
   const body = bodyOf(operation);
   return listIn(operation, ["outcome"]).flatMap((pointer, index) => {
@@ -26,7 +26,7 @@ function listedFields(operation: Json): readonly Mistake[] {
   });
 }
 
-/** `outcome: { /amount: 2999 }`. */
+/** Checks the map form, `outcome: { /amount: 2999 }`. */
 function fieldsWithValues(operation: Json): readonly Mistake[] {
   const body = bodyOf(operation);
   return Object.entries(mapIn(operation, ["outcome"])).flatMap(([pointer, other]) => {

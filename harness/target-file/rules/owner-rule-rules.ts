@@ -30,7 +30,10 @@ export function ownerRuleRules(file: Json): readonly Mistake[] {
   });
 }
 
-/** YAML joins the lines of most texts. A comment would then hide the rest of its query, and the rule might always hold. */
+/**
+ * YAML joins the lines of most strings. An SQL comment would then hide the rest of its query, and the rule might always
+ * pass.
+ */
 export function foldedRules(source: YamlSource): readonly Mistake[] {
   const wordsIn = (text: string): number => statementOf(text).code.match(/\w+/g)?.length ?? 0;
   return Object.entries(mapIn(source.value, ["rules"])).flatMap(([name, rule]) => {

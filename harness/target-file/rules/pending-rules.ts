@@ -1,4 +1,4 @@
-/** Rules for `pending`. Paths start at the operation. */
+/** Rules for `pending`. Paths are relative to the operation. */
 import { failedStates, linkPlace, pending as schema } from "../../model/target/job.ts";
 import { field } from "../../model/target/schema-text.ts";
 import type { TargetFile } from "../../model/target/target.ts";
@@ -35,7 +35,7 @@ export function pendingRules(operation: Json): readonly Mistake[] {
   return mistakes;
 }
 
-/** The status that accepts an operation acknowledges it too. */
+/** Adds the `pending` status to the success statuses, because accepting an operation also acknowledges it. */
 export function withPendingStatuses(file: TargetFile): TargetFile {
   const operations = Object.entries(file.operations).map(([name, one]) => [
     name,

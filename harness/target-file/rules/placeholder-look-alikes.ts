@@ -1,4 +1,7 @@
-/** Placeholders as shells, OpenAPI, and Postman write them. Nothing replaces these, but the text may be meant, so each is a warning. */
+/**
+ * Finds placeholders in the syntax of shells, OpenAPI, and Postman. Idemproof does not replace them. The text may be
+ * intended, so each causes only a warning.
+ */
 import { type PlacedText, textsIn, valueIn } from "../file-value.ts";
 import { lineOf } from "../mistake.ts";
 import { namesForBodies } from "./placeholder-rules.ts";
@@ -22,7 +25,7 @@ export function lookAlikeWarnings(file: unknown): readonly string[] {
         (whole, name) => whole === one.text && (whole[0] === "$" || PROVIDED_NAMES.includes(name)),
       ),
     ),
-    // A shell reads `$PORT` in a command.
+    // Warn only about `{port}` in a command, because the shell replaces `$PORT`.
     ...warningsOf({ path: ["start", "command"], text: String(command) }, PROVIDED_NAMES, (whole) =>
       /^\{+port\}+$/.test(whole),
     ),
@@ -32,7 +35,7 @@ export function lookAlikeWarnings(file: unknown): readonly string[] {
 
 function inRequest(placed: PlacedText, known: readonly string[]): readonly string[] {
   const { path, text } = placed;
-  // GraphQL has `$name` and `{name}` inside longer texts.
+  // In a body, warn only about a whole value, because GraphQL has `$name` and `{name}` inside longer texts.
   if (path.includes("body") || path.includes("form"))
     return warningsOf(
       placed,
@@ -40,7 +43,7 @@ function inRequest(placed: PlacedText, known: readonly string[]): readonly strin
       (whole, name) => whole === text && (known.includes(name) || VARIABLE.test(name) || whole.startsWith("{{")),
     );
   if (!path.includes("headers") && path.at(-1) !== "path") return [];
-  // OData has paths such as `/$batch`.
+  // Allow other names after `$`, because OData has paths such as `/$batch`.
   return warningsOf(placed, known, (whole, name) => whole[0] !== "$" || known.includes(name) || VARIABLE.test(name));
 }
 

@@ -1,4 +1,4 @@
-/** Rules for `${name}` in requests. Nothing replaces an unknown one, so the target would receive it as it stands. */
+/** Rules for `${name}` in requests. An unknown name is not replaced, so the target would receive it literally. */
 
 import { suggestion } from "../../core/nearest-name.ts";
 import { namesIn } from "../../core/placeholder.ts";
@@ -41,7 +41,7 @@ function namesOfSetup(file: unknown, owner: Path): readonly string[] {
   return valuesOfSetup(mapIn(file, [...owner, "setup"]));
 }
 
-/** In a body or a path the text may be meant, so this is only a warning. */
+/** An unknown name in a body or a path may be intended, so it causes only a warning. */
 export function unknownInBodies(file: unknown): readonly string[] {
   return Object.keys(mapIn(file, ["operations"])).flatMap((operation) => {
     const known = namesForBodies(file, operation);

@@ -16,7 +16,10 @@ import {
   valuesOfSetup,
 } from "../related-groups.ts";
 
-/** Five members have 120 orders. A race also runs those of each part of its members. */
+/**
+ * Five members have 120 orders. A race has a lower limit, because it also runs the orders of each subset of its
+ * members.
+ */
 const MEMBERS_MAX = { same: 5, inOrder: 5, race: 4 };
 const MARKER = "operation";
 
@@ -84,7 +87,10 @@ function problemOfName(name: string, known: readonly string[], isRepeated: boole
   return `found the unknown name ${found(name)}, expected one from \`operations\` or \`deliveries\`: ${known.join(", ")}${suggestion(name, known)}`;
 }
 
-/** Each trial has a fresh object, so a member that names none would be about the same one every time. */
+/**
+ * Each member must name the group's object. Each trial creates a new object, but a member that names none would use the
+ * same one every time.
+ */
 function objectRules(file: Json, group: string): readonly Mistake[] {
   const steps = setupOfGroup(file, group);
   const shared = [MARKER, ...valuesOfSetup(steps)];
@@ -100,7 +106,7 @@ function objectRules(file: Json, group: string): readonly Mistake[] {
   }));
   const hasMarkedSetup = namesIn(JSON.stringify(steps)).includes(MARKER);
   const [ofSetup] = users.flatMap(({ names }) => names.filter((name) => name in steps));
-  // Several requests, none of which names an object, can only take whatever their setup has made due.
+  // If none of several requests names an object, they are assumed to process whatever their setup has made due.
   const takeWhatIsDue =
     hasMarkedSetup &&
     listIn(file, ["related", group, "same"]).length > 1 &&
@@ -130,7 +136,9 @@ function objectRules(file: Json, group: string): readonly Mistake[] {
   });
 }
 
-/** The id of a message names no object. */
+/**
+ * Returns the placeholders in a request or message. Those in the message id are excluded, because it names no object.
+ */
 export function namesAt(file: Json, path: Path): readonly string[] {
   const value = valueIn(file, path);
   if (!isMap(value)) return namesIn(String(value));
@@ -148,7 +156,7 @@ function loneReads(file: Json): readonly Mistake[] {
   return Object.keys(mapIn(file, ["operations"])).flatMap((name) => {
     const path = ["operations", name, "request", "method"];
     if (valueIn(file, path) !== "GET" || groupsWith(file, name).length > 0 || meetsOnlyItself(file, name)) return [];
-    // A mistyped member is reported where it stands.
+    // Stay silent if a group has a misspelt member, because that mistake is reported at the group.
     if (groupNamesIn(file).some((group) => listRules(file, group).length > 0)) return [];
     const problem = `found "GET", expected POST, PUT, PATCH, or DELETE. A GET needs \`once\` or \`scheduled\`, or must be a member of a group, as in \`related: { order-paid: { same: [${name}, <delivery>] } }\``;
     return { path, problem };

@@ -1,4 +1,4 @@
-/** Rules for `${name}` in `start`. The target would receive a name that nothing replaces as it stands. */
+/** Rules for `${name}` in `start`. An unknown name is not replaced, so the target would receive it literally. */
 
 import { suggestion } from "../../core/nearest-name.ts";
 import { isReplicaName, kindOf, namesIn, REPLICA_NAMES, URL_PARTS } from "../../core/placeholder.ts";
@@ -11,7 +11,9 @@ import { dependencyNameProblem } from "./dependency-rules.ts";
 const STORE_NAMES = STORES.map(({ id }) => id);
 const SERVER_NAMES = ["amqp", "processor", "failpoints"];
 export const PROVIDED_NAMES = [...REPLICA_NAMES, "scratch", "files", ...STORE_NAMES, ...SERVER_NAMES];
-/** Beside `${postgres.port}`, these are meant as parts of the URL, and would each start another server. */
+/**
+ * Wrong names for URL parts. Next to `${postgres.port}`, the author means a part, but each would start another server.
+ */
 const MISNAMED_PART = /^\w+\.(hostname|username|pass|name|db|dbname|url)$/;
 
 export function startNameRules(file: Json): readonly Mistake[] {

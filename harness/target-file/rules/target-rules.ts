@@ -27,7 +27,7 @@ import { workRules } from "./work-rules.ts";
 
 export function brokenRules(file: unknown): readonly Mistake[] {
   if (!isMap(file)) return [];
-  // The other rules edit bodies.
+  // Check the depth first, because the other rules edit bodies and could exhaust the stack.
   const deep = deepBodies(file);
   if (deep.length > 0) return deep;
   const operations = Object.entries(mapIn(file, ["operations"]));

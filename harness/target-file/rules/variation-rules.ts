@@ -32,7 +32,7 @@ function shape(operation: Json, path: Path, variation: unknown): readonly Mistak
   return [{ path, problem }];
 }
 
-/** Without the reference it would be another request. */
+/** A variation must keep `${operation}`, or it would be a different request. */
 function droppedReference(operation: Json, path: Path, variation: unknown): readonly Mistake[] {
   const plain = bodyText(operation);
   if (!isMap(variation) || !plain.includes("${operation}")) return [];

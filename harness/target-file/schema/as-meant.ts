@@ -1,6 +1,6 @@
 /**
- * People type `replicas: "2"`, `success: 201`, `method: post`, or `tls: yes`. Where the schema refuses a value that has only
- * one reading, this gives it that reading. Bodies and variables take any value, so they stay as they are.
+ * People type `replicas: "2"`, `success: 201`, `method: post`, or `tls: yes`. If the schema rejects a value whose
+ * meaning is clear, this module converts it. Bodies and variables accept any value, so they stay unchanged.
  */
 import { msWithUnit } from "../../core/duration.ts";
 import { isMap } from "../../core/json.ts";
@@ -11,7 +11,7 @@ type Scalar = string | number | boolean;
 
 const NUMBER = /^\+?\d+(_\d{3})*(\.\d+)?$/;
 const BOOLEAN = /^(?:(true|yes|on)|false|no|off)$/i;
-/** Editors read `$schema`. As in a compose file, `x-` names hold anchors. */
+/** Keys to ignore. `$schema` is for editors, and `x-` keys hold YAML anchors, as in a compose file. */
 const NOT_FOR_US = /^(\$schema$|x-)/;
 
 export function asMeant(file: unknown, form: Form): unknown {
@@ -44,7 +44,7 @@ function isScalar(value: unknown): value is Scalar {
   return ["string", "number", "boolean"].includes(typeof value);
 }
 
-/** As in a compose file: `[PORT=3000]`. */
+/** Converts a list such as `[PORT=3000]` to a map, as a compose file does. */
 function variablesIn(list: readonly unknown[]): object | null {
   const pairs = list.map((one) => /^([A-Za-z_][\w.-]*)=(.*)$/s.exec(String(one))?.slice(1));
   return pairs.every((pair) => pair !== undefined) ? Object.fromEntries(pairs) : null;
@@ -64,17 +64,17 @@ function scalarFor(options: readonly Form[], value: Scalar, name: PropertyKey): 
     NUMBER.test(text) ? Number(text.replaceAll("_", "")) : null,
     isDurationKey(name) ? msWithUnit(text) : null,
     boolean && boolean[1] !== undefined,
-    // `command: true` and `path: 404` are mistakes.
+    // Only `name` is converted to text, because `command: true` and `path: 404` are mistakes.
     name === "name" && typeof value === "number" ? text : null,
   ];
   return readings.filter(isScalar).find((one) => options.some((form) => takes(form, one)));
 }
 
-/** `success: 201` and `success: 200, 201`. */
+/** Converts `success: 201` and `success: 200, 201` to lists. */
 function listFor(options: readonly Form[], value: Scalar): readonly Scalar[] | undefined {
   const items = options.flatMap(({ items }) => (items === undefined || isList(items) ? [] : optionsOf(items)));
   const parts = /^\d+(, ?\d{3})+$/.test(String(value)) ? String(value).split(",") : [value];
-  // Several words may be one item or several.
+  // Do not convert several words, because they could be one item or several.
   if (parts.length === 1 && /[\s,]/.test(String(value))) return undefined;
   const list = parts.map((part) => scalarFor(items, part, ""));
   return list.every((one) => one !== undefined) ? list : undefined;
@@ -84,7 +84,7 @@ function valuesOf(form: Form): readonly unknown[] {
   return form.enum ?? ("const" in form ? [form.const] : []);
 }
 
-/** Only by its kind. The schema checks ranges and patterns. */
+/** Checks only the type or the listed values. The schema checks ranges and patterns. */
 function takes(form: Form, value: Scalar): boolean {
   if (valuesOf(form).length > 0) return valuesOf(form).includes(value);
   return (

@@ -8,7 +8,7 @@ export const ROUTE_KEY = /^journeys\.(.+?)\.routes\.(.+)$/;
 /** The response to one call, as in `dependencies.bank.respond.GET /v1.2/charges: { body: [] }`. */
 const RESPONSE_KEY = /^dependencies\.(\w+)\.respond\.([A-Z]+ .+)$/;
 
-/** The line wins over the same key in the nested form. Only keys at the top are read in this way. */
+/** Expands dotted keys at the top level. A dotted key overrides the same key in nested form. */
 export function withDottedKeys(input: unknown): unknown {
   if (!isMap(input)) return input;
   const dotted = Object.entries(input).filter(([name]) => isDottedKey(name));
@@ -30,17 +30,17 @@ function pathOf(key: string): readonly string[] {
 function withValue(map: unknown, [name, ...rest]: readonly string[], value: unknown): unknown {
   if (name === undefined) return value;
   const known = isMap(map) ? map : longRead(map);
-  // A question names only its own route, so its line adds to the earlier answers.
+  // Append to `safe`, because each question in a report names only one route and earlier answers must stay.
   const earlier = name === "safe" && known[name];
   if (Array.isArray(earlier) && Array.isArray(value)) return { ...known, [name]: [...earlier, ...value] };
-  // The first route that matches a call counts, so the line comes before a `POST /*`.
+  // Put the new route first, before a wildcard such as `POST /*`, because the first matching route is used.
   const [call] = rest;
   if (name === "respond" && call !== undefined && isMap(known[name]))
     return { ...known, respond: withValue({ [call]: value, ...known[name] }, rest, value) };
   return { ...known, [name]: withValue(known[name], rest, value) };
 }
 
-/** The `read` of a group may be a text, such as `GET /plan`. */
+/** Expands the short form of a group's `read`, such as `GET /plan`. */
 function longRead(value: unknown): Readonly<Record<string, unknown>> {
   return typeof value === "string" && value.startsWith("GET /") ? { path: value.slice("GET ".length) } : {};
 }

@@ -1,4 +1,4 @@
-/** A form in the words that follow "expected" in a message. */
+/** Describes a form for the "expected …" part of an error message. */
 import { type Form, isList } from "./form.ts";
 
 export function orWords(forms: readonly Form[]): string {

@@ -3,7 +3,10 @@
 import type { Mistake } from "../mistake.ts";
 import { type Form, formsAt, namesIn } from "./form.ts";
 
-/** Adds the likely cause to a mistake in such an entry. Null: the entry does not have the name of one of its own keys. */
+/**
+ * Adds the likely cause to a mistake in such an entry. Returns null if the entry's name is not one of the keys that
+ * entries can have.
+ */
 export function outdented(mistake: Mistake, root: Form): Mistake | null {
   const [map, name] = mistake.path;
   if (typeof map !== "string" || typeof name !== "string") return null;

@@ -15,7 +15,7 @@ import { unknownName } from "./unknown-name.ts";
 
 type Issue = z.core.$ZodIssue;
 
-/** Each mistake costs a search of the schema. A message lists far fewer. */
+/** The limit for described mistakes, because each needs a search of the schema. A message lists far fewer. */
 const WORDED_MAX = 200;
 
 export function schemaMistakes(issues: readonly Issue[], form: Form, input: unknown): readonly Mistake[] {
@@ -92,7 +92,10 @@ function titleOfNames({ forms }: Place, path: readonly PropertyKey[]): string | 
   return maps.find(({ propertyNames }) => propertyNames?.title !== undefined)?.propertyNames?.title;
 }
 
-/** The mistakes by the option that the value is nearest to. If no option is nearest, one mistake names them all. */
+/**
+ * Reports the mistakes against the union option that fits the value best. If none fits best, one mistake lists all
+ * options.
+ */
 function mistakesOfUnion(errors: readonly (readonly Issue[])[], place: Place, value: unknown): Iterable<Mistake> {
   const options = place.forms.flatMap((form) => form.anyOf ?? []);
   const ranked = errors
@@ -101,7 +104,7 @@ function mistakesOfUnion(errors: readonly (readonly Issue[])[], place: Place, va
     .filter(({ distance }) => Number.isFinite(distance))
     .sort((one, other) => one.distance - other.distance);
   const [nearest, second] = ranked;
-  // An empty map is near to whatever needs the fewest names, which says nothing.
+  // Choose no option for an empty map, because it would always fit the one with the fewest required keys.
   const isEmpty = isMap(value) && Object.keys(value).length === 0;
   if (nearest === undefined || nearest.distance === second?.distance || isEmpty) {
     const candidates = ranked.length > 0 && !isEmpty ? ranked.map(({ form }) => form) : place.forms;
@@ -123,7 +126,7 @@ function distanceFrom(form: Form, issues: readonly Issue[]): number {
   }, 0);
 }
 
-/** Of a union, the options that know all the other names of a map. All options if there is no such one. */
+/** Returns the union options that accept all known keys of a map, or all options if none does. */
 function formsWith(forms: readonly Form[], value: unknown, unknown: ReadonlySet<string>): readonly Form[] {
   const options = forms.flatMap((form) => form.anyOf ?? [form]);
   const others = Object.keys(value ?? {}).filter((name) => !unknown.has(name));
@@ -134,7 +137,7 @@ function formsWith(forms: readonly Form[], value: unknown, unknown: ReadonlySet<
 function expectation(issue: Issue, forms: readonly Form[], value: unknown): string {
   if (issue.code === "custom" && typeof issue.params?.["expected"] === "string") return issue.params["expected"];
   const [form] = forms;
-  // The messages of patterns are ours: they say what the text is.
+  // A pattern's message can be used directly, because Idemproof defines it and it describes the expected text.
   if (issue.code === "invalid_format" && forms.every(({ title }) => title === undefined)) {
     const prefix = "prefix" in issue ? JSON.stringify(issue.prefix) : "";
     return issue.format === "regex" ? issue.message : `text that ${issue.format.replaceAll("_", " ")} ${prefix}`;

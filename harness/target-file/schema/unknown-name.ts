@@ -18,7 +18,7 @@ const OTHER_NAMES = new Map([
 const ENV_FILE =
   "found an env file, expected each variable under `env`: such a file may name a real database. `idemproof init --env-file FILE` copies its safe values";
 
-/** `forms` are those that the map with the name may take, `root` is the form of the whole file. */
+/** `forms` are the possible forms of the map that contains the name. `root` is the form of the whole file. */
 export function unknownName(path: readonly PropertyKey[], forms: readonly Form[], root: Form): Mistake {
   const name = String(path.at(-1));
   const known = [...new Set(forms.flatMap(namesIn))];

@@ -1,4 +1,7 @@
-/** The text of a target file or a client file. Everything else that a path may lead to is a `usage` failure. */
+/**
+ * Reads the text of a target file or a client file. If the path leads to anything else, the result is a `usage`
+ * failure.
+ */
 import { existsSync } from "node:fs";
 import { readdir, readFile, stat } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
@@ -37,8 +40,10 @@ export async function textIn(file: string, kind: FileKind = "target"): Promise<s
 }
 
 /**
- * YAML 1.2 (§5.4) also ends a line with a single carriage return, and the parser does not. Web pages put characters without
- * a width before names. A last `---` would begin an empty second document.
+ * Fixes three things before parsing:
+ * - A single carriage return ends a line in YAML 1.2 (§5.4), but not in the parser.
+ * - Web pages put zero-width characters before names.
+ * - A final `---` would begin an empty second document.
  */
 export function withoutHiddenMarks(text: string): string {
   return text

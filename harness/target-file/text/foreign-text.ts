@@ -13,7 +13,10 @@ const DASH = "found a long dash (–), expected - or --: an editor has replaced 
 export const CURLY = `found a curly quote, expected a straight one (" or '): an editor has replaced it`;
 export const COMMENT = "found a comment that begins with //, expected one that begins with #";
 
-/** The first mark, which makes the parser complain about something else. */
+/**
+ * Finds the first Markdown fence, `//` comment, or non-breaking space, for which the parser would give a misleading
+ * error.
+ */
 export function copiedMarks(text: string): readonly ProblemAtOffset[] {
   const isJson = /^\s*\{/.test(text);
   let offset = 0;
@@ -28,20 +31,23 @@ export function copiedMarks(text: string): readonly ProblemAtOffset[] {
   return [];
 }
 
-/** Within a text such a space may be meant. */
+/** A non-breaking space is a mistake only outside a value. Inside a value, it may be intended. */
 function isBetweenNames(before: string): boolean {
   const text = before.trim();
   return text === "" || text === "-" || text.endsWith(":");
 }
 
-/** Such spaces, quotes, and dashes can break a command or SQL. In a body they may be meant. */
+/**
+ * Finds non-breaking spaces, curly quotes, and long dashes, which can break a command or SQL. In a body, they may be
+ * intended.
+ */
 export function copiedSpaces(value: unknown, path: Path = []): readonly Mistake[] {
   const name = String(path.at(-1));
   if (typeof value === "string") {
     if (!["command", "install", "migrate", "prepare", "seed", "sql"].includes(name)) return [];
     const problem = copiedIn(value);
     if (problem === SPACE && ["command", "prepare", "sql"].includes(name)) return [{ path, problem }];
-    // `echo “done”` works, and earlier releases accept it.
+    // Only warn, because `echo “done”` works and earlier releases accept it.
     if (problem !== null) warn(lineOf({ path, problem }));
     return [];
   }
@@ -53,13 +59,13 @@ export function copiedSpaces(value: unknown, path: Path = []): readonly Mistake[
 
 function copiedIn(text: string): string | null {
   if (text.includes("\u00a0")) return SPACE;
-  // Within straight quotes and in a comment they are plain text.
+  // Ignore quoted strings and comments, where these characters are plain text.
   const code = text.replaceAll(/'[^']*'|"[^"]*"|(^|\s)(#|--\s).*|\/\*[^*]*\*\//g, "");
   if (/[“”‘’]/.test(code)) return CURLY;
   return /\s[–—]\w/.test(code) ? DASH : null;
 }
 
-/** What the file is instead, as a whole message, or null. */
+/** Returns an error message if the value is another known kind of file, or null. */
 export function otherKindOf(value: unknown): string | null {
   if (!isMap(value)) return null;
   if ("openapi" in value || "swagger" in value) {

@@ -1,7 +1,10 @@
 /** Decodes a file in the encodings that editors, spreadsheets, and PowerShell save. */
 import { createRequire } from "node:module";
 
-/** Null: the bytes are not text. `mixedAt`: the first line that is not UTF-8, in a file whose other lines are. */
+/**
+ * Returns null if the bytes are not text. For a file that is only partly UTF-8, returns the first invalid line as
+ * `mixedAt`.
+ */
 export function decodedText(bytes: Buffer): string | { readonly mixedAt: number } | null {
   const text = decoded(bytes);
   return typeof text === "string" && text.includes("\0") ? null : text;
@@ -16,7 +19,7 @@ function decoded(bytes: Buffer): string | { readonly mixedAt: number } {
   } catch {
     const line = bytes.includes(0) ? null : mixedAt(bytes);
     if (line !== null) return { mixedAt: line };
-    // Some releases of Node.js take windows-1252 for Latin-1, which has no euro sign.
+    // Use `iconv-lite`, because some Node.js releases decode windows-1252 as Latin-1, which has no euro sign.
     const iconv = createRequire(import.meta.url)("iconv-lite") as typeof import("iconv-lite");
     return iconv.decode(bytes, "windows-1252");
   }

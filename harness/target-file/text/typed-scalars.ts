@@ -1,19 +1,21 @@
-/** YAML changes some values without a word: `1.10` becomes 1.1, `01234` becomes 1234, and “curly quotes” stay in the text. */
+/**
+ * YAML silently misreads some values: `1.10` becomes 1.1, `01234` becomes 1234, and “curly quotes” stay in the text.
+ */
 import { type Document, isPair, isScalar, type Scalar, visit } from "yaml";
 
-/** Their values are sent as text. */
+/** The maps whose values are sent as text. */
 const TEXT_MAPS = ["env", "headers", "form"];
 /** A postcode or a phone number. JSON has no such numbers. */
 const DIGITS_AS_TEXT = /^[0+]\d+$/;
 const IN_CURLY_QUOTES = /^[“”„]([^“”„]*)[“”]$|^[‘’‚]([^‘’‚]*)[‘’]$/;
 
-/** Gives each value without quotes the meaning that its author saw. */
+/** Corrects each unquoted value to what its author typed. */
 export function keepAsTyped(document: Document): void {
   visit(document, {
     Scalar(key, node, path) {
       if (node.type !== "PLAIN" || node.tag !== undefined) return;
       const names = path.filter(isPair).map((pair) => (isScalar(pair.key) ? String(pair.key.value) : ""));
-      // A body may have fields with these names.
+      // Exclude bodies, which may have their own fields named `env`, `headers`, or `form`.
       const map = key === "value" && !names.includes("body") ? names.at(-2) : undefined;
       node.value = asTyped(node, map ?? "");
     },

@@ -30,7 +30,7 @@ export interface Position {
 
 export interface PlacedProblem extends Position {
   readonly problem: string;
-  /** Left out if the problem is one of the text, and not of a value. */
+  /** Omitted if the problem is in the YAML syntax and not in a value. */
   readonly mistake?: Mistake;
 }
 
@@ -44,7 +44,7 @@ export class YamlSource {
   readonly #document: Document | null;
   readonly #text: string;
   readonly #lines = new LineCounter();
-  /** By name, for the maps that were searched. */
+  /** A cache of the pairs by name, for each map that was searched. */
   readonly #pairs = new Map<YAMLMap, ReadonlyMap<string, Pair>>();
   /** Undefined if the text cannot be read. */
   readonly value: unknown;
@@ -89,7 +89,7 @@ export class YamlSource {
     return node.type?.startsWith("QUOTE") ? typed.slice(1, -1) : typed.slice(typed.indexOf("\n") + 1);
   }
 
-  /** Null after an error that makes the rest a guess. */
+  /** Returns null after an error that makes the rest of the document unreliable. */
   #parse(text: string, problems: PlacedProblem[]): Document | null {
     if (isTextDeeperThan(text, DEPTH_MAX)) {
       problems.push({ line: 1, column: 1, problem: TOO_DEEP });
@@ -101,7 +101,7 @@ export class YamlSource {
     for (const { offset, problem } of syntaxProblems(document, text)) {
       problems.push({ ...this.#position(offset), problem });
     }
-    // The comment has become a part of a name.
+    // Give up, because the parser has read a `//` comment as part of a name.
     if (problems.some(({ problem }) => problem === COMMENT)) return null;
     // A name that occurs twice leaves the rest readable.
     return document.errors.every(({ code }) => code === "DUPLICATE_KEY") ? document : null;

@@ -5,12 +5,12 @@ import type { ProblemAtOffset } from "./yaml-references.ts";
 
 /** After one mistake the parser reports many more. The first ones are near the mistake. */
 const ERRORS_MAX = 5;
-/** The parser quotes unexpected text in full. */
+/** Messages are truncated, because the parser quotes unexpected text in full. */
 const MESSAGE_CHARACTERS_MAX = 120;
 const NAME_CHARACTERS_MAX = 200;
 
 export function syntaxProblems({ errors, warnings, contents }: Document, text: string): readonly ProblemAtOffset[] {
-  // In a text over several lines the same characters may be meant.
+  // Skip this check for a valid file with a multi-line string, where such characters may be intended.
   const isWrong = errors.length > 0 || !isMap(contents) || !/[|>][-+\d]*\s*$/m.test(text);
   const copied = isWrong ? copiedMarks(text) : [];
   if (copied.length > 0) return copied;
@@ -19,8 +19,7 @@ export function syntaxProblems({ errors, warnings, contents }: Document, text: s
   const duplicates = errors.filter(({ code }) => code === "DUPLICATE_KEY");
   const others = errors.filter(({ code }) => code !== "DUPLICATE_KEY");
   const [unquoted] = others.flatMap(({ pos }) => unquotedName(text, pos[0]) ?? []);
-  // The errors behind an unquoted name disappear when the quotes are there.
-  // So do those behind a wrong indentation.
+  // Omit the errors after an unquoted name or a wrong indentation, because they disappear when that is fixed.
   const listedMax = others[0]?.code === "BAD_INDENT" ? 1 : ERRORS_MAX;
   const independent = others.filter(({ pos }) => pos[0] < (unquoted?.offset ?? Infinity)).slice(0, listedMax);
   return [
@@ -56,7 +55,7 @@ const TYPED = [
   },
 ];
 
-/** What the parser takes for text. It complains on the same line or on the next one. */
+/** Finds a typing mistake that the parser reads as text. The parser's error is on the same line or the next one. */
 function typedMistake(text: string, errorOffset: number): ProblemAtOffset | undefined {
   const end = text.indexOf("\n", errorOffset);
   const before = text.lastIndexOf("\n", errorOffset - 1);

@@ -8,7 +8,7 @@ const NO_RESULTS = /^_?(errors|warnings|links)$/;
 
 type Path = readonly string[];
 
-/** The path to the list of results. Undefined: the body describes one object, which may have lists of its own. */
+/** The path to the list of results. Undefined if the body describes a single object, which may contain lists. */
 export function listIn(body: unknown): Path | undefined {
   if (Array.isArray(body)) return [];
   if (!isMap(body) || "id" in body || hasId(body)) return undefined;
@@ -34,7 +34,10 @@ export function bodyWith(body: unknown, found: readonly MadeObject[]): unknown {
   return changed(JSON.parse(filledIn(JSON.stringify(body), { id: first?.id ?? "" })), objectIn(body) ?? []);
 }
 
-/** The file says in which state the object is now. The call that created it says all else. */
+/**
+ * Merges an object into the template. Its status comes from the target file, and the rest from the call that created
+ * it.
+ */
 function withObject(template: Record<string, unknown>, { id, sent, responded }: MadeObject): unknown {
   const ids = Object.entries(responded).filter(([, value]) => String(value).includes(id));
   const own = Object.entries(sent).filter(

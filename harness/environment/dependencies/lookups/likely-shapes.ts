@@ -1,6 +1,6 @@
 /**
- * The shapes that the response to a lookup may have, the likeliest first. The words of the code near the call only choose
- * their order and their names, so this works for any language. An experiment decides among them.
+ * Lists the JSON shapes that a service may expect from a lookup, most likely first. Words in the source near the call
+ * only set the order and the field names, so this works for any language. An experiment picks the right shape.
  */
 import { isMap } from "../../../core/json.ts";
 import type { SourceText } from "../../../model/target/target.ts";
@@ -11,7 +11,7 @@ const LINES = { before: 12, after: 35 };
 const NAMES_MAX = 8;
 const STATES_MAX = 3;
 const ENVELOPES = "data items results result records content entries list value matches hits objects rows".split(" ");
-/** Such as `["a"]`, `.get("a")`, `json:"a"`, `[:a]`, `{ a } =`, `List<T> a`, and `.a`. */
+/** Matches a field access, such as `["a"]`, `.get("a")`, `json:"a"`, `[:a]`, `{ a } =`, `List<T> a`, and `.a`. */
 const FIELD =
   /(?:\[|json:|(?:get\w*|path|fetch|dig|Property\w*)\()\s*["':](\w+)|\{ (\w+)(?=[\w ,:]*\} =)|List<\w+> (\w+)|(?:\.|->)([a-z_]\w*)\b(?!\()/g;
 const NO_ENVELOPE =
@@ -30,16 +30,19 @@ type Reply = NonNullable<FixedResponse["notFound"]>;
 export interface NearWords {
   /** The fields that the code reads. */
   readonly fields: readonly string[];
-  /** Its quoted words. */
+  /** The quoted words in the code. */
   readonly texts: readonly string[];
-  /** Those that it compares with a value. */
+  /** The quoted words that the code compares a value with. */
   readonly compared: readonly string[];
-  /** It takes the first item of a result, or counts its items. */
+  /** The code takes the first item of a result, or counts its items. */
   readonly readsList: boolean;
   readonly checksFor404: boolean;
 }
 
-/** The nearest first. Types may be declared anywhere in the file, so its tags and lists come last. */
+/**
+ * Collects words from the source around a call, nearest first. JSON tags and list types come last, from anywhere in the
+ * file.
+ */
 export function wordsNear(sources: readonly SourceText[], route: string): NearWords {
   const [method = "", path = ""] = route.split(" ");
   const word = (path.split("/").findLast((part) => /^[^*{]/.test(part)) ?? "").replace(/\W/g, "\\$&");
@@ -71,7 +74,9 @@ export function wordsNear(sources: readonly SourceText[], route: string): NearWo
   };
 }
 
-/** The bodies for a lookup that has found its object, in which `{}` or an item of a list stands for that object. */
+/**
+ * Candidate bodies for a lookup that finds its object. In each, `{}` or a list item is the placeholder for that object.
+ */
 export function foundBodies(route: string, words: NearWords): readonly unknown[] {
   const { fields, texts } = words;
   const nouns = (route.match(/(?<=\/)[a-z_]{3,}/gi) ?? []).flatMap((noun) => [noun, noun.replace(/s$/, "")]);
@@ -129,7 +134,7 @@ export function missingReplies(body: unknown, { fields, texts }: NearWords): rea
   ];
 }
 
-/** For a read whose results the code seems to take from a list. */
+/** Returns a body with an empty list if the code seems to expect a list from this read. */
 export function likelyEmptyList(sources: readonly SourceText[], route: string): unknown {
   const words = wordsNear(sources, route);
   const [body] = foundBodies(route, words);

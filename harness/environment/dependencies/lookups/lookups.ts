@@ -1,8 +1,8 @@
 /**
  * Lets a mock answer "did my charge go through?" from the calls that it has executed.
  *
- * A route with `finds` says how. In a journey, a read without `finds` gets the objects too. Its shape is then a guess,
- * which the mock reports, so that a trial never blames the service for it.
+ * A route with `finds` defines the response. In a journey, a read without `finds` also gets the objects, in a guessed
+ * shape. The mock reports each guess, so that a trial never blames the service for a wrong one.
  */
 import { isDeepStrictEqual } from "node:util";
 import { parseJson, pointerTo, valueAt } from "../../../core/json.ts";
@@ -22,9 +22,9 @@ const NOT_FOUND = { status: 404, headers: {}, body: { error: "not found" } };
 
 export class Lookups {
   readonly objects = new MadeObjects();
-  /** By route: the responses that an experiment tries or has found. They win over the file. */
+  /** The responses that an experiment is trying or has found, by route. They override the target file. */
   readonly learned = new Map<string, FixedResponse>();
-  /** Set while checkpoints are taken. */
+  /** Called for each guessed response. Set only in runs that use checkpoints. */
   onGuess: ((guess: GuessedReply) => void) | undefined;
   readonly #file: DependencyFile;
   readonly #hasPreset: boolean;
@@ -32,14 +32,16 @@ export class Lookups {
   /** The kinds of objects that calls have created in any play. */
   readonly #nouns = new Set<string>();
 
-  /** A preset keeps its own objects. */
+  /** With `hasPreset`, the preset's routes are left alone, because a preset keeps its own objects. */
   constructor(file: DependencyFile, hasPreset: boolean) {
     this.#hasPreset = hasPreset;
     this.#file = file;
     this.#hasFinds = Object.values(file.respond ?? {}).some(({ finds }) => finds !== undefined);
   }
 
-  /** The handler with the mock's memory. Null: the mock refuses the call. */
+  /**
+   * Wraps a handler, so that writes are remembered and lookups find them. Returns null if the mock refuses the call.
+   */
   over(handler: Handler | null, call: ReadCall): Handler | null {
     if (!this.#hasFinds && this.onGuess === undefined) return handler;
     const route = handler?.route ?? routeOf(call.request);
@@ -102,7 +104,7 @@ export class Lookups {
       const body = declared ? declared.body : parseJson(String(executed.reply.body));
       const [list, own] = [listIn(body), find().filter(isOwn)];
       const isEmpty = list !== undefined && isDeepStrictEqual(valueAt(body, list.map(pointerTo).join("")), []);
-      // The items of a list in the file are seed data.
+      // Keep a non-empty list from the target file, because its items are seed data.
       if (declared && list && !isEmpty) return executed;
       const saysNone = isEmpty || executed.result !== "executed";
       const isAboutMade = this.#nouns.has(nounOf(route));
@@ -119,7 +121,7 @@ export class Lookups {
 interface OpenLookup {
   readonly route: string;
   readonly declared: FixedResponse | undefined;
-  /** The file has no response for it, or only the one that `init` has guessed. */
+  /** The target file has no response for the route, or only the one that `init` guessed. */
   readonly isGuess: boolean;
   find(): readonly MadeObject[];
 }

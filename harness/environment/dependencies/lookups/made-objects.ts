@@ -10,7 +10,7 @@ type Members = Readonly<Record<string, unknown>>;
 
 export interface ReadCall {
   readonly request: Incoming;
-  /** Its body. */
+  /** The body of the call. */
   readonly text: string;
   readonly fields: Fields;
   /** Its provider key, declared or not. */
@@ -18,21 +18,23 @@ export interface ReadCall {
 }
 
 export interface MadeObject {
-  /** Of the call that created it. */
+  /** The route of the call that created the object. */
   readonly route: string;
   readonly id: string;
   readonly sent: Members;
   readonly responded: Members;
   readonly terms: readonly Term[];
-  /** Where a PUT, a PATCH, or a DELETE reaches it. */
+  /** The object's path for a PUT, a PATCH, or a DELETE. */
   readonly path: string;
   readonly at: number;
 }
 
 export class MadeObjects {
-  /** By a number that no restore takes back. */
+  /** The objects, by a serial number that is never reused, even after a restore. */
   readonly #objects = new SavedMap<MadeObject>();
-  /** The numbers by value and by path, also those of other plays. It keeps a lookup fast during a load. */
+  /**
+   * Object numbers by value and by path, including those of other plays. The index keeps lookups fast during a load.
+   */
   readonly #index = new Map<string, Set<string>>();
   /** The parameters whose value some object has had. They are filters. */
   readonly #understood = new Set<string>();
@@ -63,7 +65,7 @@ export class MadeObjects {
       this.#index.set(value, (this.#index.get(value) ?? new Set<string>()).add(number));
   }
 
-  /** The oldest first. */
+  /** The objects that match the terms, oldest first. */
   find(terms: readonly Term[]): readonly MadeObject[] {
     const filters = filtersIn(terms, (value) => this.#having(value).length > 0);
     const sizeOf = ({ value }: Term): number => this.#index.get(value)?.size ?? 0;
@@ -120,7 +122,7 @@ function membersIn(text: string): Members {
   return isMap(value) ? value : {};
 }
 
-/** A response may wrap its object, as in `{ "transfer": { "id": … } }`. */
+/** Finds the object with this id in a response, which may wrap it, as in `{ "transfer": { "id": … } }`. */
 function mapWith(id: string, value: unknown): Members | undefined {
   if (!isMap(value)) return undefined;
   const members = Object.values(value);

@@ -10,7 +10,7 @@ const NO_FILTER =
 const TIME = /^\d{4}-\d\d-\d\d($|[T ])/;
 const NAMING = /(^|_)(id|ref|reference|key|number|no|email)s?$/;
 const OF_EXPRESSION = /^(q|query|\$?filter|search|where)$/;
-/** Such as `metadata['order']:'7'` and `reference eq "7"`. */
+/** Matches a search condition, such as `metadata['order']:'7'` or `reference eq "7"`. */
 const CONDITION = /(\w+)['"\]]*\s*(?::|==?|\beq\b)\s*(?:'([^']*)'|"([^"]*)"|(\S+))/g;
 const QUANTITY = /amount|quantity|price|total|cents/;
 
@@ -39,7 +39,10 @@ export function termsIn(fields: Fields): Term[] {
   });
 }
 
-/** The terms that select objects. `isKnown`: some object has this value, so it is no search expression. */
+/**
+ * The terms that select objects. `isKnown` says that an object has a value, which is then not parsed as a search
+ * expression.
+ */
 export function filtersIn(terms: readonly Term[], isKnown: (value: string) => boolean): readonly Term[] {
   const plain = terms.flatMap((term) => {
     const conditions = OF_EXPRESSION.test(term.name) && !isKnown(term.value) ? [...term.value.matchAll(CONDITION)] : [];
@@ -49,7 +52,10 @@ export function filtersIn(terms: readonly Term[], isKnown: (value: string) => bo
   return plain.filter(({ name, value }) => !NO_FILTER.test(name) && !TIME.test(value));
 }
 
-/** Only an object with this value fits. A word such as `succeeded` may be in a field that the mock does not know. */
+/**
+ * Whether an object must have this value to match. A word such as `succeeded` is optional, because the mock may lack
+ * its field.
+ */
 export function isRequired({ name, value }: Term): boolean {
   return name === "" || NAMING.test(name) || /\d/.test(value);
 }
@@ -59,7 +65,10 @@ export function isPlainNumber({ name, value }: Term): boolean {
   return !NAMING.test(name) && /^[\d.]+$/.test(value);
 }
 
-/** A provider may call a filter otherwise than the field that it reads, so any field counts if none has its name. */
+/**
+ * If the object has no field with the filter's name, any field may match, because a provider's filter and field names
+ * can differ.
+ */
 export function fits(object: readonly Term[], filter: Term): boolean {
   const named = object.filter(({ name }) => name !== "" && name === filter.name);
   if (named.length > 0) return named.some(({ value }) => value === filter.value);

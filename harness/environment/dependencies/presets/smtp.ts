@@ -7,7 +7,8 @@ import { NO_PRESET, newId, type Preset } from "../preset.ts";
 export function smtpPreset(): Preset {
   return {
     ...NO_PRESET,
-    // An error code says that the mail was not accepted, so a client may send it again. Only silence leaves that open.
+    // Close the connection instead of sending an error. An SMTP error means that the mail was not accepted, so a client
+    // may resend it.
     reactions: { "fail-after": "close", "outage-after": "close" },
     handlerFor: () => ({
       route: "DATA",

@@ -19,8 +19,8 @@ const PATH = /^(\/v1\/(?:checkout\/|billing_portal\/)?\w+)(?:\/([^/]+)(\/\w+)?)?
 const KEY_LENGTH_MAX = 255;
 
 /**
- * Without a file it serves `serve`, which has no settings for a preset. Then it has one account and no seed data, a search
- * does not lag, and unknown parameters are ignored.
+ * The `serve` command passes no `file`, because it has no preset settings. There is then one account, no seed data, and
+ * no search lag, and unknown parameters are ignored.
  */
 export function stripePreset(file?: DependencyFile): Preset {
   const searchLagMs = file === undefined ? 0 : (file.searchLagMs ?? SEARCH_LAG_MS);

@@ -3,10 +3,10 @@ import type { IncomingHttpHeaders } from "node:http";
 
 /** An account has several keys, such as `sk_test_shop` and `rk_test_shop`. */
 const KIND_OF_KEY = /^[srp]k_(test|live)_/;
-/** The keys that Stripe issues for one account begin alike. */
+/** Captures the prefix that all real keys of one Stripe account share. */
 const ISSUED = /^(5\w{16})\w{60,}$/;
 
-/** Equal for the calls of one account. With `hasOneAccount`, only a header can choose another one. */
+/** An id of the account that makes a call. With `hasOneAccount`, only a header can select another account. */
 export function accountOf(headers: IncomingHttpHeaders, hasOneAccount: boolean): string {
   const connected = headers["stripe-account"] ?? headers["stripe-context"];
   if (connected) return `connected ${connected}`;

@@ -87,7 +87,9 @@ function refundable(objects: StripeObjects, { charge: id, payment_intent: intent
   throw refused(`${ofIntent(charge)} ${advice}`);
 }
 
-/** Takes back the same share of the charge's transfer. Null: it has no transfer, or nothing is left of it. */
+/**
+ * Reverses the same share of the charge's transfer. Returns null if there is no transfer, or nothing left to reverse.
+ */
 function reversalFor(objects: StripeObjects, charge: StripeObject, share: number): unknown {
   if (typeof charge["transfer"] !== "string") return null;
   const transfer = objects.get("transfer", charge["transfer"]);

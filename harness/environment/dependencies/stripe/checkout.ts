@@ -8,7 +8,7 @@ import { type Params, typed } from "./params.ts";
 import { DAY_SECONDS, type Item, inlineList, itemsIn, totalOf } from "./prices.ts";
 import { activate, subscribe } from "./subscriptions.ts";
 
-/** What a session keeps for its payment, and does not show. */
+/** The data that a session needs for its payment but does not return. */
 interface Order {
   readonly items: readonly Item[];
   readonly params: Params;

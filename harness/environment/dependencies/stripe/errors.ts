@@ -1,4 +1,7 @@
-/** Stripe's errors. It stores the response to a key once it has begun to execute (https://docs.stripe.com/error-low-level). */
+/**
+ * Stripe's errors. Stripe stores the response for a key once it has begun to execute the call
+ * (https://docs.stripe.com/error-low-level).
+ */
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -6,7 +9,7 @@ export class StripeError extends Error {
   readonly status: number;
   /** The `error` of the response. */
   readonly fields: Fields;
-  /** False: the parameters were refused before execution, so the key stays free. */
+  /** False if the parameters were refused before execution, so that the key stays unused. */
   readonly keepsKey: boolean;
 
   constructor(status: number, message: string, fields: Fields, keepsKey: boolean) {

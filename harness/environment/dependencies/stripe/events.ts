@@ -3,7 +3,7 @@ import type { IncomingHttpHeaders } from "node:http";
 import { newId } from "../preset.ts";
 import type { Fields, StripeObject } from "./kinds.ts";
 
-/** For a caller that names no version. */
+/** The API version for callers that send none. */
 const API_VERSION = "2025-03-31.basil";
 
 /** The fields that all events of one call share. */
@@ -16,7 +16,7 @@ export function causeOf(headers: IncomingHttpHeaders): Fields {
   };
 }
 
-/** What a customer does in the browser is no request of the API. */
+/** Removes the request from an event's cause, because a customer's action in the browser is not an API request. */
 export function withoutRequest(cause: Fields): Fields {
   return { ...cause, request: { id: null, idempotency_key: null } };
 }

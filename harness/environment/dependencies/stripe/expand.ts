@@ -5,7 +5,7 @@ import { type Fields, LINKS, type StripeObject } from "./kinds.ts";
 import { listOfKind } from "./lists.ts";
 import type { StripeObjects } from "./objects.ts";
 
-/** Objects that the preset does not keep. */
+/** Minimal versions of objects that the preset does not store. */
 const OUTLINES: Readonly<Record<string, (id: string) => Fields>> = {
   payment_method: paymentMethodOf,
   default_payment_method: paymentMethodOf,
@@ -13,14 +13,14 @@ const OUTLINES: Readonly<Record<string, (id: string) => Fields>> = {
   destination: (id) => ({ id, object: "account" }),
   on_behalf_of: (id) => ({ id, object: "account" }),
 };
-/** They hold their objects already. */
+/** Fields that already contain their objects. */
 const INLINE = [
   ...["data", "invoice_settings", "last_payment_error", "payment_method_details"],
   ...["reversals", "transfer_data", "outcome", "billing_details"],
   ...["items", "lines", "line_items", "plan", "parent", "subscription_details", "payments", "payment"],
   ...["confirmation_secret", "customer_details", "total_details"],
 ];
-/** The preset never makes these, so there is nothing to expand. */
+/** Fields whose objects the preset never creates, so there is nothing to expand. */
 const ABSENT = [
   ...["application", "discount", "dispute", "failure_balance_transaction", "review", "discounts"],
   ...["source_transfer", "source_transfer_reversal", "test_clock", "setup_intent", "pending_setup_intent", "schedule"],

@@ -16,17 +16,17 @@ import { booleanOf, moneyIn, type Params, partOf, valueAt } from "./params.ts";
 
 const UNCONFIRMED = ["requires_payment_method", "requires_confirmation", "requires_action"] as const;
 const UNEXPECTED = "payment_intent_unexpected_state";
-/** These can change only before the payment. */
+/** These parameters can change only before the payment. */
 const TERMS = ["amount", "currency", "payment_method", "payment_method_data", "capture_method"];
 const CHALLENGE = "https://hooks.stripe.invalid/3d_secure";
 const MULTICAPTURE = { card: { request_multicapture: "if_available" } };
-/** Any other status has an event of its own name. */
+/** The event for each status. Any other status has an event with the status's own name. */
 const EVENT_OF_STATUS: Readonly<Record<string, string>> = {
   requires_capture: "amount_capturable_updated",
   requires_payment_method: "payment_failed",
 };
 
-/** What an intent from seed data is taken to be when a call needs it in this state. */
+/** The fields assumed for an intent from seed data when a call needs it in this state. */
 const SEEDED = {
   requires_payment_method: { amount_received: 0, latest_charge: null },
   requires_capture: { amount_received: 0, amount_capturable: AMOUNT_MAX, payment_method_options: MULTICAPTURE },

@@ -9,7 +9,10 @@ import { type Fields, nowSeconds, type StripeObject } from "./kinds.ts";
 import type { StripeObjects } from "./objects.ts";
 import { type Item, inlineList, totalOf } from "./prices.ts";
 
-/** It is open, and has a payment intent unless it is free. `later`: the fields in which it differs from a first invoice. */
+/**
+ * Creates an open invoice, with a payment intent unless it is free. `later` has the fields that differ from a first
+ * invoice.
+ */
 export function openInvoice(
   objects: StripeObjects,
   subscription: StripeObject,

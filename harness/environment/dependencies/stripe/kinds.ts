@@ -8,9 +8,9 @@ export type StripeObject = Fields & { readonly id: string; readonly object: Kind
 /** The outcome of a call. */
 export interface Made {
   readonly object: Fields;
-  /** The id of the effect that it takes back in full. */
+  /** The id of the effect that the call fully reverses. */
   readonly undoes?: string;
-  /** It was to charge, and waits for the customer instead. */
+  /** The call should have charged, but the payment waits for the customer. */
   readonly isUnpaid?: boolean;
   /** Has the `amount` and `currency` of the call, if the object does not. */
   readonly money?: Fields;
@@ -61,7 +61,7 @@ export function nowSeconds(): number {
 
 const nulls = (names: string): Fields => Object.fromEntries(names.split(/\s+/).map((name) => [name, null]));
 
-/** An intent hands these on to its charge. */
+/** The fields that a charge inherits from its intent. */
 export const OF_PAYMENT = nulls(`application_fee_amount customer description invoice on_behalf_of payment_method
   receipt_email shipping source statement_descriptor statement_descriptor_suffix transfer_data transfer_group`);
 

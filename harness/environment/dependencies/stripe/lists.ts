@@ -5,7 +5,7 @@ import type { StripeObjects, Term } from "./objects.ts";
 import type { Params } from "./params.ts";
 
 const PAGE = { usual: 10, most: 100 };
-/** The shape of a call says which of these its kind has. */
+/** The filters of all kinds of lists. Each route accepts only those of its own kind. */
 const FILTERS = [
   ...["customer", "payment_intent", "charge", "email", "transfer_group", "destination"],
   ...["subscription", "status", "type"],
@@ -46,7 +46,7 @@ export function limitIn({ limit }: Params): number {
   return Math.min(PAGE.most, Math.max(1, Number(limit ?? PAGE.usual)));
 }
 
-/** The first and the last second. */
+/** The first and the last second that a `created` filter allows. */
 function spanIn(created: unknown): readonly [number, number] {
   const bounds =
     typeof created === "object" || created === undefined ? Object(created) : { gte: created, lte: created };

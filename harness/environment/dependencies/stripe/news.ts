@@ -1,4 +1,4 @@
-/** What follows from a call, beside its response: events for the target's webhook, and what may happen later at Stripe. */
+/** What a call causes in addition to its response: webhook events, and what may happen later at Stripe. */
 
 import type { HttpRequest } from "../../../model/target/operation.ts";
 import { signatureOf } from "../../../model/target/signature.ts";

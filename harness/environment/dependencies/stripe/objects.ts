@@ -1,6 +1,6 @@
 /**
- * The objects of the Stripe preset, as one account sees them. Only `create` and `change` write, and each change keeps the
- * earlier values of its fields. They are what a search sees for a while, and what an event calls `previous_attributes`.
+ * The objects of the Stripe preset, as one account sees them. Only `create` and `change` write. Each change keeps the
+ * previous field values, which a lagging search still sees and an event reports as `previous_attributes`.
  */
 import { isDeepStrictEqual } from "node:util";
 import { newId, type Restore } from "../preset.ts";
@@ -39,17 +39,17 @@ const OF_OTHER_ACCOUNT =
 interface Entry {
   readonly object: StripeObject;
   readonly account: string;
-  /** When it was made, by the clock of `performance.now`. No two are equal. */
+  /** The creation time by `performance.now`, adjusted to be unique. */
   readonly number: number;
-  /** `assumed`: it is from seed data, and no call has shown its state yet. */
+  /** `assumed` means that the object is from seed data and no call has shown its state yet. */
   origin: "made" | "assumed" | "seeded";
   isWritten: boolean;
   usedAt: number;
-  /** Oldest first, and only as far back as a search lags. */
+  /** The changes that a search may not see yet, oldest first. */
   readonly changes: { readonly at: number; readonly previous: Fields }[];
   /** The earlier values of what has changed since its last event. */
   unannounced?: Fields;
-  /** `created` of the last event about it, or about an object that names it. */
+  /** The `created` time of the last event about this object, or about one that refers to it. */
   announcedAt?: number;
 }
 
@@ -64,7 +64,10 @@ export class ObjectStore {
     this.searchLagMs = searchLagMs;
   }
 
-  /** Each object comes back in place, because others refer to it, and at the age that it had, because searches lag. */
+  /**
+   * A restore updates each object in place, because others refer to it. It also restores each object's age, because
+   * searches lag.
+   */
   save(): Restore {
     const [savedAt, index] = [performance.now(), this.index.copy()];
     const saved = [...this.byId.values()].map((entry) => ({
@@ -85,11 +88,14 @@ export class ObjectStore {
     };
   }
 
-  /** An object from seed data that was only read needs no memory: the next read assumes the same. */
+  /**
+   * Drops old objects. An object from seed data is kept only if it was changed, because otherwise the next read can
+   * recreate it.
+   */
   forgetBefore(time: number): void {
     const stays = ({ origin, isWritten, usedAt }: Entry) => usedAt >= time || (origin !== "made" && isWritten);
     const kept = new Set([...this.byId.values()].filter(stays));
-    // The loop also visits what it adds.
+    // Also keep every object that a kept one refers to. The loop visits the entries that it adds.
     for (const { object } of kept)
       for (const name of Object.keys(LINKS)) {
         const named = this.byId.get(String(object[name]));
@@ -116,14 +122,14 @@ export class StripeObjects {
   readonly #cause: Fields | undefined;
   #announcedAt = 0;
 
-  /** `cause`: the fields that its events share. Without it, it makes no events. */
+  /** `cause` has the fields that all events of this view share. Without it, no events are created. */
   constructor(store: ObjectStore, account: string, cause?: Fields) {
     this.#store = store;
     this.#account = account;
     this.#cause = cause;
   }
 
-  /** The same objects, for what happens later without a call of the target. */
+  /** A view of the same objects, for changes that happen later without a call from the target. */
   later(): StripeObjects {
     const later = new StripeObjects(this.#store, this.#account, this.#cause && withoutRequest(this.#cause));
     later.#announcedAt = this.#announcedAt;
@@ -195,7 +201,9 @@ export class StripeObjects {
     return this.change(object, state);
   }
 
-  /** Candidates for these terms, which the caller must test. `after` is the id at which the last page ended. */
+  /**
+   * Yields objects that may match the terms; the caller must test them. `after` is the id at which the last page ended.
+   */
   *listed(kind: Kind, terms: readonly Term[], after?: string, isBackwards = false): Generator<StripeObject> {
     const [{ index }, texts] = [this.#store, this.#texts(kind, terms)];
     const from = after === undefined ? undefined : this.#entry(kind, after).number;
@@ -225,7 +233,7 @@ export class StripeObjects {
     return entry;
   }
 
-  /** The account of an object from seed data is not known. */
+  /** Throws for an object of another account. Objects from seed data are exempt, because their account is unknown. */
   #entry(kind: Kind, id: string): Entry {
     const entry = this.#store.byId.get(id);
     if (entry?.object.object !== kind) throw notFound(kind, id);

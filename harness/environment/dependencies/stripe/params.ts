@@ -14,13 +14,13 @@ const INTEGERS = [
   ...["quantity", "unit_amount", "interval_count", "trial_period_days", "expires_at"],
 ];
 const LISTS = /^(expand|preferred_locales|\w*payment_method_types)$/;
-/** Their members have types too. Those of `metadata` do not. */
+/** Parameters whose members are converted too. The members of `metadata` stay text. */
 const NESTED = ["automatic_payment_methods", "transfer_data"];
 /** As deep as `line_items[0][price_data][product_data][metadata][name]`, with room to spare. */
 const DEPTH_MAX = 8;
 
 export function paramsIn(query: string, body: string): Params {
-  // As an array, `metadata[7]` would lose its name.
+  // Do not parse arrays, because `metadata[7]` would lose its name.
   const parsed = (text: string) => qs.parse(text, { parseArrays: false, depth: DEPTH_MAX });
   return { ...(query !== "" && parsed(query.slice(1))), ...Object(parseJson(body) ?? parsed(body)) };
 }

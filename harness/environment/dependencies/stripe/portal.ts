@@ -26,7 +26,10 @@ export function createPortalSession(objects: StripeObjects, params: Params): Mad
   return { object: session };
 }
 
-/** The subscription that this session asks the customer to cancel. Undefined: it asks for nothing that can still be cancelled. */
+/**
+ * The subscription that this session asks the customer to cancel. Undefined if there is none that can still be
+ * cancelled.
+ */
 export function toCancelIn(session: StripeObject): StripeObject | undefined {
   const subscription = cancellations.get(session);
   return subscription && isRenewing(subscription) ? subscription : undefined;

@@ -25,15 +25,15 @@ import {
 import { createTransfer, reverseTransfer } from "./transfers.ts";
 
 interface RouteEffect extends Pick<Handler, "noun" | "isGuarded"> {
-  /** Follows the route in its name. Calls that do different things must not be counted together. */
+  /** A suffix for the route's name, so that calls that do different things are counted separately. */
   readonly variant?: string;
-  /** It pays an invoice with a card, which can be declined. */
+  /** The call pays an invoice with a card, so it can be declined. */
   readonly isChargedNow?: boolean;
 }
 
 export interface StripeRoute {
   readonly kind: Kind;
-  /** Beside `expand`. */
+  /** The accepted parameters, in addition to `expand`. */
   readonly accepted: ReadonlySet<string>;
   readonly effectOf: (params: Params) => RouteEffect;
   readonly run: (objects: StripeObjects, params: Params, id: string, injected?: Decline) => Made;
@@ -71,7 +71,7 @@ const SUBSCRIPTION = `${NOTES} items default_payment_method default_source cance
 const SAFE = () => ({ noun: null });
 const makes = (noun: string) => () => ({ noun });
 const once = (noun: string) => () => ({ noun, isGuarded: true });
-/** Without an amount it takes all that is left. */
+/** A refund or reversal without an amount takes all that is left, so it can take effect only once. */
 const takesBack = (noun: string) => (params: Params) => ({ noun, isGuarded: params["amount"] === undefined });
 const intentOrCharge = ({ confirm }: Params) => ({ noun: booleanOf(confirm) ? "charge" : "payment intent" });
 const capture = (params: Params) => ({ noun: "capture", isGuarded: booleanOf(params["final_capture"]) !== false });
@@ -139,7 +139,7 @@ const ROWS: Partial<Record<Kind, readonly Row[]>> = {
     ...reads("subscription", "customer status"),
   ],
   invoice: reads("invoice", "customer subscription status"),
-  // A list would lack the catalogue, which is seed data.
+  // Prices and products cannot be listed, because the mock does not know the catalogue in the seed data.
   price: [retrieve("price")],
   product: [retrieve("product")],
   event: reads("event", "type"),

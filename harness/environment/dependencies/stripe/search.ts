@@ -7,7 +7,7 @@ import { type Params, valueAt } from "./params.ts";
 
 const CLAUSES_MAX = 10;
 const QUOTED = String.raw`"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'`;
-/** Such as `AND -metadata['order']:'7'`. */
+/** Matches one clause, such as `AND -metadata['order']:'7'`. */
 const CLAUSE = new RegExp(
   String.raw`\s*(?:(AND|OR)\s+)?(-?)([\w.]+)(?:\[(${QUOTED})\])?\s*(>=|<=|[:~<>=])\s*(${QUOTED}|[^\s"']+)\s*`,
   "giy",
@@ -25,7 +25,7 @@ interface Clause {
   /** Such as `metadata.order`. */
   readonly field: string;
   readonly operator: string;
-  /** In lower case. Null: the field is empty. */
+  /** The value in lower case, or null to match an empty field. */
   readonly value: string | null;
 }
 

@@ -1,4 +1,4 @@
-/** The life of a subscription: created with its first invoice, updated, and cancelled. It is never renewed. */
+/** The life of a subscription: created with its first invoice, updated, renewed, and cancelled. */
 import { newId } from "../preset.ts";
 import { cardError, DECLINED_CARD, type Decline, declineOf, GOOD_CARD } from "./cards.ts";
 import { invalid, missing, notFound, refused } from "./errors.ts";
@@ -27,7 +27,10 @@ export function chargesAtOnce(params: Params): boolean {
   return params["payment_behavior"] !== "default_incomplete" && trialEndIn(params, nowSeconds()) === null;
 }
 
-/** `fields`: those of a subscription, or of the call that creates it. */
+/**
+ * The card that pays for a subscription. `fields` are the subscription's, or the parameters of the call that creates
+ * it.
+ */
 function cardOf(objects: StripeObjects, fields: Fields): unknown {
   const customer = objects.get("customer", String(fields["customer"]));
   return (
@@ -44,7 +47,7 @@ function refuseIfDeclined(params: Params, card: unknown): void {
   if (decline !== undefined && params["payment_behavior"] === "error_if_incomplete") throw cardError(decline);
 }
 
-/** `later`: it stays incomplete until the customer pays its invoice. */
+/** Creates a subscription. With the payment `later`, it stays incomplete until the customer pays its invoice. */
 export function subscribe(
   objects: StripeObjects,
   params: Params,
@@ -142,7 +145,7 @@ export function updateSubscription(objects: StripeObjects, params: Params, id: s
   return { object: objects.update(subscription, { ...fields, ...cycle, status }), isUnpaid: !invoice["paid"] };
 }
 
-/** These can change even after a cancellation. */
+/** Whether this parameter can still change after a cancellation. */
 export function isNote(name: string): boolean {
   return name === "metadata" || name === "cancellation_details";
 }

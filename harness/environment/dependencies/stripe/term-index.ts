@@ -5,9 +5,9 @@ interface Numbered {
   readonly number: number;
 }
 
-/** It gives candidates, which the caller must test: an item keeps the terms that it once had. */
+/** The index returns only candidates, which the caller must test, because an item's old terms are never removed. */
 export class TermIndex<Item extends Numbered> {
-  /** Oldest first. */
+  /** The items of each term, oldest first. */
   readonly #byTerm = new Map<string, Item[]>();
 
   add(item: Item, terms: readonly string[]): void {

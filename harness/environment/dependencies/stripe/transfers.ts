@@ -9,7 +9,7 @@ export function createTransfer(objects: StripeObjects, params: Params): Made {
   return { object: objects.announce("transfer.created", newTransfer(objects, params)) };
 }
 
-/** It has no event yet. */
+/** Creates a transfer without announcing an event. */
 export function newTransfer(objects: StripeObjects, params: Params): StripeObject {
   const { destination, source_transaction: source } = params;
   if (typeof destination !== "string") throw missing("destination");

@@ -1,4 +1,7 @@
-/** Finds what a call asks for and the preset cannot do. To ignore it would give a result that Stripe does not give. */
+/**
+ * Finds the parameters of a call that the preset does not model. Ignoring them would give a different result than
+ * Stripe.
+ */
 import { canExpand } from "./expand.ts";
 import { listOf, type Params, valueAt } from "./params.ts";
 import type { StripeRoute } from "./routes.ts";
@@ -20,7 +23,10 @@ const VALUES: Readonly<Record<string, RegExp>> = {
   payment_behavior: /^pending_if_incomplete$/,
 };
 
-/** As a form names them, such as `payment_method_data[type]`, and likewise `expand[sources]` and `query[disputed]`. */
+/**
+ * Returns the unmodelled parameters in form notation, such as `payment_method_data[type]`, `expand[sources]`, and
+ * `query[disputed]`.
+ */
 export function unmodelledIn({ kind, accepted }: StripeRoute, params: Params): readonly string[] {
   const hasValue = ([path, pattern]: readonly [string, RegExp]): boolean => {
     const value = valueAt(params, path);

@@ -1,4 +1,4 @@
-/** Where the drivers of PostgreSQL, MySQL, and Redis take a statement from their caller. */
+/** Patches the methods through which the PostgreSQL, MySQL, and Redis drivers receive a statement. */
 const { isOn, microsNow, note }: import("./notes.cts").Exports = require("./notes.cjs");
 const { carrying }: import("./origins.cts").Exports = require("./origins.cjs");
 const { safely, textOf, wrap }: import("./patch.cts").Exports = require("./patch.cjs");
@@ -6,10 +6,10 @@ const { safely, textOf, wrap }: import("./patch.cts").Exports = require("./patch
 type Fields = import("./patch.cts").Fields;
 type Method = import("./patch.cts").Method;
 
-/** A trace shows only the start of a key, and no long value. */
+/** Words are cut to this length, because a trace shows only the start of a key and no long value. */
 const WORD_CHARACTERS_MAX = 1_000;
 
-/** ioredis takes a command again when its connection is ready. */
+/** The commands already noted. ioredis sends a queued command again when its connection is ready. */
 const commands = new WeakSet<object>();
 
 const DRIVERS: readonly import("./patch.cts").Driver[] = [

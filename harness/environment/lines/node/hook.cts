@@ -1,6 +1,6 @@
 /**
- * Preloaded into a Node.js service. While it is switched on, it notes each statement and each HTTP call with the lines of
- * the project that sent it, and changes neither. While it is off, each of them costs one look at a file.
+ * Preloaded into a Node.js service. While switched on, it records each statement and HTTP call, unchanged, with the
+ * project lines that sent it. While off, it costs one file check for each.
  */
 const channels: typeof import("node:diagnostics_channel") = require("node:diagnostics_channel");
 const modules: typeof import("node:module") = require("node:module");
@@ -29,10 +29,10 @@ for (const client of [require("node:http"), require("node:https")])
 modules.syncBuiltinESMExports();
 const listeners: Record<string, (message: unknown) => void> = {
   "undici:request:create": (message) => noteCall((message as { request: unknown }).request),
-  // The promises of a request must be followed before its first statement.
+  // Check the switch when a request starts, so that its promises are tracked before its first statement.
   "http.server.request.start": isOn,
 };
-// A channel that has no reference can lose its subscribers.
+// Export the channels, because an unreferenced channel can lose its subscribers.
 module.exports = Object.entries(listeners).map(([name, listener]) => {
   const channel = channels.channel(name);
   channel.subscribe(listener);

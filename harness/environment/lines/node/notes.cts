@@ -4,7 +4,7 @@ const { follow, originNow }: import("./origins.cts").Exports = require("./origin
 const { safely }: import("./patch.cts").Exports = require("./patch.cjs");
 const { settings }: import("./project-lines.cts").Exports = require("./project-lines.cjs");
 
-// A test mode of the service may replace the clocks later.
+// Keep the real clock, because the service may install fake timers later.
 const nanosNow = process.hrtime.bigint;
 
 function isOn(): boolean {
@@ -19,12 +19,12 @@ function microsNow(): number {
   return Number(nanosNow() / 1000n);
 }
 
-/** When and where something is sent. Undefined: the hook is off. */
+/** The current time and source lines, or undefined if the hook is off. */
 function begin() {
   return isOn() ? { at: microsNow(), frames: originNow() } : undefined;
 }
 
-/** `at`: a moment before the store or the mock can have it. */
+/** `at` must be a time before the store or the mock can have received the statement or call. */
 function note(kind: string, read: () => string | readonly string[], at = microsNow()): void {
   safely(() => isOn() && write({ kind, at, text: read(), frames: originNow() }));
 }

@@ -1,4 +1,6 @@
-/** Finds the lines of the project for which the current code runs, also after they have left the stack. */
+/**
+ * Finds the "origin" of the running code: the project lines that caused it, even if they are no longer on the stack.
+ */
 const { promiseHooks }: typeof import("node:v8") = require("node:v8");
 const { safely }: import("./patch.cts").Exports = require("./patch.cjs");
 const { frameOf, inProject }: import("./project-lines.cts").Exports = require("./project-lines.cjs");
@@ -11,9 +13,15 @@ const STACK_DEPTH = 60;
 const FRAMES_MAX = 10;
 /** What `await` becomes in a build for an old version of JavaScript. */
 const AWAIT_HELPER = { name: /^(adopt|asyncGeneratorStep)$/, file: /\/(tslib|@babel\/runtime|@swc\/helpers)\// };
-/** A library that works longer than this polls by itself. The line that once started it has not sent its statements. */
+/**
+ * An inherited origin expires after this time. A library that runs longer is polling, so the line that started it is
+ * not the sender.
+ */
 const ORIGIN_MS_MAX = 1_000;
-/** Limit for the time that following adds between two statements. A longer silence would end a hold too early. */
+/**
+ * Limit for the delay that promise tracking adds between two statements. A longer gap would end a trial's hold too
+ * early.
+ */
 const FOLLOW_MS_MAX = 100;
 
 let origins = new WeakMap<object, Origin>();
@@ -24,7 +32,10 @@ let stopFollowing: ReturnType<typeof promiseHooks.createHook> | undefined;
 let spentMs = 0;
 let onPromise: ((promise: object, origin: Origin) => void) | undefined;
 
-/** A query builder runs after its caller has left the stack, so each promise remembers where it was made. */
+/**
+ * Turns promise tracking on or off. Each promise remembers its origin, because a query builder runs after its caller
+ * has left the stack.
+ */
 function follow(isOn: boolean): void {
   spentMs = 0;
   if (isOn) stopFollowing ??= safely(() => promiseHooks.createHook({ init: remember, before: enter, after: leave }));
@@ -74,7 +85,7 @@ function carrying(callback: Method, origin = originNow()): Method {
 }
 
 function originNow(): Origin {
-  // An error in a promise hook would end the service.
+  // Catch all errors, because an error in a promise hook would crash the service.
   const frames = safely(framesOnStack);
   if (frames === undefined) return [];
   if (frames.length === 0) return performance.now() - (times.get(inherited) ?? 0) < ORIGIN_MS_MAX ? inherited : [];
@@ -85,12 +96,12 @@ function originNow(): Origin {
   return origin;
 }
 
-/** Undefined: the stack would mislead. */
+/** The project's frames on the stack, or undefined if they would be misleading. */
 function framesOnStack(): Origin | undefined {
   const frames: Origin[number][] = [];
   for (const site of callSites()) {
     const isOwn = site.getFileName()?.startsWith(__dirname);
-    // Below the callback of a pool lies the stack of another request, which has released the connection.
+    // Stop at a pool's callback. The frames below it belong to another request, which released the connection.
     if (site.isAsync() || (isOwn && site.getFunctionName() === "carriedCallback")) break;
     // The function that awaits a lazy query has left the stack, and only its callers remain.
     if (!isOwn && frames.length === 0 && isAwaitHelper(site)) return undefined;

@@ -1,4 +1,4 @@
-/** Wraps the methods of libraries. An unknown release of a library gives no lines, and must still work. */
+/** Wraps library methods. With an unknown library version, no lines are found, but the library must keep working. */
 export type Fields = Record<string, unknown>;
 export type Method = (this: Fields, ...given: unknown[]) => unknown;
 /** The path of a CommonJS module, and what to do with its exports. */
@@ -8,7 +8,7 @@ function wrap(owner: object, method: string, wrapper: (original: Method) => Meth
   const original = Object.hasOwn(owner, method) && Reflect.get(owner, method);
   if (typeof original !== "function") return;
   const wrapped = wrapper(original);
-  // Libraries read the number of parameters, and the symbol of `promisify`.
+  // Copy the function's properties, because libraries read its `length` and its `promisify` symbol.
   for (const key of Reflect.ownKeys(original))
     if (key !== "prototype") Reflect.defineProperty(wrapped, key, Object.getOwnPropertyDescriptor(original, key) ?? {});
   Reflect.set(owner, method, wrapped);
@@ -27,7 +27,7 @@ function after(owner: object, method: string, then: (given: unknown[], result: u
   );
 }
 
-/** Undefined: the work has thrown. No error of the hook may reach the service. */
+/** Returns undefined if `work` throws. No error of the hook may reach the service. */
 function safely<Value>(work: () => Value): Value | undefined {
   try {
     return work();

@@ -1,4 +1,7 @@
-/** postgres.js is an ES module, whose loading cannot be heard. Its queries are promises, so the first one shows their class. */
+/**
+ * postgres.js is an ES module, so its loading cannot be intercepted. Its queries are promises, so their class is
+ * patched at the first query.
+ */
 const { note }: import("./notes.cts").Exports = require("./notes.cjs");
 const { after }: import("./patch.cts").Exports = require("./patch.cjs");
 
@@ -12,7 +15,7 @@ function patchClassOf(promise: object): void {
   after(prototype, "handle", (_, __, query) => {
     if (queries.has(query)) return;
     queries.add(query);
-    // A query with fragments gets another text, and so no line.
+    // For a query with fragments, this text differs from the sent one, so it gets no source line.
     note("postgres", () => (query["strings"] as string[]).reduce((text, part, at) => `${text}$${at}${part}`));
   });
 }

@@ -1,4 +1,7 @@
-/** Prisma collects the queries of one tick, and sends them from a callback of `process.nextTick`, which no promise leads to. */
+/**
+ * Prisma batches the queries of one tick and sends them from a `process.nextTick` callback, which promise tracking
+ * cannot follow.
+ */
 const { callSites, carrying, isFollowing, originNow }: import("./origins.cts").Exports = require("./origins.cjs");
 const { safely, wrap }: import("./patch.cts").Exports = require("./patch.cjs");
 
@@ -9,11 +12,11 @@ const RUNTIME = /prisma\/(client\/)?runtime\//;
 /** Enough for the frames of the hook and the caller. */
 const CALLER_DEPTH = 6;
 
-/** The origins of the callbacks that wait, unless another line may have added a query meanwhile. */
+/** The origins of pending callbacks. An origin is removed if another line may have added a query to the batch. */
 const certain = new Set<Origin>();
 let isWrapped = false;
 
-/** Call it for each promise while the hook is on. Until then, `process.nextTick` stays as it is. */
+/** Call this function for each promise while the hook is on. Its first call wraps `process.nextTick`. */
 function followTicks(made: Origin): void {
   const [line] = made;
   for (const origin of line ? certain : [])

@@ -1,4 +1,4 @@
-/** No proxy hears SQLite, so the note of a statement also has its values, its connection, and its result. */
+/** No proxy can see SQLite, so the note for a statement also has its values, its connection, and its result. */
 const { begin, microsNow, write }: import("./notes.cts").Exports = require("./notes.cjs");
 const { carrying }: import("./origins.cts").Exports = require("./origins.cjs");
 const { after, safely, wrap }: import("./patch.cts").Exports = require("./patch.cjs");
@@ -9,7 +9,7 @@ type Method = import("./patch.cts").Method;
 /** The database and the SQL of a call. */
 type Read = (self: Fields, given: readonly unknown[]) => readonly [Fields | undefined, unknown];
 
-/** A request's names are near the start of its values. */
+/** Only this much of the values is kept. A request's key and marker appear near the start. */
 const VALUE_CHARACTERS_MAX = 16 * 1024;
 
 const numbers = new WeakMap<object, number>();
@@ -33,7 +33,10 @@ const DRIVERS: readonly import("./patch.cts").Driver[] = [
   ],
 ];
 
-/** An `import` of a built-in module cannot be heard, so the hook loads it, without the warning that it is experimental. */
+/**
+ * An `import` of a built-in module cannot be intercepted, so the hook loads `node:sqlite` itself and hides its
+ * experimental warning.
+ */
 function patchBuiltIn(): void {
   const { emitWarning } = process;
   process.emitWarning = () => undefined;
@@ -72,7 +75,7 @@ function noteCall(owner: Fields, method: string, read: Read): void {
   );
 }
 
-/** A callback of our own would swallow the error event of a call that has none, so that call has no result. */
+/** A call without a callback is noted without a result, because adding a callback would suppress its error event. */
 function noteCallback(owner: Fields, method: string, read: Read): void {
   wrap(
     owner,

@@ -1,6 +1,6 @@
 /**
- * Books the changes that the table watch has recorded, and the calls, to the object of a trial: by a name if they have
- * one, and otherwise by their time. Only one object has requests in flight at any moment.
+ * Attributes ("books") table changes and calls to the object of a trial: by a marker or id if they contain one, and
+ * otherwise by time. Only one object has requests in flight at any moment.
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
@@ -15,33 +15,36 @@ import type { Stage } from "../../stage.ts";
 import type { Trial } from "../trial.ts";
 import { withoutLogs } from "./file-changes.ts";
 
-/** A handler may write its log just after the response. */
+/** How long to wait after a response, because a handler may write its log right after it. */
 const AFTER_RESPONSE_MS = 5;
 const LOOK_EVERY_MS = 50;
 /** Limit for one wait. A worker may take one job every two seconds. */
 const QUIET_WITHIN_MS = 120_000;
-/** Work that names no object, and goes on for this long, is the service's own. */
+/** Work that names no object and lasts this long is the service's background activity. */
 const BACKGROUND_MS = 6_000;
-/** The first object seems to own a row that it inserted for all. Then its changes come during many other trials. */
+/**
+ * The first object may insert a row that all objects share. A row counts as shared if it changes during this many
+ * trials.
+ */
 const SHARED_FROM = 5;
 
-/** It lasts until the next one begins. */
+/** A span of time that lasts until the next window begins. */
 interface Window {
   readonly trial: Trial | null;
   /** What is in flight. */
   readonly phase: "setup" | "members" | "nothing";
-  /** Where each log stood at its beginning. */
+  /** The position of each change log when the window began. */
   readonly positions: readonly bigint[];
   readonly at: number;
 }
 
 export interface Booking {
-  /** Null: it names no object, and came while no trial was running. */
+  /** Null if the write names no object and came while no trial was running. */
   readonly trial: Trial | null;
   readonly isNamed: boolean;
-  /** No request about its object was in flight. */
+  /** The write came while no request about its object was in flight. */
   readonly isLate: boolean;
-  /** It came when its trial was over. */
+  /** The write came after its trial had ended. */
   readonly isOverdue: boolean;
   /** By the clock of `performance.now`. */
   readonly at: number;
@@ -53,13 +56,16 @@ export type BookedCall = Booking & { readonly call: SeenCall };
 type Activity = Booking & { readonly place: string; readonly write: object };
 
 export class Bookings {
-  /** Those of each database, as far as `activity` has read them. */
+  /** The commits of each database that `activity` has read so far. */
   commits: readonly (readonly Commit[])[] = [];
-  /** Tables and routes that change all the time. What names no object there is left out. */
+  /** Tables and routes that change all the time. Their writes are ignored unless they name an object. */
   readonly background = new Set<string>();
-  /** Its members take whatever is due. What they do to the object of a trial that has ended is left out. */
+  /**
+   * The group's members process all due items, like a scheduled job. Their writes to objects of finished trials are
+   * ignored.
+   */
   takesAll = false;
-  /** The changes that `changes` has left out for that reason. */
+  /** The changes that were ignored because of `takesAll`. */
   readonly ofLaterRuns = new WeakSet<RowChange>();
   readonly #stage: Stage;
   /** How many commits of each database came before the group. */
@@ -95,7 +101,7 @@ export class Bookings {
     this.#trials.push(trial);
   }
 
-  /** What follows the work belongs to the trial too, until another one has its turn. */
+  /** Attributes writes during `work` to the trial, and also later writes until another trial begins. */
   async during<Value>(trial: Trial, work: () => Promise<Value>, phase: Window["phase"] = "members"): Promise<Value> {
     await this.#open(trial, phase);
     const value = await work();
@@ -119,7 +125,7 @@ export class Bookings {
     return this.#open(null, "nothing");
   }
 
-  /** Waits until nothing has happened for this long. False: the work did not stop. */
+  /** Waits until nothing has happened for `quietMs`. Returns false if the work did not stop. */
   async untilQuiet(quietMs: number): Promise<boolean> {
     const from = performance.now();
     for (;;) {
@@ -133,7 +139,7 @@ export class Bookings {
     }
   }
 
-  /** The changes and calls that are work. A new timestamp and a cleanup are none. */
+  /** The changes and calls that count as work. Timestamp updates and cleanups do not. */
   async activity(): Promise<readonly Activity[]> {
     const read = (await this.#stage.state.tables?.commits()) ?? [];
     this.commits = read.map((commits, index) => commits.slice(this.#earlier[index]));
@@ -164,7 +170,7 @@ export class Bookings {
     return fresh;
   }
 
-  /** In the order of each log. */
+  /** The changes with their trials, in the order of each log. */
   changes(): readonly BookedChange[] {
     const names = new OperationNames(this.#stage.runId);
     for (const { marker, values, messages } of this.#trials) {
@@ -193,7 +199,7 @@ export class Bookings {
             this.ofLaterRuns.add(change);
             return [];
           }
-          // It is the work of an earlier group, or of the service itself.
+          // Skip changes of an earlier group, and background activity.
           if (owner === undefined && (owners.has(change) || this.background.has(change.table.name))) return [];
           return { ...bookingOf(owner, window, commit.atMs - clockMs), change, commit };
         });

@@ -1,4 +1,4 @@
-/** Reads a cell so that it is equal for two objects in the same state, and so that a history may keep it. */
+/** Normalises a table cell, so that it is equal for two objects in the same state and safe to store in a history. */
 import { hash } from "node:crypto";
 import { isSecretName, redacted } from "../../../model/target/secrets.ts";
 import { numberOf, timeOf } from "../../../probes/tables/cell-values.ts";
@@ -12,17 +12,17 @@ const HOUR_MS = 3_600_000;
 const TIME_RANGE_MS = { before: 24 * HOUR_MS, after: 800 * 24 * HOUR_MS };
 /** Such a text is a state, such as `past_due`. Any other may be personal data. */
 const PLAIN_WORD = /^[\w .:<>-]{0,32}$/;
-/** A shorter value of a setup can stand in a text by chance. */
+/** The minimum length of a setup value that identifies an object. A shorter one can appear in a text by chance. */
 const NAME_CHARACTERS_MIN = 8;
 
 export interface Cell {
   readonly value: number | string;
-  /** The number that only the name of its column hides. */
+  /** The original number, if it was hashed only because its column's name suggests a secret. */
   readonly hidden?: number;
   readonly isHours: boolean;
   readonly isMessageId: boolean;
   readonly isEnvelope: boolean;
-  /** It is a number, a name of the object, or a value that a message had. */
+  /** The cell holds business data: a number, an id of the object, or a value from a message. */
   readonly isSubstance: boolean;
 }
 
@@ -56,12 +56,12 @@ export class CellReader {
     return this.#ids.some((id) => text.includes(id));
   }
 
-  /** Stripe advises to recognise an event by its type and its object. */
+  /** Whether the text contains an event type. Stripe recommends identifying an event by its type and its object. */
   hasType(text: string): boolean {
     return [...this.#envelope].some((one) => /[a-z]{2}/i.test(one) && text.includes(one));
   }
 
-  /** `isName`: a number in this column refers to a row. */
+  /** With `isName`, a number in this column is an id of a row, not a quantity. */
   read(column: string, text: string, isName = false): Cell {
     const isMessageId = this.hasMessageId(text);
     const isEnvelope = this.#envelope.has(text) || this.#envelope.has(this.#instantOf(text));
@@ -84,7 +84,10 @@ export class CellReader {
     return { ...facts, isSubstance, value, ...(number !== null && !isKnownSecret && { hidden: number }) };
   }
 
-  /** With `redact`, only a state is shown: the column of a field need not have its name. */
+  /**
+   * With `redact`, every column except a status counts as personal, because a redacted field may be stored under
+   * another name.
+   */
   #isPersonal(column: string): boolean {
     return this.#stage.target.file.redact !== undefined && !/status|state/i.test(column);
   }
@@ -96,7 +99,7 @@ export class CellReader {
     return timeOf(text, this.#nowMs) ?? [number * 1000, number].find(isNear) ?? null;
   }
 
-  /** Equal for a date and for its seconds since 1970. */
+  /** Converts a date to Unix seconds, so that both forms compare equal. */
   #instantOf(text: string): string {
     const ms = /^\d{4}-\d\d-\d\d/.test(text) ? Date.parse(text) : /^\d{13}$/.test(text) ? Number(text) : null;
     return ms === null ? text : String(Math.floor(ms / 1000));

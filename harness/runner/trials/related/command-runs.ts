@@ -1,4 +1,4 @@
-/** What a member needs if it is a command: a first run that works, and an overlap that does not depend on luck. */
+/** For members that are commands: checks that the command works, and forces two runs to overlap. */
 import { Failure } from "../../../core/fail.ts";
 import { until } from "../../../environment/until.ts";
 import { describe, type Outcome } from "../../../model/target/operation.ts";
@@ -9,7 +9,7 @@ import type { Member } from "../group.ts";
 /** The first call waits at most this long for the other run, which may wait for a lock. */
 const MEETING_MS = 2_000;
 
-/** Throws unless the first run succeeds, or the one after it. */
+/** Throws unless the first or the second run succeeds. */
 export async function checkCommand(
   { running, secrets }: Stage,
   { name, command = "" }: Member,
@@ -26,7 +26,10 @@ export async function checkCommand(
   throw new Failure("not-ready", `operations.${name}.command (${redacted(command, secrets)}) ${how}; ${output}`);
 }
 
-/** For two runs that get no interleavings. The first call of either waits until the other run calls too, or ends. */
+/**
+ * Forces an overlap without interleavings: the first call of either run is held until the other run also calls, or
+ * ends.
+ */
 export async function meetingAtCall({ running }: Stage, runBoth: () => Promise<unknown>): Promise<void> {
   const calls = running.dependencies?.faults;
   if (calls === undefined) return void (await runBoth());

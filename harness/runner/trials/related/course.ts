@@ -1,4 +1,4 @@
-/** A group, after the first requests that are not judged. */
+/** The runner and the plan of a group, after its warm-up requests. */
 import type { GroupPlan } from "../../../plan/trials/trial-steps.ts";
 import type { Lateness } from "./late-work.ts";
 import type { ObjectRunner } from "./object-runner.ts";
@@ -6,8 +6,11 @@ import type { ObjectRunner } from "./object-runner.ts";
 export interface Course {
   readonly runner: ObjectRunner;
   readonly plan: GroupPlan;
-  /** In sentences. */
+  /** Sentences that describe what is not tested. */
   readonly omitted: readonly string[];
-  /** Work has come after the responses. Resolves to the course with pauses, or to this one if its trials hold. */
+  /**
+   * Call this method when work has followed the responses. Resolves to a new course with pauses, or to this one if its
+   * trials are still valid.
+   */
   slowedBy(late: Lateness): Promise<Course>;
 }

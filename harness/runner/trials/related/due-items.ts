@@ -1,4 +1,4 @@
-/** A scheduled run takes whatever is due. So no trial may leave an item to the next one. */
+/** A scheduled run processes every due item, so a trial must not leave an item for the next trial. */
 import { isScheduledPair } from "../../../model/run/related.ts";
 import { isOverlap, type TrialPlan } from "../../../model/run/trial-plan.ts";
 import { trialOf } from "../../../plan/trials/trial-steps.ts";
@@ -15,7 +15,7 @@ interface Runner {
   pause(pause: "afterMessageMs"): Promise<void>;
 }
 
-/** For a group of requests that does not say so: does one of them change an object that it does not name? */
+/** Detects an undeclared scheduled job: whether a request also changes an object that it does not name. */
 export async function takesOtherObjects(runner: Runner): Promise<boolean> {
   const { group, bookings } = runner;
   const [member] = group.members;
@@ -36,9 +36,9 @@ export async function takesOtherObjects(runner: Runner): Promise<boolean> {
 }
 
 /**
- * Ends a trial. Two runs that get in each other's way may leave an item to the next run, so that one comes too. Items
- * that got no run are taken outside of all trials. One member of a pair may make an item due for the other, so each of
- * its trials ends with both orders.
+ * Ends a trial so that no item stays due. Two overlapping runs may leave an item behind, so one more run follows. Items
+ * that got no run are processed outside all trials. In a pair, one member may make an item due for the other, so they
+ * run in both orders.
  */
 export async function takeDueItems(runner: Runner, trial: Trial): Promise<void> {
   const { bookings, group } = runner;
@@ -63,8 +63,8 @@ export async function takeDueItems(runner: Runner, trial: Trial): Promise<void> 
 }
 
 /**
- * A fault may leave a lock that keeps out all later runs. Their trials then show nothing, so they are dropped. The trial
- * of that fault stays only if its last run has waited for the lock. Resolves to why the others cannot show a pass.
+ * Drops the trials after a fault that left a lock which blocks all later runs. The fault's own trial stays only if its
+ * last run waited for the lock. Resolves to the reason why the remaining trials cannot give a pass.
  */
 export async function dropIfLocked(runner: Runner, hasWaited: boolean): Promise<readonly string[]> {
   const { bookings, trials } = runner;
@@ -75,7 +75,7 @@ export async function dropIfLocked(runner: Runner, hasWaited: boolean): Promise<
     first,
     shares.findLastIndex((share) => share > 0),
   );
-  // A run may have left the lock before its first item.
+  // The next fault may be the cause, if it left the lock before its run processed any item.
   const isNext = (shares[lastAtWork] ?? 0) >= 1 && trials[lastAtWork + 1]?.plan.kind === "fault";
   const locking = lastAtWork + Number(isNext);
   const words = trials[locking]?.plan.words;
@@ -86,13 +86,15 @@ export async function dropIfLocked(runner: Runner, hasWaited: boolean): Promise<
   return [`since ${words}, no run handles any item. ${advice}`];
 }
 
-/** The second of two runs in a row has changed the items again. Then each run is longer than the last. */
+/** Whether a repeated run changes finished items again. If so, each run takes longer than the previous one. */
 export async function touchesOldItems(runner: Runner): Promise<boolean> {
   const repeat = runner.trials.find(({ plan }) => plan.kind === "repeat");
   return runner.bookings.takesAll && (await shareDone(runner, repeat)) > 1;
 }
 
-/** Its changes and calls with a name, as a share of those of a clean run. NaN: a clean run has none. */
+/**
+ * The trial's changes and calls that name its object, as a share of those of a clean run. NaN if a clean run has none.
+ */
 async function shareDone({ bookings, trials }: Runner, trial: Trial | undefined): Promise<number> {
   const work = await bookings.activity();
   const countOf = (owner?: Trial): number => work.filter((one) => one.isNamed && one.trial === owner).length;

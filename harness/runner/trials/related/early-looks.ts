@@ -1,6 +1,7 @@
 /**
- * Looks at the finished trials of a slow group while the others still run. A second effect is named when it is certain,
- * and an interrupt keeps what the last look saw. Only the end of a group shows a missing effect: later work may add it.
+ * Judges the finished trials of a slow group while the others still run. It reports a duplicate effect once that is
+ * certain, and an interrupt keeps the last result. Missing effects are judged only at the end, because later work may
+ * add them.
  */
 import { addAbortListener } from "node:events";
 import { counted } from "../../../core/counted.ts";
@@ -12,14 +13,17 @@ import { dropIfLocked } from "./due-items.ts";
 import type { Lateness } from "./late-work.ts";
 import { recordOf, recordSoFar } from "./record-group.ts";
 
-/** A group that ends sooner gets no look, unless `--bail` waits for a failure. */
+/** Early checks begin after this time, or at once with `--bail`. */
 const FIRST_LOOK_MS = 10_000;
-/** From then on, a quick run ends a group that has failed. Until then, further trials help to choose the repair. */
+/** After this time, a quick run stops a group that has failed. Until then, further trials help to choose the repair. */
 const QUICK_END_MS = 40_000;
-/** Looks take at most this share of the time. */
+/** Early checks take at most this share of the time. */
 const TIME_SHARE = 0.1;
 
-/** Leaves the trials that are being played. Without a group: they need another pace before they can be judged. */
+/**
+ * Thrown to stop the remaining trials. If `group` is undefined, the trials must be repeated with pauses before they can
+ * be judged.
+ */
 export class TrialsLeft extends Error {
   readonly group: RelatedGroup | undefined;
 
@@ -39,9 +43,9 @@ interface Setting {
 }
 
 export class EarlyLooks implements Disposable {
-  /** Undefined: the pace is not known yet. */
+  /** The delay of work after the responses, or undefined if it is not known yet. */
   late: Lateness | undefined;
-  /** The clean trials and the plain repeats of this course have run. */
+  /** The course whose clean trials and plain repeats have finished. */
   ready: Course | undefined;
   readonly #setting: Setting;
   readonly #from = performance.now();
@@ -58,14 +62,14 @@ export class EarlyLooks implements Disposable {
     });
   }
 
-  /** Throws `TrialsLeft`. */
+  /** Judges the trials so far if a check is due. Throws `TrialsLeft` to stop the remaining trials. */
   async afterTrial(course: Course): Promise<void> {
     const { watch, isQuick } = this.#setting;
     const { group, trials } = course.runner;
     const from = performance.now();
     const ms = from - this.#from;
     if (ms >= FIRST_LOOK_MS) watch.tell(`${group.name}, ${counted(trials.length, "trial")} done`);
-    // A read request may write, and would then change the objects that are compared.
+    // Skip groups with a read request. It may write, and would then change the objects that are compared.
     if (this.ready !== course || group.read !== undefined) return;
     if (this.#state === "failed" && isQuick && ms >= QUICK_END_MS) return this.#confirm(course);
     if (this.#state !== "open" || (ms < FIRST_LOOK_MS && !watch.bails) || this.#spentMs > TIME_SHARE * ms) return;
@@ -76,7 +80,7 @@ export class EarlyLooks implements Disposable {
     if (harm === "twice") await this.#confirm(course);
   }
 
-  /** Does what the end of a group does: equal clean trials, and the wait for late work. */
+  /** Confirms a failure as the end of a group does: it repeats the clean trials and waits for late work. */
   async #confirm(course: Course): Promise<void> {
     const { tools, watch, isQuick, settle } = this.#setting;
     const { runner, plan } = course;

@@ -1,4 +1,4 @@
-/** The fields that say of an event what it is and when it happened. A target file does not name them, so their usual names do. */
+/** Finds an event's envelope fields, its type and time, by their usual names. A target file does not declare them. */
 import { parseJson, pointerTo, valueAt } from "../../../core/json.ts";
 
 const TYPE = /^(type|event|event_?(type|name)|topic|kind|action)$/i;
@@ -9,7 +9,7 @@ const DEPTH_MAX = 3;
 
 export const UNKNOWN_TYPE = "idemproof.unknown";
 
-/** Undefined: the body names no type at its top. */
+/** Returns undefined if the body has no top-level type field. */
 export function typeFieldIn(body: unknown): string | undefined {
   const [name] = entriesOf(body).find(([key, value]) => TYPE.test(key) && typeof value === "string") ?? [];
   return name === undefined ? undefined : pointerTo(name);

@@ -1,4 +1,4 @@
-/** Runs a clean sequence once to hear its handlers, and then once for each fault in them. */
+/** Runs a clean sequence once to learn the writes and calls of its handlers, and then once for each fault at them. */
 
 import { counted } from "../../../core/counted.ts";
 import { faultInWords } from "../../../model/run/handler-words.ts";
@@ -10,7 +10,10 @@ import { pointsDuring } from "../handler-fault.ts";
 import { touchesOldItems } from "./due-items.ts";
 import type { ObjectRunner } from "./object-runner.ts";
 
-/** Resolves to what was left out, in sentences. `killsMax`: each kill costs the start of a replica. */
+/**
+ * Resolves to sentences about the faults that were left out. `killsMax` limits the kills, because each needs a replica
+ * restart.
+ */
 export async function playFaults(
   runner: ObjectRunner,
   all: readonly Faulted[],
@@ -23,10 +26,11 @@ export async function playFaults(
   const plans: TrialPlan[] = [];
   for (const one of all) plans.push(...(await faultTrialsOf(runner, one)));
   const kills = plans.filter((plan) => faultOf(plan)?.fault.id === "kill");
-  // A kill would also end the jobs of other objects.
+  // Do not kill while background jobs run, because that would also end the jobs of other objects.
   const canKill = running.controls.kill !== undefined && !runner.pace.isInStep && target.file.start !== undefined;
   const isCommand = runner.group.members.some(({ command }) => command !== undefined);
-  // A command that handles all old items again has a kill for each. Its first and its last items stand for the others.
+  // A command that reprocesses all old items gets a kill for each item. A quick run keeps only the first and the last
+  // kills.
   const half = Math.ceil(killsMax / 2);
   const ofOldItems = isCommand && isQuick && (await touchesOldItems(runner)) ? kills.slice(half, -half) : [];
   const spared = isCommand ? ofOldItems : canKill ? spread(kills).slice(killsMax) : kills;

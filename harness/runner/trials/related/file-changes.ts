@@ -1,4 +1,4 @@
-/** Which changes of files a group compares. A start, a crash, and each delivery of a message may leave something in a file. */
+/** Filters the file changes that a group compares, because starts, crashes, and deliveries may all write to files. */
 import { isFile, isListed } from "../../../model/run/writes.ts";
 import { faultOf } from "../../../plan/trials/handler-faults.ts";
 import { cellsOf } from "../../../probes/tables/cell-values.ts";
@@ -13,7 +13,10 @@ interface Booked {
   readonly isNamed: boolean;
 }
 
-/** Leaves out request logs, and entries that name no object. `counted`: `tables.count`, which keeps both. `lost`: as in `ChangeLog`. */
+/**
+ * Drops request logs and file entries that name no object, unless `counted` (`tables.count`) lists the file. `lost` is
+ * `ChangeLog.lost`.
+ */
 export function withoutLogs<One extends Booked>(
   all: readonly One[],
   counted: readonly string[],
@@ -32,7 +35,9 @@ export function withoutLogs<One extends Booked>(
   });
 }
 
-/** Leaves out temporary files, also those that a crash has left behind: no trial without a fault has such a file. */
+/**
+ * Drops temporary files. A file that appears only in trials with a fault counts as a temporary file left by a crash.
+ */
 export function withoutTemporaryFiles<One extends Booked>(all: readonly One[], lives: Lives): readonly One[] {
   const lasting = all.filter(({ change }) => !wasPassing(change, lives));
   const usual = new Set(

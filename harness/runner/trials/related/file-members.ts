@@ -36,14 +36,14 @@ export function membersOf(stage: Stage, names: readonly string[], kind: GroupKin
     return { name, operation, way, caller: operation.caller ?? Object.keys(callers)[0] ?? "", kind };
   });
   const events = all.filter(({ way }) => way !== "request");
-  // In a file with operations, the callers are clients and not senders.
+  // If the file has operations, its callers are their clients, so deliveries do not get the callers' headers.
   const hasClients = Object.keys(operations).some((name) => deliveries?.[name] === undefined);
-  /** A race may have one operation several times. */
+  /** Number repeated names, because a race may contain the same operation several times. */
   const nameAt = (index: number): string => {
     const count = names.slice(0, index + 1).filter((one) => one === names[index]).length;
     return `${names[index]}${count > 1 ? `#${count}` : ""}`;
   };
-  /** How many members have happened at the sender, by marker. */
+  /** For each object's marker, how many of the group's events have already happened at the sender. */
   const happened = new Map<string, number>();
   return all.map((member, index) => ({
     name: nameAt(index),
@@ -103,14 +103,14 @@ function messageOf(
   const { method, path, form } = operation.request;
   if (operation.command !== undefined) return { request: { method, path, headers: {}, body: "" }, id: null };
   const { contract, file, onlyMembers } = stage.target;
-  // Each click is a new request, so a key that the file asks for is new too.
+  // Without idempotency keys, each click is a new request, so use a new key if the target file asks for one.
   const id = fittedKey(isKeyless(kind) ? randomUUID() : namesFor(stage.runId, object.marker, name, 1).uuid, contract);
   const ofCaller = stage.sessions.valuesOf(caller);
   const values = { key: id, message: id, ...ofCaller, ...object.values, operation: object.marker };
   const { placement } = contract.key;
   const hasId = method !== "GET" && kind !== "once" && kind !== "scheduled";
   const isKeyed = way === "request" && hasId;
-  // A member that needs no key may refuse a field that it does not know.
+  // Do not add a key field to a member that needs none, because it may refuse unknown fields.
   const ofContract = isKeyed && "body" in placement && !onlyMembers?.includes(name) ? placement.body : undefined;
   const place = file.deliveries?.[name]?.id ?? ofContract;
   const field = typeof place === "string" ? place : undefined;

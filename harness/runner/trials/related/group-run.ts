@@ -1,8 +1,8 @@
 /**
- * Runs the trials of one group, be it that of a target file or a flow of Stripe, and records what they left behind.
+ * Runs the trials of one group, from a target file or from a Stripe flow, and records their effects.
  *
- * The trials first follow each other without a pause, which suits a service that works before it responds. If work turns
- * up later and the pace may have mattered, they run again with waits that fit that work. Faults come last.
+ * The trials first run without pauses, which suits a service that finishes its work before it responds. If late work
+ * appears and may have affected the results, they run again with suitable waits. Faults come last.
  */
 import { randomOf } from "../../../core/random.ts";
 import type { RelatedGroup } from "../../../model/run/related.ts";
@@ -23,14 +23,14 @@ import { overdueIn, settle } from "./late-work.ts";
 import type { ObjectRunner } from "./object-runner.ts";
 import { recordOf } from "./record-group.ts";
 
-/** Random trials are drawn in waves. Each look at the tables reads those of all earlier objects, so their number has a limit. */
+/** Random trials run in batches. Their total is limited, because each read of the tables covers all earlier objects. */
 const RANDOM_TRIALS = { wave: 10, most: 300 };
-/** No other scenario kills an action without a key. */
+/** The minimum kill allowance for a request without a key, because no other scenario tests it with kills. */
 const KEYLESS_KILLS = 8;
 
 export type RelatedStep = Extract<Step, { do: "related" }>;
 
-/** `complete`: adds what only the caller knows to a record. */
+/** `complete` adds the caller's own facts to the recorded group. */
 export async function runGroup(
   step: RelatedStep,
   tools: TrialTools,
@@ -65,19 +65,20 @@ export async function runGroup(
   }
 }
 
-/** The trials without faults. Resolves to false if it has stopped early. */
+/** Runs the trials without faults. Resolves to false if it stopped early. */
 async function playOrders(course: Course, step: RelatedStep, isFirst: boolean, looks?: EarlyLooks): Promise<boolean> {
   const { runner, plan } = course;
   runner.afterTrial = looks && (() => looks.afterTrial(course));
   const { only, search, withoutInterleavings } = step;
   const chosen = only?.trials.filter((one) => !faultOf(one)) ?? (search?.do === "explore" ? [] : undefined);
-  // Without its repeats, the judge cannot tell a second effect of one fact from a row for each attempt.
+  // Always include the plain repeats. The judge needs them to distinguish a duplicate effect from a row that every
+  // attempt writes.
   const repeats = plan.others.filter(({ kind }) => kind === "repeat" && runner.group.kind !== "inOrder");
   const others = chosen === undefined ? plan.others : [...chosen, ...repeats];
   if (runner.pace.isInStep) await runner.play([...plan.clean, ...others]);
   else {
     await runner.play(plan.clean);
-    // Events that wait for a worker together would race, so they run again in any case.
+    // Stop if events are queued for a worker. They would race there, so the trials must be repeated with pauses anyway.
     const isHasty = isFirst && runner.group.kind === "inOrder" && runner.pace.afterMessageMs === 0;
     if (isHasty && (await overdueIn(runner.bookings)).length > 0) return false;
     await runner.play(others);
@@ -86,12 +87,15 @@ async function playOrders(course: Course, step: RelatedStep, isFirst: boolean, l
   await runner.afterTrial?.();
   if (runner.group.kind !== "inOrder" && !only && !search && withoutInterleavings === null)
     await playInterleavings(runner, plan.races, { isQuick: step.isQuick ?? false });
-  // Late work without a name shows only after the last trial. A held request may outlast it, so a clean one comes last.
+  // End with a clean trial. Late work that names no object is visible only after the last trial, and a held request
+  // could hide it.
   if (isFirst) await runner.play(plan.twins.filter(({ story }) => story === undefined).slice(-1));
   return true;
 }
 
-/** What costs most runs once, when the pace is known. Resolves to what was left out, in sentences. */
+/**
+ * Runs the expensive trials, only once and after the pauses are known. Resolves to sentences about what was left out.
+ */
 async function playLast({ runner, plan }: Course, step: RelatedStep): Promise<readonly string[]> {
   const { only, search, withoutInterleavings, rounds } = step;
   const endsAt = performance.now() + (search?.ms ?? 0);
@@ -124,7 +128,7 @@ async function playRandom(
   endsAt: number,
 ): Promise<void> {
   const random = randomOf(seed).fork(runner.group.name);
-  // Each kill has had its trial, and would cost the start of a replica.
+  // Leave out kills. Each has already had its own trial, and would need a replica restart.
   const faulty = runner.trials.flatMap(({ plan }): Disturbable | [] => {
     const { member = "", fault } = faultOf(plan) ?? {};
     return fault === undefined || fault.id === "kill" ? [] : { sequence: plan, movable: [], repeatable: [member] };

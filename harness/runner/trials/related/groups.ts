@@ -9,14 +9,14 @@ import { membersOf } from "./file-members.ts";
 import { pairsOf, unpairedWith } from "./scheduled-pairs.ts";
 
 interface Declared extends GroupOutline, Pick<GroupFile, "read" | "winners"> {
-  /** Of its members. */
+  /** The names of the group's members. */
   readonly names: readonly string[];
   readonly setup: Setup;
-  /** Where the file has its setup. */
+  /** The key of the setup in the target file. */
   readonly place: string;
 }
 
-/** The pairs come first: they leave no item due, and no fault has left a lock yet. */
+/** Pairs of scheduled operations come first, because they leave no item due, and no fault has left a lock yet. */
 export function groupsOf(stage: Stage, isQuick = false): readonly Group[] {
   const { file } = stage.target;
   const declared = Object.entries(file.related ?? {}).map(([name, group]): Declared => {
@@ -41,7 +41,8 @@ function groupOf(stage: Stage, { name, kind, names, place, setup, read, winners 
   const [caller = ""] = Object.keys(target.file.callers);
   const setUp = (reference: string, operation: string) =>
     setups.run({ reference, endpoint: name, caller }, setup, place, operation);
-  // Two items of a pair could meet its members in different orders, as no sequence does.
+  // A pair gets only one item. Two items could be processed by its members in different orders, which no clean sequence
+  // matches.
   const needsSecondItem = kind === "scheduled" && names.length === 1 && !makesSeveral(setup);
   return {
     name,

@@ -1,13 +1,13 @@
-/** Holds one commit of a replica, so that another message finds its writes missing. */
+/** Holds one commit of a replica, so that another message is handled before those writes are visible. */
 import type { HoldPoint } from "../../../model/run/trial-plan.ts";
 import { StatementWatch } from "../../../store-proxy/statement-watch.ts";
 import type { StoreProxy } from "../../../store-proxy/store-proxy.ts";
 
-/** A write outside of a transaction has a commit too. */
+/** Which commit to hold. A write outside a transaction also counts as a commit. */
 type Hold = Exclude<HoldPoint, "call"> & {
   /** Commits count only while this is true. */
   isDue(): boolean;
-  /** The commit waits for it. */
+  /** Runs while the commit is held. */
   meanwhile(): Promise<void>;
 };
 

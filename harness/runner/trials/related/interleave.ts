@@ -8,7 +8,7 @@ import { runInterleaving, type SchedulerOptions } from "../../interleavings/sche
 import type { Member } from "../group.ts";
 import type { Trial, TrialTools } from "../trial.ts";
 
-/** Some database clients end a transaction by themselves, the earliest after 5 s. */
+/** Limit for holding requests. Some database clients abort a transaction after as little as 5 s. */
 const HELD_MS = 4_000;
 
 export type Interleave = Extract<ObjectStep, { do: "interleave" }>;
@@ -18,7 +18,7 @@ export interface Interleaved {
   readonly trial: Trial;
   readonly pair: readonly [Member, Member];
   readonly step: Interleave;
-  /** Among those of its pair, from 1. */
+  /** The interleaving's number within its pair, from 1. */
   readonly number: number;
 }
 
@@ -32,7 +32,7 @@ export async function interleave(tools: TrialTools, { trial, pair, step, number 
   };
   const { request } = built[0];
   const awayMs = isCommand(request) ? running.commands?.patienceMs(request.path) : undefined;
-  // Two commands may start one after the other.
+  // Allow two start-up times, because two commands may start one after the other.
   const until = performance.now() + HELD_MS + 2 * (awayMs ?? 0);
   const options = { ...parts, habits, now, signal, until, ...(awayMs && { awayMs }) };
   const scheduled = await runInterleaving([requestOf(0), requestOf(1)], { moves: step.moves }, options);
@@ -41,7 +41,7 @@ export async function interleave(tools: TrialTools, { trial, pair, step, number 
   return scheduled;
 }
 
-/** For an interleaving that no search has chosen. */
+/** Runs a given interleaving outside a search. */
 export async function interleaveAgain(tools: TrialTools, interleaved: Interleaved): Promise<void> {
   await using waits = await tools.stage.running.lockWaits(tools.stage.signal);
   await interleave(tools, interleaved, { ...(await schedulerPartsOf(waits)), isHarmless: () => false });

@@ -13,13 +13,13 @@ import type { ObjectRunner } from "./object-runner.ts";
 /** Limit for the interleavings with one switch of one pair. The report says how many were left. */
 const FLOOR_MS = { usual: 60_000, growing: 3_000 };
 /**
- * After `ms`, a quick run ends the search of a pair that has had as many interleavings as a request with a key gets. It
- * also ends one whose plans keep missing, as they do if each run lists all old items.
+ * After `ms`, a quick run stops searching a pair that has had `played` interleavings, as many as a request with a key
+ * gets. It also stops after `missed` plans were not followed, which happens if each run lists all old items.
  */
 const QUICK = { ms: 8_000, played: 16, missed: 4 };
 
 interface Limits {
-  /** For all interleavings with more switches. */
+  /** The total time for the interleavings with more than one switch. */
   readonly ms?: number;
   readonly isQuick?: boolean;
 }
@@ -100,7 +100,7 @@ async function playRace(
   });
 }
 
-/** The second one had no step ready while the first was held at its first. */
+/** Whether the second run sent no statement while the first run was held at its first statement. */
 function isKeptOut({ moves }: Scheduled): boolean {
   return moves.length > 0 && !moves.some(({ side, since }) => side === 1 && since === 0);
 }

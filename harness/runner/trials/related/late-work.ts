@@ -9,20 +9,23 @@ const QUIET_MS = 300;
 const QUIET_MS_MAX = 10_000;
 
 export interface Lateness {
-  /** How long a pause between two pieces of late work can be. 0: no work came late. */
+  /** The longest expected pause within late work, or 0 if no work came late. */
   readonly quietMs: number;
-  /** Some of it names no object. */
+  /** Some of the late work names no object. */
   readonly isUnnamed: boolean;
-  /** An object is not complete when its setup has responded. */
+  /** The setup also causes late work, so an object is not complete when its setup has responded. */
   readonly isOfSetup: boolean;
   readonly isQuiet: boolean;
 }
 
-/** `firstAt`: when the first object had its responses. A job for it would have run by the end of the first wait. */
+/**
+ * Waits for late work and measures it. `firstAt` is when the first object got its responses; the wait for a job counts
+ * from then.
+ */
 export async function settle(bookings: Bookings, firstAt: number): Promise<Lateness> {
   await bookings.idle();
   const idleAt = performance.now();
-  // The late work of a run hides among that of the next runs, so only the last one shows it.
+  // For scheduled runs, count from the last one, because later runs hide the late work of earlier ones.
   const respondedAt = bookings.takesAll ? idleAt : firstAt;
   await sleep(Math.max(0, respondedAt + EFFECT_WITHIN_MS - QUIET_MS - performance.now()));
   let isQuiet = await bookings.untilQuiet(QUIET_MS);
@@ -45,7 +48,7 @@ export async function overdueIn(bookings: Bookings): Promise<readonly Booking[]>
   return (await bookings.activity()).filter(({ isOverdue }) => isOverdue);
 }
 
-/** Any container of a compose stack may be one. */
+/** Every compose stack counts, because any of its containers may be a worker. */
 export function mayHaveWorkers(start: TargetFile["start"]): boolean {
   return start?.compose !== undefined || Object.keys(start?.beside ?? {}).length > 0;
 }

@@ -1,4 +1,4 @@
-/** The measures of a group, and their values for each of its objects. */
+/** Collects a group's measures, such as row counts and column values, for each of its objects. */
 import { measureName, type RelatedMeasure, type RelatedTrait, type RelatedTrial } from "../../../model/run/related.ts";
 import { USUAL_TRIALS_MIN } from "../../../model/run/tolerances.ts";
 import type { Trial } from "../trial.ts";
@@ -20,7 +20,7 @@ export class Measures {
 
   readonly #countsShared: boolean;
 
-  /** `countsShared`: it also counts the rows that share a value, such as two invoices with one number. */
+  /** With `countsShared`, rows that share a value are also counted, such as two invoices with one number. */
   constructor(countsShared = false) {
     this.#countsShared = countsShared;
   }
@@ -29,7 +29,7 @@ export class Measures {
   add(trial: Trial, site: Site, value: number | string | null, traits: Traits = {}): void {
     const name = measureName(site);
     const known = this.#sites.get(name) ?? { ...site, traits: new Set() };
-    // What is added to a shared row does not depend on the rows of the object.
+    // The kind `step` wins, because an increment of a shared row does not depend on the object's own rows.
     this.#sites.set(name, site.kind === "step" ? { ...known, kind: "step" } : known);
     for (const [trait, has] of Object.entries(traits)) if (has) known.traits.add(trait as RelatedTrait);
     const own = this.#values.get(trial) ?? new Map<string, (number | string)[]>();
@@ -85,14 +85,19 @@ export class Measures {
     return Object.fromEntries(own);
   }
 
-  /** Some object has numbers in several rows of this column. A right sum could hide two wrong ones. */
+  /**
+   * Whether an object has numbers in several rows of this column. They are then also compared by row, because two
+   * errors can cancel out in a sum.
+   */
   #isSum(name: string): boolean {
     const isList = (values: readonly unknown[] = []): boolean =>
       values.length > 1 && values.every((one) => typeof one === "number");
     return this.#sites.get(name)?.kind === "value" && [...this.#values.values()].some((own) => isList(own.get(name)));
   }
 
-  /** Like a serial number, it has a new value for most objects, and some object has it twice. */
+  /**
+   * Whether the column is like a serial number, with a new value for most objects, but some object has a value twice.
+   */
   #hasShared(name: string): boolean {
     if (!this.#countsShared || this.#sites.get(name)?.kind !== "value") return false;
     const lists = [...this.#values.values()].map((own) => own.get(name) ?? []).filter(({ length }) => length > 1);
@@ -100,7 +105,10 @@ export class Measures {
     return isSerial && lists.some((one) => repeatsIn(one) > 0) && lists.some((one) => repeatsIn(one) === 0);
   }
 
-  /** A secret is the same for all objects, or differs for each. A sum such as `token_balance` has a few values. */
+  /**
+   * Reveals hashed numbers if the column has only a few distinct values, like `token_balance`. A real secret is the
+   * same for all objects or differs for each.
+   */
   #shown(name: string, values: readonly (number | string)[]): readonly (number | string)[] {
     const numbers = this.#hidden.get(name);
     if (numbers === undefined || numbers.size < 2) return values;

@@ -9,20 +9,20 @@ import type { Bookings } from "./bookings.ts";
 import { takeDueItems } from "./due-items.ts";
 import { ObjectSteps, REDELIVERY_MS } from "./object-steps.ts";
 
-/** For how long work must have stopped before the next step. 0: it follows at once. */
+/** How long the service must be idle before the next step. 0 means no wait. */
 export interface Pace {
   readonly afterSetupMs: number;
   /** After the request that begins a flow. */
   readonly afterOpeningMs: number;
   readonly afterMessageMs: number;
-  /** The trials take their steps together, so that they share the waits. Then only names can tie late work. */
+  /** The trials run in lockstep to share the waits. Late work can then be attributed only by ids, not by time. */
   readonly isInStep: boolean;
 }
 
 export const AT_ONCE: Pace = { afterSetupMs: 0, afterOpeningMs: 0, afterMessageMs: 0, isInStep: false };
 
 export class ObjectRunner {
-  /** Those that are judged. */
+  /** The trials that will be judged. */
   readonly trials: Trial[] = [];
   readonly tools: TrialTools;
   readonly group: Group;
@@ -50,7 +50,7 @@ export class ObjectRunner {
       try {
         await this.#playInStep(batch.filter(({ steps }) => steps.every((step) => this.#steps.canReach(step, steps))));
       } catch (error) {
-        // A later step of the setup may need the event that was kept back.
+        // A setup may fail because it needs an event that the trial withheld. That is not an error.
         const isWithheld = batch.some(({ withheld }) => withheld !== undefined);
         if (!(isWithheld && error instanceof Failure && error.code === "not-ready")) throw error;
       }
@@ -71,7 +71,7 @@ export class ObjectRunner {
     await this.afterTrial?.();
   }
 
-  /** Takes a step within `playOwn`, and waits for its work. `around` sees the step without that wait. */
+  /** Runs a step inside `playOwn`, and waits for its late work. `around` wraps only the step, not the wait. */
   async step(trial: Trial, step: ObjectStep, around = (take: () => Promise<void>) => take()): Promise<void> {
     let hasSent = false;
     await around(async () => {
@@ -97,7 +97,7 @@ export class ObjectRunner {
       if (hasSent) await this.pause("afterMessageMs");
     }
     const judged = batch.filter(({ isMoot }) => !isMoot);
-    // Without the other members, a second try would be refused again.
+    // Redeliver only if the trial sent all members. Otherwise a refused member would be refused again.
     const isWhole = ({ plan }: Trial): boolean =>
       this.group.members.every(({ name }) => plan.steps.flatMap(membersIn).includes(name));
     const mayGoOn = (one: Trial): boolean =>
@@ -108,7 +108,7 @@ export class ObjectRunner {
   }
 
   async #redeliver(trials: readonly Trial[]): Promise<void> {
-    // Each round may let one more event through.
+    // Add a round for each further member, because each round may unblock only one event.
     const pausesMs = [...this.group.members.slice(2).map(() => 0), ...REDELIVERY_MS];
     for (const ms of pausesMs) {
       const open = trials.filter((trial) => trial.open.length > 0);
@@ -123,7 +123,7 @@ export class ObjectRunner {
     await this.bookings.afterResponse();
   }
 
-  /** It has no object yet. */
+  /** Creates a trial whose object is not set up yet. */
   newTrial(plan: TrialPlan): Trial {
     const names = this.tools.builder.namesOf(`${this.group.name}-${this.bookings.objectCount + 1}`);
     const trial = new Trial(this.tools, names, plan);
@@ -133,7 +133,7 @@ export class ObjectRunner {
   }
 
   async #setUp(plan: TrialPlan): Promise<Trial> {
-    // A row that names no object then belongs to the one before it.
+    // Check the rules now, so that a row that names no object is attributed to the previous object.
     await this.tools.stage.state.rules?.look(this.tools.stage.signal);
     const trial = this.newTrial(plan);
     trial.values = await this.bookings.during(trial, () => this.group.setUp(trial), "setup");

@@ -11,7 +11,7 @@ import { meetingAtCall } from "./command-runs.ts";
 import { holdingCommit } from "./held-commit.ts";
 import { interleaveAgain } from "./interleave.ts";
 
-/** The pauses before a refused message comes again. */
+/** The pauses before each redelivery of a refused message. */
 export const REDELIVERY_MS = [0, 50, 250];
 /** Limits for holding a call or a commit. The held request must not run into a timeout of its own. */
 const HOLD_MS = { least: 250, most: 2_000 };
@@ -42,7 +42,7 @@ export class ObjectSteps {
     return this.#turn++;
   }
 
-  /** False: it holds a commit that an earlier trial has shown not to exist. */
+  /** False if the step holds a commit that, as an earlier trial showed, does not exist. */
   canReach(step: ObjectStep, steps: readonly ObjectStep[]): boolean {
     if (step.do !== "hold" || step.at === "call") return true;
     return step.at.commit <= (this.#commits.get(seriesOf(steps)) ?? Infinity);
@@ -74,7 +74,7 @@ export class ObjectSteps {
     // A client retries a server error.
     if (trial.plan.withheld === undefined && trial.open.includes(request)) await trial.sendAgain(request, 0);
     if (trial.isRefusedAtStart) {
-      // The operation may refuse to run without the event that was kept back.
+      // Discard the trial if an event was withheld, because the operation may rightly refuse to run without it.
       trial.isMoot = trial.plan.withheld !== undefined;
       return;
     }
@@ -104,7 +104,7 @@ export class ObjectSteps {
     trial.isMoot = !(await underFault(this.#tools, { trial, member, fault, send, ...(hasDuplicate && { meanwhile }) }));
     await duplicate;
     const isScheduled = this.#group.kind === "scheduled";
-    // A scheduled run may report success although an item has failed. The next run comes in any case.
+    // Always run a scheduled job again, because it may report success although an item failed.
     if (isScheduled) told.length = 0;
     const isOver = (): boolean =>
       responses === undefined
@@ -145,7 +145,7 @@ export class ObjectSteps {
     if (!trial.isMoot) await this.#sendInTurn(trial, due());
   }
 
-  /** To another replica than the one that is held. */
+  /** Sends the members one at a time, to a replica other than the held one. */
   async #sendInTurn(trial: Trial, members: readonly Member[]): Promise<void> {
     for (const member of members) {
       await this.#send(trial, [member], 1);
@@ -168,7 +168,10 @@ export class ObjectSteps {
   }
 }
 
-/** Waits for work that should take `workMs`, unless it waits for a lock of the held request. `ended` throws its error later. */
+/**
+ * Waits for `ended` for about `workMs`, because it may be blocked by the held request. The caller gets its error by
+ * awaiting it later.
+ */
 export async function untilEndedOrBlocked(ended: Promise<void>, workMs: number): Promise<void> {
   const limitMs = Math.min(Math.max(HOLD_MS.least, workMs), HOLD_MS.most);
   await withTimeLimit(ended, limitMs).catch(() => undefined);

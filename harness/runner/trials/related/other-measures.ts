@@ -30,7 +30,7 @@ export function measureCalls(
   const undone = undoneCalls(isRace ? bookings.calls() : []);
   for (const { trial, call, isNamed: named, isLate: late } of bookings.calls()) {
     if (trial === null || call.noun === null || call.result !== "executed" || undone.has(call)) continue;
-    // To set the same terms again changes nothing.
+    // Count an identical update of the terms only once, because repeating it changes nothing.
     if (call.noun === NEW_TERMS && terms.has(trial.marker + call.digest)) continue;
     terms.add(trial.marker + call.digest);
     const { atMostOnce = false, honoursKeys: keyed = false } = running.dependencies?.facts[call.dependency] ?? {};
@@ -77,7 +77,7 @@ export async function measureQueries(
   });
 }
 
-/** Two tables may assign the same ids. Then a short id could name the wrong object, and none is used. */
+/** Finds a trial by its marker or a setup value. If numeric ids clash, as between two tables, no numeric id is used. */
 function ownersAmong(trials: readonly Trial[]): (name: string) => Trial | undefined {
   const named = trials.flatMap((trial) =>
     [...new Set(Object.values(trial.values).map(String))].map((name) => ({ name, trial })),

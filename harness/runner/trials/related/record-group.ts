@@ -21,14 +21,14 @@ interface Played extends Pick<RelatedGroup, "omitted" | "obstacles" | "isQuiet">
 
 export async function recordOf(runner: ObjectRunner, played: Played): Promise<RelatedGroup> {
   const { bookings, pace, tools } = runner;
-  // A job for an early or a failed event may come back.
+  // Wait for retries, because the job of an early or failed event may run again.
   const { comesBackMs } = tools.stage.target.file.work ?? {};
   const lastMs = Math.max(pace.afterMessageMs, EFFECT_WITHIN_MS, comesBackMs ?? 0);
   const waits = pace.afterMessageMs > 0 || comesBackMs !== undefined;
   return recordSoFar(runner, { ...played, isQuiet: waits ? await bookings.untilQuiet(lastMs) : played.isQuiet });
 }
 
-/** It waits for nothing. */
+/** Like `recordOf`, but without waiting for late work. */
 export async function recordSoFar(runner: ObjectRunner, played: Played): Promise<RelatedGroup> {
   const {
     bookings,
@@ -50,13 +50,13 @@ export async function recordSoFar(runner: ObjectRunner, played: Played): Promise
   const { tables = [], omitted: unwatched = [], failure = [] } = stage.state.tables?.scope ?? {};
   const readers = new Map(trials.map((trial) => [trial, new CellReader(stage, trial, beganMs)]));
   const measures = new Measures(isKeyless(kind));
-  // A lost stream would show every later effect as missing.
+  // Skip the tables if the change stream was lost, because every later effect would look missing.
   const overwritten = failure.length > 0 ? [] : measureTables(bookings, measures, readers, isKeyless(kind));
   const resentCalls = measureCalls(stage, bookings, measures, kind === "race");
   if (kind === "race")
     for (const trial of trials)
       measures.add(trial, { source: "response", kind: "count", place: ACCEPTED }, trial.acceptedCount);
-  // By now, later runs have taken the items of a trial without a run.
+  // Leave out trials without a scheduled run, because later runs have processed their items by now.
   const shown = new Map(
     [...readers].filter(([{ plan }]) => !bookings.takesAll || (plan.steps.length > 0 && plan.kind !== "idle")),
   );
@@ -79,7 +79,7 @@ export async function recordSoFar(runner: ObjectRunner, played: Played): Promise
           `${name} refuses a repeat, but accepted two requests in ${counted(doubled, "trial")}. Whatever it does outside of the watched tables and calls may have happened twice`,
         ]
       : []),
-    // `redact` names fields, and the text of an error may repeat them.
+    // With `redact`, omit error texts, because they may repeat the redacted fields.
     ...errorsOfBursts(
       trials.map(({ plan, errors }) => ({
         plan,

@@ -33,7 +33,8 @@ async function courseOf(group: Group, rounds: number, tools: TrialTools, booking
   bookings.takesAll ||= await takesOtherObjects(new ObjectRunner(tools, group, bookings, AT_ONCE));
   const namesOf = (some: readonly Member[]) => some.map(({ name }) => name);
   const events = namesOf(members.filter(({ way }) => way !== "request"));
-  // Each run of a command costs the start of a program, and its interleavings find what more bursts would.
+  // A command with interleavings gets one round of bursts. Each run starts a process, and interleavings find the same
+  // races.
   const isExplored = members[0]?.command !== undefined && tools.stage.running.storeProxies.length > 1;
   const all = groupPlan({ kind, members: namesOf(members), events }, isExplored ? 1 : rounds);
   const others = all.others.filter(({ steps, variant = "plain" }) =>
@@ -45,7 +46,7 @@ async function courseOf(group: Group, rounds: number, tools: TrialTools, booking
     plan: { ...all, others },
     omitted: isKeyless(kind) || bookings.takesAll ? unseenIn(group) : untestedAlone(group, tools),
     async slowedBy({ quietMs, isUnnamed, isOfSetup }) {
-      // Also if the trials so far hold, a fault must not reach the job of another object.
+      // Use pauses from now on even if the earlier trials stay valid, so that a fault cannot hit another object's job.
       runner.pace = {
         afterSetupMs: quietMs,
         afterOpeningMs: 0,
@@ -64,7 +65,7 @@ async function courseOf(group: Group, rounds: number, tools: TrialTools, booking
   return course;
 }
 
-/** A page has no key to test. */
+/** Notes the members that no other scenario tests. GET requests are not listed, because they have no key to test. */
 function untestedAlone({ name, members }: Group, { stage: { target } }: TrialTools): readonly string[] {
   const alone = members
     .map((member) => member.name)
@@ -94,7 +95,7 @@ function unseenIn({ name, kind, members, omitted = [] }: Group): readonly string
     : [];
 }
 
-/** What differs between two samples of a response is an id. */
+/** Learns a race member's winning response. Two samples show which parts of it are ids. */
 async function learnWins(runner: ObjectRunner, member: Member): Promise<void> {
   const outcomes: Outcome[] = [];
   for (const replica of [0, 1])
@@ -104,7 +105,7 @@ async function learnWins(runner: ObjectRunner, member: Member): Promise<void> {
   member.responses?.learnWins(outcomes);
 }
 
-/** The first requests fill caches, and make the rows that all objects share. They also show how a secret is read. */
+/** Sends first requests that fill caches and create shared rows. They also show how the signing secret is encoded. */
 async function warmUp(runner: ObjectRunner): Promise<Trial> {
   const { target, running } = runner.tools.stage;
   const { kind, members } = runner.group;
@@ -124,7 +125,7 @@ async function warmUp(runner: ObjectRunner): Promise<Trial> {
         if (kind === "once") repeats.push(...(await send(member)));
       }
     });
-  // What differs between two samples of a response is an id.
+  // Take at least two samples for `once`, to see which parts of a response are ids.
   const samples = Math.max(running.urls.length, kind === "once" ? 2 : 1);
   for (let replica = 0; replica < samples; replica += 1) await play(replica);
   if (kind === "once") members[0]?.responses?.learn(firsts, repeats);

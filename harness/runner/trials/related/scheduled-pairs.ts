@@ -1,8 +1,11 @@
-/** Two scheduled operations with one `setup` handle the same items. A lock that keeps each from itself may not keep them apart. */
+/**
+ * Pairs scheduled operations with the same `setup`, which process the same items. Each may have a lock that does not
+ * exclude the other.
+ */
 import { isDeepStrictEqual } from "node:util";
 import { grouped } from "../../../core/grouped.ts";
 
-/** The number of pairs grows with the square of the operations. */
+/** A quick run limits the pairs, because their number grows quadratically. */
 const QUICK_PAIRS_MAX = 3;
 
 interface Scheduled {
@@ -10,7 +13,7 @@ interface Scheduled {
   readonly setup: unknown;
 }
 
-/** Each two of them, in the order of the file. `obstacle`: why they do not overlap, and what to do. */
+/** All pairs, in file order. `obstacle` is null for a pair that is tested, and otherwise says how to get it tested. */
 export function pairsOf<One extends Scheduled>(all: readonly One[], isQuick: boolean) {
   let count = 0;
   return all.flatMap((one, index) =>
@@ -27,7 +30,7 @@ export function pairsOf<One extends Scheduled>(all: readonly One[], isQuick: boo
   );
 }
 
-/** What the pairs that begin with this group leave out, in sentences. */
+/** Sentences about the untested pairs whose first operation is `name`. */
 export function unpairedWith(name: string, pairs: ReturnType<typeof pairsOf>): readonly string[] {
   const own = pairs.filter(({ one, obstacle }) => one.name === name && obstacle !== null);
   return [...grouped(own, ({ obstacle }) => obstacle)].map(

@@ -7,7 +7,7 @@ interface Played {
   readonly errors: readonly { readonly status: number; readonly body: { readonly text: string } }[];
 }
 
-/** An interleaving holds statements, so it may cause a timeout itself. */
+/** Ignores errors in interleavings, because holding statements can itself cause a timeout. */
 export function errorsOfBursts(trials: readonly Played[]): readonly string[] {
   const errorsIn = (...kinds: readonly string[]) =>
     trials.flatMap(({ plan, errors }) => (kinds.includes(plan.kind) ? errors : []));

@@ -13,8 +13,8 @@ import { withoutTemporaryFiles } from "./file-changes.ts";
 import type { Measures } from "./measures.ts";
 
 /**
- * Returns the columns that objects share and overwrite, which show no object's state. `countsTaken`: an old row that a
- * request deletes is an effect, even if it names no object, such as a voucher from a stock.
+ * Returns the columns that all objects overwrite, which cannot be compared. With `countsTaken`, deleting an existing
+ * row is an effect even if the row names no object, such as a voucher from a stock.
  */
 export function measureTables(
   watch: Bookings,
@@ -35,7 +35,7 @@ export function measureTables(
     const place = change.table.name;
     const isOwn = changes.every((one) => one.trial === trial || (one.trial === null && one.change.kind === "delete"));
     const reader = trial && readers.get(trial);
-    // A row that was there before is an object's own only if a name says so.
+    // A row that already existed belongs to an object only if it contains the object's marker or id.
     if (!isOwn || !trial || (change.kind !== "insert" && !first.isNamed)) {
       for (const one of changes) measureSteps(one, measures, overwritten);
       if (countsTaken && trial && change.kind === "delete" && !first.isLate)
@@ -67,7 +67,7 @@ function measureSteps(booked: BookedChange, measures: Measures, overwritten: Set
 
 function cellsIn({ table }: RowChange, values: Values, reader: CellReader): ReadonlyMap<string, Cell> {
   const cells = [...cellsOf(values)].flatMap(([path, text]) => {
-    // The whole text of an entry may have a time in it, which differs between trials only now and then.
+    // Skip the whole text of a file entry. It may contain a time, which differs between trials only sometimes.
     if (text === null || (isFile(table.name) && isAddedColumn(path))) return [];
     const [column = ""] = path.split("/");
     const cell = reader.read(path, text, column in table.references);

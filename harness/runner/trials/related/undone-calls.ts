@@ -6,7 +6,10 @@ import { siteOf } from "../../../model/run/outbound.ts";
 import type { Trial } from "../trial.ts";
 import type { BookedCall } from "./bookings.ts";
 
-/** Each call that takes another one of its trial back, and that other one. No member makes such a call when it is alone. */
+/**
+ * The calls that undo an earlier call of their trial, and the calls that they undo. A call that a member also makes
+ * alone is never an undo.
+ */
 export function undoneCalls(booked: readonly BookedCall[]): ReadonlySet<SeenCall> {
   const effects = booked.filter(({ call }) => call.result === "executed");
   const usual = new Set(effects.flatMap(({ trial, call }) => (trial?.sentCount === 1 ? siteOf(call) : [])));
@@ -23,7 +26,7 @@ export function undoneCalls(booked: readonly BookedCall[]): ReadonlySet<SeenCall
               earlier.filter((call) => usual.has(siteOf(call))),
               trial,
             );
-      // A second refund of one charge stays, and is a surplus.
+      // A second refund of the same charge is not removed, so it counts as an extra effect.
       if (charges.length > 0 && !charges.some((one) => undone.has(one)))
         for (const call of [undo, ...charges]) undone.add(call);
     }
@@ -31,7 +34,10 @@ export function undoneCalls(booked: readonly BookedCall[]): ReadonlySet<SeenCall
   return undone;
 }
 
-/** A preset says what a call takes back. Any other call must have an id that only one earlier call has or made. */
+/**
+ * The calls that `undo` reverses. For a preset they are known. Otherwise `undo` must contain an id that exactly one
+ * earlier call used or created.
+ */
 function chargesOf(undo: SeenCall, earlier: readonly SeenCall[], trial: Trial): readonly SeenCall[] {
   const { undoes } = undo.made;
   if (undo.noun !== "call") return earlier.filter(({ made }) => undoes !== undefined && made.id === undoes);

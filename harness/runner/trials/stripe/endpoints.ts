@@ -1,4 +1,4 @@
-/** Where Stripe's messages go, as the history names it. No operation of a target file can have these names. */
+/** The endpoint names of Stripe's messages in the history. No operation of a target file can have these names. */
 import type { EndpointFacts } from "../../../model/run/event.ts";
 import { ACKNOWLEDGED } from "../../../model/target/delivery.ts";
 import type { Target } from "../../../model/target/target.ts";

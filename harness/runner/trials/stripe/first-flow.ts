@@ -13,7 +13,7 @@ import { Trial, type TrialTools } from "../trial.ts";
 import type { Flow } from "./flow.ts";
 import { SETUP } from "./mailbox.ts";
 
-/** The pauses before a refused message comes again. A worker may still be busy with an earlier one. */
+/** The pauses before each redelivery of a refused message. A worker may still be busy with an earlier message. */
 const REDELIVERY_MS = [0, 0, 100, 500];
 /** A worker makes the calls of an operation within this time. */
 const LATE_CALLS_MS = 5_000;
@@ -21,14 +21,14 @@ const LATE_CALLS_MS = 5_000;
 export interface FirstFlow {
   /** The accepted messages, in the order in which the target accepted them. */
   readonly messages: readonly string[];
-  /** Those that the operation's own calls made. */
+  /** The events that the operation's own calls to Stripe caused. */
   readonly echoes: readonly string[];
-  /** Those that were accepted only after later ones. */
+  /** The messages that were refused at first, and may depend on later ones. */
   readonly waiting: readonly string[];
-  /** Those that the receiver's own calls made. */
+  /** The events that the webhook receiver's own calls caused. */
   readonly ofReceiver: readonly string[];
   readonly ofSetup: readonly string[];
-  /** The last response to each of the others, and to the request if it was refused. */
+  /** The last response to each message that was never accepted, and to the request if it was refused. */
   readonly refused: readonly Refusal[];
   /** How long the operation must wait for the work that follows its setup. */
   readonly afterSetupMs: number;
@@ -95,7 +95,7 @@ async function play(flow: Flow, tools: TrialTools, afterSetupMs: number): Promis
   };
 }
 
-/** Throws if the target file must be wrong. */
+/** Throws if the request or all events were refused, which indicates a mistake in the target file. */
 export function checkAccepted({ name, request }: Flow, { messages, refused }: FirstFlow): void {
   const [first] = refused;
   if (first?.member === request)
@@ -108,7 +108,10 @@ export function checkAccepted({ name, request }: Flow, { messages, refused }: Fi
   );
 }
 
-/** What the trials leave out, and why they cannot show a pass. A server error may hide what a message does. */
+/**
+ * Describes the messages that the trials leave out. A server error also prevents a pass, because it may hide a
+ * message's effect.
+ */
 export function remarksOn({ name }: Flow, { refused, ofReceiver }: FirstFlow) {
   const isError = ({ outcome }: Refusal): boolean => outcome?.kind !== "responded" || outcome.status >= 500;
   const adviceFor = ({ member }: Refusal): string =>

@@ -1,4 +1,6 @@
-/** Finds out, in trials that are not judged, how late the target works after an operation and after its events. */
+/**
+ * Measures, in trials that are not judged, how long the target keeps working after an operation and after its events.
+ */
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { EFFECT_WITHIN_MS } from "../../../model/run/tolerances.ts";
@@ -29,7 +31,7 @@ export async function paceOf(runner: ObjectRunner, sent: readonly string[], isLa
   return { afterSetupMs: afterMessageMs, afterOpeningMs, afterMessageMs, isInStep: false };
 }
 
-/** The longest silence before a write that follows a response. 0: none came within `withinMs`. */
+/** The longest pause before a write that follows a response, or 0 if no write came within `withinMs`. */
 async function delaysOf(runner: ObjectRunner, sent: readonly string[], withinMs: number): Promise<Delays> {
   const delays = { afterOpeningMs: 0, afterMessageMs: 0 };
   await runner.playOwn(trialOf("clean", []), async (trial) => {

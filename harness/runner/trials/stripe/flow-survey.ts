@@ -16,10 +16,12 @@ import { STORIES } from "./mailbox.ts";
 const HEARD_WITHIN_MS = 200;
 
 export interface Survey {
-  /** The main story comes first. */
+  /**
+   * The courses that a payment can take, such as a renewal. The main story, in which the customer pays, comes first.
+   */
   readonly stories: readonly [Story, ...Story[]];
   readonly shape: FlowShape;
-  /** In sentences. */
+  /** Sentences that describe what is not tested. */
   readonly omitted: readonly string[];
 }
 
@@ -31,13 +33,13 @@ export async function surveyOf(flow: Flow, first: FirstFlow, runner: ObjectRunne
   const shape = { request: flow.name, echoes, waiting, ofSetup, places, canHoldCommits, rounds };
   const opening: ObjectStep = { do: "deliver", members: [flow.name] };
   const all: Story = { opening, before: [], members: messages };
-  // A message may do its work only if it comes first, or early.
+  // Try several orders, because a message may have an effect only if it arrives first or early.
   const orders = [messages.toReversed(), ...messages.slice(1, -1).map((one) => [one])];
   const plans = [cleanTrial(all), ...orders.map((order) => storyTrial(all, "order", inTurn(order)))];
   await listener.play(trialOf("unknown-type", inTurn([STRANGER]), { phrases: [STRANGER] }));
   for (const plan of plans) await listener.play(plan);
   if (echoes.length > 0) await listener.playEarly(opening, echoes);
-  // If no write shows, only the queries can tell, and all messages stay.
+  // If no message has a visible write, keep all messages, because only the queries can show their effects.
   const isVisible = messages.some((one) => listener.placesOf(one).length > 0);
   const activeAmong = (names: readonly string[]) =>
     names.filter((one) => !isVisible || listener.placesOf(one).length > 0);
@@ -75,7 +77,7 @@ class Listener {
     this.#runner = runner;
   }
 
-  /** Without the inboxes, which an event of any type writes. */
+  /** The tables and routes that a message writes, except inboxes, which an event of any type writes. */
   placesOf(member: string): readonly string[] {
     return [...(this.#places.get(member) ?? [])].filter((place) => !this.#places.get(STRANGER)?.has(place));
   }
@@ -88,7 +90,7 @@ class Listener {
     });
   }
 
-  /** Sends those of the `echoes` that each call has made, before its response. */
+  /** Delivers the events of each call before the call's response. `echoes` lists the events to deliver. */
   async playEarly(opening: ObjectStep, echoes: readonly string[]): Promise<void> {
     const left = new Set(echoes);
     const ends: Promise<void>[] = [];
@@ -114,7 +116,7 @@ class Listener {
       this.#flow.newest.happen(story.name);
       const own = this.#flow.newest.namesOf(story.name);
       await this.#take(trial, inTurn(own));
-      // One may have waited for a later one.
+      // Redeliver refused messages, because they may have depended on a later one.
       await this.#take(trial, inTurn(own.filter((name) => trial.open.includes(this.#flow.member(name)))));
       accepted = own.filter((name) => trial.hasAccepted(this.#flow.member(name)));
       const { refused } = trial.record({});

@@ -19,12 +19,12 @@ export class Flow implements Group {
   readonly flow = this;
   readonly name: string;
   readonly request: Member;
-  /** The request, and the messages that do something. */
+  /** The request, and the messages that have an effect. */
   members: readonly Member[];
   hasSetup = false;
-  /** Only the newest object has requests in flight. */
+  /** The mailbox of the newest object, which is the only one with requests in flight. */
   newest = new Mailbox();
-  /** A worker makes the calls of the operation, and gets this long for those that lead to these messages. */
+  /** Set if a worker makes the operation's calls: wait up to `withinMs` for the calls that cause `messages`. */
   late = { withinMs: 0, messages: [] as readonly string[] };
   readonly #stage: Stage;
   readonly #caller: string;
@@ -62,7 +62,7 @@ export class Flow implements Group {
     }
   }
 
-  /** For the news of every call outside a setup. */
+  /** Receives the events, payments, and follow-ups that each call outside a setup creates. */
   readonly listener = async ({ events, payments, sequels }: News): Promise<void> => {
     this.newest.payments.push(...payments);
     this.newest.sequels.push(...sequels);
@@ -107,7 +107,7 @@ export class Flow implements Group {
     return exists ? this.member(name) : undefined;
   }
 
-  /** The same member stands for this message of every object. */
+  /** Returns the member for a message name. All objects share that member. */
   member(name: string): Member {
     const way = name.startsWith(RETURN) ? "request" : "webhook";
     const member: Member = this.#members.get(name) ?? {
@@ -122,7 +122,7 @@ export class Flow implements Group {
     return member;
   }
 
-  /** An event that no receiver knows, about an object of no trial. */
+  /** Builds an event of an unknown type, about an object that belongs to no trial. */
   #stranger(): Message | null {
     const id = newId("evt");
     const event = [...this.#mailboxes.values()].find(({ firstEvent }) => firstEvent)?.firstEvent;

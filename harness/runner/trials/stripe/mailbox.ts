@@ -1,13 +1,16 @@
-/** What Stripe has for one object: its messages by their names, and what the customer or Stripe may still do. */
+/**
+ * The Stripe mock's state for one object: its messages by name, and the actions that the customer or Stripe can still
+ * take.
+ */
 import type { OpenPayment, Paid, Sequel, StripeEvent } from "../../../environment/dependencies/news-feed.ts";
 import { RETURN } from "../../../plan/trials/stripe-facts.ts";
 import { paidAfter, returnRequest, type Visit } from "../../sending/customer.ts";
 import type { Message } from "../group.ts";
 
-/** The stories beside the main one, in which the customer pays. */
+/** The alternative courses ("stories") of a payment. In the main story, the customer pays. */
 export const STORIES = {
   renewal: "renewal",
-  /** It follows a renewal. */
+  /** The subscription is cancelled after a renewal. */
   cancellation: "cancellation",
   unpaid: "unpaid session",
   /** The request came twice at once, and made two Checkout Sessions. The customer pays one. */
@@ -19,7 +22,10 @@ export const STORIES = {
 export const SETUP = "setup";
 
 export class Mailbox {
-  /** In the order in which they happened. `of`: the story or the setup. Undefined: the main story. */
+  /**
+   * The messages, in the order in which they happened. `of` names the story or the setup, and is undefined for the main
+   * story.
+   */
   readonly messages = new Map<string, { readonly of: string | undefined; readonly message: () => Message }>();
   readonly payments: OpenPayment[] = [];
   readonly sequels: Sequel[] = [];
@@ -31,7 +37,7 @@ export class Mailbox {
     return [...this.messages].flatMap(([name, { of }]) => (of === story ? name : []));
   }
 
-  /** Returns its name. A second event of a type gets a number. */
+  /** Adds an event and returns its name. A second event of the same type gets a number. */
   add(event: StripeEvent, of?: string): string {
     this.firstEvent ??= event;
     this.ids[event.objectId] = event.objectId;
@@ -51,7 +57,10 @@ export class Mailbox {
     for (const event of open.slice(paying).flatMap((one) => one.abandon())) this.add(event, story);
   }
 
-  /** Lets the subscriptions get as far as this story. Until then, a receiver that fetches one sees its earlier state. */
+  /**
+   * Advances the subscriptions to this story. Until then, a receiver that fetches a subscription sees its earlier
+   * state.
+   */
   happen(story: string | undefined): void {
     if (story === STORIES.cancellation) this.happen(STORIES.renewal);
     for (const sequel of this.sequels.filter(({ name }) => name === story)) {

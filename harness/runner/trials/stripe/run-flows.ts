@@ -43,7 +43,7 @@ export async function runFlows(step: RelatedStep, tools: TrialTools): Promise<vo
       if (first.messages.length + first.ofSetup.length === 0) continue;
       const one = await runFlow(flow, first, step, tools);
       played.push(one);
-      // An interrupt keeps the flows that have ended.
+      // Record each flow at once, so that an interrupted run keeps it.
       if (!one.isIgnored) record(one.group);
     } finally {
       feed.otherwise = null;
@@ -73,7 +73,7 @@ async function runFlow(flow: Flow, first: FirstFlow, step: RelatedStep, tools: T
       runner,
       plan: flowPlan(stories, shape),
       omitted: [...remarks.omitted, ...omitted, ...(shape.canHoldCommits ? [] : [UNHELD])],
-      // A worker that polls slowly shows only after the trials.
+      // Start again with pauses. A worker that polls slowly is detected only after the trials.
       slowedBy: () => courseOf(bookings, true),
     };
   };
@@ -85,7 +85,10 @@ async function runFlow(flow: Flow, first: FirstFlow, step: RelatedStep, tools: T
   return { group, isIgnored: !hasWritten && group.queries.length === 0 };
 }
 
-/** The request comes first. It announces what its own calls have done. */
+/**
+ * The pairs of members that report the same fact. The first member is the request, which pairs with the events of its
+ * own calls.
+ */
 function sameFactsAmong(all: readonly string[], { echoes }: FirstFlow): readonly (readonly [string, string])[] {
   return all.flatMap((one, index) =>
     all
