@@ -1,4 +1,7 @@
-/** A call of the API ended without a verdict. A target that breaks its promise is no error: the report says so. */
+/**
+ * A call of the API ended without a verdict. A target that violates its contract does not cause this error: the report
+ * shows the violation.
+ */
 export class IdemproofError extends Error {
   /**
    * - `usage`: an argument, an option, or a file is wrong.

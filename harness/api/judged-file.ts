@@ -1,4 +1,4 @@
-/** Reads and judges the history of a target, and shows how far it is. */
+/** Reads and judges the history of a target, and reports progress. */
 
 import { readHistory } from "../history/read-history.ts";
 import { withJourneyJudge } from "../journeys/judge/journey-judge.ts";

@@ -5,7 +5,7 @@ import { printable } from "../report/reporters/printable.ts";
 import { failingCauses } from "./failures/failing-causes.ts";
 import type { Report, RunOptions } from "./public-types.ts";
 
-/** The report has the rest. */
+/** The most reasons in the message. The report has the rest. */
 const REASONS_MAX = 5;
 
 export function matcherResult(
@@ -48,7 +48,10 @@ function causeLines(report: Report, part: string | undefined): readonly string[]
   ];
 }
 
-/** A report lists only the first violations of an invariant, and all of these may be known. */
+/**
+ * Names a new defect that has no listed violation. A report lists only the first violations of an invariant, and these
+ * may all be known.
+ */
 function unlistedLines(report: Report): readonly string[] | null {
   const [defect] = report.known?.new ?? [];
   return defect === undefined ? null : [`New: ${defect.invariant} in ${defect.scenario}`];

@@ -1,4 +1,7 @@
-/** The command that runs this program, for lines to paste. It depends on how the user called it. */
+/**
+ * The command that runs this program, for output that the user can paste. It depends on how the user called the
+ * program.
+ */
 
 import { existsSync, realpathSync } from "node:fs";
 import { delimiter, dirname, join, resolve, sep } from "node:path";
@@ -41,7 +44,7 @@ function currentCaller(): Caller {
   const [, program = ""] = process.argv;
   const directory = process.cwd();
   if (isMain(program)) return { program, directory, env: process.env };
-  // Another program has called the API. Its name and its npm script do not run this one.
+  // Another program has called the API, so its path and its npm script would not run Idemproof.
   const link = join(packageRoot, "..", ".bin", "idemproof");
   return { program: isMain(link) ? link : MAIN, directory, env: {} };
 }
@@ -50,7 +53,10 @@ function isMain(path: string): boolean {
   return existsSync(path) && realpathSync(path) === realpathSync(MAIN);
 }
 
-/** `npx idemproof` where no folder above has it installed would download a package of that name. */
+/**
+ * Uses `npx idemproof` only where it is installed in this or a parent folder. Elsewhere npx would download a package of
+ * that name.
+ */
 function programIn({ program, directory, env }: Caller): string {
   const folder = dirname(program);
   if (folder.endsWith(join("node_modules", ".bin")) && isWithin(directory, resolve(folder, "..", ".."))) {

@@ -1,4 +1,7 @@
-/** The types of the public API. Users compile what this file imports, so it must not reach types of Node.js or a store. */
+/**
+ * The types of the public API. Users compile everything that this file imports, so it must not depend on the types of
+ * Node.js or a store.
+ */
 import type { z } from "zod";
 import type { LoadReport as SavedLoad } from "../load/report/load-report.ts";
 import type { targetSchema } from "../model/target/target.ts";
@@ -60,13 +63,16 @@ export interface CheckOptions {
 }
 
 export interface ExploreOptions extends CheckOptions {
-  /** How long the call may take. No scenario begins that would end later. Default: none for `run`; for `explore` 20 s, and more for its floor. */
+  /**
+   * How long the call may take. A scenario that would end later is not started. Default: no limit for `run`. For
+   * `explore` it is 20 s, and more if its required interleavings need it.
+   */
   readonly budgetMs?: number | undefined;
   /** PostgreSQL: `"embedded"` (default), `"container"`, or the URL of a server. */
   readonly database?: string | undefined;
   /** Toxiproxy: `"embedded"` (default), `"container"`, or the URL of one on this machine. */
   readonly toxiproxy?: string | undefined;
-  /** Where no sandbox protects the servers and files that the project names, start anyway. */
+  /** Starts the service even if no sandbox protects the servers and files that the project names. */
   readonly skipAddressCheck?: boolean | undefined;
   /** Runs only this part of the work, such as `"2/4"`. It counts from 1. `merge` joins the folders. */
   readonly shard?: string | { readonly index: number; readonly count: number } | undefined;
@@ -95,7 +101,10 @@ export interface RunOptions extends ExploreOptions {
   readonly except?: readonly string[] | undefined;
   /** How long a request waits for its response. Default: 10 s. */
   readonly timeoutMs?: number | undefined;
-  /** Paths of reports or known files, beside `known` of the target. Their violations do not count against `passed`. */
+  /**
+   * Paths of reports or files of known failures, in addition to the target's `known`. Their violations do not count
+   * against `passed`.
+   */
   readonly known?: readonly string[] | undefined;
   /** Fails also on harm that the target documents as a limit. */
   readonly failOnLimits?: boolean | undefined;
@@ -111,7 +120,7 @@ export interface MergeOptions
 export interface FuzzOptions extends ExploreOptions, Pick<RunOptions, "seed" | "timeoutMs" | "allowHost"> {
   /** How long to search, at most an hour. Shrinking a failure can add a minute. Default: 2 minutes. */
   readonly budgetMs?: number | undefined;
-  /** At most so many sequences run at once. Default: up to 24. */
+  /** The maximum number of sequences that run at once. Default: up to 24. */
   readonly concurrency?: number | undefined;
 }
 
@@ -119,9 +128,9 @@ export interface FuzzOptions extends ExploreOptions, Pick<RunOptions, "seed" | "
 export interface LoadOptions extends Omit<ExploreOptions, "budgetMs">, Pick<RunOptions, "seed" | "allowHost"> {
   /** Operations per second. */
   readonly rate?: number | undefined;
-  /** Each stage moves from the rate before it to its own. The first one is flat. */
+  /** Each stage ramps from the previous rate to its own. The first stage has a constant rate. */
   readonly stages?: readonly { readonly durationMs: number; readonly rate: number }[] | undefined;
-  /** A closed loop over so many connections. */
+  /** Runs a closed loop with this many connections. */
   readonly connections?: number | undefined;
   readonly durationMs?: number | undefined;
   /** Such as `"p99 < 250ms"`, `"errors < 1%"`, `"rate > 500"`, or for one operation `"order: p99 < 1s"`. */
@@ -130,7 +139,7 @@ export interface LoadOptions extends Omit<ExploreOptions, "budgetMs">, Pick<RunO
   readonly baseline?: string | undefined;
   /** `true`: all faults that the target allows. Or their ids, such as `"kill-replica"`. */
   readonly faults?: boolean | readonly string[] | undefined;
-  /** How many percent of the operations get a further request of each kind. */
+  /** The percentage of operations that get an extra request of each kind. */
   readonly mix?: { readonly duplicates?: number; readonly retries?: number; readonly mismatches?: number } | undefined;
   readonly pace?: "constant" | "exponential" | undefined;
   /** A name, or a mix such as `"order=70,capture=30"`. Default: the first operation of the target. */
@@ -145,7 +154,9 @@ export interface LoadOptions extends Omit<ExploreOptions, "budgetMs">, Pick<RunO
   readonly keepHistory?: boolean | undefined;
   /** Serves the figures in the format of Prometheus, at `http://127.0.0.1:<port>/metrics`. */
   readonly metricsPort?: number | undefined;
-  /** False: watch neither tables nor calls to dependencies, which lowers the capacity less. Default: true. */
+  /**
+   * If false, watches neither tables nor calls to dependencies, which costs the service less capacity. Default: true.
+   */
   readonly watch?: boolean | undefined;
 }
 

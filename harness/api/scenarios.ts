@@ -36,7 +36,7 @@ export function chosenAmong(
 
 function checkIds(option: string, given: readonly string[] | undefined, ids: readonly string[]): void {
   const unknown = given?.filter((id) => !ids.includes(id)) ?? [];
-  // A script may pass an empty variable. That must not run all scenarios.
+  // An empty list is an error. A script may pass an empty variable, and that must not run all scenarios.
   if (given === undefined || (given.length > 0 && unknown.length === 0)) return;
   const expected = `the id of a scenario, as \`idemproof list scenarios\` prints it${suggestions(unknown, ids)}`;
   throw new Failure("usage", `${option}: found ${unknown.join(", ") || "nothing"}, expected ${expected}`);

@@ -27,7 +27,7 @@ export async function partsBeside(history: string): Promise<Whole["parts"]> {
   return report?.whole?.parts ?? [];
 }
 
-/** Null: the folder does not belong to a run with several parts. */
+/** Returns null if the folder does not belong to a run with several parts. */
 export async function storedWhole(
   folder: string,
   progress: Pick<Progress, "computing">,

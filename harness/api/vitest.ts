@@ -19,9 +19,9 @@ declare module "vitest" {
 
 expect.extend({
   async toBeIdempotent(target: Parameters<typeof run>[0], options: RunOptions = {}) {
-    // Before they are spread, which would hide a wrong argument.
+    // Checks the options before spreading them, which would hide a wrong argument.
     checkedOptions("run", options);
-    // A test that has timed out must not leave its run going.
+    // Also aborts the run when the test times out.
     const signal = AbortSignal.any([options.signal, this.task?.context.signal].filter((one) => one !== undefined));
     return matcherResult(await run(target, { ...options, signal }), options, this.isNot === true);
   },

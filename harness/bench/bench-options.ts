@@ -10,11 +10,11 @@ export interface BenchOptions {
   readonly load: Pick<Load, "pace" | "seed"> & { readonly rate: number | null; readonly durationMs: number | null };
   /** The number of keys and their retention, for which storage is projected. */
   readonly volume: Volume;
-  /** How many records expire while the cleanup is measured. Null: it is not measured. */
+  /** How many records expire while the cleanup is measured. Null if the cleanup is not measured. */
   readonly expired: number | null;
   readonly choices: Choices;
   readonly thresholds: readonly Threshold[];
-  /** How late one start in a hundred may be. Null: that depends on the figures. */
+  /** How late requests may start, at p99. If null, the limit depends on the measured latencies. */
   readonly lateMicrosMax: number | null;
   readonly backends?: Partial<Backends>;
   readonly timeoutMs: number;
@@ -27,7 +27,7 @@ export interface BenchOptions {
   readonly progress: Progress;
 }
 
-/** A target with the requests of this time in flight is far behind. More of them would only fill the memory. */
+/** A target with this many seconds of requests in flight is far behind. More requests would only fill the memory. */
 const IN_FLIGHT_SECONDS = 2;
 const IN_FLIGHT_MIN = 1_000;
 /** Each request in flight is a connection, and the number of open files of a process is limited. */

@@ -12,8 +12,8 @@ const POINTS_MIN = 10;
 const POINT_MICROS = 1_000_000;
 
 /**
- * `planned`: when each measured request was to start, in ascending order. A response after the last of
- * these times is in no point, but its latency is in the point of its planned start.
+ * `planned` has the planned start of each measured request, in ascending order. A response after the last start counts
+ * in no rate, but its latency counts at its planned start.
  */
 export function benchTimelineOf(
   planned: readonly Micros[],

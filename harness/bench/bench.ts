@@ -44,7 +44,7 @@ export async function bench(
   const operations = targets.map((target) => measuredOperationOf(target, options.choices));
   checkNames(targets);
   const { rate, durationMs: givenMs } = options.load;
-  // Too few requests are a mistake that needs no started target.
+  // Validates the schedule early, so that too few requests are reported before a target starts.
   if (rate !== null && givenMs !== null)
     scheduleOf(classesOf(operations.map((operation) => ({ operation }))), {
       ...options.load,
@@ -116,7 +116,7 @@ export function checkNames(targets: readonly Target[]): void {
   }
 }
 
-/** A bench that has sent only a part of its schedule does not pass. */
+/** Throws if a request limit has cut the schedule short, because such a bench must not pass. */
 function checkAllowance({ stage }: TargetBench): void {
   const allowance = allowanceOf(stage.target);
   if (allowance?.isBlocked)

@@ -1,34 +1,37 @@
-/** How many first uses a service completes in a second. Each client sends its next request when it has a response. */
+/**
+ * Measures how many first uses (requests with a new key) a service completes per second. Each client sends its next
+ * request when it has a response.
+ */
 import { settleAll } from "../core/settle-all.ts";
 import type { BenchClass } from "./report/bench-class.ts";
 import type { Capacity } from "./report/bench-report.ts";
 import { exactly, type Subject } from "./subject.ts";
 
-/** More clients come only while the service serves them without a queue. */
+/** The number of clients rises through these steps until requests start to queue. */
 const CLIENTS = [16, 64, 256] as const;
-/** The fastest of so many single requests shows the latency without a queue. */
+/** The fastest of this many single requests gives the latency without queueing. */
 const SINGLES = 3;
 /** A service is saturated if its requests take this many times as long as a single one. */
 const SLOWDOWN = 2;
-/** In a shorter burst, the clients would mostly begin and end. */
+/** The requests per client. A shorter burst would consist mostly of ramp-up and ramp-down. */
 const REQUESTS_OF_CLIENT = 3;
 const BURST_SECONDS = 1;
-/** Each request is recorded and judged. */
+/** Limits a burst, because each request is recorded and judged. */
 const REQUESTS_MAX = 2_000;
-/** Limit for the users or setups of one burst. */
+/** The time limit for preparing the users or setups of one burst. */
 const PREPARE_MS = 4_000;
 /** The rate that is assumed after a refusal, which may have come from a rate limit. */
 const REFUSED_RATE_MAX = 50;
 
 export interface MeasuredCapacity {
-  /** A text says why the capacity is unknown. */
+  /** A string says why the capacity is unknown. */
   readonly report: Capacity | string;
-  /** Requests a second that the service is taken to manage. */
+  /** The assumed capacity, in requests per second. */
   readonly rate: number;
 }
 
 interface Burst {
-  /** Of the first uses, and then of the baseline. */
+  /** The rate of the first uses, followed by the rate of the baseline. */
   readonly rates: readonly number[];
   readonly clients: number;
   readonly requests: number;
@@ -40,7 +43,7 @@ export async function capacityOf(subject: Subject, signal: AbortSignal): Promise
   const singleMs = await singleLatencyMs(subject);
   const isSaturated = ({ rates: [rate = 0], clients }: Burst): boolean =>
     (clients / rate) * 1000 >= SLOWDOWN * singleMs;
-  /** Null: fewer than `least` users or setups were ready in time. The load uses them instead. */
+  /** Returns null if fewer than `least` users or setups were ready in time. They are then left for the load. */
   const burst = async (clients: number, least: number, most: number): Promise<Burst | null> => {
     const count = await subject.prepare(classes, { least: 0, most, withinMs: PREPARE_MS });
     return count < least ? null : sendBurst(subject, classes, { clients, count }, signal);
@@ -60,7 +63,8 @@ export async function capacityOf(subject: Subject, signal: AbortSignal): Promise
     hasUsers = next !== null && !next.hasRefusals;
     last = next ?? last;
   }
-  // Those bursts have opened connections and compiled code. So a longer one counts, if its users come in time.
+  // The earlier bursts have warmed up connections and code. A final, longer burst gives the result, if its users are
+  // ready in time.
   const wanted = Math.max(last.requests, Math.min(REQUESTS_MAX, Math.ceil(BURST_SECONDS * (last.rates[0] ?? 0))));
   if (hasUsers) last = (await burst(last.clients, last.requests, wanted)) ?? last;
   const { rates, clients, requests, hasRefusals } = last;

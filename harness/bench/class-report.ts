@@ -9,7 +9,7 @@ import type { BenchClass } from "./report/bench-class.ts";
 import { type ClassReport, SAMPLES_MIN, SHARES } from "./report/bench-report.ts";
 import { compare, type Sample } from "./statistics.ts";
 
-/** The percentile curve has a point for each of these shares that has at least ten slower requests. */
+/** The percentile curve has a point at each of these quantiles, if at least ten requests are slower. */
 const CURVE = [0.01, 0.05, 0.1, 0.2, 0.3, 0.4, 0.5, 0.6, 0.7, 0.75, 0.8, 0.85, 0.9, 0.925, 0.95, 0.975, 0.99, 0.995];
 const CURVE_TAIL = [0.9975, 0.999, 0.9995, 0.9999, 0.99995, 0.99999];
 const BEYOND_MIN = 10;

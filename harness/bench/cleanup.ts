@@ -1,8 +1,8 @@
 /**
- * How much requests suffer while the target cleans up expired records. Very many records are added that all expire at
- * one moment. First uses are sent at a steady rate: before that moment, when the tables are as large but nothing has
- * expired, and from then on until the last of the records is gone. How to clean up, such as in batches or by dropping
- * partitions, is up to each target.
+ * Measures how much requests slow down while the target removes expired records. The bench adds many records that all
+ * expire at the same moment. It sends first uses at a steady rate before that moment, when the tables are already
+ * large, and afterwards until the last record is gone. The target decides how it cleans up, such as in batches or by
+ * dropping partitions.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Quantile } from "../load/report/measurement.ts";
@@ -33,16 +33,18 @@ export interface CleanupOptions {
 /** `reason`: why there are no figures. */
 export type MeasuredCleanup = { readonly report: CleanupReport } | { readonly reason: string };
 
-/** The time before the expiry is as long as the load, up to this limit. */
+/** Requests before the expiry are measured for as long as the load lasts, up to this limit. */
 const BEFORE_MS_MAX = 15_000;
-/** After this time the report says how far the cleanup has come. */
+/** The time limit for the cleanup. If it takes longer, the report says how many records were removed. */
 const CLEANED_WITHIN_MS = 180_000;
 const POLL_MS = 250;
 /** Resolution at which samples are assigned to the time before or after the expiry. */
 const BLOCK_MICROS = 100_000;
 /** Up to this many records are counted one by one at every poll. */
 const COUNTED_MAX = 20_000;
-/** More records are counted only after PostgreSQL's running count of rows has fallen to this share of them. */
+/**
+ * Above `COUNTED_MAX`, exact counting starts when PostgreSQL's row statistics have fallen to this share of the records.
+ */
 const NEARLY_GONE_SHARE = 0.05;
 
 /** Throws a `Failure` if the database cannot be reached. */
@@ -79,7 +81,7 @@ function beforeMsOf({ durationMs }: Load): number {
 interface Window {
   readonly began: Micros;
   readonly expiry: Micros;
-  /** When the last record was gone. Null: some were still there at the end. */
+  /** When the last record was gone. Null if some were left at the end. */
   readonly goneAt: Micros | null;
   readonly end: Micros;
   /** How many records were still there at the end. */
@@ -106,7 +108,7 @@ class CleanupBench {
     const measurement = newMeasurement();
     const over = new AbortController();
     const watching = this.#watch(expiry).finally(() => over.abort());
-    // An error is thrown below, after the last response.
+    // Prevents an unhandled rejection. The error is thrown below, after the last response.
     watching.catch(() => undefined);
     const generated = await this.#load(measurement, began, expiry, AbortSignal.any([signal, over.signal]));
     const goneAt = await watching;

@@ -33,7 +33,10 @@ export async function learnOperation(given: Stage, operation: MeasuredOperation,
   };
 }
 
-/** Null: the same request without a key is a baseline. A service may refuse it, or take all such requests for one. */
+/**
+ * Why the request without a key cannot be the baseline, or null if it can. A service may refuse such requests, or treat
+ * them all as the same request.
+ */
 async function whyNoBaseline(stage: Stage, { name: endpoint, caller }: MeasuredOperation): Promise<string | null> {
   const builder = new AttemptBuilder(stage, "without-key");
   const send = (operation: string, more = {}) =>

@@ -1,4 +1,4 @@
-/** What one request of each class costs, exactly: counted by the stores during single requests, before the load. */
+/** The exact cost of one request of each class. The data stores count it during single requests, before the load. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Sender } from "../load/sender/sender.ts";
 import { mainDatabases } from "../stores/list.ts";
@@ -12,12 +12,15 @@ import { exactly } from "./subject.ts";
 
 /** Requests of each class. */
 const REQUESTS = 16;
-/** Each of these waits for a slow request. */
+/** Fewer conflicts are sent, because each one waits for a slow request. */
 const CONFLICTS = 5;
-/** A rate limit may admit the next requests, and a conflict on a busy machine may come in time. */
+/**
+ * A retry can succeed: a rate limit may admit the next requests, and a conflict that was late on a busy machine may
+ * arrive in time.
+ */
 const TRIES = 3;
 const PAUSE_MS = 1_000;
-/** Share of its handler's time after which a key holder certainly holds its key. */
+/** After this share of its duration, a slow request is sure to hold its key. */
 const HOLDING_SHARE = 0.4;
 
 export interface ExactCosts {
@@ -67,7 +70,10 @@ class ClassCosts {
     this.#meters = meters;
   }
 
-  /** Counts nothing if a request gets a response that its class is not about: that request costs something else. */
+  /**
+   * Discards the count if a request gets an unexpected response for its class, because that request has a different
+   * cost.
+   */
   async of(name: BenchClass): Promise<{ readonly costs: Costs } | { readonly reason: string }> {
     let strays: string[] = [];
     for (let tries = 0; tries < TRIES; tries += 1) {
@@ -82,13 +88,16 @@ class ClassCosts {
   }
 
   async #ofPlain(name: BenchClass, strays: string[]): Promise<Costs> {
-    // Earlier keys may be too old to be used again. A request that is not sent would seem to cost nothing.
+    // Creates fresh used keys, because earlier ones may have expired. A request that is skipped would appear to cost
+    // nothing.
     if (name === "replay" || name === "mismatch") await makeUsedKeys(this.#target, this.#sender);
     if (name === "first-use" || name === "baseline") await this.#target.traffic.prepare(name, exactly(REQUESTS));
     return requestCosts(this.#meters, REQUESTS, () => this.#send(name, null, strays));
   }
 
-  /** Every conflict has a key holder of its own, which starts before the count and ends after it. */
+  /**
+   * Each conflict has its own slow request that holds the key. That request starts before the count and ends after it.
+   */
   async #ofConflict(strays: string[]): Promise<Costs> {
     const { traffic } = this.#target;
     let holder = "";
@@ -102,7 +111,7 @@ class ClassCosts {
     const after = async (): Promise<void> => void (await holding);
     const request = (): Promise<void> => this.#send("conflict", holder, strays);
     const counted = await requestCosts(this.#meters, CONFLICTS, request, { before, after });
-    // What the tables contain afterwards was written for the key holders.
+    // Drops the storage costs, because the key holders wrote those rows.
     const { "row-bytes": _, "index-bytes": __, "dead-rows": ___, ...costs } = counted;
     return costs;
   }

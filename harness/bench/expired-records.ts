@@ -14,21 +14,19 @@ import { recordQueryOf } from "./record-query.ts";
 import { RecordTables } from "./record-tables.ts";
 
 const PREFIX = "expired-";
-/** Records that `checkFill` adds and takes back. */
+/** The number of records that `checkFill` adds and rolls back. */
 const TRIED_RECORDS = 10;
 /** Records for each statement. Several statements show progress, and can be interrupted between two of them. */
 const CHUNK_RECORDS = 50_000;
-/** Share of the records that are added and taken back to learn how long it takes, because they need their expiry. */
+/** This share of the records is first added and rolled back. Its duration is needed to choose the expiry time. */
 const REHEARSED_SHARE = 0.05;
-/**
- * The rest may take this many times as long: larger indexes are slower, and a machine with other work is busy at times.
- */
+/** A safety factor for the estimated duration. Larger indexes are slower, and the machine may be busy at times. */
 const SLOWER_MAX = 3;
-/** For the vacuum and the checkpoint after the last record. */
+/** The time allowed for the vacuum and the checkpoint after the last record. */
 const SETTLE_MS = 5_000;
 
 export interface ExpiringRecords {
-  /** The statement of the target file. */
+  /** The `records.fill` statement of the target file. */
   readonly fill: string;
   /** Common to the keys of all these records. */
   readonly prefix: string;
@@ -41,7 +39,7 @@ export function newPrefix(): string {
   return `${PREFIX}${randomBytes(4).toString("hex")}-`;
 }
 
-/** `expiry` is on the stage's clock. Null: the records expired before all of them were there. */
+/** `expiry` is on the stage's clock. It is null if the records expired before all of them were added. */
 export async function addExpiringRecords(
   target: LoadTarget,
   tables: RecordTables,
@@ -95,7 +93,7 @@ export async function checkFill(stage: Stage): Promise<void> {
   }
 }
 
-/** An error of PostgreSQL is a mistake in the statement. */
+/** Reports a PostgreSQL error as a mistake in the `records.fill` statement. */
 export function fillError(error: unknown): unknown {
   if (!(error instanceof DatabaseError)) return error;
   const message = `records.fill: expected a statement that adds records, found one that PostgreSQL refuses (${messageOf(error)})`;
@@ -126,11 +124,11 @@ async function rehearse(tables: RecordTables, statement: string, prefix: string)
 /** Writes everything to disk and updates PostgreSQL's statistics, so that the requests afterwards do not pay for it. */
 async function settle(tables: RecordTables): Promise<void> {
   for (const name of tables.names) await tables.query(`vacuum (analyze) ${name}`);
-  // Some users may not start a checkpoint. PostgreSQL then does so itself, a little later.
+  // Ignores errors, because the user may lack the right to start a checkpoint. PostgreSQL then runs one a little later.
   await tables.query("checkpoint").catch(() => undefined);
 }
 
-/** Makes a record of the target's own, which the statement may copy. Earlier ones may have expired. */
+/** Makes the target create a real record, which the statement may copy. Earlier records may have expired. */
 async function makeRecord(target: LoadTarget, sender: Sender): Promise<void> {
   const { traffic } = target;
   await sendAndRecord(target, traffic.build(traffic.firstUse()), sender);

@@ -88,7 +88,7 @@ export function finishedReport(loads: readonly MeasuredLoad[], options: ReportOp
   };
 }
 
-/** One that holds only for some targets names them. */
+/** A caveat that applies to only some targets starts with the target's name. */
 function caveatsOf(loads: readonly MeasuredLoad[]): string[] {
   const targets = loads.flatMap((one) => one.targets);
   const ofTargets = targets.flatMap(({ caveats, operation }) =>

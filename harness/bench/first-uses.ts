@@ -5,13 +5,13 @@ import { type LoadTarget, sendAndRecord } from "./load-target.ts";
 import type { ResponseSize } from "./record-sizes.ts";
 import type { LoadPlan, Traffic } from "./traffic.ts";
 
-/** So that the time a handler takes is not spent for every record. */
+/** Sends this many requests concurrently, so that the handler's duration does not add up for every record. */
 const AT_ONCE = 12;
 
 export interface FirstUses {
   readonly answer: ResponseSize;
   readonly records: number;
-  /** Limit for the sending. Setups have the same time again. */
+  /** The time limit for sending. The setups get the same time in addition. */
   readonly withinMs: number;
 }
 
@@ -20,7 +20,7 @@ export interface SentFirstUses {
   readonly keys: readonly string[];
   /** Bytes of all their responses' bodies. */
   readonly bodyBytes: number;
-  /** What the first unsuccessful request got. It ends the sending. */
+  /** The outcome of the first unsuccessful request, after which no more are sent. */
   readonly refusal: string | null;
 }
 

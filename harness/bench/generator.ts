@@ -106,7 +106,7 @@ export async function generateWith<Planned extends Pick<Start, "at">>(
     ? limitedLoop(times, { allowance, now, signal: options.signal }, begin)
     : openLoop(times, loopClock(now), begin));
   await unlessOverdue(Promise.all(pending), signal);
-  // For example, the history cannot be written any more.
+  // Rethrows the first error of a request, for example when the history can no longer be written.
   if (failure !== null) throw (failure as { error: unknown }).error;
   return {
     began,
@@ -183,7 +183,7 @@ interface Result {
   readonly latency: Micros;
   /** The response is the one that its class expects. */
   readonly belongs: boolean;
-  /** A conflict that was not in flight when its key holder finished. */
+  /** True for a conflict request that was not in flight when its key holder finished. */
   readonly foundKeyFree: boolean;
 }
 

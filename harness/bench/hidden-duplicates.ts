@@ -1,10 +1,13 @@
-/** With only a URL, nothing but its response shows that a replay was one. */
+/**
+ * Detects possible duplicates of a `--url` target without `--effects`. There, only the response shows whether a retry
+ * was replayed.
+ */
 import { counted } from "../core/counted.ts";
 import type { RunHistory } from "../model/run/history.ts";
 import { sameSteadyBody } from "../model/run/response-values.ts";
 import type { Target } from "../model/target/target.ts";
 
-/** At most one sentence. */
+/** Returns one sentence if some replays got a different body, and otherwise none. */
 export function hiddenDuplicates({ scenarios }: RunHistory, { file, remote, contract }: Target): readonly string[] {
   if (!remote?.isDirect || file.effects !== undefined) return [];
   const { length } = scenarios

@@ -1,7 +1,7 @@
 /**
- * A conflict needs another request that holds its key: a slow one that starts shortly before. One key holder serves all
- * conflicts that start in the middle of its handler's time. At the beginning it may not hold the key yet, and at the
- * end it may have released it.
+ * A conflict needs a key holder: a slow request with the same key that starts shortly before it. One holder serves all
+ * conflicts that start in the middle of its duration. Earlier it may not hold the key yet, and later it may have
+ * released the key.
  */
 import type { Micros } from "../model/target/operation.ts";
 import type { ScheduledRequest } from "./schedule.ts";
@@ -9,14 +9,14 @@ import type { ScheduledRequest } from "./schedule.ts";
 /** A request to start at its time. */
 export interface Start {
   readonly at: Micros;
-  /** Null: a key holder, which is not measured. */
+  /** Null for a key holder, which is not measured. */
   readonly request: ScheduledRequest | null;
   readonly target: number;
-  /** The operation that holds the key. Null: this request needs none. */
+  /** The operation that holds the key. Null if this request needs no key holder. */
   readonly holder: string | null;
 }
 
-/** The middle of the handler's time, as shares of it. */
+/** The part of the holder's duration in which conflicts may start. */
 const FROM_SHARE = 0.3;
 const UNTIL_SHARE = 0.7;
 

@@ -1,20 +1,23 @@
 /**
- * A request that starts late seems slow. Without `--lateness`, that matters only if it is large beside the figure that
- * is measured: the usual lateness beside a median, and the lateness at p99 beside the limit for a tail.
+ * A request that starts late appears slow. Without `--lateness`, this matters only if the lateness is large compared
+ * with the measured value. Median lateness is compared with medians, and p99 lateness with thresholds for the tail.
  */
 import type { Generated } from "./generator.ts";
 import type { BenchTarget } from "./report/bench-report.ts";
 import type { Threshold } from "./threshold.ts";
 
-/** Of the figure. */
+/** The allowed lateness, as a share of the measured value. */
 const SHARE_MAX = 0.25;
-/** An idle machine stays below these, at p50 and at p99. */
+/** The lateness that an idle machine stays below, at p50 and at p99. */
 const USUAL_MICROS = 500;
 export const TAIL_MICROS = 5_000;
 
 type Lateness = Generated["lateness"];
 
-/** Says how late the requests were, and what is allowed. Null: they were in time. `given`: the value of `--lateness`. */
+/**
+ * Describes how late the requests were and what is allowed. Returns null if they were on time. `given` is the value of
+ * `--lateness`.
+ */
 export function whyLate(lateness: Lateness, targets: readonly BenchTarget[], given: number | null): string | null {
   if (given !== null) return lateness.p99 > given ? tailText(lateness.p99, given) : null;
   const effect = Math.min(...targets.flatMap(effectsOf));
@@ -32,7 +35,7 @@ export function tailText(found: number, allowed: number): string {
   return `1 % of the requests started more than ${millis(found)} late, and ${millis(allowed)} is allowed`;
 }
 
-/** The figures of the first sentence that come from the load: what a key adds, and the time of a replay. */
+/** The values in the report's headline that come from the load: the time that a key adds, and the time of a replay. */
 function effectsOf({ classes, comparedWith }: BenchTarget): readonly number[] {
   return classes.flatMap(({ class: name, figures: [median] }) => {
     if (median === undefined) return [];
@@ -40,7 +43,7 @@ function effectsOf({ classes, comparedWith }: BenchTarget): readonly number[] {
     const isOverhead = name === "first-use" && comparedWith === "baseline";
     if (!isOverhead || !median.difference) return [];
     const { value, low, high } = median.difference;
-    // A difference near zero says only that it lies within its interval.
+    // For a difference near zero, uses half the width of its confidence interval instead.
     return Math.max(Math.abs(value), (high - low) / 2);
   });
 }

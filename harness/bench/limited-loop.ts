@@ -1,4 +1,7 @@
-/** Starts the requests of a schedule within a rate limit. A wait moves all later starts, so it is in no latency and makes no burst. */
+/**
+ * Starts the requests of a schedule within a rate limit. A wait delays all later starts, so it does not count as
+ * latency and causes no burst.
+ */
 import type { Allowance } from "../load/remote/allowance.ts";
 import { loopClock, openLoop } from "../load/shapes/open-loop.ts";
 import type { Micros } from "../model/target/operation.ts";
@@ -16,7 +19,7 @@ interface Limit {
   readonly signal: AbortSignal;
 }
 
-/** As `openLoop`. It also ends when the allowance does. */
+/** Like `openLoop`, but it also ends when no more requests are allowed. */
 export async function limitedLoop(
   times: readonly Micros[],
   { allowance, now, signal }: Limit,

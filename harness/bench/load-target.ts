@@ -1,4 +1,4 @@
-/** A target under load: where its requests are recorded, what makes them, and what was measured. */
+/** A target under load: the stage that records its requests, the traffic that builds them, and the measurements. */
 
 import { allowanceOf } from "../load/remote/allowance.ts";
 import type { Sender } from "../load/sender/sender.ts";
@@ -15,7 +15,7 @@ export interface LoadTarget {
   readonly measurements: Measurements;
 }
 
-/** `at`: when the outcome was known. Without `given`, it first waits for its turn at a rate limit. */
+/** `at` is the time of the outcome. Without the ticket `given`, the request first waits for the rate limit. */
 export async function sendAndRecord(
   { stage }: LoadTarget,
   { id, replica, request, text }: BenchAttempt,

@@ -14,9 +14,9 @@ export interface MeasuredOperation {
   /** The operation's baseline and its large variant are further operations of this target. */
   readonly target: Target;
   readonly name: string;
-  /** The same operation without the key layer. Null: the target file has no such request. */
+  /** The same operation without the idempotency layer. Null if the target file has no such request. */
   readonly baseline: string | null;
-  /** The same operation with a large response. Null: the target file has no such request. */
+  /** The same operation with a large response. Null if the target file has no such request. */
   readonly large: string | null;
   /** How long its slow request takes; 0 if the target file has none. */
   readonly slowMs: number;
@@ -32,7 +32,7 @@ export interface MeasuredOperation {
 export interface Choices {
   /** Default: the first operation of the target file. */
   readonly operation?: string | undefined;
-  /** Measure the class that all others are compared with twice (A/A). */
+  /** Measures the reference class twice, as an A/A test. */
   readonly again: boolean;
 }
 

@@ -17,17 +17,17 @@ export interface ClassMeasurement extends Sample {
   readonly servedAt: Micros[];
   /** When each shed request ended: with 429, 503, or a timeout. */
   readonly shedAt: Micros[];
-  /** By status, the responses that are not expected for this class, such as a replay for a conflict that came late. */
+  /** Counts the unexpected responses of this class by status, such as a replay for a conflict that arrived too late. */
   readonly strayed: Map<number, number>;
-  /** How many of those were conflicts that found their key free. They are not samples; all others are. */
+  /** How many unexpected responses were conflicts that found their key free. Only these are left out of the samples. */
   unmeasured: number;
   /** Requests without a response. They are samples, with the time that their client would have waited. */
   unanswered: number;
-  /** How many of those timed out. */
+  /** How many of the unanswered requests timed out. */
   timedOut: number;
   /** Requests that were not sent because they needed a used key, and no such key existed. */
   impossible: number;
-  /** With `--url` or `--rate-limit`: requests that got 429. They are in no other figure. */
+  /** The requests that got 429, with `--url` or `--rate-limit`. They count in no other statistic. */
   throttled: number;
 }
 

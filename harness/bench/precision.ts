@@ -4,12 +4,12 @@ import type { BenchClass } from "./report/bench-class.ts";
 import { compare, type Estimate } from "./statistics.ts";
 import type { Subject } from "./subject.ts";
 
-/** Half of an interval may be this share of its figure. */
+/** The allowed half-width of a confidence interval, as a share of its value. */
 const SHARE = { ofDifference: 0.15, ofLatency: 0.1 };
-/** A difference near zero is known well enough within this share of the latency. */
+/** For a difference near zero, a precision of this share of the latency is enough. */
 const NEGLIGIBLE_SHARE = 0.03;
 
-/** The samples that the medians need, divided by those that they have. At most 1: they have enough. */
+/** The ratio of needed samples to collected samples, for the medians. A value of 1 or less means enough. */
 export function lackOf({ operation, measurements }: Subject, blocks: number): number {
   const median = (name: BenchClass, other?: BenchClass) => {
     const [sample, reference = null] = [measurements.get(name), other && measurements.get(other)];
@@ -18,7 +18,7 @@ export function lackOf({ operation, measurements }: Subject, blocks: number): nu
   };
   const first = median("first-use", operation.comparedWith);
   const replay = median("replay");
-  // More requests would not get other responses.
+  // Stops if a class has no samples, because more requests would get the same responses.
   if (first === undefined || replay === undefined) return 0;
   const { absolute, difference } = first;
   const lacks = [absolute, replay.absolute].map((one) => lackAt(one, SHARE.ofLatency * one.value));

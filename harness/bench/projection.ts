@@ -35,7 +35,7 @@ export function projectionOf(size: RecordBytes, cycle: Cycle | null, volume: Pic
   } satisfies Projection;
 }
 
-/** `day`: since the first record. */
+/** `day` counts from the first record. */
 export function storedAt(
   { row, toast, index, body }: RecordBytes,
   cycle: Cycle | null,
@@ -53,7 +53,7 @@ export function storedAt(
   };
 }
 
-/** Relative to the live bytes. Without a measured cycle it is 0, and the report says so. */
+/** The bloat as a share of the live bytes. Without a measured cleanup cycle it is 0, and the report says so. */
 function bloatShare(cycle: Cycle | null): number {
   if (cycle === null) return 0;
   return cycle.keptShare * cycle.deadShare + Math.max(0, cycle.regrowth - 1);

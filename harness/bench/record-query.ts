@@ -4,7 +4,7 @@ import type { Stage } from "../runner/stage.ts";
 export interface RecordQuery {
   readonly url: string;
   readonly sql: string;
-  /** The statement that adds records. Absent: the target file has none. */
+  /** The statement that adds records. Absent if the target file has none. */
   readonly fill?: string;
 }
 

@@ -1,4 +1,4 @@
-/** From the growth of the tables to the bytes of one record. */
+/** Computes the size of one record from the growth of the tables. */
 import type { RecordBytes } from "./report/storage-report.ts";
 import type { Bytes } from "./table-sizes.ts";
 
@@ -19,9 +19,10 @@ export interface Growth {
 }
 
 /**
- * Earlier records in the tables had small responses, too. So the size of a small record is the average of all, and the
- * large ones are the rest. This way it does not matter how many records were cleaned up meanwhile. An index has the
- * same entry for every record, so that its average is over all of them: half-filled pages then count less.
+ * Earlier records in the tables also had small responses. So a small record has the average size of all of them, and
+ * the large records account for the remaining bytes. The result then does not depend on how many records were cleaned
+ * up meanwhile. Index entries have the same size for every record, so they are averaged over all records, which reduces
+ * the error from half-filled pages.
  */
 export function recordSizesOf([small, ...larger]: readonly [Growth, ...Growth[]]): RecordBytes[] {
   const all = [small, ...larger];

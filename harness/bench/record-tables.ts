@@ -15,7 +15,7 @@ const READ_TABLES = `
   from looked_at join pg_class c on c.oid = looked_at.id
   where c.relkind in ('r', 'p') order by name`;
 
-/** The store proxy has the name of a table in lower case, and without its schema. */
+/** Finds a table by the name that the store proxy reports: in lower case, and without its schema. */
 const NAMED_TABLE = `
   select oid::regclass::text as name from pg_class
   where lower(relname) = $1 and relkind in ('r', 'p') order by pg_total_relation_size(oid) desc limit 1`;
@@ -50,7 +50,7 @@ export class RecordTables implements AsyncDisposable {
     }
   }
 
-  /** Null: the database has no such table. */
+  /** Returns null if the database has no such table. */
   static async named(url: string, table: string): Promise<RecordTables | null> {
     await using session = await PostgresSession.open(url);
     const [found] = (await session.query<{ name: string }>(NAMED_TABLE, [table])).rows;
@@ -90,8 +90,8 @@ export class RecordTables implements AsyncDisposable {
   }
 
   /**
-   * Lets new rows use the room of dead ones. It does not shorten the files: in production, newer records at their end
-   * would prevent that, and here it would look as if deleting made a table smaller.
+   * Lets new rows reuse the space of dead rows. It does not truncate the files, because in production newer records at
+   * their end would prevent that. Truncating would wrongly suggest that deleting shrinks a table.
    */
   async vacuum(): Promise<void> {
     for (const name of this.names) await this.query(`vacuum (truncate off) ${name}`);

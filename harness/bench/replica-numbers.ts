@@ -1,8 +1,11 @@
-/** Where a bench sends its requests. The history names a replica by its place in one list of all URLs. */
+/**
+ * The replicas that a bench sends its requests to. The history identifies a replica by its index in the list of all
+ * URLs.
+ */
 import type { CountedReplicas } from "../environment/replicas/bench-replicas.ts";
 import type { RunningTarget } from "../environment/running-target.ts";
 
-/** Places in that list. */
+/** Indexes into the list of all URLs. */
 export interface ReplicaNumbers {
   readonly keyed: readonly number[];
   /** For requests without a key. */
@@ -12,11 +15,11 @@ export interface ReplicaNumbers {
 export interface Replicas {
   readonly urls: readonly URL[];
   readonly underLoad: ReplicaNumbers;
-  /** The replicas behind a store proxy. Without such replicas: those under load. */
+  /** The replicas behind a store proxy. If there are none, this equals `underLoad`. */
   readonly counted: ReplicaNumbers;
 }
 
-/** A target without a second start for the baseline gets both kinds of requests at the same replicas. */
+/** If the target has no separate baseline replicas, the same replicas get the requests with and without a key. */
 export function replicasOf({ urls, baselineUrls }: RunningTarget, counted: CountedReplicas | null): Replicas {
   const all = [...urls, ...baselineUrls];
   const keyed = [...urls.keys()];

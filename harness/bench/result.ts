@@ -4,8 +4,8 @@ import { nameOf } from "./report/bench-words.ts";
 import { cleanupWarnings, targetWarnings } from "./warnings.ts";
 
 /**
- * A violation decides first, whatever the latencies are. Then come warnings, which make the figures worthless, and last
- * the thresholds. The reasons name warnings and thresholds alike.
+ * A violation decides the result, whatever the latencies are. Next come warnings, which make the figures unreliable,
+ * and then the thresholds. The reasons list both warnings and thresholds.
  */
 export function resultOf(
   targets: readonly BenchTarget[],

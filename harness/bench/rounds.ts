@@ -16,12 +16,12 @@ import { exactly, isNew, type Subject } from "./subject.ts";
 const CAPACITY_SHARE = 0.2;
 /** Two cores can send this many requests a second while they also run the service and its database. */
 const RATE_MAX = 150;
-/** Of each class. */
+/** Sample counts for each class: the minimum of any round, and the goal of the first round. */
 const SAMPLES = { least: 2 * BLOCKS_MIN, first: 100 };
 const FIRST_ROUND_MS = 5_000;
-/** Limit for all rounds, with the users and setups that they need. */
+/** The time limit for all rounds, including the users and setups that they need. */
 export const ROUNDS_MS = 20_000;
-/** A threshold is a gate. One that stopped at a good moment would be met too often. */
+/** With thresholds, the duration is fixed. A bench that stopped at a favourable moment would meet them too often. */
 export const WITH_THRESHOLDS_MS = 60_000;
 
 /** Sends one round. `isCut`: no further round may follow. */
@@ -57,7 +57,7 @@ export async function underLoad(subjects: readonly Subject[], send: SendRound, o
   return { ...loaded, capacities, otherWork: otherWork() };
 }
 
-/** Subjects share the machine, so their shares of it add up. */
+/** Combines the capacities of all subjects, because they share one machine. */
 function rateFor(subjects: readonly Subject[], capacities: readonly MeasuredCapacity[], durationMs: number | null) {
   const secondsOfEach = capacities.reduce((sum, { rate }) => sum + 1 / Math.max(1, rate), 0) / capacities.length;
   const least = durationMs === null ? 1 : (classesOf(subjects).length * BLOCKS_MIN * 1000) / durationMs;
@@ -68,7 +68,7 @@ export function classesOf(subjects: readonly Pick<Subject, "operation">[]) {
   return subjects.flatMap(({ operation }, target) => operation.classes.map((name) => ({ target, class: name })));
 }
 
-/** For `Loaded.planned`. `measured`: the counted requests that were started. */
+/** Builds `Loaded.planned`. `measured` holds the counted requests that were started. */
 export function plannedTimesOf(
   subjects: readonly unknown[],
   measured: readonly Pick<ScheduledRequest, "target" | "at">[],
@@ -103,7 +103,7 @@ class Rounds {
       const spentMs = performance.now() - from;
       const affordable = (samples * (ROUNDS_MS - spentMs)) / spentMs;
       if (lack <= 1 || affordable < SAMPLES.least) break;
-      // An estimate from few samples is often too low, and each round has a warm-up.
+      // Adds 20 %, because an estimate from few samples is often too low, and each extra round needs a warm-up.
       const wanted = Math.max(SAMPLES.least, Math.min(affordable, samples * (1.2 * lack - 1)));
       const more = await this.#prepare(wanted, ROUNDS_MS - spentMs);
       sent = await this.add(Math.ceil(more * sampleMs));
@@ -128,7 +128,7 @@ class Rounds {
     const round = { load, blocks: blocksIn(own), generated, planned };
     if (this.#sent === undefined) this.#sent = round;
     else {
-      // The charts over time would show the pause as a service that serves nothing.
+      // Removes the pause between the rounds. The time charts would show it as an outage.
       const pause = (planned[0]?.[0] ?? 0) - (this.#sent.planned[0]?.at(-1) ?? 0);
       for (const [at, list] of times.entries()) moveBack(list, known[at] ?? 0, pause);
       for (const list of planned) moveBack(list, 0, pause);
@@ -137,7 +137,7 @@ class Rounds {
     return this.#sent;
   }
 
-  /** Resolves to the samples of each class that all subjects can give. It is a whole number of blocks. */
+  /** Returns how many samples of each class all subjects can provide, rounded down to whole blocks. */
   async #prepare(samples: number, withinMs: number): Promise<number> {
     const withWarmUp = (count: number): number => Math.ceil(count * (1 + WARM_UP_SHARE));
     const inBlocks = (count: number): number => Math.floor(count / BLOCKS_MIN + 1e-9) * BLOCKS_MIN;
@@ -167,7 +167,7 @@ function joined(earlier: Sent, round: Sent): Sent {
   };
 }
 
-/** Each figure of the lateness is that of the worse load. */
+/** Combines two loads. Each lateness value is the worse of the two. */
 export function joinedGenerated(earlier: Generated, later: Generated): Generated {
   const worse = (figure: keyof Generated["lateness"]) => Math.max(earlier.lateness[figure], later.lateness[figure]);
   return {

@@ -16,9 +16,9 @@ export interface TargetClass {
 }
 
 export interface ScheduledRequest extends TargetClass {
-  /** Since the start of the load. */
+  /** The start time, counted from the start of the load. */
   readonly at: Micros;
-  /** -1: warms up, and is not counted. */
+  /** -1 for a warm-up request, which is not counted. */
   readonly block: number;
 }
 
@@ -85,7 +85,7 @@ function repeated<Value>(values: readonly Value[], times: number): Value[] {
   return Array.from({ length: times }, () => values).flat();
 }
 
-/** The shuffle of Fisher and Yates. */
+/** The Fisher-Yates shuffle. */
 function shuffled<Value>(values: Value[], random: Random): readonly Value[] {
   for (let index = values.length - 1; index > 0; index -= 1) {
     const other = random.below(index + 1);

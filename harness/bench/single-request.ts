@@ -9,7 +9,7 @@ import { exactly } from "./subject.ts";
 /** Enough used keys for the first replays of a load. */
 const USED_KEYS = 3;
 
-/** Sends one request of a class. `stray`: what it got, unless that is what the class is about. */
+/** Sends one request of a class. `stray` describes an unexpected response, and is otherwise null. */
 export async function sendSingle(
   target: LoadTarget,
   name: BenchClass,

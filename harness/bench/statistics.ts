@@ -1,7 +1,7 @@
 /**
- * Quantiles with their 95 % intervals, by the bootstrap over blocks. It draws blocks and not requests, because requests
- * of one moment are fast or slow together. Both sides of a difference draw the same blocks, so that whatever slowed
- * both down cancels out.
+ * Computes quantiles with 95 % confidence intervals by a block bootstrap. It resamples blocks instead of requests,
+ * because requests that are close in time are fast or slow together. Both sides of a difference use the same blocks, so
+ * a slowdown that affected both cancels out.
  */
 import type { Random } from "../core/random.ts";
 
@@ -120,9 +120,8 @@ function weightedQuantiles({ values, blocks }: Ordered, weights: Int32Array, sha
 }
 
 /**
- * A draw contains nothing beyond the largest measured value. Near the tail of a small sample, the interval would
- * therefore end too early. So it is at least as wide as the ranks between which the true value of independent samples
- * lies.
+ * Widens the interval to at least the ranks that enclose the true quantile of independent samples. A resample has no
+ * value above the largest measured one, so the bootstrap interval alone is too narrow near the tail of a small sample.
  */
 function widened({ value, low, high }: Estimate, sorted: Float64Array, share: number): Estimate {
   const ranks = ranksAround(share, sorted.length);
@@ -135,7 +134,7 @@ function widened({ value, low, high }: Estimate, sorted: Float64Array, share: nu
 
 /** Ranks count from 1. The number of samples below the true quantile has a binomial distribution. */
 function ranksAround(share: number, count: number): { readonly low: number; readonly high: number } {
-  // A logarithm, because the first terms of a large sample are too small for a number.
+  // Uses logarithms, because the first terms of a large sample would underflow.
   let log = count * Math.log(1 - share);
   let below = 0;
   let low = 1;
@@ -154,13 +153,13 @@ function estimate(value: number, draws: number[]): Estimate {
 }
 
 /**
- * The draws of n blocks vary too little by the factor sqrt((n - 1) / n), and their spread is itself an estimate, which calls
- * for Student's t. An interval must be this many times as wide as the draws suggest: 1.22 for ten blocks.
+ * The factor by which a bootstrap interval must be widened: 1.22 for ten blocks. Resamples of n blocks vary too little
+ * by the factor sqrt((n - 1) / n). Their spread is also only an estimate, which requires Student's t.
  */
 function stretchFor({ blocks }: Sample): number {
   const sizes = new Map<number, number>();
   for (const block of blocks) sizes.set(block, (sizes.get(block) ?? 0) + 1);
-  // Rounds have blocks of different sizes, and small blocks count for less.
+  // The effective number of blocks. Rounds have blocks of different sizes, and small blocks count for less.
   const count = Math.max(2, blocks.length ** 2 / [...sizes.values()].reduce((sum, size) => sum + size ** 2, 0));
   const [freedom, square] = [count - 1, NORMAL ** 2];
   // The Cornish-Fisher series for the quantile of t, divided by that of the normal distribution.
@@ -173,7 +172,7 @@ function stretched({ value, low, high }: Estimate, stretch: number): Estimate {
   return { value, low: low - margin, high: high + margin };
 }
 
-/** The same on a logarithmic scale, for a figure that cannot be negative. */
+/** Like `stretched`, but on a logarithmic scale, for a value that cannot be negative. */
 function scaled({ value, low, high }: Estimate, stretch: number): Estimate {
   const margin = low > 0 ? (high / low) ** ((stretch - 1) / 2) : 1;
   return { value, low: low / margin, high: high * margin };

@@ -23,17 +23,19 @@ export type StorageFigures = Omit<StorageReport, "projections">;
 /** `reason`: why there are no figures. */
 export type MeasuredStorage = { readonly figures: StorageFigures } | { readonly reason: string };
 
-/** Enough for indexes of several pages. Fewer would do for the rows. */
+/** Enough records to fill several index pages. The row size alone would need fewer. */
 const RECORDS: Readonly<Record<ResponseSize, number>> = { small: 600, large: 150 };
 /** With fewer records, half-filled pages would decide the result. */
 const RECORDS_MIN = 30;
-/** Share of the retention for sending them. Later, records could expire and make room for new ones. */
+/**
+ * The share of the retention time that sending may take. After it, records could expire and free space for new ones.
+ */
 const SENDING_SHARE: Readonly<Record<ResponseSize, number>> = { small: 0.35, large: 0.25 };
-/** The same for the second time, when both sizes are sent in one go. */
+/** Like `SENDING_SHARE`, for the refill, which sends both sizes together. */
 const REFILL_SHARE = 0.9;
 /** The limit for sending if the contract has no retention, or a long one. */
 const SENDING_MS_MAX = 10_000;
-/** A longer retention is not waited for. */
+/** The longest retention time that the bench waits for. */
 const RETENTION_MS_MAX = 10_000;
 /** After the retention, a cleanup has this much time. */
 const CLEANED_WITHIN_MS = 5_000;
@@ -185,7 +187,7 @@ class StorageBench {
     return { growth };
   }
 
-  /** This share of the retention. */
+  /** The time limit for sending: this share of the retention time, up to `SENDING_MS_MAX`. */
   #sendingMs(share: number): number {
     return Math.min(this.#retentionMs() * share, SENDING_MS_MAX);
   }
@@ -240,7 +242,10 @@ class StorageBench {
     return left;
   }
 
-  /** Sends as many requests as before. Returns null if all got a response in time, or else how many were. */
+  /**
+   * Sends as many requests as before. Returns null if all got a response in time, and otherwise a text that says how
+   * many did.
+   */
   async #sendAgain(grown: readonly Growth[]): Promise<string | null> {
     const end = performance.now() + this.#sendingMs(REFILL_SHARE);
     for (const { answer, keys } of grown) {

@@ -3,7 +3,7 @@ import type { MeasuredOperation } from "./measured-operation.ts";
 import type { Measurements } from "./measurements.ts";
 import type { BenchClass } from "./report/bench-class.ts";
 
-/** After `withinMs`, a subject prepares only what is missing to `least`. */
+/** A subject prepares up to `most` requests. After `withinMs`, it continues only until it has `least`. */
 export interface Amount {
   readonly least: number;
   readonly most: number;
@@ -14,11 +14,11 @@ export interface Subject {
   readonly operation: MeasuredOperation;
   readonly measurements: Measurements;
   /**
-   * Makes what requests of these classes act on, such as users with a full cart. What is left from earlier calls
-   * counts. Resolves to the number of requests that each class can now send.
+   * Creates the data that requests of these classes need, such as users with a full cart. Unused data from earlier
+   * calls counts. Returns the number of requests that each class can now send.
    */
   prepare(classes: readonly BenchClass[], amount: Amount): Promise<number>;
-  /** Sends a request that is judged, and is no sample. Resolves to whether it got the expected response. */
+  /** Sends a request that is judged but not measured. Returns whether it got the expected response. */
   sendOne(name: BenchClass): Promise<boolean>;
 }
 

@@ -17,11 +17,11 @@ export interface TableSize extends Bytes {
 /** By the table's id. */
 export type TableSizes = ReadonlyMap<number, TableSize>;
 
-/** A partition may be dropped while its size is read. */
+/** The query is retried, because a partition may be dropped while its size is read. */
 const TRIES = 5;
 const NOTHING: TableSize = { rows: 0, row: 0, toast: 0, index: 0 };
 
-/** Of the tables $1 and their partitions, those that store rows themselves. */
+/** Selects those of the tables $1 and their partitions that store rows themselves. */
 const STORING = `
   select c.oid, c.reltoastrelid as toast, c.reloptions
   from unnest($1::oid[]) root
@@ -90,7 +90,7 @@ const ENTRIES = `
   join pg_class c on c.oid = i.indexrelid join pg_am m on m.oid = c.relam and m.amname = 'btree'
   cross join lateral idemproof_costs.pgstatindex(i.indexrelid::regclass) e`;
 
-/** What the entries of the B-trees would take in a large table. With few rows, their pages are nearly empty. */
+/** Estimates the size of the B-tree entries in a large table. With few rows, the real pages are nearly empty. */
 export async function filledIndexBytes(tables: RecordTables): Promise<number> {
   const { rows } = await tables.query<{ bytes: number }>(ENTRIES, [tables.ids]);
   return (rows[0]?.bytes ?? 0) / USUAL_FILL;
@@ -113,7 +113,7 @@ export async function fileBytes(tables: RecordTables): Promise<number> {
 
 const LIVE_ROWS = `select coalesce(sum(pg_stat_get_live_tuples(s.oid)), 0)::float8 as rows from (${STORING}) s`;
 
-/** PostgreSQL's running count. Reading it costs nothing, and it is up to a second late. */
+/** The row count from PostgreSQL's statistics. It is cheap to read, and up to a second old. */
 export async function liveRows(tables: RecordTables): Promise<number> {
   const { rows } = await tables.query<{ rows: number }>(LIVE_ROWS, [tables.ids]);
   return rows[0]?.rows ?? 0;

@@ -46,7 +46,7 @@ import { type MeasuredStorage, measureStorage } from "./storage.ts";
 import { type Amount, exactly, type Subject } from "./subject.ts";
 import { Traffic } from "./traffic.ts";
 
-/** What an earlier bench may have left: its figures must not be taken for this one's. */
+/** The files to delete first, so that results of an earlier bench are not mistaken for new ones. */
 export const REPORT_FILES = [
   "bench.html",
   "bench.json",
@@ -60,7 +60,7 @@ export const REPORT_FILES = [
 
 interface Started {
   readonly environment: Environment;
-  /** A text says why there are none. */
+  /** The replicas behind a store proxy, or a string that says why there are none. */
   readonly counted: CountedReplicas | string;
   readonly replicas: Replicas;
   readonly sender: Sender;
@@ -75,7 +75,7 @@ export class TargetBench implements Subject, AsyncDisposable {
   exactCosts: ExactCosts = { costs: new Map(), note: null };
   priced: Priced = { reason: "the statements were not read" };
   storage: MeasuredStorage = { reason: "storage was not measured" };
-  /** Null: not asked for. */
+  /** Null without `--expired`. */
   cleanup: MeasuredCleanup | null = null;
   readonly caveats: string[] = [];
   readonly #started: Started;
@@ -117,11 +117,11 @@ export class TargetBench implements Subject, AsyncDisposable {
       const counted = (await running.startCounted?.()) ?? NOT_STARTED;
       const replicas = replicasOf(running, typeof counted === "string" ? null : counted);
       const parts = { runId: newRunId(), target, running, journal, secrets, now, signal, timeoutMs };
-      // Logins and setups go only to the replicas that stay.
+      // Logins and setups skip the replicas behind the store proxy, which stop before the load.
       const opened = { ...openStage({ ...parts, name: "calm" }), running: { ...running, urls: replicas.urls } };
       await opened.sessions.open();
       const { stage, operation, notes } = await learnOperation(opened, given, options.choices);
-      // A late second effect may come after the last responses, right before the database is read.
+      // Waits for late effects, because a duplicate may be written after the last response.
       stage.groundTruth.expectLate();
       const traffic = new Traffic(operation, stage, replicas.underLoad, options.load.seed);
       const measurements = new Map(operation.classes.map((one) => [one, newMeasurement()]));
@@ -184,7 +184,7 @@ export class TargetBench implements Subject, AsyncDisposable {
     return (await sendSingle(this.loadTarget, name, this.#started.sender)).stray === null;
   }
 
-  /** For a target file without `records`. Call it after the load. */
+  /** Measures the storage of a target file without `records`. Call it after the load. */
   async measureFoundRecords(): Promise<void> {
     const isKnown = "figures" in this.storage || this.stage.target.file.records !== undefined;
     if (!isKnown && "price" in this.priced) this.storage = await keyStorageOf(this.stage, this.priced, this.#bodyBytes);
@@ -218,7 +218,7 @@ export class TargetBench implements Subject, AsyncDisposable {
       this.exactCosts = await exactCostsOf(loadTarget, operation, sender, null);
       return;
     }
-    // These replicas would only take time from the others.
+    // Stops these replicas afterwards, so that they take no CPU time from the others.
     await using _ = counted;
     const log = new StatementLog(counted.proxy);
     const tracer = await Tracer.listen(log, stage.signal);

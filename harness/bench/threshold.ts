@@ -73,7 +73,7 @@ function scaleOf(text: string, figure: Figure, kind: Kind, unit: string): number
 }
 
 /**
- * `isLoadSound`: the requests were sent at their times. Otherwise latencies are worth nothing, but exact costs still
+ * `isLoadSound` says that the requests were sent on time. If not, latencies are unreliable, but exact costs still
  * count.
  */
 export function judgeThreshold(threshold: Threshold, measured: BenchTarget, isLoadSound: boolean): ThresholdResult {

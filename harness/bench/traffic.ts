@@ -1,6 +1,6 @@
 /**
- * Makes the request for each class, and decides whether its outcome is the one that the class is about. A replay and a
- * mismatch need a key that was used before and is still remembered. A conflict needs the key of a request in flight.
+ * Builds the request for each class, and decides whether its outcome is the expected one. A replay and a mismatch need
+ * a key that was used before and has not expired. A conflict needs the key of a request in flight.
  */
 
 import { type Random, randomOf } from "../core/random.ts";
@@ -20,25 +20,27 @@ import type { Amount } from "./subject.ts";
 import { UsedOperations } from "./used-operations.ts";
 
 /**
- * Share of the retention in which a key is used again. Later, it could be forgotten while the request is on its way.
+ * A key is reused only during this share of the retention time. Later, it could expire while the request is in flight.
  */
 const REMEMBERED_SHARE = 0.5;
 
 export interface LoadPlan extends AttemptPlan {
-  /** Default: the names that the operation has in a scenario. Making those takes longer than writing a request. */
+  /**
+   * Defaults to the names that the operation has in a scenario. Computing those takes longer than writing a request.
+   */
   readonly names?: OperationNames | undefined;
   /** The operation's number, from which its names were made. */
   readonly number?: number | undefined;
 }
 
-/** A bench records each attempt whole. */
+/** A bench records each attempt in full, so it needs no template fields. */
 export type BenchAttempt = Omit<LoadAttempt, "template" | "number">;
 
 type Operation = Pick<LoadPlan, "operation" | "names" | "number">;
 
 /** The requests that each need an operation of their own. */
 export type NewKind = "first-use" | "baseline" | "large";
-/** Between two looks at the time. */
+/** How many setups run between two checks of the time limit. */
 const SETUPS_AT_ONCE = 8;
 
 export class Traffic {
@@ -48,7 +50,7 @@ export class Traffic {
   #replicas: ReplicaNumbers;
   readonly #rememberedMicros: Micros;
   #used = new UsedOperations();
-  /** The operations whose `setup` has run. Null: this operation has none. */
+  /** The operations whose `setup` has run. Null if the measured operation has no setup. */
   readonly #prepared: Readonly<Record<NewKind, Operation[]>> | null;
   readonly #templates = new Map<string, RequestTemplate>();
   readonly #sessions: Stage["sessions"];
@@ -76,7 +78,7 @@ export class Traffic {
     this.#rememberedMicros = retentionMs === "undocumented" ? Infinity : retentionMs * 1000 * REMEMBERED_SHARE;
   }
 
-  /** Sends all further requests to these replicas. They may not know the keys of the others. */
+  /** Sends all further requests to these replicas. It drops the used keys, which the new replicas may not know. */
   turnTo(replicas: ReplicaNumbers): void {
     this.#replicas = replicas;
     this.#used = new UsedOperations();
@@ -108,7 +110,10 @@ export class Traffic {
     return this.#builder;
   }
 
-  /** The request of a class. Null: it needs a used key, and there is none. `holder`: the operation in flight. */
+  /**
+   * The request of a class. Returns null if it needs a used key and none exists. `holder` is the operation in flight,
+   * for a conflict.
+   */
   plan(name: BenchClass, now: Micros, holder: string | null): LoadPlan | null {
     const { comparedWith, changedField } = this.#measured;
     switch (name) {
@@ -136,7 +141,7 @@ export class Traffic {
     return this.#keyed(this.#newOperation("first-use"));
   }
 
-  /** A first use with a large response. Null: the target file has no such request. */
+  /** A first use with a large response. Returns null if the target file has no such request. */
   large(): LoadPlan | null {
     const { large } = this.#measured;
     return large === null ? null : { ...this.#keyed(this.#newOperation("large")), endpoint: large };
@@ -153,7 +158,10 @@ export class Traffic {
     return this.build({ ...this.#keyed({ operation }), condition: "slow" });
   }
 
-  /** Builds the first request of each kind, and fills in the others. Those with a `setup` differ in more than names. */
+  /**
+   * Builds the first request of each kind, and uses it as a template for the others. Requests with a `setup` are always
+   * built, because they differ in more than their names.
+   */
   build(plan: LoadPlan): BenchAttempt {
     if (this.#prepared !== null) {
       const { attempt, request } = this.#builder.build(plan);
@@ -183,12 +191,15 @@ export class Traffic {
     this.#used.add(number, respondedAt);
   }
 
-  /** The last reading of a list that lags waits for the object of this request. */
+  /** Makes the final read of an eventually consistent list wait for the object of this request. */
   expect({ operation, names }: LoadPlan): void {
     if (this.#groundTruth.list) this.#groundTruth.expect((names ?? this.#builder.namesOf(operation)).reference);
   }
 
-  /** Is this the response that the class is about? The invariants judge all others, but they are not what is measured. */
+  /**
+   * Whether this is the expected response for the class. The invariants judge other responses too, but the class does
+   * not describe them.
+   */
   belongs(name: BenchClass, outcome: Outcome): boolean {
     const { target, name: operation, comparedWith } = this.#measured;
     if (outcome.kind !== "responded") return false;

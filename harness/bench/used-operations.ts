@@ -1,4 +1,7 @@
-/** The latest operations with a response, by number. As objects they would lengthen every garbage collection. */
+/**
+ * The latest operations that got a response, as numbers in a ring buffer. Objects would slow down every garbage
+ * collection.
+ */
 
 import type { Random } from "../core/random.ts";
 import type { Micros } from "../model/target/operation.ts";
@@ -19,7 +22,7 @@ export class UsedOperations {
     this.#first = Math.max(this.#first, this.#end - OPERATIONS_MAX);
   }
 
-  /** A random one that got its response at `since` or later. */
+  /** Picks a random operation that got its response at `since` or later. */
   pick(since: Micros, random: Random): number | null {
     while (this.#first < this.#end && (this.#respondedAt[this.#first % OPERATIONS_MAX] ?? 0) < since) this.#first += 1;
     if (this.#first === this.#end) return null;

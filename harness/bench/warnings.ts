@@ -6,13 +6,16 @@ import { type BenchTarget, type ClassReport, SAMPLES_MIN, statusesText } from ".
 import { SHED_STATUSES } from "./report/bench-shed.ts";
 import type { Load } from "./schedule.ts";
 
-/** Share of a class's requests that may get a response that the class is not about. */
+/** The share of a class's requests that may get an unexpected response. */
 const STRAYED_SHARE_MAX = 0.01;
-/** The same for conflicts, which come too late by themselves on a busy machine. */
+/** A higher limit for conflicts, which can arrive too late on a busy machine. */
 const UNMEASURED_SHARE_MAX = 0.1;
 /** Share of all requests that may stay without a response. */
 const UNANSWERED_SHARE_MAX = 0.01;
-/** From the middle of a load to its end, the requests in flight double if the target falls behind. */
+/**
+ * The allowed growth of the requests in flight from the middle of a load to its end. They double if the target falls
+ * behind.
+ */
 const GROWTH_MAX = 1.5;
 
 /** `late`: how late the requests started, if that spoils the figures. */
@@ -75,7 +78,7 @@ function classWarnings(report: ClassReport): string[] {
     return [`every ${name} request was shed (429, 503, or a timeout): switch the rate limit off, or lower --rate`];
   }
   const sent = samples + unmeasured;
-  // Shed load is a figure for thresholds, and no reason for a warning.
+  // Shed load causes no warning here. Thresholds can limit it.
   const unexpected = strayed - (shed - timedOut);
   const strayedAs = report.strayedAs.filter(({ status }) => !SHED_STATUSES.includes(status));
   const isAllowed =

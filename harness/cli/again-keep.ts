@@ -24,12 +24,12 @@ import { scriptOf } from "./keep-lines.ts";
 import { showNews } from "./keep-news.ts";
 import { type Repeating, runOptionsOf } from "./repeats.ts";
 
-/** Resolves when the user has stopped it. */
+/** Resolves when the user has stopped the service. */
 export async function debugFailure(replay: RecordedViolation, options: Repeating, signal: AbortSignal): Promise<void> {
   const session = sessionOf(replay);
   const directory = resolve(options.reportDir);
   const progress = progressOn(process.stderr);
-  // The steps that end a run, such as judging, mean nothing here.
+  // Hides the progress of the run's final steps, such as judging, which do not matter here.
   const untilStop = { ...progress, step: (text: string) => void (signal.aborted || progress.step(text)) };
   await run(replay.target, [session.scenario], invariants, {
     ...runOptionsOf(replay, { options, directory, signal, progress: untilStop }),
@@ -49,7 +49,7 @@ export async function debugFailure(replay: RecordedViolation, options: Repeating
       if (session.recipe !== undefined) showNews(stage, (line) => played.push(`    ${line}`), session);
       if (session.isPlayed) await runAll([stage, ...others], ...rest);
       await keep();
-      // A run would take the scenario up again and retry its open keys.
+      // Otherwise the run would resume the scenario and retry its open keys.
       stage.state.played.clear();
     },
   }).finally(() => progress.end());
@@ -75,7 +75,7 @@ async function handOver(
   print(
     ["The service is running:", ...places, "", ...[...session.before, ...session.words].map(escaped), ""].join("\n"),
   );
-  // A secret that is also a common word must not be replaced in a line that has to work.
+  // Prints the script without redaction. Replacing a secret that is also a common word would break its lines.
   if (script.length > 0) process.stdout.write(`${script.join("\n")}\n\n`);
   const all = session.recipe === undefined ? "the scenario" : "the whole recipe";
   const fresh = keylessKindOf(session.scenario.id) ? "objects" : "keys";
@@ -87,7 +87,10 @@ async function handOver(
   await untilStopped(stage.signal);
 }
 
-/** A person can attach a debugger first. The terminal's input would not do, because the command may run in the background. */
+/**
+ * Returns the signal handler that plays the recipe, so that the user can attach a debugger first. Terminal input would
+ * not work, because the command may run in the background.
+ */
 function playerOf(
   stage: Stage,
   { recipe, scenario }: Session,

@@ -34,7 +34,7 @@ interface Options extends EnvironmentChoices, Pick<GivenAgain, "header"> {
   readonly times: number;
   /** The user has chosen `times`. */
   readonly hasTimes: boolean;
-  /** The id of a violation. True: the first open failure. */
+  /** The id of a violation, or `true` for the first open failure. */
   readonly keep?: string | true;
   readonly allowHost?: readonly string[];
 }
@@ -115,7 +115,7 @@ async function readFailures(
   return listed;
 }
 
-/** The later parts of a target file have their part after its name. */
+/** Also matches the later parts of a target file, which are named `<target>-<part>`. */
 function isOfTarget(name: string, target: string | undefined): boolean {
   return target === undefined || name === target || PART_NAMES.some((part) => name === `${target}-${part}`);
 }
@@ -170,11 +170,11 @@ async function replayAlone(
   signal: AbortSignal,
 ): Promise<Outcome> {
   const { violation, report, target, ofRecipe } = replay;
-  // A journey places its holds and faults exactly. Only a burst depends on chance.
+  // One replay is enough for a journey, which places its pauses and faults exactly. Only a burst depends on chance.
   const isExact = target.file.journeys && ofRecipe?.trial.kind !== "at-once";
   const times = isExact && !options.hasTimes ? 1 : options.times;
   const repeats = await repeatsOf(replay, { ...options, times, reportDir: REPORT_DIR, endsAtFailure: true }, signal);
-  // The headline of a journey names its route, and its id says nothing more.
+  // Omits the violation id for a journey, because the headline already names the route.
   const id = violation.route ? "" : `, ${violation.id}`;
   const evidence = `${report.target}${id}: failed again in ${countOf(repeats, "failed")} of ${repeats.length}`;
   const verdict = replayVerdict(repeats);

@@ -37,7 +37,7 @@ export function checkCommand(): Command {
 }
 
 async function check(given: string, { known, json, reportDir }: Options): Promise<void> {
-  // A wrong path must cost no time.
+  // Reads the files first, so that a wrong path fails before the slow judging.
   await knownFiles(known);
   const compared = (stored: StoredRun) => withKnownOfTarget(stored, known);
   const progress = progressOn(process.stderr);

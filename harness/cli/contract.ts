@@ -33,7 +33,9 @@ export function contractCommand(): Command {
     });
 }
 
-/** Null: no run matches the current target file. It prints the reason to stderr. */
+/**
+ * The report of a run that matches the current target file. If there is none, prints why to stderr and returns null.
+ */
 async function runOf(target: DescribedTarget, given: string): Promise<Report | null> {
   const path = existsSync(join(given, "report.json")) ? join(given, "report.json") : given;
   const without = (why: string): null => {

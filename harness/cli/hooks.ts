@@ -1,4 +1,4 @@
-/** What every command does around its own work. */
+/** Hooks that run before and after every command. */
 
 import type { Command } from "commander";
 import { rememberReportFolder } from "../api/reports/last-page.ts";
@@ -7,7 +7,7 @@ import { adviseAtDeadline } from "../terminal/interruption.ts";
 import { noticeOwnTarget } from "./output/notice.ts";
 import { unjudgedLines } from "./unjudged-histories.ts";
 
-/** Without a target, these test the reference service. */
+/** Without a target, these commands test the reference service. */
 const WITH_DEFAULT_TARGET = ["run", "explore", "fuzz", "load", "bench"] as const;
 
 export function beforeCommand(command: Command): void {

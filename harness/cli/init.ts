@@ -71,7 +71,7 @@ async function initAndRun(words: readonly string[], options: Options): Promise<v
   );
 }
 
-/** `init` has run `start.install` a moment ago. */
+/** Removes `start.install`, which `init` has already run. */
 function installed(part: TargetPart): TargetPart {
   const { file } = part.target;
   if (file.start === undefined) return part;

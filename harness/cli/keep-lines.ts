@@ -1,4 +1,4 @@
-/** The requests of a recipe as lines of a shell script. Whatever has a secret is in a variable, and is not printed. */
+/** Writes the requests of a recipe as a shell script. Values with secrets go into variables, and are not printed. */
 import { escapedCommand } from "../core/escaped.ts";
 import { quoted, variableOf } from "../report/failures/curl.ts";
 import type { ManualStep } from "../runner/debug-recipe.ts";
@@ -7,11 +7,11 @@ import type { Stage } from "../runner/stage.ts";
 
 export interface Script {
   readonly lines: readonly string[];
-  /** A file for the shell's `.` command. Empty: the lines need no variable. */
+  /** The variable assignments, for a file that the shell sources. Empty if the lines need no variable. */
   readonly secrets: string;
 }
 
-/** Runs the `setup` of the operations first. `scenario`: the one that played the steps before these. */
+/** Runs the `setup` of the operations first. `scenario` is the scenario that ran the earlier steps. */
 export async function scriptOf(stage: Stage, scenario: string, steps: readonly ManualStep[]): Promise<Script> {
   const builder = new AttemptBuilder(stage, scenario);
   await builder.prepare(steps.flatMap((step) => ("waitMs" in step ? [] : step)));
@@ -19,7 +19,7 @@ export async function scriptOf(stage: Stage, scenario: string, steps: readonly M
   const lines = steps.flatMap((step) => {
     if ("waitMs" in step) return `sleep ${Math.ceil(step.waitMs) / 1000}`;
     const requests = step.map((plan) => curlWords(builder.build(plan), stage, variables));
-    // Processes of their own would start too far apart for a race.
+    // One curl sends all concurrent requests. Separate processes would start too far apart for a race.
     const together = requests.length > 1 ? "--no-progress-meter --parallel --parallel-immediate " : "";
     return escapedCommand(`curl ${together}${requests.join(" --next ")}`);
   });
@@ -28,7 +28,10 @@ export async function scriptOf(stage: Stage, scenario: string, steps: readonly M
 
 function curlWords({ attempt, request }: BuiltAttempt, { running }: Stage, variables: Map<string, string>): string {
   const recorded = attempt.request;
-  /** One word for the shell. The history's form of a value differs from the real one if it has a secret. */
+  /**
+   * Quotes a value as one shell word. If it differs from its redacted form `shown`, it has a secret and goes into a
+   * variable.
+   */
   const word = (before: string, value: string, shown: string | undefined, name: string): string => {
     if (value === shown) return quoted(before + value);
     const free = (variables.get(name) ?? value) === value ? name : `${name}_${variables.size}`;
@@ -38,7 +41,7 @@ function curlWords({ attempt, request }: BuiltAttempt, { running }: Stage, varia
   const base = String(running.urls[attempt.replica] ?? running.urls[0]).replace(/\/$/, "");
   const hasLogin = new URL(base).password !== "";
   const headers = Object.entries(request.headers).map(([name, value]) =>
-    // curl leaves out a header that ends with its colon.
+    // An empty header is written as `name;`, because curl omits `name:`.
     value === ""
       ? `-H ${quoted(`${name};`)}`
       : `-H ${word(`${name}: `, value, recorded.headers[name], variableOf(attempt.caller, name))}`,

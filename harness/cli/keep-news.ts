@@ -1,4 +1,4 @@
-/** One line for each response and call while `again --keep` runs. They are in no database and no log. */
+/** Prints one line for each response and outgoing call during `again --keep`, because no database or log shows them. */
 
 import type { Session } from "../api/failures/debug-session.ts";
 import { escaped } from "../core/escaped.ts";
@@ -10,19 +10,21 @@ import type { Stage } from "../runner/stage.ts";
 
 type Print = (line: string) => void;
 
-/** By environment. */
+/** For each environment, the function that stops its current listener. */
 const stops = new WeakMap<Stage["state"], () => void>();
 
-/** Replaces an earlier `print`. Without a `recipe` the whole scenario runs, which has too many responses to show. */
+/**
+ * Replaces the `print` of an earlier call. Shows responses only with a `recipe`, because a whole scenario has too many.
+ */
 export function showNews(stage: Stage, print: Print, { recipe, scenario }: Pick<Session, "recipe" | "scenario">): void {
   stops.get(stage.state)?.();
   const trial = trialIn(recipe ?? []);
-  // The clean sequences of a group have objects of their own.
+  // Hides the baseline requests of a group, which use other objects.
   const isShown = ({ reference }: Attempt): boolean => !trial || stage.state.trialPlans.get(reference) === trial;
   const isKeyless = keylessKindOf(scenario.id) !== undefined;
   const inFlight = new Map<string, Attempt>();
   if (recipe !== undefined) stops.set(stage.state, showResponses(stage, print, inFlight, isShown, isKeyless));
-  // The recording of a journey makes calls too.
+  // Shows only calls of the trial. Recording a journey makes calls too.
   const isDue = (): boolean =>
     trial && stage.target.file.journeys
       ? [...stage.state.trialPlans.values()].at(-1) === trial
@@ -46,7 +48,7 @@ function keyWords(key: string | null): string {
   return key === null ? ", no key" : `, key ${key}`;
 }
 
-/** Those of Idemproof's own requests. */
+/** Prints the responses to Idemproof's own requests. */
 function showResponses(
   { journal }: Stage,
   print: Print,

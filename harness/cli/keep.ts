@@ -35,7 +35,7 @@ export async function keepUntilStopped(
 
 export async function untilStopped(signal: AbortSignal): Promise<void> {
   expectSignal();
-  // A signal alone does not keep the process alive.
+  // The timer keeps the process alive, which waiting for a signal does not.
   const alive = setInterval(() => undefined, 60_000);
   if (!signal.aborted) await once(signal, "abort");
   clearInterval(alive);

@@ -40,14 +40,14 @@ async function known(given: readonly string[], { save }: { readonly save?: boole
   for (const line of await saveKnown(reports)) process.stdout.write(`${escaped(line)}\n`);
 }
 
-/** The first report of a target file with several parts stands for all of them. */
+/** Also reads the reports of the other parts, if this is the first report of a target file with several parts. */
 async function withOtherParts(path: string): Promise<readonly (Report | KnownFile)[]> {
   const first = await withJoinedCauses(path);
   const parts = ("verdict" in first && first.whole?.parts) || [];
   const others = parts.flatMap(({ name, folder }) => {
     const other = join(dirname(path), folder, "report.json");
     if (folder === "") return [];
-    // The folders beside a renamed copy may belong to a later run.
+    // Only under the original file name. The folders beside a renamed copy may belong to a later run.
     if (basename(path) === "report.json" && existsSync(other)) return other;
     warn(`${path} does not have the failures of the part ${name}: add its report.json to the command`);
     return [];

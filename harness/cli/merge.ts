@@ -50,7 +50,7 @@ async function printRuns(shards: FoundShards, options: Options): Promise<void> {
   const progress = progressOn(process.stderr);
   const directory = resolve(options.reportDir);
   await mergeRuns(shards, options, {
-    // A merge starts nothing, so a signal ends it at once.
+    // This signal never aborts. A merge starts nothing, so Ctrl-C can end the process at once.
     signal: new AbortController().signal,
     progress,
     onJudged: (whole) => {

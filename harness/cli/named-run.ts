@@ -11,7 +11,7 @@ import { progressOn } from "../terminal/progress.ts";
 
 export interface NamedTarget {
   readonly name: string;
-  /** As `idemproof run` takes it. */
+  /** The path in the form that `idemproof run` accepts. */
   readonly path: string;
   readonly target: DescribedTarget;
 }

@@ -38,7 +38,7 @@ for (const stream of [process.stdout, process.stderr]) {
 }
 
 try {
-  // Commander answers `help rnu` with the list of commands, and `rnu` with a suggestion.
+  // Drops `help` before a misspelt command. Commander suggests a name for `rnu`, but not for `help rnu`.
   const isMisspelt =
     process.argv[2] === "help" && /^\w/.test(given ?? "") && COMMANDS.every(({ name }) => name !== given);
   await program.parseAsync(isMisspelt ? process.argv.toSpliced(2, 1) : process.argv);

@@ -25,7 +25,7 @@ export interface Repeating extends EnvironmentChoices {
   readonly times: number;
   readonly reportDir: string;
   readonly allowHost?: readonly string[];
-  /** One failure is enough for the caller. */
+  /** Stops after the first repeat that fails. */
   readonly endsAtFailure?: boolean;
 }
 
@@ -58,8 +58,8 @@ export async function repeatsOf(
 }
 
 /**
- * The recipe of a group cannot show a repair alone: its fault may no longer be reached, or the defect may have moved. So
- * the whole scenario decides a repeat that the recipe leaves open, and the last one if none has failed.
+ * Runs the next repeat. A group's recipe alone cannot prove a fix: its fault may no longer be reached, or the defect
+ * may have moved. So the whole scenario runs if the recipe is undecided, and in the last repeat if none has failed.
  */
 async function repeatAfter(
   earlier: readonly Repeat[],
@@ -84,7 +84,9 @@ async function repeatAfter(
   return judgement && unlessOfOthers((ofRecipe ? repeatIn : repeatWithoutRecipe)(judgement, violation), replay);
 }
 
-/** Without a recipe, nothing has shown that this scenario made the rows of a rule, and not one beside it. */
+/**
+ * Makes a pass of a rule inconclusive if there is no recipe. A parallel scenario may have created the offending rows.
+ */
 function unlessOfOthers(repeat: Repeat, { violation, report }: RecordedViolation): Repeat {
   if (violation.rule === undefined) return repeat;
   const others = violation.attempts.length === 0 ? ["the first requests of the run"] : violation.rule.otherScenarios;
@@ -149,7 +151,7 @@ async function runOnce(
   }
 }
 
-/** As in the run that found the violation. */
+/** The same options as in the run that found the violation. */
 export function runOptionsOf(
   { report, recipe, target }: RecordedViolation,
   { options, ...given }: Pick<RunOptions, "directory" | "signal" | "progress"> & { readonly options: Repeating },

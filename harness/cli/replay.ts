@@ -17,7 +17,7 @@ import { addEnvironmentOptions } from "./options/environment-options.ts";
 import { folderPath, upTo } from "./options/options.ts";
 import { repeatsOf } from "./repeats.ts";
 
-/** Each repeat starts a database and a target. */
+/** Limits the repeats, because each starts a database and a target. */
 const TIMES_MAX = 1_000;
 const TIMES = 10;
 
@@ -51,7 +51,8 @@ async function replayViolation(path: string, id: string, given: Given): Promise<
   const { url, body, header } = given;
   const again = { ...(url && { url }), ...(body !== undefined && { body }), ...(header && { header }) };
   const replay = await recordedViolation(path, id, again);
-  // A journey plays each wrong trial twice by itself, and all trials of its route follow one that holds.
+  // One repeat is enough for a journey. It confirms a failed trial itself, and after a passing trial it runs all trials
+  // of the route.
   const options = { ...given, times: given.times ?? (replay.target.file.journeys ? 1 : TIMES) };
   const signal = interruption();
   await using _ = await ReportDirectory.claim(resolve(options.reportDir));

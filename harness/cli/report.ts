@@ -14,7 +14,7 @@ import { openPage } from "./output/open-page.ts";
 
 interface Options {
   readonly reportDir?: string;
-  /** Left out: neither --open nor --no-open. */
+  /** Undefined if neither --open nor --no-open was given. */
   readonly open?: boolean;
 }
 

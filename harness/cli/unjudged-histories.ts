@@ -33,7 +33,7 @@ function unjudgedIn(folder: string, depth: number): readonly string[] {
   return [...own, ...foldersIn(folder).flatMap((name) => unjudgedIn(join(folder, name), depth + 1))];
 }
 
-/** By this command, and not by an earlier one. */
+/** Whether this command wrote the file, and not an earlier one. */
 function wasWritten(path: string): boolean {
   try {
     const { size, mtimeMs } = statSync(path);

@@ -1,4 +1,7 @@
-/** `run --update-routes`. It changes no verdict: it neither answers a question nor accepts a route that was safe. */
+/**
+ * `run --update-routes`. It changes no verdict: it answers no open question, and does not accept a regression of a
+ * route that was safe.
+ */
 
 import { routeGroupsOf, saveSnapshots } from "../api/reports/save-snapshots.ts";
 import type { RunChoices } from "../api/run/run-target.ts";

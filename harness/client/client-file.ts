@@ -1,4 +1,4 @@
-/** Reads client.yaml, and names every mistake in it as for a target file. */
+/** Reads client.yaml, and reports every mistake in the same way as for a target file. */
 
 import { dirname, resolve } from "node:path";
 import { contracts } from "../contracts/list.ts";
@@ -73,7 +73,7 @@ function placeOf({ key: { placement } }: Contract): Place {
   return "body" in placement ? placement : { path: "[^/]+$" };
 }
 
-/** Names in capitals are left to the shell. */
+/** Reports unknown `${name}` placeholders. Upper-case names in `command` are left to the shell. */
 function unknownNames({ command = "", env, addresses }: ClientFile): readonly Mistake[] {
   const suffixes = ["", ...addresses.map((name) => `.${name}`)];
   const known = [...suffixes.flatMap((end) => [`url${end}`, `host${end}`, `port${end}`]), "operation", "state", "ca"];

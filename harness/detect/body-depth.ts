@@ -4,7 +4,7 @@ import { isDeeperThan } from "../core/depth.ts";
 import { Failure } from "../core/fail.ts";
 import { parseJson } from "../core/json.ts";
 
-/** A target file has 64 levels, and the body of a step begins at the seventh. */
+/** A target file may be nested 64 levels deep, and the body of a step begins at the seventh level. */
 export const BODY_DEPTH_MAX = 56;
 export const TOO_DEEP = `JSON with more than ${BODY_DEPTH_MAX} levels`;
 

@@ -33,12 +33,12 @@ const ERROR_REPEATS_MAX = 100;
 export const ALL_REPEATS_MAX = REPEATS_MAX + ERROR_REPEATS_MAX;
 
 export interface Exchange {
-  /** A request with this `operation` is a retry. */
+  /** Send another request with this `operation` to make a retry. */
   readonly operation: string;
   readonly key: string;
   readonly reference: string;
   readonly path: string;
-  /** Without secrets. Status 0: there was none. */
+  /** The response, without secrets. Status 0 means that there was no response. */
   readonly answer: Responded;
   readonly isSuccess: boolean;
   /** A 4xx that is about the request, and not about its caller. */
@@ -78,7 +78,7 @@ export class Client {
     this.#builder = new AttemptBuilder(stage, "look");
   }
 
-  /** For the first operation of the target. Its callers log in, and run their `setup`. */
+  /** Opens a client for the target's first operation. The callers log in and run their `setup`. */
   static async open(traffic: Traffic, target: Target): Promise<Client> {
     const { urls, signal } = traffic;
     const sessions = new SharedSessions(traffic.madeByCallers, {
@@ -93,7 +93,7 @@ export class Client {
     return new Client(traffic, target, Object.keys(target.file.operations)[0] ?? "", sessions);
   }
 
-  /** With the same callers. */
+  /** A client for another target or operation that shares the callers' sessions. */
   for(target: Target, endpoint = this.#defaults.endpoint): Client {
     return new Client(this.traffic, target, endpoint, this.#sessions);
   }
@@ -113,7 +113,10 @@ export class Client {
       });
   }
 
-  /** Runs the `setup` of a new operation. `marks`: what may name that operation in a table, by the name of the step. */
+  /**
+   * Runs the `setup` of a new operation. `marks` holds the values that may identify the operation in a table, by step
+   * name.
+   */
   async prepare(): Promise<{ readonly operation: string; readonly marks: Values }> {
     const { operation } = await this.#prepared({});
     const { reference } = this.#builder.namesOf(operation);
@@ -141,8 +144,8 @@ export class Client {
   }
 
   /**
-   * After a server error, it sends the next plan. A sporadic error is recorded, and is not mistaken for the usual
-   * behaviour.
+   * Sends a new plan from `next` after each server error. A sporadic error is recorded, and is not mistaken for the
+   * usual behaviour.
    */
   async sendNew(next: () => Partial<AttemptPlan>): Promise<Exchange> {
     const errors: string[] = [];
@@ -176,7 +179,7 @@ export class Client {
     }
   }
 
-  /** Equal requests of a new operation at the same moment. */
+  /** Sends identical requests of a new operation concurrently. */
   async sendTogether(copies: number, given: Partial<AttemptPlan>): Promise<readonly Exchange[]> {
     const plan = await this.#prepared(given);
     const built = this.#builder.build(plan);
@@ -248,16 +251,16 @@ export function refusalOf({ answer, shown }: Exchange, of: "first" | "repeat"): 
   return { status: answer.status, shown, of };
 }
 
-/** The status and the sentence of a refusal, in one short line. Status 0: there was no response. */
+/** The status and the error message in one short line. Status 0 means that there was no response. */
 export function shownResponse(status: number, body: string): string {
   const text = oneLine(reasonIn(body)).replace(new RegExp(`^${status} `), "");
   return `${status || ""} ${text.length > SHOWN_CHARACTERS ? `${text.slice(0, SHOWN_CHARACTERS)}…` : text}`.trim();
 }
 
-/** The sentence in an error, without its JSON or HTML. */
+/** Extracts the message from a JSON or HTML error body. */
 function reasonIn(body: string): string {
   const error = parseJson(body);
-  // FastAPI names the field apart from the sentence.
+  // FastAPI gives the field name separately from the message.
   const place = valueAt(error, "/detail/0/loc");
   return (
     (Array.isArray(place) ? `${place.at(-1)}: ` : "") +
@@ -269,7 +272,10 @@ function reasonIn(body: string): string {
   );
 }
 
-/** Text of a service or a document must not end a comment, or control a terminal. */
+/**
+ * Removes line breaks and control characters, so that text from a service or document cannot end a comment or control a
+ * terminal.
+ */
 export function oneLine(text: string): string {
   return text.replaceAll(/[\s\p{C}]+/gu, " ");
 }

@@ -29,13 +29,14 @@ export function givenCandidate(given: Sample, place: KeyPlace | null): Candidate
     key,
     isKeyAssumed: found === null,
     isNamed: true,
-    // A field that is only likely to be the key may be needed beside the real one.
+    // Removes only a certain key from the sample. A field that only looks like a key may be required next to the real
+    // key.
     samples: [found === null ? sample : withoutKey(sample, key)],
     success: 201,
   };
 }
 
-/** All but the key, which belongs to one request, and the type of the body. */
+/** All headers except `content-type` and the key, which belongs to a single request. */
 export function callerHeaders(headers: Headers, key: KeyPlace): Headers {
   const others = ["content-type", "header" in key ? key.header.toLowerCase() : ""];
   return Object.fromEntries(Object.entries(headers).filter(([name]) => !others.includes(name)));
@@ -57,7 +58,7 @@ export function isFormText(body: string): boolean {
   return /^[\w%.[\]-]+=/.test(body);
 }
 
-/** `${key}` marks the place. Null: the request shows none. */
+/** Finds the key by `${key}` or by a usual name. Returns null if the request has neither. */
 export function keyIn({ path, headers, body }: Sample): KeyPlace | null {
   if (path.includes("${key}")) return PATH_PLACE;
   const header = Object.keys(headers).find((name) => isKeyHeader(name) || headers[name]?.includes("${key}"));
@@ -75,7 +76,7 @@ function keyInText(body: string): KeyPlace | null {
   return { body: String.raw`${before.replaceAll(/[^\w\s@:=<>"]/g, "\\$&")}(\$\{key\}|[\w-]*)` };
 }
 
-/** An id of the request may be its key, or only a tracing id. The behaviour of the service decides. */
+/** Finds a request id. It may be the key or only a tracing id, which the service's behaviour shows later. */
 function likelyKeyIn({ headers, body }: Sample): KeyPlace | null {
   const header = Object.keys(headers).find((name) => LIKELY_KEY.test(name) || isRequestId(name));
   if (header !== undefined) return { header };

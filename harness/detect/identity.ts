@@ -1,4 +1,4 @@
-/** Decides whether two responses are about one operation, also where a replay is not the same text. */
+/** Decides whether two responses describe the same operation, even if a replay has a different text. */
 
 import { isDeepStrictEqual } from "node:util";
 import { parseJson, valueAt } from "../core/json.ts";
@@ -13,12 +13,12 @@ const AMOUNT = /\/(quantity|qty)$|^\/amount$/i;
 export class Identity {
   /** JSON pointers of the ids that the service gave to the operation. */
   readonly ids: readonly string[];
-  /** False: all operations get the same response, so a replay looks like a new execution. */
+  /** False if all operations get the same response, so that a replay looks like a new execution. */
   readonly isVisible: boolean;
 
   readonly #amounts: readonly string[];
 
-  /** From the responses to two operations. */
+  /** Learns the id fields by comparing the responses to two different operations. */
   constructor(one: Exchange, other: Exchange) {
     const theirs = parseJson(other.answer.body.text);
     this.ids = leavesIn(one.answer.body.text)
@@ -34,12 +34,12 @@ export class Identity {
     this.isVisible = this.ids.length > 0 || one.answer.headers["location"] !== other.answer.headers["location"];
   }
 
-  /** Both are successes, and nothing shows two operations. */
+  /** True if both are successes and nothing indicates two different operations. */
   isSame(one: Exchange, other: Exchange): boolean {
     if (!one.isSuccess || !other.isSuccess) return false;
     const [mine, theirs] = [one, other].map(({ answer }) => parseJson(answer.body.text) ?? answer.body.text);
     const isEqual = (pointer: string): boolean => valueAt(mine, pointer) === valueAt(theirs, pointer);
-    // A replay may be shorter than the first response.
+    // Compares only fields that both have, because a replay may be shorter than the first response.
     const isInBoth = (pointer: string): boolean => [mine, theirs].every((body) => valueAt(body, pointer) !== undefined);
     if (this.ids.length > 0)
       return this.ids.some(isInBoth) && [...this.ids, ...this.#amounts].filter(isInBoth).every(isEqual);

@@ -20,7 +20,7 @@ export function isKeyField(name: string): boolean {
   return /^idempoten(cy|ce|t)[_-]?(key|token|id|guid)$/i.test(name);
 }
 
-/** A field or a header that names one request, so that it may be its key. */
+/** Whether a field or header name suggests the id of one request, which may be its key. */
 export function isLikelyKey(name: string): boolean {
   return (
     /idempot|dedup|nonce$|reference$|(request|operation|transaction|txn?|client|reference|external)[-_]?(id|key|token|ref)$/i.test(
@@ -50,7 +50,7 @@ export function placeNamedIn(refusal: string, hasFields: boolean): KeyPlace | nu
 
 const SECRET_HEADER = /auth|token|secret|cookie|key|passw|session|signature|credential|jwt/i;
 
-/** It identifies the user, as opposed to the operation. */
+/** Whether the header identifies the user rather than the operation. */
 export function isCredentialHeader(name: string): boolean {
   return SECRET_HEADER.test(name) && !isKeyHeader(name);
 }

@@ -1,4 +1,4 @@
-/** Tells by its name whether a resource outlasts the operations on it. */
+/** Guesses from its name whether a resource can be reused for many operations. */
 
 /** Operations do not use these up, so one for each caller is enough. */
 const LASTING =

@@ -1,4 +1,7 @@
-/** A target file has no key for a multipart form, so its body is text and its fields are patterns. */
+/**
+ * A target file has no setting for multipart forms. So such a body is written as text, and its fields are found by
+ * patterns.
+ */
 import type { KeyPlace } from "./key-place.ts";
 
 const BOUNDARY = "idemproof-boundary";

@@ -1,11 +1,14 @@
-/** A rate limit of the service: says so at the first 429, and bounds the waits of all requests and setups together. */
+/**
+ * Handles the service's rate limit. It tells the user at the first 429, and limits the total wait of all requests and
+ * setups.
+ */
 import { Failure } from "../core/fail.ts";
 import { retryAfterMs } from "../model/run/retry-policy.ts";
 import type { Responded } from "../model/target/operation.ts";
 
-/** Enough for a limit of one minute to end once. */
+/** Long enough for a one-minute limit to reset once. */
 const WAIT_MS_MAX = 65_000;
-/** A run stays below such a limit. */
+/** A limit this high needs no warning, because a run stays below it. */
 const HIGH_LIMIT = 10_000;
 
 export class RateLimit {
@@ -14,7 +17,7 @@ export class RateLimit {
   #waitedMs = 0;
   #isAnnounced = false;
 
-  /** `variables`: those of the service that may raise its limit. */
+  /** `variables` are the service's environment variables that may raise its limit. */
   constructor(tell?: (line: string) => void, variables: readonly string[] = []) {
     this.#tell = tell;
     const how = variables.length === 0 ? "" : `, probably with ${variables.join(" or ")}`;
@@ -25,7 +28,10 @@ export class RateLimit {
     return this.#waitedMs > WAIT_MS_MAX;
   }
 
-  /** The few requests of `init` may stay below a limit that a run exceeds. */
+  /**
+   * Warns about a limit that the headers announce. The few requests of `init` may stay below a limit that a run
+   * exceeds.
+   */
   read(headers: Responded["headers"]): void {
     const limit = Number.parseInt(headers["x-ratelimit-limit"] ?? headers["ratelimit-limit"] ?? "", 10);
     if (this.#isAnnounced || !(limit > 0 && limit < HIGH_LIMIT)) return;

@@ -3,7 +3,7 @@ import { operationName } from "./sample.ts";
 
 const VERB =
   /^(pay|send|confirm|refund|cancel|capture|redeem|claim|approve|accept|reject|decline|submit|complete|finish|finali[sz]e|checkout|ship|fulfill?|dispatch|deliver|publish|activate|settle|charge|payout|release|close|void|issue|sign|place|execute)$/;
-/** Collections that usually get one entry for an object, and the state in which that leaves the object. */
+/** Collections that usually get one entry for each object, mapped to the object's state afterwards. */
 const STATES: Readonly<Record<string, string>> = {
   payment: "paid",
   charge: "paid",
@@ -17,7 +17,9 @@ const STATES: Readonly<Record<string, string>> = {
 };
 const LOGIN = /(log-?in|sign[-_]?in|token|sessions?|auth(enticate)?|jwt\/create)\/?$/i;
 const SCHEDULE = /\b(crons?|scheduler|daily|nightly|hourly|weekly|monthly)\b/i;
-/** With a body, such a route is more likely to start one job. */
+/**
+ * Words that suggest a scheduled run, unless the route takes a body. With a body, it more likely starts a single job.
+ */
 const BATCH = /\b(scheduled|sweep|tick|due|overdue|run|process)\b|\b(jobs?|tasks?|internal)\/\w/i;
 
 /** Such as `/invoices/{id}/pay`, `/send-reply`, and `/orders/{id}/mark-paid`. */
@@ -26,12 +28,12 @@ export function isAction(path: string): boolean {
   return VERB.test(first) || (first === "mark" && second !== undefined);
 }
 
-/** `paid` for `/payments`. Undefined: the path names no such collection. */
+/** Returns `paid` for `/payments`, and undefined if the path names no collection of `STATES`. */
 export function stateAfter(path: string): string | undefined {
   return new Map(Object.entries(STATES)).get(operationName(path).replace(/s$/, ""));
 }
 
-/** `name`: that of a GraphQL mutation. */
+/** For GraphQL, `name` is the name of the mutation. */
 export function isLoginPath(path: string, name = path.replace(/\?.*/, "")): boolean {
   return LOGIN.test(name) && !/checkout|pay/i.test(path.replace(/\?.*/, ""));
 }

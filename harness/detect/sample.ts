@@ -14,7 +14,7 @@ export interface Sample {
   readonly method: string;
   readonly path: string;
   readonly headers: Headers;
-  /** Without the key. The fields of a form are JSON here. */
+  /** The body without the key. The fields of a form are stored as JSON. */
   readonly body: string;
   readonly isForm?: boolean;
   /** `setup` of the caller: what must exist before this request. */
@@ -31,37 +31,39 @@ export interface Candidate {
   readonly key: KeyPlace;
   /** Nothing declares the key, so the service has to show that it honours one. */
   readonly isGuess?: boolean;
-  /** Nothing names the place of the key, so other usual places are tried too. */
+  /** The place of the key is only assumed, so other usual places are tried too. */
   readonly isKeyAssumed?: boolean;
-  /** The user chose it, so it stays in the file. */
+  /** The user chose this operation, so it stays in the file. */
   readonly isNamed?: boolean;
-  /** It is tried after the others, and only if they work. One of them may make what it acts on. */
+  /**
+   * The operation is tried after the others, and only if they work. One of them may create the object that it acts on.
+   */
   readonly isFurther?: boolean;
-  /** Its steps were seen to work as they are, in a replay of recorded traffic. */
+  /** The setup steps worked unchanged in a replay of recorded traffic. */
   readonly isReplayed?: boolean;
-  /** The request itself worked in that replay. */
+  /** The request itself worked in the replay of recorded traffic. */
   readonly hasWorked?: boolean;
   /** The operation as the user's partial target file has it. */
   readonly own?: Written;
-  /** The likeliest first. */
+  /** The requests to try, the most likely first. */
   readonly samples: readonly [Sample, ...Sample[]];
   readonly success: number;
   /** For fields that take only certain values: these values, by JSON pointer. */
   readonly choices?: Readonly<Record<string, readonly unknown[]>>;
   /** JSON pointers of optional fields that take any text. */
   readonly spareTexts?: readonly string[];
-  /** It may take no key, so that is tried first. */
+  /** Set if the operation may take no key. It is then tried without a key first. */
   readonly keyless?: Keyless;
 }
 
 interface Keyless {
-  /** Its body is a guess that its handler does not read. */
+  /** The body is a guess, and the handler does not read it. */
   readonly ignoresBody?: boolean;
-  /** Only for a route that looks like a scheduled run: each of these may make an item due. */
+  /** Setups that may each make an item due. Set only for a route that looks like a scheduled run. */
   readonly setups?: readonly Written[];
   /** The service reads this header at other routes, so each step of a setup sends a key in it. */
   readonly keyHeader?: string | undefined;
-  /** What a scheduler sends to it. */
+  /** The headers that a scheduler sends to the route. */
   readonly headers?: Headers;
 }
 
@@ -70,7 +72,7 @@ export const REDIRECTS = [302, 303];
 
 export type { Leaf };
 
-/** The fields of a JSON text that hold a single value, also inside others. */
+/** The scalar fields of a JSON text, including nested ones. */
 export function leavesIn(text: string): readonly Leaf[] {
   return leavesOf(parseJson(text), BODY_DEPTH_MAX);
 }
@@ -113,7 +115,7 @@ export function thingIn(pathOrId: string): string {
   return snakeName(pathOrId).replace(/ies$/, "y").replace(/s$/, "");
 }
 
-/** The first of all items whose ids have the same JSON. */
+/** Removes duplicates by the JSON of `idOf`, keeping the first of each. */
 export function distinct<Item>(items: readonly Item[], idOf: (item: Item) => unknown = (item) => item): Item[] {
   return [...grouped(items, (item) => JSON.stringify(idOf(item))).values()].map(([first]) => first);
 }

@@ -7,7 +7,7 @@ import type { SetupCall } from "../runner/sending/setup-steps.ts";
 export class SharedSessions extends CallerSessions {
   readonly #made: Map<string, Values>;
 
-  /** `made`: what all sessions at one service share. */
+  /** `made` caches the values of finished steps for all sessions of one service. */
   constructor(made: Map<string, Values>, options: ConstructorParameters<typeof CallerSessions>[0]) {
     super(options);
     this.#made = made;

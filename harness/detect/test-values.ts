@@ -1,4 +1,4 @@
-/** The made-up values that replace the secrets and ids of a developer. */
+/** The test values that replace a developer's real secrets and ids. */
 
 /** 32 characters, which also suits a key for AES-256. */
 export const TEST_SECRET = "idemproof-test-secret-0123456789";

@@ -6,7 +6,10 @@ import type { Values } from "../model/target/payload-format.ts";
 import { newRunId } from "../runner/stage.ts";
 import { RateLimit } from "./rate-limit.ts";
 
-/** The first request may have to load much of an application. Later ones get a multiple of the slowest response. */
+/**
+ * The first request gets the longest timeout, because the application may still be loading. Later ones get a multiple
+ * of the slowest response time.
+ */
 export const TIMEOUT_MS = { least: 10_000, most: 60_000, timesSlowest: 20 };
 const RESPONSE_BYTES_MAX = 4 * 1024 * 1024;
 
@@ -19,11 +22,11 @@ export interface Traffic {
   sent: number;
   repeats: number;
   errorRepeats: number;
-  /** 0: there was no response yet. */
+  /** 0 until the first write request has succeeded. */
   slowestMs: number;
   /** Server errors of valid requests: an equal request succeeded right after each. */
   readonly sporadicErrors: string[];
-  /** The values of the steps of callers' setups that have run. */
+  /** The values from the callers' setup steps that have already run. */
   readonly madeByCallers: Map<string, Values>;
 }
 
@@ -45,7 +48,7 @@ export async function sendCounted(traffic: Traffic, request: HttpRequest, replic
   const [from, timeoutMs] = [performance.now(), timeoutOf(traffic)];
   const outcome = await sendOnce(url, request, { timeoutMs, bytesMax: RESPONSE_BYTES_MAX, signal: traffic.signal });
   if (outcome.kind === "responded") traffic.limit.read(outcome.headers);
-  // A health check says nothing about how long a write takes.
+  // Counts only writes, because a health check says nothing about how long a write takes.
   if (outcome.kind === "responded" && outcome.status < 300 && !/^(GET|OPTIONS)$/.test(request.method))
     traffic.slowestMs = Math.max(traffic.slowestMs, performance.now() - from);
   if (outcome.kind !== "refused") return outcome;
@@ -55,7 +58,7 @@ export async function sendCounted(traffic: Traffic, request: HttpRequest, replic
   );
 }
 
-/** Shows whether a route exists: its body is an empty object. Status 0: there was no response. */
+/** Sends an empty JSON object to learn whether a route exists. Status 0 means that there was no response. */
 export async function probeRoute(traffic: Traffic, path: string, method = "POST") {
   const headers = { "content-type": "application/json" };
   const outcome = await sendCounted(traffic, { method, path, headers, body: "{}" });

@@ -11,15 +11,15 @@ import { isPayload } from "./webhooks/payload.ts";
 
 export interface Arguments {
   readonly partial: PartialFile | null;
-  /** The paths of their files. */
+  /** The paths of the files with webhook payloads. */
   readonly payloads: readonly string[];
-  /** Null: the user gave no recorded traffic, and no `--record`. */
+  /** Null if the user gave neither recorded traffic nor `--record`. */
   readonly traffic: GivenTraffic | null;
   /** A document, a URL, or a curl command. */
   readonly words: readonly string[];
   readonly isDocument: boolean;
   readonly namesRequest: boolean;
-  /** They say where a service runs. */
+  /** The arguments give the URL of a running service. */
   readonly namesService: boolean;
 }
 
@@ -54,7 +54,10 @@ export async function argumentsOf(all: readonly string[], options: InitOptions):
   };
 }
 
-/** It may stand before or after a document. Without one, `init` goes on with an edited draft, or adds to the journeys. */
+/**
+ * Finds a partial target file in the first two arguments, so before or after a document. If there is none, uses the
+ * output file when it is an edited draft, or when `--record` adds to its journeys.
+ */
 async function partialIn(
   words: readonly string[],
   options: InitOptions,

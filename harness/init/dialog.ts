@@ -1,4 +1,4 @@
-/** What `init` asks on a terminal. With `--yes`, or without a terminal, its proposals stand. */
+/** The questions that `init` asks on a terminal. With `--yes`, or without a terminal, it uses the default answers. */
 
 import { createInterface, type Interface } from "node:readline";
 import { headerOf } from "../api/target/direct-target.ts";
@@ -28,7 +28,7 @@ export class Dialog implements Disposable {
     this.#lines = this.#terminal?.[Symbol.asyncIterator]();
   }
 
-  /** Some of a list that was printed with numbers from 1. */
+  /** Lets the user choose items from a list that was printed with numbers, starting at 1. */
   choose<Item>(all: readonly Item[], proposed: readonly Item[]): Promise<readonly Item[]> {
     const numbers = proposed.map((one) => all.indexOf(one) + 1).join(" ");
     return this.#ask(`Which operations? [${numbers}]`, proposed, (response) => {
@@ -63,14 +63,14 @@ export class Dialog implements Disposable {
     );
   }
 
-  /** Only the owner knows whether a request that took effect again should count once. */
+  /** Asks whether a repeated request should take effect only once. Only the owner of the service knows that. */
   async once(operation: KeylessOperation): Promise<KeylessOperation> {
     const { line, question } = operation;
     if (question === undefined || !(await this.confirm(`${line}: ${question}`))) return operation;
     return { ...operation, whyOff: undefined };
   }
 
-  /** A question without an answer stays open. */
+  /** Asks whether to count or ignore each unclear write. A question without an answer stays open. */
   async writes(tables: ProposedTables): Promise<ProposedTables> {
     if (this.#lines === undefined) return tables;
     const sorted: Record<(typeof ANSWERS)[number], Question[]> = { count: [], ignore: [], open: [] };
@@ -92,7 +92,7 @@ export class Dialog implements Disposable {
     return this.#terminal !== null;
   }
 
-  /** There is a terminal, or `--yes`. */
+  /** The user can give permission, either on a terminal or with `--yes`. */
   get mayAllow(): boolean {
     return this.#isAccepted || this.#terminal !== null;
   }
@@ -104,12 +104,12 @@ export class Dialog implements Disposable {
     return this.#isAccepted || this.confirm("Continue?");
   }
 
-  /** Only a person says yes. */
+  /** Returns true only if the user types yes. `--yes` does not count. */
   confirm(question: string): Promise<boolean> {
     return this.#ask(`${question} [y/N]`, false, (response) => /^y(es)?$/i.test(response));
   }
 
-  /** `init` has a reason to stop. Only a person can overrule it. */
+  /** Prints why `init` wants to stop, and asks whether to continue. `--yes` does not count as an answer. */
   async insists(reason: string, question: string): Promise<boolean> {
     if (this.#lines !== undefined) process.stderr.write(`\n${reason}\n`);
     return this.confirm(question);
@@ -119,7 +119,10 @@ export class Dialog implements Disposable {
     return this.#ask(`${question} [${proposed}]`, proposed, (response) => response);
   }
 
-  /** After a refusal. `asked`: a login with `${env:NAME}` for each answer. Null: the user gave no credentials. */
+  /**
+   * Asks for credentials after the service refused a request. `asked` is a login with `${env:NAME}` in place of each
+   * answer. Returns null if the user gives no credentials.
+   */
   async caller(refusal: string, asked: Written | undefined): Promise<Written | null> {
     if (this.#lines === undefined || this.#hasNoHeader) return null;
     process.stderr.write(`${oneLine(refusal)}\n`);

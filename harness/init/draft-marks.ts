@@ -1,8 +1,13 @@
-/** The comments by which a draft tells the next `init` something. They are a file format: their words must not change. */
+/**
+ * Comments in a draft target file that the next `init` reads. They are a file format, so their words must not change.
+ */
 
-/** Follows `DATABASE_URL`. That line is still a guess of `init`, and not the user's. */
+/** Marks the `DATABASE_URL` line as a guess of `init` that the user has not confirmed. */
 export const ASSUMED_POSTGRES = "an empty database for each run, in case the service uses one";
-/** The service may have used a store that is not one of the run. To fix that, the user may let it read a new variable. */
+/**
+ * Marks a draft whose service may have used a store outside the run. The user may fix that by adding a variable to the
+ * code.
+ */
 export const NEW_VARIABLES = "the next init looks for new variables in the code";
 
 const ASSUMED_LINE = new RegExp(`^ *DATABASE_URL: .*\\$\\{postgres.* # ${ASSUMED_POSTGRES}\\r?\\n`, "m");

@@ -9,7 +9,10 @@ export interface GivenTraffic {
   readonly saved: Recording;
   /** The arguments that give a later `init` the same recording. */
   readonly words?: readonly string[];
-  /** What `--record` has recorded. The user does that once, however often `init` starts the service. */
+  /**
+   * The requests that `--record` captured. They are kept, so the user records only once even if `init` restarts the
+   * service.
+   */
   live?: readonly Recorded[];
 }
 

@@ -6,9 +6,9 @@ export class HandOver implements AsyncDisposable {
   readonly reportDir: string;
   /** The started service reports its restarts here, also during the run. */
   readonly progress = progressOn(process.stderr);
-  /** Undefined: the run starts the service itself. */
+  /** Undefined if the run has to start the service itself. */
   started: StartedService | undefined;
-  /** A start or a test has failed with the parts of a run, so `init` tries its changes on plain starts. */
+  /** A start or a test failed in the full environment of a run, so `init` uses plain starts for its further tries. */
   hasFailed = false;
   /** The run has to fill the snapshots of the journeys. */
   lacksSnapshots = false;

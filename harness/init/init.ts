@@ -63,7 +63,7 @@ export async function initAndPrint(
     process.stdout.write(`${text}\n`);
     return null;
   }
-  // For its trial, init sets variables to the credentials that it was given.
+  // Copies the environment first, because `init` adds variables for the given credentials while it tries the service.
   const env = { ...process.env };
   using dialog = new Dialog(options.yes ?? false);
   const { summary: found, output, isStarted } = await initWith(words, options, dialog, handOver);
@@ -73,7 +73,7 @@ export async function initAndPrint(
   const variables = unsetVariables(written, env);
   const summary = { ...found, notes: [...found.notes, ...offers], ...(variables.length > 0 && { variables }) };
   const text = options.json && !handOver ? JSON.stringify(summary, null, 2) : summaryText(summary, options, isStarted);
-  // The result of `--run` is the report.
+  // With `--run`, stdout is reserved for the report.
   (handOver ? process.stderr : process.stdout).write(`${withoutEnvironment(text)}\n`);
   if (found.refusal !== undefined)
     throw new Failure("not-ready", withoutEnvironment(`${found.refusal}\n  ${found.advice}`));
@@ -99,7 +99,7 @@ async function initWith(
 ): Promise<Outcome> {
   const given = await argumentsOf(words, options);
   const output = await Output.at(options.output, given.partial, given.traffic?.words);
-  // Without a terminal and without --yes, a request alone still gives a file that was not tried.
+  // Given only a request, and neither a terminal nor --yes, `init` starts nothing and writes an untested file.
   const mayStart = !given.namesRequest || given.traffic !== null || dialog.mayAllow;
   const maySearch = mayStart && (!given.namesService || (await isVacant(given, options)));
   const service = await serviceOf(options, given.partial, output.path, maySearch, givenWrites(given));
@@ -168,9 +168,9 @@ async function init(words: Arguments, service: Service | null, invocation: Invoc
 
 interface Started {
   readonly words: Arguments;
-  /** For a draft. */
+  /** The requests and notes that go into the draft if `init` fails. */
   readonly drafted: InitSource;
-  /** The requests that the user gave. Null: `init` has to find some. */
+  /** The requests that the user gave, or null if `init` has to find some. */
   readonly asked: InitSource | null;
   readonly notes: readonly string[];
   /** Only the requests of the user are tried, and all as operations. */
@@ -221,7 +221,7 @@ async function initRequests(given: Given, started: Started, session: Session): P
   });
 }
 
-/** Only the other routes of the service show how to make what these requests act on. */
+/** Whether the requests act on objects that must be created first. `init` then needs the service's other routes. */
 function needsSetup({ words }: Arguments, { request = [], body }: InitOptions, files: ProjectFiles): boolean {
   const isScheduled = (path: string) =>
     body === undefined && looksScheduled(path) && handlersIn(files)(path).code !== "";
@@ -229,7 +229,7 @@ function needsSetup({ words }: Arguments, { request = [], body }: InitOptions, f
   return words.length === 0 && paths.some((path) => path.includes("/{") || isScheduled(path));
 }
 
-/** Users that `init` signed up, or else the service's own API key if `init` chose its value. */
+/** Adds credentials: the users that `init` signed up, or else the service's API key if `init` chose its value. */
 function withCaller(given: Given, { caller, users }: InitSource, files: ProjectFiles): Given {
   const seed = [valueIn(given.place, ["start", "seed"]), users?.seed].filter(Boolean).join(" &&\n");
   if (users) return withStart({ ...given, caller, callers: users.callers }, { seed });

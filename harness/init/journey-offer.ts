@@ -1,11 +1,13 @@
-/** A plain `init` offers a test or a recording first. To guess the requests from the code is only its fallback. */
+/**
+ * Without arguments, `init` first asks for a test or a recording. Guessing requests from the code is only the fallback.
+ */
 import { existsSync } from "node:fs";
 import { isTrafficFile } from "../recordings/files/traffic-file.ts";
 import type { Arguments } from "./arguments.ts";
 import type { Dialog } from "./dialog.ts";
 import type { InitOptions } from "./options.ts";
 
-/** What the user could have typed after `init`. */
+/** The user's answer, converted to the equivalent arguments of `init`. */
 interface Choice {
   readonly words: readonly string[];
   readonly options: InitOptions;
@@ -19,14 +21,14 @@ const OFFER = `init works best with real requests. Type one of these:
   record      you send the requests, such as with a browser
   guess       init guesses them from the project`;
 
-/** Nothing that the user gave is about requests. */
+/** Whether no argument or option describes a request. */
 export function isPlainInit({ namesRequest, traffic, partial }: Arguments, options: InitOptions): boolean {
   const { operations, body, header, keyHeader, keyField } = options;
   const isDescribed = (operations ?? body ?? header ?? keyHeader ?? keyField) !== undefined;
   return !namesRequest && !isDescribed && traffic === null && partial === null;
 }
 
-/** Null: `init` has to guess. */
+/** Returns null if `init` has to guess the requests. */
 export async function offerJourney(dialog: Dialog): Promise<Choice | null> {
   process.stderr.write(`${dialog.isAsking ? OFFER : HINT}\n`);
   return choiceIn(await dialog.text("Which requests?", "guess"));

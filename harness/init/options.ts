@@ -136,13 +136,13 @@ export function readyMsOf({ readyTimeout }: InitOptions): number | undefined {
   );
 }
 
-/** `--database`, with the value of `${env:NAME}`. */
+/** Parses `--database`, after expanding `${env:NAME}`. */
 export function databaseOf({ database }: InitOptions, isStarted: boolean): Backend {
   if (database === undefined || database.startsWith(SQLITE)) return EMBEDDED;
   if (isStarted && (database === "embedded" || database === "container")) return { kind: database };
   const { value, secrets, mistakes } = withEnvironment(database, process.env);
   if (mistakes[0] !== undefined) throw new Failure("usage", `--database: ${mistakes[0].problem}`);
-  // libpq allows a URL without a host, whose socket stands behind `?host=`.
+  // libpq allows a URL without a host if `?host=` names a socket. Add a host so that the URL parses.
   const url = String(value).replace(/@\/(?=.*[?&]host=)/, "@localhost/");
   keepSecret(secrets);
   const store = storeAt(url);

@@ -1,4 +1,4 @@
-/** The file that `init` writes. It replaces only the partial file that it was given, or a draft that has no edit. */
+/** The file that `init` writes. It overwrites only the partial file that it was given, or an unedited draft. */
 import { mkdir, readFile, stat, writeFile } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
 import { ownCommand } from "../api/own-command.ts";
@@ -66,7 +66,10 @@ export class Output {
     }
   }
 
-  /** Of the operations that `init` chose, all but the first are comments: each would need a fix of its own. */
+  /**
+   * Writes a draft. Of the operations that `init` chose, all but the first are commented out, because each would need
+   * its own fix.
+   */
   async leaveDraft(
     given: Given,
     { candidates, leftOut = [], webhooks = [] }: Pick<InitSource, "candidates" | "leftOut" | "webhooks">,
@@ -99,7 +102,7 @@ export class Output {
     return error;
   }
 
-  /** Leaves a draft. Resolves to the failure, which then also says how to go on. */
+  /** Writes a draft. Resolves to the failure, extended with instructions on how to continue. */
   async failure(
     error: Failure,
     given: Given,
@@ -112,10 +115,10 @@ export class Output {
     // A test that fails today must not turn a file that has worked into a draft.
     if (given.journeys && this.#isPartial && !isDraft(this.ownText ?? ""))
       return followedBy(`${this.path} was not changed`);
-    // Without the last lines of the service, which may hold anything.
+    // Uses only the headline. The service's last log lines may contain anything, so they stay out of the file.
     const fix = `FIX: ${cause.headline.replace(/:$/, ": see the terminal")}`;
     const ways = [...cause.blocks.flatMap(({ text }) => text.split("\n")), ...cause.ways].map((line) => line.trim());
-    // Only the sandbox, the address check, and the database check name such ways.
+    // Only the sandbox, the address check, and the database check suggest such fixes (`ways`).
     const marks = ways.length > 0 ? [NEW_VARIABLES] : [];
     await this.leaveDraft(given, source, [fix, ...ways, ...marks, ...source.notes], [], problemsOf(error));
     const next = `wrote a draft to ${this.path}. Fix this one thing, there or in the project, then: ${this.#next}`;

@@ -25,10 +25,10 @@ const OF_A_DOCUMENT = /(^|[{,]\s*)["']?(openapi|swagger)["']?\s*:\s*["']?\d/m;
 const TARGET_KEYS = Object.keys(targetSchema.shape);
 const MAPS = ["start", "callers", "operations", "journeys", "contract"];
 
-/** Null: the word names something else, such as an OpenAPI document. */
+/** Returns null if the argument names something else, such as an OpenAPI document. */
 export async function partialAt(word: string): Promise<PartialFile | null> {
   const facts = await stat(word).catch(() => null);
-  // The reader of documents reports a large file, and one in another encoding.
+  // Ignores read errors. The OpenAPI reader later reports a file that is too large or has another encoding.
   const path = facts === null ? null : await fileAt(word).catch(() => null);
   const text = path === null ? null : await textIn(path).catch(() => null);
   if (path === null || text === null || OF_A_DOCUMENT.test(text)) return null;
@@ -50,13 +50,13 @@ export async function partialAt(word: string): Promise<PartialFile | null> {
   return { path, text, value };
 }
 
-/** Null: the file says nothing about it. */
+/** Where the user's file puts the idempotency key, or null if it does not say. */
 export function keyPlaceOf(own: Written): KeyPlace | null {
   const profile = contracts.find(({ id }) => id !== "neutral" && id === valueIn(own, ["contract", "extends"]));
   return (valueIn(own, ["contract", "key", "placement"]) as KeyPlace | undefined) ?? profile?.key.placement ?? null;
 }
 
-/** `init` leaves an operation that runs a command as it is. */
+/** The names of the operations that send a request. `init` does not change operations that run a command. */
 export function requestNamesIn(own: Written | undefined): readonly string[] {
   return Object.keys(mapIn(own, ["operations"])).filter(
     (name) => valueIn(own, ["operations", name, "command"]) === undefined,

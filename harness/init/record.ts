@@ -24,7 +24,7 @@ export async function record(service: URL, options: InitOptions, signal: AbortSi
   throw new Failure("usage", `found no request at ${proxy.url}, expected at least one: ${fix}`);
 }
 
-/** Operations can be learned from a test that fails, too. */
+/** Keeps the requests of a failed test too, because operations can still be derived from them. */
 export async function recordTests(
   tests: Readonly<Record<string, JourneyFile>>,
   running: RunningTarget,
@@ -44,7 +44,10 @@ export async function recordTests(
   return all;
 }
 
-/** In raw mode Ctrl-C is a key, and no signal that would end `init`. The questions of `init` must not get that key. */
+/**
+ * Waits for an end key. Raw mode turns Ctrl-C into a key, so it does not end `init`. Other listeners are detached, so
+ * that later questions do not get that key.
+ */
 async function keyPress(signal: AbortSignal): Promise<void> {
   const { stdin } = process;
   const others = stdin.listeners("data") as ((chunk: Buffer) => void)[];

@@ -1,4 +1,7 @@
-/** A recording may name several services of one project. The one that `init` has started shows which host it was. */
+/**
+ * A recording may have several hosts of one project. Probes the service that `init` started, to find out which of these
+ * hosts it is.
+ */
 import { randomUUID } from "node:crypto";
 import { probeRoute, type Traffic } from "../detect/traffic.ts";
 import { type OwnRequests, ownRequests } from "../recordings/own-requests.ts";
@@ -18,7 +21,7 @@ export async function servedRequests(
   if (left.length === 0 || likeliest.host === "") return likeliest;
   const own = await statusesOf(traffic, likeliest.requests);
   if (own.some((status) => status !== 404)) return likeliest;
-  // Some services refuse a caller before they look at the path.
+  // Also ignores the status of a random path, because some services check credentials before they look at the path.
   const unknown = [0, 404, 405, (await probeRoute(traffic, `/${randomUUID()}`)).status];
   for (let tries = 1; tries < HOSTS_MAX && left.length > 0; tries += 1) {
     const { host, requests } = ownRequests(left, isInCode);
@@ -35,7 +38,7 @@ function isProbe({ request }: Recorded): boolean {
   return /^(POST|PUT|PATCH)$/.test(request.method) && request.path.startsWith("/");
 }
 
-/** Ends at the first route that is there. The requests have no data and no credentials. */
+/** Probes the routes, and stops at the first one that exists. The probes have no data and no credentials. */
 async function statusesOf(traffic: Traffic, requests: readonly Recorded[]): Promise<readonly number[]> {
   const lines = requests.filter(isProbe).map(({ request }) => `${request.method} ${request.path.replace(/\?.*/, "")}`);
   const statuses: number[] = [];

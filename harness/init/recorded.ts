@@ -9,7 +9,7 @@ import { isWrite } from "../recordings/routes.ts";
 import type { Arguments } from "./arguments.ts";
 import type { Project } from "./project/project.ts";
 
-/** Those of a recording or of a curl line. They may hold secrets. */
+/** The writing requests of a recording or a curl line. They may contain secrets. */
 export function givenWrites({ words, traffic }: Arguments): readonly Sample[] {
   const recorded = [...(traffic?.saved.requests ?? []), ...(traffic?.live ?? [])].map(({ request }) => request);
   return (isCurl(words[0] ?? "") ? [curlRequest(words).sample] : recorded).filter(isWrite);
@@ -26,6 +26,6 @@ export function byRoutes(projects: readonly Project[], writes: readonly Sample[]
       return [project, writes.filter(({ path }) => routes.some((route) => fits(route, path))).length];
     }),
   );
-  // The folder above the others has all their routes.
+  // The top folder gets no score, because it contains the routes of all its subfolders.
   return ranked(projects, (one) => (one.files.directory === "." ? 0 : -(counts.get(one) ?? 0)));
 }

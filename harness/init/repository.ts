@@ -8,7 +8,10 @@ import type { Dialog } from "./dialog.ts";
 import { CiProject } from "./workflow/ci-project.ts";
 import { workflowPath, writeWorkflow } from "./workflow/write-workflow.ts";
 
-/** Resolves to what was written, or to how to get it. `isWanted`: `--ci`. `target`: the text of the target file. */
+/**
+ * Resolves to notes on what was written, or on how to get it. `isWanted` is true with `--ci`. `target` is the text of
+ * the target file.
+ */
 export async function repositoryNotes(
   file: string,
   target: string,
@@ -22,7 +25,7 @@ export async function repositoryNotes(
   const [own = [], ofRoot = []] = texts.map((text) =>
     text.split(/\r?\n/).map((line) => line.trim().replace(/\/\*?$/, "")),
   );
-  // A line of the root that has a slash does not apply to the folders below.
+  // A pattern with a slash in the root's .gitignore does not apply to subfolders.
   const folders = [...own.map((line) => line.replace(/^\//, "")), ...ofRoot.filter((line) => !line.includes("/"))];
   const missing = ignoredLines().filter(
     (one) => !folders.some((folder) => one.replace(/^\//, "").startsWith(`${folder}/`)),
@@ -38,7 +41,7 @@ export async function repositoryNotes(
   return [...notes, ...(await writeWorkflow(project))];
 }
 
-/** Without its first slash, a line would also match a folder of the user, such as `src/reports/`. */
+/** The leading slash keeps a pattern from matching the user's own folders, such as `src/reports/`. */
 function ignoredLines(): readonly string[] {
   return [".idemproof/", !existsSync("reports") || holdsOnlyRuns("reports") ? "/reports/" : "/reports/latest/"];
 }

@@ -7,7 +7,7 @@ import type { InitOptions } from "./options.ts";
 import type { Output } from "./output.ts";
 import type { DatabaseCheck } from "./start/database-check.ts";
 
-/** Before the service is known. */
+/** The state that is available before the service is known. */
 export interface Invocation {
   readonly options: InitOptions;
   readonly output: Output;
@@ -19,6 +19,6 @@ export interface Invocation {
 export interface Session extends Invocation {
   readonly files: ProjectFiles;
   readonly check: DatabaseCheck;
-  /** False: there is no service, so nothing is sent. */
+  /** False if there is no service, so that no request is sent. */
   readonly isTried: boolean;
 }

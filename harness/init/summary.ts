@@ -11,7 +11,7 @@ import type { Question } from "./proposal/proposal.ts";
 import { questionText } from "./proposal/table-lines.ts";
 
 export interface Summary {
-  /** Null: no request writes. */
+  /** The written file, or null if no request writes. */
   readonly file: string | null;
   readonly requests: number;
   readonly operations: readonly string[];
@@ -22,7 +22,7 @@ export interface Summary {
   /** Writes that may or may not be effects. A run exits with 3 until the file settles them. */
   readonly questions: readonly Question[];
   readonly additions: readonly string[];
-  /** A run of the file cannot begin, because the service refuses this. */
+  /** The refusal by the service that would stop a run of the file from beginning. */
   readonly refusal?: string;
   /** What to do about that refusal. */
   readonly advice?: string;
@@ -34,7 +34,7 @@ export interface Summary {
 
 export const NOTHING_SEEN = { requests: 0, operations: [], findings: [], notes: [], questions: [], additions: [] };
 
-/** `text`: a target file. */
+/** The `${env:NAME}` variables that the target file `text` uses and `env` lacks. */
 export function unsetVariables(text: string, env: NodeJS.ProcessEnv): readonly string[] {
   const names = JSON.stringify(new YamlSource(text).value ?? "").match(/(?<=(?<!\$)\$\{env:)\w+/g) ?? [];
   return [...new Set(names)].filter((name) => !env[name]);

@@ -1,6 +1,6 @@
 /**
- * The faults of a load that wait for a write or a call of some operation. The samples show what there is to aim at, so no
- * luck decides whether a short load reaches a handler or a job.
+ * Aimed faults wait for a specific write or call of an operation. Sample requests before the load reveal these targets,
+ * so even a short load hits each handler and job without relying on chance.
  */
 import type { CallCut } from "../environment/dependencies/call-cuts.ts";
 import { type CallPosition, type CallSite, siteOf } from "../model/run/outbound.ts";
@@ -10,19 +10,19 @@ import { type SampledWrite, writeKindsOf, writeText } from "./write-kinds.ts";
 
 export type AimedCall = Pick<CallCut, "site" | "nth">;
 
-/** One turn in the schedule. */
+/** One aimed fault in the schedule. */
 export type Aim =
   | { readonly id: "write-refused"; readonly writes: readonly SampledWrite[] }
-  /** A job may give up after a few failures, so each of its writes has a turn of its own. */
+  /** Each write of a job is a separate entry, because a job may give up after a few failures. */
   | { readonly id: "job-write-refused"; readonly writes: readonly [SampledWrite] }
   | { readonly id: "job-call-failed" | "call-reply-lost"; readonly calls: readonly AimedCall[] }
   | { readonly id: "kill-worker"; readonly site: string; readonly position: CallPosition }
-  /** The jobs make no call at which it could be killed. */
+  /** For jobs that make no call at which the worker could be killed. */
   | { readonly id: "kill-worker"; readonly worker: string };
 
 /**
- * Those that tell most come first. The failed calls lead, because any other fault explains a repeated call of the jobs
- * around it.
+ * The aimed faults, most informative first. Failed calls come first, because any other fault would excuse repeated
+ * calls by the jobs around it.
  */
 export function aimsOf({ running, target }: Stage, watch: WatchSettings | null): readonly Aim[] {
   const { calibration } = watch?.tables ?? {};
@@ -33,7 +33,7 @@ export function aimsOf({ running, target }: Stage, watch: WatchSettings | null):
     all.filter(({ due }) => due !== undefined),
   );
   const sites = [...new Map(late.map((site) => [siteOf(site), site])).values()];
-  // Any other process beside the replicas may be a broker.
+  // Kills only the workers in `work.several`. Any other process beside the replicas may be a message broker.
   const workers =
     sites.length > 0
       ? []
@@ -53,7 +53,7 @@ export function aimsOf({ running, target }: Stage, watch: WatchSettings | null):
   ];
 }
 
-/** What it is to hit, in words. */
+/** Describes the writes, calls, or workers that the fault should hit. */
 export function targetsOf(aim: Aim): readonly string[] {
   if ("writes" in aim) return aim.writes.map(writeText);
   if ("calls" in aim) return [...new Set(aim.calls.map(callText))];
@@ -64,7 +64,7 @@ export function callText({ site, nth }: AimedCall): string {
   return nth === undefined ? site : `call ${nth} to ${site}`;
 }
 
-/** The last one first: a job that starts again then has the most to repeat. */
+/** The last call comes first, because a job that restarts there has the most to repeat. */
 function callsAt(site: CallSite): readonly AimedCall[] {
   const { due = 1, isNamed } = site;
   if (due < 2 || !isNamed) return [{ site: siteOf(site) }];

@@ -1,4 +1,4 @@
-/** From what a load measured to its result. One process and the merge of several shards conclude in the same way. */
+/** Derives a load's result from its measurements. A single process and a merge of shards use the same rules. */
 
 import type { MeasuredStep } from "./figures/step-tally.ts";
 import { headlineOf } from "./headline.ts";
@@ -12,7 +12,10 @@ type Concluded = "result" | "headline" | "reasons" | "limitedBy" | "held" | "fig
 
 export type MeasuredLoad = Omit<LoadReport, Concluded | "steps"> & { readonly steps: readonly MeasuredStep[] };
 
-/** Harm decides first, then what makes the figures worthless, then the thresholds. `gaps`: the missing shards. */
+/**
+ * Violations decide first, then anything that makes the figures unreliable, then the thresholds. `gaps` describes the
+ * missing shards.
+ */
 export function conclude(
   measured: MeasuredLoad,
   given: readonly LoadThreshold[],
@@ -23,7 +26,7 @@ export function conclude(
     const missed = missedLimit(step, given);
     return { ...step, isHeld: isHeld(step, given), ...(missed !== undefined && { missed }) };
   });
-  // The last step of a ramp or a search that ended early is too short to tell.
+  // Ignores the last step of a ramp or a search that ended early, because it is too short to judge.
   const isCut = measured.ending !== "done" && (load.mode === "stages" || load.mode === "search");
   const held = heldStep(isCut ? steps.slice(0, -1) : steps, load.mode);
   const figures =
@@ -76,7 +79,7 @@ export function conclude(
   return { ...report, headline: headlineOf(report, behind !== null) };
 }
 
-/** The checks of such an operation saw nothing. */
+/** Lists the operations that never succeeded. Their checks had nothing to examine. */
 function withoutSuccess({ load, total }: MeasuredLoad): readonly string[] {
   const names = Object.keys(load.shares ?? {}).filter((name) => !total.byOperation?.[name]?.completed);
   return names.map((name) => `no ${name} succeeded during the load`);
@@ -93,7 +96,7 @@ function heldStep(steps: readonly LoadStep[], mode: LoadReport["load"]["mode"]):
     (step) => step.isHeld && (step.kind === "rate" || step.kind === "search" || step.kind === "confirm"),
   );
   if (mode !== "search") return held.toSorted((one, other) => other.offeredRate - one.offeredRate)[0];
-  // A search that was cut short has only its trials.
+  // A search that was cut short has no confirmation step, so use its last successful step.
   const confirmations = steps.filter(({ kind }) => kind === "confirm");
   return confirmations.length > 0 ? confirmations.findLast((step) => step.isHeld) : held.at(-1);
 }
@@ -119,7 +122,10 @@ function endingReasons({ ending, endingMessage }: MeasuredLoad): readonly string
   return [endingMessage === null ? what[ending] : `${what[ending]}: ${endingMessage}`];
 }
 
-/** In a search, only the trials at the limit matter: the generator may fall behind in the overload. */
+/**
+ * Explains why the generator, and not the service, limited the load. In a search, only the steps at the limit matter:
+ * the generator may fall behind during overload.
+ */
 function generatorDoubt(
   { load, generatorFailure }: MeasuredLoad,
   steps: readonly LoadStep[],

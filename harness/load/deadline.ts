@@ -5,16 +5,19 @@
 
 const PHASES = ["service", "judge", "shutdown"] as const;
 
-/** `service`: clients, jobs, and the recovery. The time after `shutdown` is for the reports. */
+/** The `service` phase waits for clients, jobs, and recovery. The time after `shutdown` is for the reports. */
 export type Phase = (typeof PHASES)[number];
 
 const BASE_MS = 120_000;
 const DURATION_SHARE = 0.1;
 /** The service gets 80 s or more, because a rate limit often counts by the minute. The judge works meanwhile. */
 const SERVICE_SHARE = 2 / 3;
-/** What stays after the end of a phase, as a share of `BASE_MS`. */
+/** The time reserved after the end of each phase, as a share of `BASE_MS`. */
 const RESERVED_SHARES = { judge: 1 / 10, shutdown: 1 / 20 };
-/** Requests with the default timeout can still end. The reports must be written before the command line exits. */
+/**
+ * The phase ends after Ctrl-C. Requests with the default timeout can still finish, and the reports are written before
+ * the command line exits.
+ */
 const AFTER_INTERRUPT_MS = { service: 2_200, judge: 4_800, shutdown: 5_500 };
 
 export const TIME_IS_OVER = Symbol("the time is over");
@@ -28,7 +31,7 @@ export class Deadline implements Disposable {
   #begin = (): void => undefined;
   #beganAt: number | null = null;
 
-  /** `baseMs`: only tests change it. */
+  /** Only tests change `baseMs`. */
   constructor(interruption: AbortSignal, baseMs = BASE_MS) {
     this.#interruption = interruption;
     this.#baseMs = baseMs;
@@ -64,7 +67,7 @@ export class Deadline implements Disposable {
     return this.#interruption.aborted;
   }
 
-  /** For a sentence about a phase that has just ended. */
+  /** Says when a phase ended, as part of a message. */
   get when(): string {
     if (this.isInterrupted) return "when the load was interrupted";
     const seconds = Math.round((performance.now() - (this.#beganAt ?? 0)) / 1000);
@@ -97,7 +100,7 @@ class PhaseEnd {
     });
   }
 
-  /** It never moves to a later time. */
+  /** Moves the end earlier, and never later. */
   moveUp(inMs: number): void {
     if (performance.now() + inMs >= this.at) return;
     this.at = performance.now() + inMs;

@@ -28,7 +28,8 @@ const LINKS: Readonly<Record<Extract<FaultId, NetworkFault>, readonly LinkName[]
   latency: ["database", "client"],
   "link-down": ["database", "client"],
   "reset-after-execution": ["client", "database"],
-  // A pool without a time limit would wait for ever, and that is no fault of the key layer.
+  // Not on the database link. A connection pool without a timeout would wait forever, which is not an idempotency
+  // defect.
   "black-hole-answer": ["client"],
 };
 
@@ -45,12 +46,15 @@ export function isOfJobs(id: FaultId): boolean {
   return OF_JOBS.some((one) => one === id);
 }
 
-/** It waits for a write or a call, so only the samples show whether the target allows it. */
+/** Whether the fault waits for a specific write or call. Only the sample requests show whether the target has one. */
 export function isAimed(id: FaultId): id is "write-refused" | "call-reply-lost" | (typeof OF_JOBS)[number] {
   return id === "write-refused" || id === "call-reply-lost" || isOfJobs(id);
 }
 
-/** The ways to inject a fault at one replica. Empty: this target does not allow it, or it is aimed. */
+/**
+ * The ways to inject a fault at one replica. Empty if this target does not allow the fault, or if it waits for a write
+ * or call.
+ */
 export function waysOf(id: FaultId, { controls, links }: RunningTarget, replica: number): readonly LoadFault[] {
   if (isAimed(id)) return [];
   switch (id) {

@@ -1,4 +1,4 @@
-/** Injects one fault after another while a load runs, and measures how long the service needs after each. */
+/** Injects one fault after another during a load, and measures the service's recovery time after each. */
 
 import { randomOf } from "../core/random.ts";
 import { settleAll } from "../core/settle-all.ts";
@@ -14,15 +14,18 @@ import { sleepUntil } from "./shapes/open-step.ts";
 import type { PacedLoad } from "./shapes/running-load.ts";
 import { latencyLimitOf } from "./thresholds.ts";
 
-/** A fault outlasts the timeout of the clients, so that they retry while it is there. */
+/** A fault lasts longer than the clients' timeout, so that they retry while it is active. */
 const FAULT = { timeouts: 1.25, msMax: 10_000, shareMax: 1 / 4 };
 const FIRST_AFTER_MS = 2_000;
 const PAUSE_MS = 4_500;
-/** A soak has its faults further apart. */
+/** Limits the number of faults, so a long soak test spreads them further apart. */
 const FAULTS_MAX = 100;
-/** Until then, the next fault waits for the service. */
+/** The next fault waits at most this long for the service to recover. */
 const RECOVERY_MS_MAX = 30_000;
-/** An aimed fault ends when it has hit. The shares are those of the load's duration. */
+/**
+ * The timing of aimed faults, which end once they have hit their write or call. The shares are fractions of the load's
+ * duration.
+ */
 const AIMED = {
   usualMs: 1_000,
   pauseMs: 1_500,
@@ -81,7 +84,7 @@ async function followSchedule(load: PacedLoad, { from, durationMs }: Span): Prom
   };
   let turn = turns.next().value;
   let atMs = Math.min(load.aims.length > 0 ? AIMED.pauseMs : FIRST_AFTER_MS, durationMs / 4);
-  // A kill is over at once, so it needs only the time to recover.
+  // A kill is instant, so it needs time only for the recovery.
   const hasTime = (): boolean =>
     "step" in turn ? atMs + (turn.id === "kill-replica" ? 1 : 2) * lastsMs <= durationMs : at(atMs) < until;
   for (let stepMs = everyMs; hasTime(); atMs += stepMs) {
@@ -104,7 +107,7 @@ async function followSchedule(load: PacedLoad, { from, durationMs }: Span): Prom
   look();
 }
 
-/** A job that one fault has met must come back before the next, or its loss proves nothing. */
+/** Waits until a job hit by this fault is redelivered. If the next fault came first, a lost job would prove nothing. */
 function pauseMsAfter({ id }: Aim, { measured }: PacedLoad): number {
   const { comesBackMs = Infinity } = measured.target.file.work ?? {};
   const isDecided = (id === "kill-worker" || id === "job-write-refused") && comesBackMs <= AIMED.comesBackMsMax;
@@ -112,8 +115,8 @@ function pauseMsAfter({ id }: Aim, { measured }: PacedLoad): number {
 }
 
 /**
- * Every fault once, and then again. All shards get the same. A short load has time for few, so the aimed faults lead,
- * and the kill of a replica comes early: they do the most harm. The others follow in a seeded order.
+ * Yields every fault once, and then repeats. All shards get the same order. A short load has time for only a few, so
+ * the most harmful come first: aimed faults and the kill of a replica. The others follow in a seeded order.
  */
 function* turnsOf({ plan, faults, aims, stage, replicas }: PacedLoad): Generator<Turn, never> {
   const random = randomOf(plan.seed).fork("faults");
@@ -133,7 +136,10 @@ function* turnsOf({ plan, faults, aims, stage, replicas }: PacedLoad): Generator
   }
 }
 
-/** Null: it had no effect, because the target does not use the link. The restart of a replica counts as recovery. */
+/**
+ * Returns null if the fault had no effect, because the target does not use the link. A replica's restart counts as
+ * recovery time.
+ */
 async function injectOne(
   load: PacedLoad,
   { step, label }: LoadFault,
@@ -159,7 +165,7 @@ async function injectOne(
   return hasFired ? disruptionOf(load, { id: step.fault, label }, from, until) : null;
 }
 
-/** Null: it has hit nothing. */
+/** Returns null if the fault hit nothing. */
 async function aimOne(
   load: PacedLoad,
   aim: Aim,

@@ -25,7 +25,10 @@ export function checkAccepted({ target, operations }: OperationMix, { accepted, 
   }
 }
 
-/** A real sender would go on for days, so a missing write may still come. Null: all were acknowledged. */
+/**
+ * Reports events that the service never acknowledged, or returns null. A real sender would retry for days, so their
+ * writes may still come.
+ */
 export function unacknowledgedGap({ counts, lastRefusal }: FollowUpSender): string | null {
   if (lastRefusal === null) return null;
   return `the service never acknowledged ${counted(counts.unacknowledged, "event")} of operations that it had accepted: the last ${lastRefusal}`;
@@ -34,7 +37,7 @@ export function unacknowledgedGap({ counts, lastRefusal }: FollowUpSender): stri
 export async function followUpNotes({ measured, stage, followUps }: RunningLoad): Promise<readonly string[]> {
   const { counts, accepted, unwanted } = followUps.sender;
   const hasWebhook = webhooksOf(measured.target.file).length > 0;
-  // A thread that has failed has ended the load with its own message.
+  // Ignores a failed mock thread, which has already ended the load with its own message.
   const left = hasWebhook ? await stage.running.dependencies?.thread?.ask("unclaimed", null).catch(() => null) : null;
   const notes = [
     counts.sent > 0 &&

@@ -23,11 +23,13 @@ const LOOK_EVERY_MS = 250;
 
 export interface FoundEffects {
   readonly effects?: Extract<TargetFile["effects"], { sql: string }>;
-  /** Only a table with the name of a log has the marker. A name may not decide that it holds no effect. */
+  /**
+   * Set if only a table that is named like a log has the marker. The name alone does not prove that it holds no effect.
+   */
   readonly question?: Warning;
 }
 
-/** Empty: the file names its own, or no table gets a row with the marker. */
+/** Returns an empty object if the file declares its own effects, or no table gets a row with the marker. */
 export async function foundEffects(
   { operations: [{ name }, other], caller }: OperationMix,
   stage: Stage,
@@ -35,17 +37,17 @@ export async function foundEffects(
   const { effects, totals, tables } = stage.target.file;
   const databases = mainDatabases(stage.running.databases).filter(({ store }) => store.sql !== undefined);
   const [main] = databases;
-  // With several databases, the effects of other keys may be elsewhere, and would look lost.
+  // Gives up with several databases. The effects of other keys may be in another one, and would look lost.
   if ((effects ?? totals) !== undefined || tables?.watch === false || main === undefined || databases.length > 1)
     return {};
-  // One table does not show the effects of a mix, and a setup may have written its row.
+  // Gives up for a mix, whose effects are not all in one table, and for a setup, which may have written the row.
   const { setup, pending } = stage.target.file.operations[name] ?? {};
   if ((other ?? setup ?? pending) !== undefined) return {};
   const built = new AttemptBuilder(stage, "find-effects").build({ operation: "plain", endpoint: name, caller });
   const { reference, key, request } = built.attempt;
   const answer = await sendAttempt(stage, built);
   if (answer.kind !== "responded") return {};
-  // A table that gets a row for each request shows itself by this retry.
+  // This retry reveals tables that get a row for every request.
   await sendAttempt(stage, built);
   await using database = await WatchedDatabase.open(main.url, stage.signal);
   const rules = rulesOf(stage.target.file);

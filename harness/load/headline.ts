@@ -10,14 +10,16 @@ import { countText, percentText, rateText, timeText } from "./report/load-words.
 
 type Concluded = Omit<LoadReport, "headline">;
 
-/** A cap of objects may end the traffic at once. The shortest planned load takes a second. */
+/**
+ * Shorter traffic gives no rate. `--max-objects` may end it at once, while the shortest planned load takes a second.
+ */
 const RATE_MS_MIN = 900;
 
 export function headlineOf(report: Concluded, isGeneratorBehind: boolean): LoadReport["headline"] {
   return [rateSentence(report, isGeneratorBehind), harmSentence(report) + heldRulesText(report)];
 }
 
-/** A search goes beyond the rate that it has found. */
+/** Mentions the overload step, in which a search exceeds the rate that it found. */
 function overloadText({ steps, load }: Concluded): string {
   const overload = steps.find(({ kind, operations }) => kind === "overload" && operations > 0);
   return overload === undefined

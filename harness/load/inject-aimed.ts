@@ -1,4 +1,4 @@
-/** Injects one aimed fault, and notes what it has hit. */
+/** Injects one fault that waits for a specific write or call, and records what it hit. */
 import { counted } from "../core/counted.ts";
 import { inject } from "../faults/list.ts";
 import type { Micros } from "../model/target/operation.ts";
@@ -6,15 +6,18 @@ import { type Aim, callText, targetsOf } from "./aimed-faults.ts";
 import { refuseWrites } from "./refused-writes.ts";
 import type { PacedLoad } from "./shapes/running-load.ts";
 
-/** A duplicate of a message can repair what one refusal has lost. It will not happen three times in a row. */
+/**
+ * Each write is refused in three rounds. A duplicate message can repair the loss from one refusal, but is unlikely to
+ * do so three times.
+ */
 const ROUNDS = 3;
-/** A job that polls may make its next call only after seconds. */
+/** How long to wait for a call. A polling job may make its next call only after seconds. */
 const CALL_MS_MAX = 4_000;
 
 export interface Bounds {
-  /** What it has not hit by then, it leaves out. */
+  /** The fault skips targets that it has not hit by this time. */
   readonly until: Micros;
-  /** After this it hits nothing a second time, so that other faults get their turns. */
+  /** After this time the fault hits no target a second time, so that other faults can run. */
   readonly repeatsUntil: Micros;
 }
 
@@ -24,7 +27,7 @@ export interface AimedHit {
   readonly heal?: () => Promise<unknown>;
 }
 
-/** `begin` records the fault in the histories, under its name there. Null: it has hit nothing. */
+/** `begin` records the fault in the histories, under the name that they use. Returns null if the fault hit nothing. */
 export async function injectAimed(
   load: PacedLoad,
   aim: Aim,
@@ -74,7 +77,8 @@ export async function injectAimed(
   try {
     if (!caller) return null;
     const { replica, worker } = caller;
-    // The workers of a compose file share their addresses, so a call does not show which one made it. It only fails then.
+    // The workers of a compose file share their addresses, so the caller may be unknown. The call then fails, and no
+    // worker is killed.
     const isKnown = (replica ?? worker) !== undefined;
     begin(isKnown ? "kill-worker" : "processor", replica);
     if (!isKnown) return null;

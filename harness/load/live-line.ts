@@ -1,4 +1,4 @@
-/** Once a second: tells how the load is going, and looks whether the target is still there. */
+/** Once a second, shows the load's progress and checks that the target is still running. */
 import { endedProcessOf } from "../environment/running-target.ts";
 import type { Progress } from "../runner/progress.ts";
 import type { Deadline, Phase } from "./deadline.ts";
@@ -9,7 +9,7 @@ import type { PacedLoad } from "./shapes/running-load.ts";
 
 const EVERY_MS = 1_000;
 
-/** `onLost` gets the process that has ended, in words. */
+/** `onLost` receives a description of the process that exited. */
 export function showLiveLine(
   load: PacedLoad,
   judge: Measures["judge"],
@@ -42,7 +42,7 @@ export function showLiveLine(
   return { [Symbol.dispose]: () => clearInterval(timer) };
 }
 
-/** After the traffic: shows what the load waits for, and how long it will at most. */
+/** After the traffic, shows what the load waits for, and the maximum time left. */
 export function showTimeLeft(progress: Progress, deadline: Deadline, phase: Phase, textOf: () => string): Disposable {
   const show = (): void => progress.step(`${textOf()} (at most ${Math.ceil(deadline.leftMs(phase) / 1000)} s more)`);
   const timer = setInterval(show, EVERY_MS);
@@ -50,7 +50,7 @@ export function showTimeLeft(progress: Progress, deadline: Deadline, phase: Phas
   return { [Symbol.dispose]: () => clearInterval(timer) };
 }
 
-/** Null: a search does not know its length. */
+/** Returns null for a search, whose length is unknown. */
 function plannedMsOf({ plan: { shape }, measured }: PacedLoad): number | null {
   if (shape.mode === "search") return null;
   const steps = shape.mode === "connections" ? closedSteps(shape.durationMs, measured.baseline !== null) : shape.stages;

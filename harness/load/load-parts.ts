@@ -122,7 +122,7 @@ export function startJudge(
   return new JudgeThread(settings, deadline, (reason) => stop.abort(new Error(reason)));
 }
 
-/** Starts a replica again that a fault has ended, as a supervisor does. */
+/** Restarts a replica that exited because of a fault, as a process supervisor does. */
 export function supervise({ stage, faults }: PacedLoad): Disposable {
   let isOn = faults.length > 0;
   const end = stage.running.supervision?.follow({

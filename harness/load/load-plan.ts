@@ -7,7 +7,7 @@ import type { LoadReport } from "./report/load-report.ts";
 import type { Pace } from "./report/measurement.ts";
 import type { LoadThreshold } from "./thresholds.ts";
 
-/** The rate moves evenly from that of the stage before to this one. The first stage is flat. */
+/** The rate changes linearly from the previous stage's rate to this one. The first stage has a constant rate. */
 export interface LoadStage {
   readonly durationMs: number;
   /** Operations per second, of all shards together. */
@@ -32,18 +32,18 @@ export interface LoadPlan {
   readonly thresholds: readonly LoadThreshold[];
   /** The thresholds that name the baseline. */
   readonly changeLimits: readonly ChangeLimit[];
-  /** `all`: those that the target allows. */
+  /** `all` means every fault that the target allows. */
   readonly faults: readonly FaultId[] | "all";
   readonly shard: Shard;
-  /** In milliseconds since 1970. Null: as soon as the target is ready. */
+  /** In milliseconds since 1970. If null, the load starts as soon as the target is ready. */
   readonly startAt: number | null;
   /** Removes no history, however long the load is. */
   readonly keepsAll: boolean;
-  /** False: it watches neither tables nor calls. */
+  /** If false, the load watches neither tables nor calls. */
   readonly watches: boolean;
 }
 
-/** More than one process can send. */
+/** This limit is above the rate that one process can send. */
 export const RATE_MAX = 100_000;
 export const CONNECTIONS_MAX = 10_000;
 export const STAGES_MAX = 100;

@@ -69,7 +69,8 @@ async function measure(mix: OperationMix, options: LoadOptions): Promise<Measure
   signal.throwIfAborted();
   signal.addEventListener("abort", () => stop.abort(INTERRUPTED));
   await using judge = startJudge(ready, options, stop);
-  // The watch of tables and calls reads each request while it is in flight.
+  // The compact history format works only without a watcher of tables or calls, which reads each request while it is in
+  // flight.
   const isShort = !plan.keepsAll && !ready.watch?.calls && !ready.watch?.tables.calibration;
   const windows = new Windows(ready.stage, ready.facts, directory, isShort, (window, span) => judge.add(window, span));
   const load = runningLoad(ready, options, { windows, sender, patientSender, stop });
@@ -121,7 +122,7 @@ export async function runTraffic(load: PacedLoad, { stop, judge, usualMs, progre
   return end;
 }
 
-/** Reasons why the clients stop, beside errors. */
+/** The abort reasons that stop the clients and are not errors. */
 export const INTERRUPTED = Symbol("interrupted");
 export const DONE = Symbol("done");
 
@@ -132,7 +133,7 @@ export async function unlessInterrupted<Value>(deadline: Deadline, work: Promise
   return result;
 }
 
-/** A start that is aborted fails in many ways. Only a bug must still show. */
+/** An aborted start fails in many ways. Only internal errors should still be thrown. */
 function isCausedByInterruption(error: unknown): boolean {
   return error instanceof Failure || (error instanceof Error && error.name === "AbortError");
 }

@@ -22,12 +22,12 @@ export type LoadEnd = Pick<LoadReport, "ending" | "endingMessage">;
 
 interface Outcome extends LoadEnd {
   readonly findings: Findings;
-  /** What it has sent and injected beside the requests, and what it has left out. */
+  /** Notes on what the load sent and injected besides its requests, and what it left out. */
   readonly notes: readonly string[];
   readonly stillDown: string | null;
 }
 
-/** Without mismatches, if the target promises nothing about them. */
+/** Removes mismatches from the mix if the target promises nothing about them. */
 export function mixFor({ operations }: OperationMix, mix: Mix): Mix {
   return operations.some(({ changedField }) => changedField !== null) ? mix : { ...mix, mismatches: 0 };
 }

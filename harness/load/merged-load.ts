@@ -68,7 +68,7 @@ export function mergedLoad(reports: readonly [LoadReport, ...LoadReport[]], gaps
   );
 }
 
-/** Shards that share a database each read all its changes. */
+/** Takes the maximum of the change counts, because shards that share a database each read all its changes. */
 function watchedBy(reports: readonly LoadReport[]): Pick<LoadReport, "watched" | "weakEvidence" | "watching"> {
   const all = reports.flatMap((report) => report.watched ?? []);
   const watched = all.length > 0 ? all.reduce(joinedWatched) : undefined;

@@ -1,4 +1,4 @@
-/** Some operations of a load, for a sentence that says what was not checked. */
+/** A count and time range of operations, for messages about what was not checked. */
 import type { Micros } from "../model/target/operation.ts";
 import { countText } from "./report/load-words.ts";
 

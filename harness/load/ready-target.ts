@@ -34,7 +34,7 @@ import { hasFollowUps, isInMix, type OperationMix, operationMixOf } from "./traf
 import { SampleFollower } from "./traffic/sample-follower.ts";
 import { type WatchSettings, watchSettingsOf } from "./watching/watch-settings.ts";
 
-/** For requests before and after the load. */
+/** The timeout of requests before and after the load. */
 export const PLAIN_TIMEOUT_MS = 10_000;
 
 export interface LoadOptions {
@@ -52,19 +52,19 @@ export interface LoadOptions {
 
 export interface ReadyTarget extends AsyncDisposable {
   readonly measured: OperationMix;
-  /** About a table that may hold the effects, if the load watches none. */
+  /** A question about a table that may hold the effects, if the load watches no tables. */
   readonly question: FoundEffects["question"];
-  /** Its URLs are those of the replicas, then those of the baseline. */
+  /** The stage's URLs list the replicas first, then the baseline servers. */
   readonly stage: Stage;
   readonly facts: RunFacts;
   readonly replicas: number;
   readonly faults: readonly FaultId[];
   readonly aims: readonly Aim[];
-  /** It knows which follow-ups the target accepts. */
+  /** Sends follow-up messages, and knows which of them the target accepts. */
   readonly followUps: FollowUpSender;
   /** When the clock of `stage` began, in milliseconds since 1970. */
   readonly origin: number;
-  /** Null: the load watches neither tables nor calls. */
+  /** Null if the load watches neither tables nor calls. */
   readonly watch: WatchSettings | null;
 }
 
@@ -86,7 +86,7 @@ async function startTarget(given: OperationMix, options: LoadOptions, check: Che
   await makeLogs(logs);
   const secrets = secretsOf(given.target.file, serversIn(backends).flatMap(urlOf));
   const wanted = plan.faults === "all" ? FAULT_IDS : plan.faults;
-  // After Ctrl-C the target must still run, so that its effects can be read.
+  // Ctrl-C aborts only the start. Later the target must keep running, so that its effects can be read.
   const starting = new AbortController();
   const abort = (): void => starting.abort(signal.reason);
   signal.throwIfAborted();
@@ -107,7 +107,7 @@ async function startTarget(given: OperationMix, options: LoadOptions, check: Che
   });
   const journal = new Journal(devNull);
   const end = async (): Promise<void> => {
-    // The reaper goes on after the deadline.
+    // After the deadline, the reaper process continues to stop the servers.
     await deadline.within("shutdown", environment[Symbol.asyncDispose]());
     await journal[Symbol.asyncDispose]();
   };
@@ -154,7 +154,7 @@ async function narrowedStage(parts: Parameters<typeof openStage>[0]): Promise<St
   const { records: _, ...file } = parts.target.file;
   const withQueries = (queries: Queries): Stage =>
     openStage({ ...parts, target: { ...parts.target, file: { ...file, ...queries } } });
-  // A value of a setup may stand in place of the marker.
+  // Cannot filter by marker if there is a setup, because a setup value may identify the rows instead.
   if (Object.values(file.operations).some(({ setup }) => setup !== undefined)) return withQueries(file);
   const stage = withQueries(narrowed(file, startsWithAny([parts.runId])));
   return (await stage.groundTruth.read()).failure === null ? stage : withQueries(file);
@@ -171,7 +171,7 @@ async function checkedTarget(
   await check(found.stages[0]);
   checkListWithShards(found.stages[0], plan.shard.count);
   const [{ target: learned, groundTruth }] = found.stages;
-  // With `--url`, the first requests have found the marker and the list.
+  // With `--url`, calibration has added the marker field and the list of effects, so build the mix again.
   const given = learned.remote?.isDirect ? operationMixOf([learned], undefined) : asked;
   const [{ caller }, { file }] = [given, given.target];
   const calibration = (await alone.state.tables?.handOver()) ?? null;

@@ -7,18 +7,18 @@ import { sleepUntil } from "./shapes/open-step.ts";
 import type { PacedLoad } from "./shapes/running-load.ts";
 import { type SampledWrite, writeText } from "./write-kinds.ts";
 
-/** How long each try waits for its write. Most come at once, and those of a job that polls take seconds. */
+/** How long each try waits for its write. Most writes come at once, but those of a polling job take seconds. */
 const WAITS_MS = [0, 0, 250, 750, 2_000];
-/** A request may insert hundreds of lines. */
+/** The most writes of one kind to refuse in turn. A request may insert hundreds of rows. */
 const MOMENTS_MAX = 4;
 
 export interface Refusals {
   readonly writes: readonly SampledWrite[];
-  /** Until when each round may go on. */
+  /** The deadline of each round. */
   readonly rounds: readonly Micros[];
 }
 
-/** Resolves to the kinds that it has hit, in words. */
+/** Resolves to descriptions of the kinds of write that it refused. */
 export async function refuseWrites(load: PacedLoad, { writes, rounds }: Refusals): Promise<readonly string[]> {
   const hit = new Set<string>();
   const cure = await prepare(stepAt(1), surroundingsOf(load)).catch((error: unknown) => {
@@ -37,7 +37,8 @@ export async function refuseWrites(load: PacedLoad, { writes, rounds }: Refusals
     // An overloaded database may have no connection left for the fault.
     load.hits.failure = messageOf(error);
   } finally {
-    // A long transaction of the target can keep the triggers in place. They refuse nothing then.
+    // A long transaction of the target can block the removal of the triggers. That is harmless, because they no longer
+    // refuse anything.
     await cure().catch(() => undefined);
   }
   return [...hit];

@@ -19,10 +19,10 @@ const WAITS = {
 } as const;
 
 export interface ServiceEnd {
-  /** Of a plain operation after the load. */
+  /** The marker of a plain operation sent after the load. */
   readonly lastMarker: string | null;
   readonly stillDown: string | null;
-  /** What the deadline left open, in a sentence. Null: nothing. */
+  /** A sentence about what the deadline cut off, or null. */
   readonly gap: string | null;
 }
 

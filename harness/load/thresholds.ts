@@ -14,7 +14,7 @@ type Figure = (typeof FIGURES)[number];
 export interface LoadThreshold {
   readonly text: string;
   readonly figure: Figure;
-  /** It limits only this operation of a mix. */
+  /** If set, the threshold applies only to this operation of a mix. */
   readonly operation?: string;
   readonly isInclusive: boolean;
   /** Microseconds, a share of the requests, or operations per second. */
@@ -30,7 +30,7 @@ export function loadThresholdOf(text: string): LoadThreshold {
   const [, name, sign = "", digits, unit = ""] =
     /^\s*([a-z0-9.()]+)\s*([<>]=?)\s*(\d+(?:\.\d+)?)\s*([a-zµ%/]*)\s*$/i.exec(rest) ?? [];
   if (name === undefined || digits === undefined) throw mistake(text, `expected ${FORM}`);
-  // k6 writes `p(99)`.
+  // Also accepts `p(99)`, as k6 writes it.
   const figure = oneOf(text, "figure", name.toLowerCase().replace(/[()]/g, ""), FIGURES);
   const expected = figure === "rate" ? ">" : "<";
   if (!sign.startsWith(expected)) throw mistake(text, `found ${sign}, expected ${expected} for ${figure}`);
@@ -45,7 +45,7 @@ export function scopeOf(text: string): { readonly operation: string | undefined;
   const [, method, path, limit = ""] = /^\s*([a-z]+)\s+(\/.*?)\s*:([^:]*)$/i.exec(text) ?? [];
   if (method && path)
     return { operation: `${method.toUpperCase()} ${path.replace(/(?<=\/)(:\w+|\{\w+\})/g, ":id")}`, rest: limit };
-  // k6 writes `{operation:order}` after the figure.
+  // Also accepts `{operation:order}` after the figure, as k6 writes it.
   const [scope = "", before, after] = /^\s*([\w-]+)\s*:|\{\s*(?:\w+\s*:\s*)?([\w-]+)\s*\}/.exec(text) ?? [];
   return { operation: before ?? after, rest: text.replace(scope, "") };
 }
@@ -72,7 +72,7 @@ function scaleOf(text: string, figure: Figure, unit: string): number {
 const USUAL_LATENCY = loadThresholdOf("p99 < 1s");
 const USUAL_ERRORS = loadThresholdOf("errors < 1%");
 
-/** What "held" means: the given limits, and the usual ones where latency or errors have none. */
+/** The limits that a rate must meet to count as held: the given ones, plus defaults for latency and errors. */
 export function withUsualLimits(thresholds: readonly LoadThreshold[]): readonly LoadThreshold[] {
   const ofAll = thresholds.filter(({ operation }) => operation === undefined);
   return [
@@ -82,17 +82,17 @@ export function withUsualLimits(thresholds: readonly LoadThreshold[]): readonly 
   ];
 }
 
-/** Shed requests are errors too, so a limit for them raises the usual one. */
+/** Shed requests count as errors, so a limit for them raises the default error limit. */
 function usualErrors(thresholds: readonly LoadThreshold[]): LoadThreshold {
   const shed = thresholds.find(({ figure }) => figure === "shed");
   if (shed === undefined) return USUAL_ERRORS;
   return loadThresholdOf(`errors < ${Number(((shed.limit + USUAL_ERRORS.limit) * 100).toFixed(6))}%`);
 }
 
-/** A request that takes longer shows that the service is not healthy. */
+/** The latency above which a single request shows that the service is not healthy. */
 export function latencyLimitOf(thresholds: readonly LoadThreshold[]): Micros {
   const limits = withUsualLimits(thresholds).filter(({ figure }) => isLatency(figure));
-  // Half of all requests may exceed a limit for the median.
+  // Uses ten times a limit for p50 or p90, because many requests of a healthy service may exceed it.
   return Math.max(...limits.map(({ figure, limit }) => (figure === "p50" || figure === "p90" ? 10 * limit : limit)));
 }
 

@@ -1,4 +1,6 @@
-/** The report of a load before its traffic. It stays so if the load is interrupted by then. */
+/**
+ * The initial report of a load, before any traffic. It is also the final report if the load is interrupted that early.
+ */
 
 import type { Target } from "../model/target/target.ts";
 import type { MeasuredLoad } from "./conclusion.ts";

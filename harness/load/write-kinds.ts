@@ -1,4 +1,7 @@
-/** The kinds of write that the operations of a load make. The samples show them, also those of handlers and jobs. */
+/**
+ * The kinds of write that the operations of a load make, including their handlers and jobs. They are taken from the
+ * samples.
+ */
 import { grouped } from "../core/grouped.ts";
 import type { WriteKind } from "../model/run/controls.ts";
 import { isPattern } from "../model/run/writes.ts";
@@ -9,11 +12,11 @@ import type { SampleChange, SeenSample } from "../probes/tables/samples.ts";
 export interface SampledWrite extends WriteKind {
   /** How often one operation makes it. */
   readonly count: number;
-  /** It follows the response. */
+  /** True if the write happens after the response. */
   readonly isOfJob: boolean;
 }
 
-/** Those that most samples of some operation have. Deletes are left out, as in a run. */
+/** The kinds of write that occur in most samples of an operation. Deletes are left out, as in a run. */
 export function writeKindsOf(samples: readonly SeenSample[]): readonly SampledWrite[] {
   const once = samples.filter(({ kind }) => kind === "once");
   const usual = [...grouped(once, ({ attempt }) => attempt.endpoint).values()].flatMap((own) =>
@@ -30,7 +33,7 @@ export function writeText({ table, columns, isCommit }: WriteKind): string {
   return `${isCommit ? "the commit after " : ""}${columns === null ? "an insert into" : "an update of"} ${table}${changed}`;
 }
 
-/** Each kind once. The commit of a single write would add nothing. */
+/** Lists each kind of write once. A commit is listed only after several writes, because otherwise it adds nothing. */
 function writesOf({ changes }: SeenSample): readonly SampledWrite[] {
   const isOfDatabase = (table: string): boolean => !table.startsWith(MESSAGE_TABLE) && !isPattern(table);
   const written = changes.filter(({ change }) => change.kind !== "delete" && isOfDatabase(change.table.name));

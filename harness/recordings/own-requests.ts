@@ -15,7 +15,7 @@ export interface OwnRequests {
 const ASSET_PATH = /\.(m?[jt]sx?|vue|css|map|png|jpe?g|gif|svg|ico|webp|avif|woff2?|ttf|otf|mp[34]|wasm|webmanifest)$/i;
 const ASSET_TYPE = /^(image|font|audio|video)\/|css|javascript|event-stream/i;
 
-/** `isInCode`: the project's code has such a path. `chosen`: the host that the user named. */
+/** `isInCode` says whether the project's code has a path. `chosen` is the host that the user named. */
 export function ownRequests(
   all: readonly Recorded[],
   isInCode: (path: string) => boolean,
@@ -29,7 +29,8 @@ export function ownRequests(
     .replace(/^\w+:\/\/|\/.*/g, "")
     .replace("127.0.0.1", "localhost");
   const named = hosts.filter((host) => wanted === undefined || [host, host.replace(/:\d+$/, "")].includes(wanted));
-  // A request without a host is the service's in any case. Beside it, another host needs more than its number of requests.
+  // Requests without a host always belong to the service. If there are any, another host needs more evidence than its
+  // number of requests.
   const [host] = ranked(named, (one) => (one === "" ? -1 : -(scores.get(one) ?? 0)));
   if (host === undefined)
     throw new Failure("usage", `--recorded-host: found no request to ${chosen}, expected one of ${hosts.join(", ")}`);
@@ -37,7 +38,10 @@ export function ownRequests(
   return { host, requests: withoutRepeatedReads(own.filter(isWorthSending)), others: all.length - own.length };
 }
 
-/** Analytics may get more requests than the service, so their number counts last. */
+/**
+ * How likely the host is the service. The number of paths counts least, because analytics may get more requests than
+ * the service.
+ */
 function scoreOf(host: string, writes: readonly Recorded[], isInCode: (path: string) => boolean): number {
   const paths = new Set(writes.map(({ request }) => request.path.replace(/\?.*/, "")));
   const known = [...paths].filter(isInCode).length;
@@ -52,7 +56,7 @@ function isWorthSending({ request: { method, path }, reply }: Recorded): boolean
   return !isAsset && reply?.status !== 101 && (reply?.status ?? 0) < 400;
 }
 
-/** A page that polls shows nothing new until the next write. */
+/** Drops repeated reads, because a page that polls gets nothing new until the next write. */
 function withoutRepeatedReads(requests: readonly Recorded[]): readonly Recorded[] {
   const read = new Set<string>();
   return requests.filter(({ request }) => {

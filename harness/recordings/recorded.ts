@@ -13,37 +13,37 @@ import { type Cookies, cookiesSentIn } from "../runner/sending/cookies.ts";
 
 export interface Reply {
   readonly status: number;
-  /** With names in lower case. */
+  /** The header names are in lower case. */
   readonly headers: Headers;
   readonly body: string;
 }
 
-/** Where a response has a value, as a step of `setup` says it. */
+/** The location of a value in a response, in the format of a `setup` step. */
 export interface Source {
   readonly value?: string;
   readonly header?: string;
 }
 
 export interface Recorded {
-  /** With its port. Empty: the request names none. */
+  /** The host with its port. Empty if the request names none. */
   readonly host: string;
-  /** It may hold secrets, and `{{name}}` for a value that only a response can give. */
+  /** The request may contain secrets, and `{{name}}` for a value that only a response can give. */
   readonly request: Sample;
   readonly cookies: Cookies;
   /** Its form was sent as multipart/form-data. */
   readonly isMultipart: boolean;
-  /** The files of that form, if their bytes are known. */
+  /** The files of a multipart form, if their bytes are known. */
   readonly uploads?: readonly Upload[] | undefined;
   readonly reply?: Reply | undefined;
-  /** When it was sent, if the file says that. */
+  /** When the request was sent, if the file records it. */
   readonly atMs?: number | undefined;
   /** The variables that a script takes from the response. */
   readonly captures?: Readonly<Record<string, Source>> | undefined;
-  /** `init` sent it a second time, for a second thing. It changes no session. */
+  /** True for a copy that `init` sent to create a second object. It does not change the session. */
   readonly isSpare?: boolean;
-  /** The variables in it that a script computes before the request. */
+  /** The request's variables that a pre-request script computes. */
   readonly computed?: readonly string[];
-  /** Why it cannot be sent. */
+  /** Why the request cannot be sent. */
   readonly problem?: string | undefined;
 }
 
@@ -61,17 +61,20 @@ export interface RawRequest extends Pick<Recorded, "reply" | "captures" | "probl
   readonly method: string;
   readonly url: string;
   readonly headers: Pairs;
-  /** Decompressed, if that is possible. Pairs: the fields of a form. */
+  /** The body, decompressed if possible, or the fields of a form. */
   readonly body: string | Pairs;
 }
 
 export const UPLOADS = "it uploads a file, which a target file cannot do";
 
-/** What a browser, a tool, or a proxy adds by itself. Some of it names the user's machine, or an earlier response. */
+/**
+ * Headers that a browser, tool, or proxy adds automatically. They are dropped, since some refer to the user's machine
+ * or an earlier response.
+ */
 const OF_THE_CLIENT =
   /^(:.*|host|alt-used|connection|keep-alive|te|expect|upgrade.*|transfer-encoding|content-(length|encoding)|accept-.*|user-agent|origin|referer|cookie|sec-.*|priority|dnt|pragma|cache-control|if-.*|via|forwarded|x-forwarded-.*|x-real-ip|proxy-.*|postman-token|trace(parent|state)|baggage|sentry-trace|x-(b3|datadog)-.*)$/;
 const ADDRESS = /^(?:[^/?#]+:\/\/)?(?:([^/?#]*)@)?([^/?#]*)([^#]*)/i;
-/** Control characters, and the mark for bytes that are no UTF-8. */
+/** Control characters, and the replacement character for invalid UTF-8. */
 const NO_TEXT = /[^\P{Cc}\s]|\ufffd/u;
 const LOOPBACK = /^(127\.0\.0\.1|0\.0\.0\.0|\[::1\])(?=:|$)/;
 
@@ -84,7 +87,7 @@ export function recorded({ method, url, headers: pairs, body: content, ...rest }
   const headers = Object.entries({
     ...others,
     ...(!isUsual && { "content-type": type }),
-    // Some frameworks answer with a page unless the client asks for JSON.
+    // Keeps a specific `accept` header, because some frameworks respond with HTML unless the client asks for JSON.
     ...(!/\*\/\*|html/.test(accept) && { accept }),
   }).filter(([name, value]) => !OF_THE_CLIENT.test(name) && /^[\w.-]+$/.test(name) && value !== "");
   const isEncoded = "content-encoding" in all && typeof content === "string" && NO_TEXT.test(content);
@@ -131,7 +134,7 @@ function bodyOf(content: string | Pairs, type: string): Pick<Sample, "body" | "i
   if (parseJson(text) !== undefined) return { body: inLayout(text, { isReversed: false, indent: "" }) };
   const isForm = /urlencoded/i.test(type) || (type === "" && /^[\w%.[\]-]+=/.test(text));
   if (isForm) return formOf([...new URLSearchParams(text.replaceAll(/\s*\n\s*/g, ""))]);
-  // Its fields cannot be told apart, so neither can its secrets.
+  // Drops invalid JSON, because its secrets cannot be found without parsing its fields.
   if (text !== "" && /^(application\/.*json|$)/i.test(type) && !text.startsWith("<"))
     return { body: "", problem: "its body is not valid JSON" };
   return { body: text };

@@ -10,7 +10,7 @@ const BODY_BYTES_MAX = 1024 * 1024;
 
 export class RecordingProxy implements AsyncDisposable {
   readonly #recorder: Recorder;
-  /** In the order in which they began. Null: it has not ended. */
+  /** The requests in the order in which they began. An entry is null until its request ends. */
   readonly #all: readonly (Recorded | null)[];
 
   private constructor(recorder: Recorder, all: readonly (Recorded | null)[]) {
@@ -18,7 +18,7 @@ export class RecordingProxy implements AsyncDisposable {
     this.#all = all;
   }
 
-  /** `port`: 0 for any. */
+  /** With `port` 0, any free port is used. */
   static async open(service: URL, port: number): Promise<RecordingProxy> {
     const all: (Recorded | null)[] = [];
     return new RecordingProxy(await Recorder.open(service, port, keepingIn(all), "linking"), all);

@@ -14,10 +14,10 @@ export function isWrite(request: Sample): boolean {
   return request.method !== "GET" && !/^\s*(query\b|\{)/.test(queryOf(request));
 }
 
-/** It signs a user up, or logs one in. */
+/** Whether the request is a sign-up or a login. */
 export function isAboutAccount(request: Sample): boolean {
   const has = (name: RegExp): boolean => leavesIn(request.body).some(({ pointer }) => name.test(nameAt(pointer)));
-  // A payment may ask for the password too.
+  // Excludes requests with an amount, because a payment may ask for the password too.
   return request.method === "POST" && ((has(PASSWORD_FIELD) && !has(/amount/i)) || isLogin(request));
 }
 
@@ -29,7 +29,7 @@ export function endsSession(request: Sample): boolean {
   return ENDS_A_SESSION.test(pathOf(request)) && !isLogin(request);
 }
 
-/** Such as `POST /wallets/{id}/deposits`. Requests with one line are one operation. */
+/** The request's route, such as `POST /wallets/{id}/deposits`. Requests with the same route are one operation. */
 export function lineOf(request: Sample): string {
   const segments = pathOf(request).split("/");
   const tokens = secretsInPath(request.path).map(({ value }) => value);
@@ -51,7 +51,7 @@ function mutationOf(request: Sample): string | undefined {
   return /^\s*mutation\b[^{]*\{\s*(\w+)/.exec(queryOf(request))?.[1];
 }
 
-/** Empty: it is no request of GraphQL. */
+/** The GraphQL query, or an empty string for other requests. */
 function queryOf({ body }: Sample): string {
   return textAt(parseJson(body), "/query");
 }

@@ -1,7 +1,7 @@
 /** The files in the body of a multipart form. */
 import type { Upload } from "../model/target/journeys.ts";
 
-/** Undefined: it is no such form. A file input that was left empty is no upload. */
+/** Returns undefined if the body is not a multipart form. Empty file inputs are skipped. */
 export function uploadsIn(body: Buffer, contentType = ""): readonly Upload[] | undefined {
   const [, boundary] = /^multipart\/form-data.*boundary="?([^";]+)/i.exec(contentType) ?? [];
   if (boundary === undefined) return undefined;

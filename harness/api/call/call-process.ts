@@ -13,11 +13,11 @@ import type { Ending, FromCall, Job, ToCall } from "./messages.ts";
 /** After an abort or the report, the process has this long to end cleanly. */
 const ENDING_MS_MAX = 30_000;
 
-/** As the command line after a bug. */
+/** The same exit code as the command line uses after an internal error. */
 const UNFINISHED = 5;
 
 const controller = new AbortController();
-// Every server of the run listens to it.
+// Every server of the run listens to this signal.
 setMaxListeners(0, controller.signal);
 
 const progress: EngineProgress = {
@@ -29,7 +29,7 @@ const progress: EngineProgress = {
 redirectWarnings((message) => tell({ type: "warning", message }));
 onUncaught((error) => send(bugEnding(error), quit));
 process.on("disconnect", quit);
-// The caller may have gone while this program was loading.
+// The calling process may have exited while this program was loading.
 if (!process.connected) quit();
 process.on("message", (message: ToCall) => {
   if (message !== "abort") return void work(message);
@@ -59,12 +59,12 @@ function tell(news: Progress): void {
   send({ progress: { ...news, message: withoutEnvironment(news.message) } });
 }
 
-/** `then` is also called if the caller has gone. */
+/** `then` is called even if the calling process has exited. */
 function send(message: FromCall, then: () => void = () => undefined): void {
   process.send?.(message, undefined, undefined, then);
 }
 
-/** The reaper then ends what the run has started. */
+/** After this exit, the reaper process stops everything that the run started. */
 function quit(): never {
   process.exit(UNFINISHED);
 }

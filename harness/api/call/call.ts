@@ -9,7 +9,7 @@ import { IdemproofError } from "../idemproof-error.ts";
 import type { CheckOptions, Progress } from "../public-types.ts";
 import type { Ending, FromCall, Job, JobReport, ToCall } from "./messages.ts";
 
-/** Enough for the error with which Node.js has ended. */
+/** Enough to keep the error with which Node.js exited. */
 const STDERR_CHARACTERS_MAX = 2_000;
 const OUT_OF_HEAP = "ran out of memory: raise its heap with NODE_OPTIONS=--max-old-space-size=<MiB>";
 
@@ -21,19 +21,19 @@ export async function call<Returned extends JobReport>(
   signal?.throwIfAborted();
   const child = fork(join(import.meta.dirname, "call-process.js"), {
     cwd,
-    // The caller's flags would load its test runner, or run its `--eval` again.
+    // Inherits no flags. They would load the caller's test runner, or run its `--eval` again.
     execArgv: [],
-    // Ctrl-C is the caller's business. The process ends when the caller's does.
+    // Only the calling process handles Ctrl-C. The child exits when the calling process does.
     detached: true,
     stdio: ["ignore", "ignore", "pipe", "ipc"],
   });
   const warnings: string[] = [];
   const ended = endingOf(child, listenerOf(onProgress, warnings));
   send(child, job);
-  // `check` and `merge` start nothing that needs cleaning up, and read no message while they judge.
+  // `check` and `merge` are killed. They start nothing that needs cleanup, and read no messages while they judge.
   const abort = (): void =>
     job.name === "check" || job.name === "merge" ? void child.kill("SIGKILL") : send(child, "abort");
-  // Many calls may share a signal. Node.js would warn about so many listeners on it.
+  // Listens on a derived signal. Many calls may share one signal, and Node.js would warn about too many listeners.
   const own = signal && AbortSignal.any([signal]);
   own?.addEventListener("abort", abort);
   const ending = await ended;
@@ -43,7 +43,7 @@ export async function call<Returned extends JobReport>(
   return { ...ending.report, warnings } as Returned;
 }
 
-/** If the process has gone, its ending says why. */
+/** Ignores send errors. If the process has exited, `endingOf` reports why. */
 function send(child: ChildProcess, message: ToCall): void {
   if (child.connected) child.send(message, () => undefined);
 }
@@ -75,7 +75,7 @@ function endingOf(child: ChildProcess, listener: (progress: Progress) => void): 
   });
 }
 
-/** Collects the warnings. The first error of `onProgress` becomes one too. */
+/** Collects the warnings. The first error that `onProgress` throws also becomes a warning. */
 function listenerOf(onProgress: CheckOptions["onProgress"], warnings: string[]): (progress: Progress) => void {
   let hasThrown = false;
   return async (progress) => {

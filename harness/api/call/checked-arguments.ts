@@ -33,7 +33,7 @@ export function isText(value: unknown): value is string {
   return typeof value === "string" && value.trim() !== "" && !value.includes("\0");
 }
 
-/** Unlike `instanceof`, it also knows values from the sandbox of a test runner. */
+/** The type name of a value. Unlike `instanceof`, this also works for values from a test runner's sandbox. */
 export function kindOf(value: unknown): string {
   return Object.prototype.toString.call(value).slice("[object ".length, -1);
 }

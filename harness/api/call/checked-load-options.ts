@@ -1,4 +1,4 @@
-/** Checks the options of `load()`. Whether they fit together is decided as for the command line. */
+/** Checks each option of `load()`. Their combination is checked by the same code as on the command line. */
 import { z } from "zod";
 import { FAULT_IDS } from "../../load/fault-list.ts";
 import { CONNECTIONS_MAX, LOAD_MS_MAX, RATE_MAX } from "../../load/load-plan.ts";

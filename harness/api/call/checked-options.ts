@@ -14,7 +14,7 @@ export interface Rule {
   readonly accepts: (value: unknown) => boolean;
 }
 
-/** Less than a second was probably meant as seconds. */
+/** A budget below one second is refused, because the number was probably meant as seconds. */
 const BUDGET_MS = { least: 1_000, most: 24 * 3_600_000 };
 const BOOLEAN: Rule = { expected: "true or false", accepts: (value) => typeof value === "boolean" };
 
@@ -103,7 +103,7 @@ export function checkedBy(named: Readonly<Record<string, Rule>>, job: string, op
   return Object.fromEntries(Object.entries(choices).filter(([, value]) => value !== undefined));
 }
 
-/** Messages of the engine name flags of the command line. This names the options that stand for them. */
+/** Engine messages mention command-line flags. This gives the names of the matching API options. */
 export function withOptionNames(given: string): string {
   const names = Object.keys({ ...run, ...merge });
   const optionOf = (flag: string): string | undefined => names.find((name) => flagOf(name) === flag);

@@ -66,7 +66,7 @@ async function merge(folders: readonly string[], given: Choices, observer: Obser
   return returned(await mergeRuns(shards, choices, observer));
 }
 
-/** The names sort by time. */
+/** A new report folder. Its name starts with the time, so the folders sort by age. */
 function newReportDir(target: string): string {
   const time = new Date().toISOString().slice(0, 19).replaceAll(":", "-");
   return join(".idemproof", "runs", `${time}-${target.slice(0, 80)}-${randomUUID().slice(0, 8)}`);

@@ -12,7 +12,7 @@ export type Job =
   | { readonly name: "merge"; readonly folders: readonly string[]; readonly choices: Choices }
   | { readonly name: "check"; readonly path: string; readonly choices: Choices };
 
-/** `check` may have no folder. */
+/** Has no `reportDir`, because `check` may write no reports. */
 export type JobReport = Omit<Report, "reportDir"> | LoadReport;
 
 export type ToCall = Job | "abort";

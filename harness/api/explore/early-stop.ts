@@ -1,4 +1,4 @@
-/** Judges what `explore` has recorded so far, so that it does not search for minutes after it has found a violation. */
+/** Judges the events of `explore` during the run, so that the search stops soon after the first violation. */
 import { weight } from "../../judge/finding.ts";
 import type { Event } from "../../model/run/event.ts";
 import type { EarlyStop } from "../../model/run/interleaving.ts";
@@ -6,11 +6,11 @@ import type { Violation } from "../../model/run/invariant.ts";
 import { orderOf } from "../../report/reported-interleaving.ts";
 import { RecordSoFar } from "../run/record-so-far.ts";
 
-/** Judging takes at most a twentieth of the time, however long the history gets. */
+/** The pause between checks. Judging takes at most a twentieth of the time, however long the history gets. */
 const PAUSE = { ms: 5_000, factor: 20 };
 
 export class ViolationWatch implements EarlyStop<Event> {
-  /** The first look, on the clock of `performance.now()`. */
+  /** The time of the first check, on the clock of `performance.now()`. */
   readonly #firstAt: () => number;
   readonly #record = new RecordSoFar();
   #nextAt = 0;
@@ -43,7 +43,7 @@ export class ViolationWatch implements EarlyStop<Event> {
   }
 }
 
-/** An effect that is missing now, or a key that is still in progress, can be there at the end. */
+/** A missing effect or a stuck key is not final, because it can still resolve before the run ends. */
 function isFinal({ harm }: Violation): boolean {
   return harm !== "lost" && harm !== "stuck";
 }

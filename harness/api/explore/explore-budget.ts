@@ -5,17 +5,20 @@ import type { ViolationWatch } from "./early-stop.ts";
 
 /** Stopping the target and judging take this time, and longer on a machine that took long to load this program. */
 const END_MS = 2_000;
-/** The repeats take this time, beside as much as the first start took. */
+/** The repeats take this long, plus the duration of the first start. */
 const REPEATS_MS = 2_000;
 /** Without `--budget`, repeats that take no longer than this always run. */
 const SHORT_REPEATS_MS = 15_000;
-/** The first look for a violation comes within these times after the start, and early enough for the repeats. */
+/**
+ * The first check for a violation comes within these times after the start, and early enough to leave time for the
+ * repeats.
+ */
 const FIRST_LOOK_MS = { least: 3_000, most: 10_000, beforeRepeats: 2_000 };
 /** With less time than this no scenario begins. */
 const SCENARIO_MS_MIN = 300;
-/** If the start leaves less than `least` of a budget that the user did not choose, the interleavings get `granted`. */
+/** If the start leaves less than `least` of the default budget, the interleavings get `granted`. */
 const SEARCH_MS = { least: 4_000, granted: 10_000 };
-/** To find the jobs of a service takes about this long. */
+/** Finding the background jobs of a service takes about this long. */
 const JOBS_MS_MIN = 5_000;
 
 const NO_TIME = { skip: "no time was left (--budget)", kind: "no-time" } as const;
@@ -36,7 +39,7 @@ export class ExploreBudget {
     this.#loadedAt = now();
   }
 
-  /** The same scenario, which ends in time. It gets all the time that the scenarios before it have left. */
+  /** Wraps the scenario so that it ends within the budget. It gets all the time that earlier scenarios left. */
   limit(scenario: Scenario, watch: ViolationWatch): Scenario {
     return {
       ...scenario,
@@ -65,19 +68,25 @@ export class ExploreBudget {
     };
   }
 
-  /** For a fault in a job. Without time, the run does not even look for jobs. Without a sign of one, more time would not help. */
+  /**
+   * Limits a scenario with faults in jobs. Without time, the run does not search for jobs. It reports the lack of time
+   * only if there is a sign of jobs.
+   */
   ifTimeIsLeft(scenario: Scenario, hasSignOfJobs: boolean): Scenario {
     if (this.searchEndsAt() - this.#now() >= JOBS_MS_MIN) return scenario;
     return { ...scenario, usesWork: false, ...(hasSignOfJobs && { needs: [], plan: () => NO_TIME }) };
   }
 
-  /** Without `--budget`, the floor may take longer. The first call marks the end of the target's start. */
+  /**
+   * When the search must end. Without `--budget`, the required minimum of interleavings may run longer. The first call
+   * marks the end of the target's start.
+   */
   searchEndsAt(): number {
     this.#readyAt ??= this.#now();
     return this.#isShort && !this.#isChosen ? this.#readyAt + SEARCH_MS.granted : this.#endsAt;
   }
 
-  /** When to look for a violation first. One that is found then leaves time for its repeats. */
+  /** When to check for a violation first, so that there is still time to repeat it. */
   get firstLookAt(): number {
     const { least, most, beforeRepeats } = FIRST_LOOK_MS;
     const readyAt = this.#readyAt ?? Infinity;

@@ -33,16 +33,18 @@ import { searchGroups } from "./group-search.ts";
 import { forInterleavings, runInterleavingAgain } from "./interleaving-again.ts";
 
 const BUDGET_MS = 20_000;
-/** A held request waits for the whole of the other one, which takes seconds in a large application. */
+/**
+ * The request timeout. A paused request waits for the other one to finish, which takes seconds in a large application.
+ */
 const TIMEOUT_MS = 20_000;
 const REPEATS = 10;
-/** The seed chooses no interleaving, so shards do not need one from the user. */
+/** The seed does not affect the interleavings, so shards need no seed from the user. */
 const SEED_OF_SHARDS = 0;
 const DELIVERIES_LEFT_OUT =
   "the deliveries were not explored: add #deliveries to the path of the target file, or use run";
 
 export interface ExploreChoices extends EnvironmentChoices, Omit<ShardChoices, "seed"> {
-  /** Counts from the start of the process. Each command, and each call of the API, has its own. */
+  /** Measured from the start of the process. Each command and each API call has its own process. */
   readonly budgetMs?: number | undefined;
   readonly reportDir: string;
 }
@@ -152,7 +154,7 @@ function checkStart({ file }: DescribedTarget): void {
   throw new Failure("unavailable", `no interleaving was run: ${file.name} ${why}`);
 }
 
-/** Runs the interleaving again that shows the first cause. */
+/** Repeats the interleaving that shows the first cause. */
 async function withRepeats(
   report: Report,
   target: DescribedTarget,

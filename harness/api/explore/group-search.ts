@@ -10,7 +10,9 @@ import { type RunOptions, run } from "../run/engine.ts";
 import { loadScenarios } from "../scenarios.ts";
 import { scenariosOfPart } from "../target/part-scenarios.ts";
 
-/** The groups share what the start of the target leaves of `ms`. Each gets its first trials in any case. */
+/**
+ * The groups share the part of `ms` that remains after the target has started. Each group always gets its first trials.
+ */
 export async function searchGroups(
   target: Target,
   { ms, ...search }: GroupSearch,
@@ -32,7 +34,7 @@ export async function searchGroups(
   });
   return run(target, scenariosOfPart(target, await loadScenarios()).map(searching), invariants, {
     ...options,
-    // Only its recipe can repeat a random trial.
+    // Minimises failures, because a random trial can be repeated only from its recipe.
     minimises: minimisesByDefault,
     skippedBy: "IDEMPROOF_NO_MINIMISE=1",
   });

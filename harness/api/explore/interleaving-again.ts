@@ -13,14 +13,14 @@ type ReportedInterleaving = NonNullable<ReportedViolation["order"]>;
 /** Limit for all repeats together. */
 const REPEATS_MS_MAX = 600_000;
 
-/** The target with its settings for interleavings: `explore.env` stops timers and waits. */
+/** Applies `explore.env` to the target. These variables disable its timers and waits during interleavings. */
 export function forInterleavings(target: DescribedTarget): DescribedTarget {
   const { start, explore } = target.file;
   if (start === undefined || explore === undefined) return target;
   return { ...target, file: { ...target.file, start: { ...start, env: { ...start.env, ...explore.env } } } };
 }
 
-/** One for each time that the interleaving was run, and the judgement of the run. */
+/** Returns one `Repeat` for each execution of the interleaving, and the judgement of the run. */
 export async function runInterleavingAgain(
   target: DescribedTarget,
   scenario: Scenario,
@@ -46,7 +46,9 @@ export function whyNotRun({ scenarios: [played], reasons }: Judgement): string {
   return `the interleaving could not be run: ${why ?? "the target file no longer has its operation or its lease"}`;
 }
 
-/** Did no repeat have the statements of the report? Then the same choices were made at other places. */
+/**
+ * Whether no repeat ran the statements in the report. The same scheduling choices then applied to different statements.
+ */
 export function hasOtherStatements({ scenarios: [played] }: Judgement, { steps }: ReportedInterleaving): boolean {
   const interleavings = played?.history.interleavings ?? [];
   return (

@@ -1,4 +1,4 @@
-/** What `again --keep` plays of a failure, and which requests it leaves to a person. */
+/** Decides which steps of a failure `again --keep` runs, and which requests the user sends by hand. */
 
 import { GROUP_SCENARIOS } from "../../model/run/related.ts";
 import type { Scenario, Step } from "../../model/run/scenario.ts";
@@ -11,11 +11,13 @@ export interface Session {
   readonly scenario: Scenario;
   readonly isPlayed: boolean;
   readonly manual: readonly ManualStep[];
-  /** All steps of the recipe. Left out if the failure has no recipe. Then `scenario` is the one that found it. */
+  /**
+   * All steps of the recipe. Absent if the failure has no recipe, in which case `scenario` is the one that found it.
+   */
   readonly recipe?: readonly Step[];
-  /** What the failure is, and what Idemproof has played of it. */
+  /** Text that describes the failure, and the steps that Idemproof has already run. */
   readonly before: readonly string[];
-  /** What the lines do. */
+  /** Text that explains what the curl lines do. */
   readonly words: readonly string[];
 }
 

@@ -1,4 +1,4 @@
-/** The causes that fail a run, the first one first: no advice, and nothing that `--known` covers. */
+/** The causes that fail a run, in report order. Excludes advice, and causes that `--known` covers. */
 import type { Report } from "../../report/report.ts";
 import { type ToldCause, toldCauses } from "../../report/reporters/failures/told-causes.ts";
 

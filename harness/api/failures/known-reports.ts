@@ -10,15 +10,15 @@ import { ownCommand } from "../own-command.ts";
 import { readKnown } from "../reports/report-file.ts";
 import { shownPath } from "../reports/shown-path.ts";
 
-/** A target file, as far as it names known failures. */
+/** The parts of a target that locate its known failures. */
 export interface KnowingTarget {
   readonly directory: string;
   readonly file: Pick<TargetFile, "known">;
 }
 
 /**
- * Those of the target, and then those of `--known`, in the short form that a shard stores for `merge`. Read them before
- * the run begins, so that a wrong path costs no time.
+ * Reads the known failures of the target and then of `--known`, in the short form that a shard stores for `merge`. Call
+ * this before the run begins, so that a wrong path fails at once.
  */
 export async function knownFiles(
   paths: readonly string[] | undefined,

@@ -28,11 +28,11 @@ const openFailure = z.strictObject({
   violation: z.string(),
   invariant: z.string(),
   message: z.string(),
-  /** As the report's first line. Left out by older releases. */
+  /** The report's first line. Absent in files of older releases. */
   headline: z.string().optional(),
-  /** Its repair, or else its invariant and trigger. Left out by older releases. */
+  /** Identifies the cause by its repair, or else by its invariant and trigger. Absent in files of older releases. */
   cause: z.string().optional(),
-  /** The copy's folder, beside the list. */
+  /** The folder with the copied evidence, beside the list. */
   run: z.string(),
 });
 
@@ -55,9 +55,9 @@ export async function keepFailures(report: Report, reports: string, stories: rea
 async function keep(report: Report, reports: string, stories: readonly Story[]): Promise<void> {
   const causes = toldCauses(report).filter(({ isAdvice }) => !isAdvice);
   if (report.verdict !== "fail" || report.recipe === null || causes.length === 0) return;
-  // A recursive `mkdir` of a relative path never returns if the working folder was deleted.
+  // Uses an absolute path. A recursive `mkdir` of a relative path never returns if the working directory was deleted.
   const directory = resolve(ROOT, folderNameOf(report.target));
-  // Two runs can begin in the same millisecond.
+  // Adds a random suffix, because two runs can begin in the same millisecond.
   const run = folderNameOf(`${report.startedAt}-${randomUUID().slice(0, 8)}`);
   await mkdir(join(directory, run), { recursive: true });
   await Promise.all(
@@ -96,7 +96,7 @@ function replaces(one: OpenFailure, old: OpenFailure): boolean {
   return old.cause === undefined ? one.invariant === old.invariant : one.cause === old.cause;
 }
 
-/** Of all targets that have any. */
+/** The lists of all targets that have open failures. */
 export async function openFailures(): Promise<readonly FailureList[]> {
   const names = await readdir(ROOT).catch((): string[] => []);
   const lists = await Promise.all(
@@ -115,7 +115,7 @@ export async function closeFailure(directory: string, { violation, run }: OpenFa
   await writeList(directory, left);
 }
 
-/** Runs that end together change the list in turn. Otherwise one would drop the entries of the other. */
+/** Locks the list. Otherwise two runs that end together could drop each other's entries. */
 async function lock(directory: string): Promise<AsyncDisposable> {
   for (let tries = 1; ; tries += 1) {
     try {
@@ -140,14 +140,14 @@ async function listIn(directory: string): Promise<readonly OpenFailure[]> {
   }
 }
 
-/** Another run may read the list at the same moment, and must not find half of it. */
+/** Writes atomically, because another run may read the list at the same moment. */
 async function writeList(directory: string, failures: readonly OpenFailure[]): Promise<void> {
   const draft = join(directory, `${LIST}.${process.pid}`);
   await writeFile(draft, `${JSON.stringify(failures, null, 2)}\n`);
   await rename(draft, join(directory, LIST));
 }
 
-/** The name of a target may contain anything. */
+/** Replaces unsafe characters, because the name of a target may contain anything. */
 function folderNameOf(name: string): string {
   return name.replace(/[^\w-]+/g, "-").slice(0, 80) || "target";
 }

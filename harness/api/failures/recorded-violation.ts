@@ -71,7 +71,7 @@ export async function recordedViolation(given: string, named: string, again: Giv
     return { report, recipe, violation, scenario: all.find(({ id }) => id === "journey") ?? scenario, target, notes };
   }
   if (!target.isRelated) return { report, recipe, violation, scenario, target, notes };
-  // An interleaving of a group cannot be judged without its clean trials.
+  // Drops the interleaving, because in a group it cannot be judged without the baseline trials.
   const { order: _, ...whole } = violation;
   const ofRecipe = groupRecipeOf(report, id, scenario);
   const { route } = violation;

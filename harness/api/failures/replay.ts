@@ -16,7 +16,7 @@ import type { ReportedViolation } from "../../report/report.ts";
 import { type FailedRoute, routeHeadline } from "../../report/reported-route.ts";
 import { isSameFailure } from "./recheck-outcome.ts";
 
-/** What one of these runs says about the violation. */
+/** The result of one such run for the violation. */
 export type Repeat =
   | { readonly result: "failed"; readonly because: string }
   | { readonly result: "held" }
@@ -49,7 +49,10 @@ export function repeatIn(
   }
 }
 
-/** A route may have several defects. But a failed repeat or race ends some of its other trials, and so may hide this one. */
+/**
+ * A route may have several defects, so this looks for the same one. A different failed repeat or race is inconclusive,
+ * because it stops some other trials and may hide this defect.
+ */
 function repeatOnRoute(route: FailedRoute, history: History, violations: readonly Violation[]): Repeat {
   const all = violations.flatMap((one) => failedTrialOf(history, one)?.route ?? []);
   const same = all.find((one) => isSameFailure(one, route));
@@ -77,7 +80,7 @@ export function repeatWithoutRecipe(judgement: Judgement, violation: ReportedVio
   };
 }
 
-/** Has a trial of a group reached its situation, and ended as its clean sequence where the violation did not? */
+/** Whether a group's trial reached its situation, and now matches its baseline where the violation differed. */
 export function hasTrialHeld({ history }: Judgement, { words }: TrialPlan, violation: ReportedViolation): boolean {
   const own = history.scenarios.flatMap(relatedEntriesOf).filter(({ trial }) => trial.words === words);
   const differs = (entry: RelatedEntry): boolean => {

@@ -19,7 +19,7 @@ import { knownFiles, knownPathsOf } from "./known-reports.ts";
 
 const FILE_NAME = "known.json";
 
-/** Resolves to the lines that say what has changed. Of several files in `known`, it writes the first. */
+/** Resolves to lines that say what changed. If `known` lists several files, writes the first. */
 export async function saveKnown(reports: readonly Report[]): Promise<readonly string[]> {
   const target = await targetOf(reports);
   const [path = shownPath(join(target.directory, FILE_NAME)), ...further] = knownPathsOf(target);

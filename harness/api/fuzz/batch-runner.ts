@@ -43,9 +43,9 @@ export function batchRunner(stage: Stage, size: RunSize, recorded: HistoryBuilde
   return async (batch) => {
     const id = `fuzz-${batches * shard.count + shard.index}`;
     batches += 1;
-    // Each reading repeats all earlier ones, so only the last one of the run is stored.
+    // Each reading of the effects includes all earlier ones, so only the run's last reading is stored.
     await using journal = new Journal(devNull, (event) => {
-      // A reading of the rules has only the new rows.
+      // A reading of the rules has only the new rows, so each one is stored.
       if (event.type === "rules") stage.journal.record(event);
       else if (event.type !== "job" || event.scenario === id) recorded.add(event);
     });

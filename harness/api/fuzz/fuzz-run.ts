@@ -42,7 +42,8 @@ export function fuzzRun(
 ): Promise<Judgement> {
   const end = performance.now() + (budgetMs ?? BUDGET_MS);
   const recorded = new HistoryBuilder();
-  // It tells the engine what to start. The store proxy can lose a response too, so most targets need no Toxiproxy.
+  // This placeholder scenario tells the engine what to start. The store proxy can drop a response too, so most targets
+  // need no Toxiproxy.
   const needs = { ...batchScenario("fuzz", { purpose: "search", sequences: [] }), usesLinks: !usesStore(target) };
   const flag = budgetMs === undefined ? "" : ` --budget ${Math.ceil(budgetMs / 1000)}s`;
   const { shard = { index: 1, count: 1 } } = options;
@@ -102,7 +103,7 @@ async function fuzzJourneys(target: Target, choice: RouteChoice, options: RunOpt
   });
 }
 
-/** No generated sequence has the request that fails by design. */
+/** Runs the scenarios with a request that fails by design, because generated sequences never contain that request. */
 async function failRefunds(stage: Stage, size: RunSize, progress: Progress): Promise<void> {
   const scenarios = (await loadScenarios()).filter(({ sendsFailures }) => sendsFailures);
   await runAll([stage], scenarios, { ...size, takesTurns: true }, progress);
@@ -110,7 +111,10 @@ async function failRefunds(stage: Stage, size: RunSize, progress: Progress): Pro
 
 const OF_CALLS = ["late-calls-fail", "provider-throttles"];
 
-/** Jobs run one at a time, so their faults have scenarios of their own. They get half of a given budget. */
+/**
+ * Runs the scenarios for faults in jobs. They are separate because jobs run one at a time. They get half of a given
+ * budget.
+ */
 async function failJobs(stage: Stage, size: RunSize, progress: Progress): Promise<void> {
   if (!(await WorkLesson.begin([stage])).isExpected) return;
   const scenarios = (await loadScenarios()).filter(({ id, usesWork }) => usesWork || OF_CALLS.includes(id));

@@ -19,10 +19,13 @@ import { partsWithRoutes, routeTexts, textsForJourneys } from "../target/route-s
 import type { TargetPart, TargetParts } from "../target/target-parts.ts";
 import { fuzzRun } from "./fuzz-run.ts";
 
-/** Each batch reads the effects of all earlier ones, so a search slows down. */
+/** Limits the budget because a search slows down: each batch reads the effects of all earlier ones. */
 const BUDGET_MS_MAX = 3_600_000;
 
-/** The other parts need a minimum of sequences for a pass, and groups get their first trials in any case. */
+/**
+ * Groups get a smaller share of the budget. They always run their first trials, while the other parts need a minimum of
+ * sequences to pass.
+ */
 const GROUPS_WEIGHT = 0.25;
 
 export interface FuzzChoices extends EngineChoices, ShardChoices {
@@ -36,7 +39,7 @@ export async function fuzzTarget(whole: TargetParts, given: FuzzChoices, observe
   const texts = routeTexts(given.route);
   const all = partsWithRoutes(whole, texts);
   const [first, ...others] = given.shard === undefined ? all : withoutGroups(all, "fuzz --shard");
-  // The report folder must not keep the report of an earlier run.
+  // The first part writes to the top of the report folder, so that no report of an earlier run stays there.
   const { folder: _folder, ...leading } = first;
   const parts: TargetParts = [leading, ...others];
   const choices = withSharedSeed(given);

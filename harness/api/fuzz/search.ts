@@ -14,7 +14,10 @@ import { SEED_MAX } from "../run/run-size.ts";
 import type { RunBatch } from "./batch-runner.ts";
 import { shrinkAndConfirm } from "./shrink.ts";
 
-/** A batch waits for its longest lane. With several sequences in each, the lanes end at about the same time. */
+/**
+ * The most sequences per parallel lane. A batch waits for its slowest lane, and with several sequences each, the lanes
+ * end at about the same time.
+ */
 const DEPTH_MAX = 3;
 /** A failure at the end of the budget still gets this long to shrink. */
 const SHRINK_MS = 60_000;
@@ -30,7 +33,7 @@ interface Search {
 
 export async function search({ context, runBatch, shard, until, progress }: Search): Promise<void> {
   const batchSize = laneCountOf(context);
-  // The first batch has one sequence in each lane, so its time is the measure for deeper ones.
+  // The first batch has one sequence per lane, so its duration predicts that of larger batches.
   let firstBatchMs = Infinity;
   let batches = 0;
   const waits: number[] = [];
@@ -43,7 +46,7 @@ export async function search({ context, runBatch, shard, until, progress }: Sear
     const sequences = nextBatch(context, batchNumberOf(batches, shard), depth, Math.round(leaseMs));
     const leftOut = count === 0 ? { leftOut: leftOutOf(context) } : {};
     const { history, failures } = await runBatch({ purpose: "search", sequences, ...leftOut });
-    // The environment has lost a part, and every further batch would be skipped too.
+    // Stops if the batch was skipped. Part of the environment is down, so all further batches would be skipped too.
     if (history.scenario.skipped !== null) return;
     count += sequences.length;
     if (batches === 0) firstBatchMs = performance.now() - from;
@@ -54,7 +57,10 @@ export async function search({ context, runBatch, shard, until, progress }: Sear
   } while (performance.now() + firstBatchMs < until);
 }
 
-/** The shards take turns with the batches of the unsharded search. They take pairs, so that each gets both kinds. */
+/**
+ * Maps a shard's batch to its number in the unsharded search. Shards take two batches at a time, so that each gets both
+ * kinds.
+ */
 export function batchNumberOf(own: number, { index, count }: Shard): number {
   return 2 * (Math.floor(own / 2) * count + index - 1) + (own % 2);
 }

@@ -30,7 +30,7 @@ export async function shrinkAndConfirm(failures: readonly FailedSequence[], shri
   const suspects = failing(failures, hunt);
   const shortest = await shrink(suspects[0] ?? worst.sequence, hunt);
   if (await confirm(shortest, hunt)) return true;
-  // It needed its neighbours, or luck. A longer sequence is more likely to bring all that it needs.
+  // The shortest sequence failed only together with others, or by chance. A longer one is more likely to fail alone.
   for (const suspect of suspects.toReversed()) {
     if (performance.now() > hunt.until) break;
     if (!(await failsAlone(suspect, hunt))) continue;
@@ -49,7 +49,7 @@ async function shrink(start: Sequence, hunt: Hunt): Promise<Sequence> {
     const sequences = firstBatch(cheap.length > 0 ? cheap : untried, hunt.batchSize);
     if (sequences.length === 0) break;
     const text = `${hunt.invariant} failed: shrinking ${counted(best.steps.length, "step")}`;
-    // Only the first round names the limit, or a log would get a line for each.
+    // Only the first round shows the time limit. Otherwise a log would get a line for each round.
     hunt.progress.step(text, tried.size === 0 ? hunt.until - performance.now() : undefined);
     const { failures } = await hunt.runBatch({ purpose: "shrink", sequences });
     for (const one of sequences) tried.add(JSON.stringify(one));
@@ -73,7 +73,7 @@ async function failsAlone(sequence: Sequence, hunt: Hunt): Promise<boolean> {
   return failing(failures, hunt).length > 0;
 }
 
-/** The simplest comes first. */
+/** The sequences that violated this invariant, simplest first. */
 function failing(failures: readonly FailedSequence[], { invariant }: Hunt): readonly Sequence[] {
   const sequences = failures.filter((one) => one.invariant === invariant).map(({ sequence }) => sequence);
   return [...new Set(sequences)].sort(bySimplicity);

@@ -12,8 +12,9 @@ import { shownPath } from "../reports/shown-path.ts";
 const COPY = "load-baseline.json";
 
 /**
- * `given`: the file or its folder. `directory`: where the new reports go. If they replace the file, a copy stays there,
- * and the result names the copy: a load that fails must not cost the baseline, or become the baseline of its own rerun.
+ * `given` is the baseline file or its folder. `directory` gets the new reports. If they would overwrite the baseline,
+ * it is copied there first, and the result names the copy. A failed load must not destroy the baseline, or become the
+ * baseline of its own rerun.
  */
 export async function readBaseline(given: string, directory: string): Promise<Baseline> {
   const { path, text } = await fileAt(given);

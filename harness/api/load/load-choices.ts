@@ -22,7 +22,7 @@ export interface LoadChoices extends EnvironmentChoices, ShardChoices {
   readonly thresholds?: readonly string[];
   /** The path of an earlier load.json. */
   readonly baseline?: string;
-  /** True: all that the target allows. */
+  /** `true` injects all faults that the target allows. */
   readonly faults?: boolean | readonly FaultId[];
   readonly timeoutMs?: number;
   readonly latenessMs?: number;
@@ -30,7 +30,7 @@ export interface LoadChoices extends EnvironmentChoices, ShardChoices {
   readonly startAt?: number;
   readonly keepHistory?: boolean;
   readonly metricsPort?: number;
-  /** False: watch neither tables nor calls. */
+  /** If false, the load watches neither tables nor calls. */
   readonly watch?: boolean;
   readonly allowHost?: readonly string[];
   readonly reportDir: string;
@@ -44,7 +44,7 @@ export const DEFAULTS = {
   latenessMs: 100,
 } as const;
 
-/** A start that is further away is probably in another time zone. */
+/** A `--start-at` further in the future was probably written for another time zone. */
 const WAIT_MS_MAX = 3_000_000;
 
 /** Throws a `usage` failure for options that do not fit together. */
@@ -78,7 +78,7 @@ export function planOf(choices: LoadChoices): LoadPlan {
 
 function changeLimitsOf({ thresholds = [], baseline, shard }: LoadChoices): LoadPlan["changeLimits"] {
   const limits = thresholds.filter(isChangeLimit).map(changeLimitOf);
-  // The baseline of shards can be given to their merge.
+  // Shards need no baseline yet, because it can be given to `merge`.
   if (limits.length === 0 || baseline !== undefined || (shard?.count ?? 1) > 1) return limits;
   throw new Failure("usage", "found a threshold that names the baseline, but no baseline. Add --baseline <load.json>");
 }

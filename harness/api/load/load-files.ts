@@ -9,7 +9,7 @@ import { WINDOWS_FOLDER } from "../../load/traffic/windows.ts";
 import { PAGE, saveReports, writeReportFiles } from "../reports/save-reports.ts";
 import { storedRun } from "../stored-run.ts";
 
-/** A load removes them first, so that it does not leave the result of an earlier one. */
+/** A load deletes these first, so that no result of an earlier load remains. */
 export const LOAD_FILES = ["load.json", "load.md", "load.html", WINDOWS_FOLDER, "logs"];
 
 export function loadJson(report: LoadReport): string {
@@ -18,17 +18,20 @@ export function loadJson(report: LoadReport): string {
 
 export async function saveLoad(report: LoadReport, directory: string): Promise<void> {
   await writeReportFiles(directory, { "load.json": loadJson(report), "load.md": loadMarkdown(report) });
-  // The figures are saved first, whatever happens to the page.
+  // The figures are saved first, in case rendering the page fails.
   const { loadPage } = await pageCode();
   await writeReportFiles(directory, { "load.html": loadPage(report) });
 }
 
-/** A load imports it before its traffic, because little time is left after Ctrl-C. */
+/** Loads the code of the HTML page. A load calls this before its traffic, because little time is left after Ctrl-C. */
 export function pageCode(): Promise<typeof import("../../load/report/html/load-page.tsx")> {
   return import("../../load/report/html/load-page.tsx");
 }
 
-/** The folder may be a project that has a folder "windows" of its own. */
+/**
+ * Throws if "windows" has files that no load wrote. The report folder may be a project with its own folder of that
+ * name.
+ */
 export async function checkWindowsAreOurs(directory: string): Promise<void> {
   const found = await readdir(join(directory, WINDOWS_FOLDER)).catch((): string[] => []);
   if (found.every((name) => /^\d{6,}$|^\.DS_Store$/.test(name))) return;
@@ -44,7 +47,7 @@ export async function withEvidencePage(report: LoadReport, directory: string): P
   if (history === null) return report;
   try {
     const stored = await storedRun(join(directory, history));
-    // Those reports count keys, and have no repair for an operation without one.
+    // Skips operations without a key. The usual reports count keys, and have no repair for such an operation.
     const { endpoints = {} } = stored.judgement?.history.run ?? {};
     if (report.violations[0]?.key === null && Object.values(endpoints).some((one) => one.keylessContract))
       return report;

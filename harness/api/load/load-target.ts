@@ -35,11 +35,11 @@ type Part = Pick<TargetPart, "target">;
 export interface LoadObserver extends Pick<Observer, "signal" | "progress"> {
   /** Also called if the reports cannot be saved, so that a full disk does not hide the result. */
   readonly onConcluded?: (report: LoadReport, directory: string) => void;
-  /** For tests: replaces the two minutes of the deadline. */
+  /** For tests: overrides the two-minute deadline. */
   readonly endsWithinMs?: number;
 }
 
-/** `parts`: those of a target file. `words`: what names the target on a command line. */
+/** `parts` are the parts of a target file. `words` are the command-line arguments that name the target. */
 export async function loadTarget(
   parts: readonly [Part, ...Part[]],
   words: readonly string[],
@@ -77,7 +77,7 @@ export async function loadTarget(
   await emptyOf(directory, LOAD_FILES);
   const again = argumentsOf({ ...choices, ...(baseline && { baseline: baseline.file }) }, plan.seed);
   const command = [ownCommand("load"), ...[...words, ...again].map(shellWord)].join(" ");
-  // Its error shows when the page is written.
+  // An import error is reported later, when the page is written.
   await pageCode().catch(() => undefined);
   announceCost("load", target, costOfLoad(plan));
   using deadline = new Deadline(signal, endsWithinMs);
@@ -94,7 +94,8 @@ export async function loadTarget(
     metrics,
   });
   const compared = withComparison(found, baseline, plan.changeLimits);
-  // The reports of the load come first. `idemproof check` can write this page later.
+  // Skips the evidence page if time is short, because the load's own reports come first. `idemproof check` can write it
+  // later.
   const report = deadline.leftMs("shutdown") > 0 ? await withEvidencePage(compared, directory) : compared;
   return await saveThenShow(report, {
     signal,
@@ -104,7 +105,9 @@ export async function loadTarget(
   });
 }
 
-/** A file with operations sends those, unless `weights` names its journeys. */
+/**
+ * Chooses between operations and journeys. If the file has operations, they are sent unless `weights` names a journey.
+ */
 async function runnerOf(
   parts: readonly DescribedTarget[],
   weights: Weights | undefined,
@@ -135,7 +138,7 @@ function withoutPass(report: LoadReport): LoadReport {
   return { ...report, result: "inconclusive", ending: "interrupted", reasons: [LOAD_INTERRUPTED] };
 }
 
-/** Few loads need prom-client, so only they load it. */
+/** Imports prom-client lazily, because few loads need it. */
 async function metricsAt(port: number | undefined): Promise<MetricsServer | undefined> {
   return port === undefined
     ? undefined

@@ -9,14 +9,14 @@ import { DEFAULTS, type LoadChoices, planOf } from "./load-choices.ts";
 import { FIRST_REQUESTS, type TrafficCost } from "./traffic-cost.ts";
 
 const DURATION_MS = 10_000;
-/** A longer window of a rate limit is not filled. */
+/** If the window of a rate limit is longer than this, the load does not fill it. */
 const WINDOW_MS_MAX = 60_000;
 /** Operations a second, as a share of the rate limit. The lower one leaves room for duplicates. */
 const SHARE = { below: 0.6, beyond: 2 };
 /** A small load gets a higher share of duplicates, in percent, so that it can expect this many races. */
 const RACES = { count: 16, shareMax: 40 };
 const OBJECTS_MIN = 30;
-/** A generous cap is no request for a high rate. */
+/** The highest default rate. A large `--max-objects` does not mean that the user wants a high rate. */
 const CAPPED_RATE_MAX = 100;
 
 export function fittedChoices(given: LoadChoices, { rate: limit, objectsMax, isDirect }: Remote = {}): LoadChoices {
@@ -44,7 +44,10 @@ export function costOfLoad(plan: LoadPlan): TrafficCost {
   };
 }
 
-/** A search would need thousands of objects, and would only find the rate limit. */
+/**
+ * Chooses a default rate. A search for the highest rate would need thousands of objects, and would only find the rate
+ * limit.
+ */
 function withShape(given: LoadChoices, limit: Rate | undefined, affordable: number): LoadChoices {
   const { durationMs, ...others } = given;
   if (limit !== undefined) return { ...others, stages: aroundLimit(limit, affordable, durationMs) };
@@ -54,7 +57,7 @@ function withShape(given: LoadChoices, limit: Rate | undefined, affordable: numb
   return { ...others, durationMs: ms, rate: rounded(rate) };
 }
 
-/** Below the limit, and then beyond it. A small cap shortens the first stage, or leaves it out. */
+/** One stage below the rate limit, and then one above it. A small `--max-objects` shortens or drops the first stage. */
 function aroundLimit(
   { requests, perMs }: Rate,
   affordable: number,
@@ -64,7 +67,7 @@ function aroundLimit(
   const halfMs = (durationMs ?? Math.max(DURATION_MS, 2 * Math.min(perMs, WINDOW_MS_MAX))) / 2;
   const beyond = { rate: rounded(SHARE.beyond * perSecond), durationMs: Math.max(1_000, halfMs) };
   const belowMs = Math.min(halfMs, 1000 * Math.floor((affordable - SHARE.beyond * requests) / perSecond));
-  // So few requests exceed the limit only if they fall into one of its windows.
+  // Doubles the rate, because so few requests exceed the limit only if they fall into one of its windows.
   if (belowMs <= 0) return [{ ...beyond, rate: 2 * beyond.rate }];
   return [{ rate: rounded(SHARE.below * perSecond), durationMs: belowMs }, { ...beyond, durationMs: 0 }, beyond];
 }

@@ -1,4 +1,4 @@
-/** Says what a load or a bench with `--url` may cost before its first request, and holds it to that. */
+/** Announces the maximum cost of a load or a bench with `--url` before its first request, and enforces that bound. */
 import { Failure } from "../../core/fail.ts";
 import { warn } from "../../core/warning.ts";
 import type { Remote } from "../../model/target/remote.ts";
@@ -6,11 +6,11 @@ import type { Target } from "../../model/target/target.ts";
 import { boundOf, boundText } from "../../runner/remote/bound.ts";
 import { type Bound, meterOf } from "../../runner/remote/meter.ts";
 
-/** They find the form of the key, the marker, and the baseline. */
+/** The initial requests that find the key format, the marker field, and the baseline. */
 export const FIRST_REQUESTS = 15;
 
 export interface TrafficCost {
-  /** Without a cap. Infinity: it depends on the speed of the service. */
+  /** The number of writes without `--max-objects`. Infinity if it depends on the speed of the service. */
   readonly writes: number;
   /** Such as `20 requests/s for 10 s`. */
   readonly traffic: string;

@@ -1,4 +1,6 @@
-/** A request of a suite works only on the rows of its own test, so many users cannot play it. */
+/**
+ * Removes suites from a load. A suite's request works only on the rows of its own test, so many users cannot send it.
+ */
 import { Failure } from "../../core/fail.ts";
 import type { Target } from "../../model/target/target.ts";
 

@@ -8,12 +8,12 @@ import type { ScenarioVerdict } from "../../judge/scenario-verdict.ts";
 import type { JudgedStart } from "./judged-start.ts";
 
 export interface CountedScenario {
-  /** If several shards or starts ran the scenario, the ids of all but one have a label. */
+  /** If several shards or starts ran the scenario, all but one get a label in their scenario id. */
   readonly verdict: ScenarioVerdict;
   readonly start: JudgedStart;
 }
 
-/** One for each shard that was found. `starts` are in the order of their time. */
+/** The best start of each shard that was found. `starts` must be sorted by time. */
 export function bestStarts(starts: readonly JudgedStart[]): readonly JudgedStart[] {
   return [...grouped(starts, ({ shard }) => shard.index).values()].map((same) =>
     same.reduce((best, one) => (rankOf(one) >= rankOf(best) ? one : best)),
@@ -40,7 +40,10 @@ export function countedScenarios(starts: readonly JudgedStart[], failOnLimits = 
   return [...grouped(sorted, idOf).values()].flatMap(([first, ...rest]) => [first, ...rest.map(labelled)]);
 }
 
-/** The judge doubts a failed scenario if its environment failed too. Then its start is inconclusive. */
+/**
+ * The whole start must have failed too. If its environment broke, the start is inconclusive and the scenario's failure
+ * does not count.
+ */
 function hasFailed({ verdict, start }: CountedScenario): boolean {
   return verdict.result === "fail" && start.judgement?.result === "fail";
 }
@@ -53,7 +56,7 @@ export function idOf({ verdict }: CountedScenario): string {
   return verdict.history.scenario.id;
 }
 
-/** Reports find the history of a violation by the id of its scenario, so the ids must differ while one is made. */
+/** Makes the scenario id unique while the report is built, because reports find a violation's history by that id. */
 function labelled(one: CountedScenario): CountedScenario {
   return { ...one, verdict: renamed(one.verdict, `${idOf(one)}@${one.start.shard.id}`) };
 }

@@ -13,10 +13,10 @@ export interface FoundShard {
   readonly mark: ShardMark;
 }
 
-/** By index, and then by time. */
+/** Sorted by shard index, and then by time. */
 export type FoundShards = readonly [FoundShard, ...FoundShard[]];
 
-/** Enough for downloaded artifacts inside a folder for each run. */
+/** The search depth. It is enough for downloaded CI artifacts inside one folder per run. */
 const DEPTH_MAX = 5;
 
 /** A folder can be a shard, or have shards below it. Throws a `usage` failure for a copied or a foreign shard. */
@@ -45,7 +45,7 @@ async function shardsIn(directory: string, depth: number): Promise<readonly Foun
   return (await Promise.all(below.map(({ name }) => shardsIn(join(directory, name), depth - 1)))).flat();
 }
 
-/** A folder that cannot be read may hold a failure, so it is never passed over. */
+/** Throws for an unreadable folder instead of skipping it, because it may contain a failure. */
 function entriesOf(directory: string) {
   return readdir(directory, { withFileTypes: true }).catch((error: NodeJS.ErrnoException) => {
     if (error.code === "ENOENT" || error.code === "ENOTDIR") return [];
@@ -65,13 +65,13 @@ function byIndexAndTime({ mark: one }: FoundShard, { mark: other }: FoundShard):
   return one.shard.index - other.shard.index || Date.parse(one.startedAt) - Date.parse(other.startedAt);
 }
 
-/** Compares with the run that most shards belong to, so that the message names the odd one. */
+/** Compares each shard with the run that most shards belong to, so that the message names the shard that differs. */
 function checkOneRun(shards: FoundShards): void {
   const runs = grouped(shards, ({ mark }) => JSON.stringify([mark.command, mark.shard.count, mark.settings]));
   const [[usual] = shards] = [...runs.values()].sort((one, other) => other.length - one.length);
   for (const shard of shards) {
     const differences = differencesBetween(shard.mark, usual.mark);
-    // The division of work follows from the other settings.
+    // Mentions the division of work only if nothing else differs, because it follows from the other settings.
     const [first, ...others] = differences.filter(({ name }) => differences.length === 1 || !name.includes("division"));
     if (first === undefined) continue;
     const lines = [first, ...others].map(({ name, one, other }) => `  ${name}: found ${one}, expected ${other}`);

@@ -16,14 +16,14 @@ import { type FoundShard, notAShard } from "./find-shards.ts";
 export interface JudgedStart {
   readonly shard: ShardStart;
   readonly directory: string;
-  /** Null: its history is missing, or ends before the first scenario. */
+  /** Null if the history is missing, or ends before the first scenario. */
   readonly judgement: Judgement | null;
-  /** The report that it wrote itself. Null: it did not get that far. */
+  /** The report that the shard wrote, or null if it ended before that. */
   readonly saved: Report | null;
   readonly isComplete: boolean;
   /** Its own report shows a failure that its history no longer shows. */
   readonly hasLostFailure: boolean;
-  /** Why it proves less than it should. */
+  /** Why this start is incomplete or inconclusive. */
   readonly reasons: readonly string[];
 }
 

@@ -7,7 +7,7 @@ import { historyOfWindow, WINDOWS_FOLDER } from "../../load/traffic/windows.ts";
 import { type FoundShard, notAShard } from "./find-shards.ts";
 
 export interface LoadStart extends FoundShard {
-  /** Null: it was killed, or its load.json is lost. */
+  /** Null if the shard was killed, or its load.json is lost. */
   readonly report: LoadReport | null;
   /** Their paths are relative to the merged report. */
   readonly violations: readonly LoadViolation[];
@@ -37,7 +37,10 @@ async function reportIn(directory: string): Promise<LoadReport | null> {
   }
 }
 
-/** The load did not wait for late effects and open keys, so only other violations are certain. */
+/**
+ * Judges the windows of a shard without a report. Ignores lost effects and stuck keys, because the load did not wait
+ * for them to resolve.
+ */
 async function harmIn(directory: string): Promise<Pick<LoadStart, "violations" | "duplicated">> {
   const names = await readdir(join(directory, WINDOWS_FOLDER)).catch((): string[] => []);
   const violations: LoadViolation[] = [];

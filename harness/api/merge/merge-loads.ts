@@ -85,7 +85,7 @@ function named({ mark, directory }: LoadStart): string {
   return `shard ${shardText(mark.shard)} in ${shownPath(directory)}`;
 }
 
-/** For a load whose shards were all killed. */
+/** An empty report, for a load whose shards were all killed. */
 function withoutFigures({ settings, startedAt }: ShardMark): LoadReport {
   const { mix, timeoutMs, latenessMs } = DEFAULTS;
   return conclude(

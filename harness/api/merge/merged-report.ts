@@ -24,12 +24,13 @@ export function withViolationsOfShards(
     const own = scenarios.find((one) => idOf(one) === violation.scenario)?.start.saved;
     const saved = own?.invariants.flatMap(({ violations }) => violations) ?? [];
     const inScenario = saved.filter(({ scenario }) => scenario === violation.scenario.split("@")[0]);
-    // `explore` repeats a failed interleaving after its history has ended.
+    // Takes the repeat counts from the shard's report, because `explore` repeats a failed interleaving after its
+    // history has ended.
     const again = inScenario.find(({ order }) => order?.again && isSameOrder(order, violation.order))?.order?.again;
     return {
       ...violation,
       ...(again && violation.order && { order: { ...violation.order, again } }),
-      // A target that is an object has a call instead of a command.
+      // A target given as an object is repeated with an API call instead of a command.
       repeat: recipe === null ? (inScenario[0]?.repeat ?? violation.repeat) : violation.repeat,
       replay: recipe === null ? "" : `${recipe.command} ${violation.id}`,
     };

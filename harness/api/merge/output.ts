@@ -7,7 +7,7 @@ import { SHARD_FILE } from "../../history/shard-folder.ts";
 import { shownPath } from "../reports/shown-path.ts";
 
 export interface MergeChoices {
-  /** In addition to the files that the shards were given. */
+  /** Files with known failures, in addition to those that the shards were given. */
   readonly known?: readonly string[];
   readonly failOnLimits?: boolean;
   /** For a load: the path of an earlier load.json. It replaces the one that the shards were given. */

@@ -1,4 +1,4 @@
-/** The recipes with which the search for a failure begins. */
+/** The initial recipes for minimising a failure. A recipe is a list of steps that may reproduce it. */
 import { isSuccess } from "../../judge/evidence/responses/responses.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
 import { type BrokenInvariant, requestsIn } from "../../model/run/recipe.ts";
@@ -13,21 +13,21 @@ import { orderOf } from "../../report/reported-interleaving.ts";
 import { CONTEXT } from "./trials.ts";
 
 export interface FirstRecipes {
-  /** The name of the operation that suffers the failure. */
+  /** The name of the operation that failed. */
   readonly own: string;
-  /** What nearly every scenario contains. They are the controls of all other recipes too. */
+  /** The basic recipes that nearly every scenario contains. They are also the controls for all other recipes. */
   readonly plain: readonly (readonly Step[])[];
-  /** The one of them that sends a request twice in turn, to two replicas if there are two. */
+  /** The basic recipe that sends a request twice in a row, to two replicas if there are two. */
   readonly retry: readonly Step[];
-  /** The one of them that sends duplicates at once. It is empty if the failure had no such requests. */
+  /** The basic recipe that sends concurrent duplicates. Empty if the failure had no concurrent requests. */
   readonly race: readonly Step[];
-  /** A retry after a pause. It is slow, so it runs only if time may be what the failure needs. */
+  /** A retry after a pause. It is slow, so it runs only if the failure may depend on elapsed time. */
   readonly paused: readonly Step[];
   /** The effects of the service come after its response. */
   readonly isLate: boolean;
-  /** What follows each trial, so that the judge can tell what its responses mean. */
+  /** Extra requests after each trial, which the judge needs to interpret the trial's responses. */
   readonly context: readonly Step[];
-  /** Parts of the scenario's plan, the smallest one first, and other operations at the same time. */
+  /** Subsets of the scenario's plan, smallest first, and a recipe with other concurrent operations. */
   readonly slices: readonly (readonly Step[])[];
 }
 
@@ -37,15 +37,18 @@ interface Service {
   readonly isLate: boolean;
 }
 
-/** A pause that lets the work of a request end. Another request in between is a pause too, so this one is its control. */
+/**
+ * A pause that lets a request's work finish. Another request in between also delays the retry, so this pause is the
+ * control for that recipe.
+ */
 const PAUSE_MS = { usual: 200, late: 2_500, max: 4_000 };
-/** These invariants need a reading of the ground truth during the scenario. */
+/** These invariants need the effects to be read during the scenario. */
 const OBSERVING: readonly string[] = ["atomic-record-and-effect", "single-takeover", "zombie-is-fenced"];
-/** Two requests miss a short race too often. */
+/** The number of concurrent requests. Two would miss a short race too often. */
 const RACERS = 4;
 const INTERLEAVING_MS = 10_000;
 
-/** Null: the plan cannot be taken apart. */
+/** Returns null if the plan cannot be split into separate steps. */
 export function firstRecipes(
   history: History,
   plan: readonly Step[],
@@ -69,7 +72,7 @@ export function firstRecipes(
   const { harm, rule } = failure.violation;
   const isOfEffects = harm === "twice" || harm === "lost" || rule !== undefined;
   const pauseMs = harm === "twice" ? Math.max(PAUSE_MS[isLate ? "late" : "usual"], spanMs(related)) : 0;
-  // Other scenarios had requests in flight, which no part of this plan has.
+  // The failure may depend on concurrent requests from other scenarios, which no subset of this plan has.
   const mayNeedOthers = slices.length > 0 && order === null && faultsAround(history, related).length === 0;
   return {
     own,
@@ -80,7 +83,10 @@ export function firstRecipes(
   };
 }
 
-/** Retries that overlap only after a success did not race for a new key. Such a race would find another defect. */
+/**
+ * Whether requests overlapped before their first success. Otherwise they did not race for a new key, and a race recipe
+ * would find a different defect.
+ */
 function hasOpenRace(history: History, attempts: readonly Recorded[]): boolean {
   const successes = attempts.filter((one) => isSuccess(history, one));
   const isOpen = (one: Recorded): boolean =>
@@ -88,14 +94,14 @@ function hasOpenRace(history: History, attempts: readonly Recorded[]): boolean {
   return attempts.some((one) => isOpen(one) && attempts.some((other) => overlap(one, other)));
 }
 
-/** Operations with different keys meet in one replica, where they may share a connection or a variable. */
+/** Sends operations with different keys to one replica at once, where they may share a connection or a variable. */
 function besideOthers({ attempt: { endpoint, caller } }: Recorded, own: string): readonly Step[] {
   const names = Array.from({ length: RACERS }, (_, index) => (index === 0 ? own : `${own}-other-${index}`));
   const attempts = names.map((operation) => ({ operation, endpoint, caller, replica: 0 }));
   return [{ do: "burst", barrier: "last-body-byte", mayMiss: true, attempts }];
 }
 
-/** From the first response to the last retry. A key may have expired meanwhile. */
+/** The time from the first response to the last retry, during which a key may have expired. */
 function spanMs(attempts: readonly Recorded[]): number {
   const ms = ((attempts.at(-1)?.invokedAt ?? 0) - (attempts[0]?.completedAt ?? Infinity)) / 1_000;
   return ms > PAUSE_MS.max ? 0 : Math.ceil(ms / PAUSE_MS.usual) * PAUSE_MS.usual;
@@ -117,7 +123,7 @@ function plainRecipes(
   return { plain, retry, race: hasRace ? race : [], paused: pauseMs > 0 ? paused : [] };
 }
 
-/** These requests show whether responses differ between operations, and whether similar values do. */
+/** Requests that show whether responses differ between operations, and between similar payload values. */
 function contextOf(related: readonly Recorded[]): readonly Step[] {
   const plans = related.map(({ attempt: { endpoint, caller, payload } }) => ({ endpoint, caller, payload }));
   const varied = plans.filter(({ payload }) => payload.kind === "changed" && payload.variation !== undefined);
@@ -129,7 +135,7 @@ function contextOf(related: readonly Recorded[]): readonly Step[] {
   return [{ do: "send", attempts }];
 }
 
-/** The operations of the failure; then also those with a similar key or a shared fault; then all. */
+/** Three subsets of the plan: the failed operations, then also those with a similar key or a shared fault, then all. */
 function slicesOf(
   history: History,
   given: readonly Step[],
@@ -150,7 +156,7 @@ function slicesOf(
   return [...new Map(slices.map((one) => [JSON.stringify(one), one])).values()];
 }
 
-/** The operations that the plan sends while a fault holds the work of one of these. */
+/** The operations that the plan sends while a fault pauses the background work of one of `operations`. */
 function overtakersOf(plan: readonly Step[], operations: readonly string[]): readonly string[] {
   const holding = plan.filter(
     (step) =>

@@ -1,4 +1,7 @@
-/** After a failed run, while its environments are still up: finds the recipe of each cause. The verdict stays as it is. */
+/**
+ * Finds the smallest steps that reproduce each cause of a failed run (its recipe), while the environments are still up.
+ * Never changes the verdict.
+ */
 
 import { messageOf } from "../../core/fail.ts";
 import { isShipped } from "../../environment/sandbox/copy-extent.ts";
@@ -21,11 +24,13 @@ import { failedTrialOf, TrialSearch } from "./trial-search.ts";
 import { Trials } from "./trials.ts";
 
 const CAUSES_MAX = 5;
-/** For each cause. A slow target gets more, as it does for every request. */
+/** The time for minimising one cause. It is scaled up for a slow target, like the request timeout. */
 const CAUSE_MS = 15_000;
-/** A failure whose requests time out takes as long in a trial. Its cause gets at most this much more, as does a group. */
+/** The most extra time for a group, or for a cause whose requests time out, because its trials wait as long. */
 const WAITING_MS_MAX = 45_000;
-/** For the one trial of a cause whose time ended without a recipe. It includes the wait for a lost job. */
+/**
+ * The time for one last trial of a cause that has no recipe when its time is over. It includes the wait for a lost job.
+ */
 const LAST_TRIAL_MS = 30_000;
 /** With less of the budget left, not even the plain recipes could be judged. */
 const CAUSE_MS_MIN = 3_000;
@@ -48,7 +53,8 @@ export function minimisesByDefault(): boolean {
 
 export async function minimise(judgement: Judgement, minimising: Minimising): Promise<Judgement> {
   const [first] = minimising.stages;
-  // The scenarios have used up a cap, and a list is too slow to read after each trial.
+  // Skips minimising under `--max-objects`, which the scenarios have used up, and if effects come from a list that is
+  // too slow to read after each trial.
   if (first.target.remote?.objectsMax !== undefined || first.groundTruth.list) return judgement;
   const minimised = await withRecipes(judgement, minimising);
   const spending = recordSpending(first);
@@ -88,7 +94,7 @@ async function withRecipes(judgement: Judgement, minimising: Minimising): Promis
   }
   const recipes = results.flatMap(({ recipe }) => recipe ?? []);
   const hasTime = (minimising.until ?? Infinity) - performance.now() > CAUSE_MS_MIN;
-  // The code of a shipped target is not the user's.
+  // Adds no source lines for a target that ships with Idemproof, because its code is not the user's.
   if (recipes.length === 0 || !hasTime || isShipped(stages[0].target)) return current;
   await addRecipeLines(recipes, trials, stages);
   return { ...judgement, history: { ...judgement.history, experiments: { trials: trials.history(), results } } };
@@ -108,7 +114,7 @@ async function experiment(
   const results: Result[] = [];
   const begun: { readonly finding: Finding; readonly search: Search | TrialSearch; readonly rate: number }[] = [];
   for (const finding of candidates) {
-    // A rare recipe needs the rest of the time for its controls.
+    // Tries no more candidates after half the time, because a rarely failing recipe needs the rest for its controls.
     const isLate = performance.now() > (began + end) / 2 && begun.some(({ rate }) => rate > 0);
     if (isLate || begun.at(-1)?.rate === 1) break;
     const search = searchFor(finding, judgement, { trials, stages, end });
@@ -120,12 +126,12 @@ async function experiment(
   if (!found?.recipe && best?.search instanceof Search)
     found = (await best.search.lastTrial(Math.min(until, performance.now() + LAST_TRIAL_MS))) ?? found;
   if (best && found) results.push([best.finding, found]);
-  // Beside a recipe, a violation that had no trial gets an experiment of its own later.
+  // If a recipe was found, a violation without any trial gets no result now, so that it is minimised separately later.
   const failed = others.filter(({ rate, search }) => rate === 0 && (!found?.recipe || search.whyNot().tries));
   return [...results, ...failed.map(({ finding, search }): Result => [finding, search.whyNot()])];
 }
 
-/** No trial of this cause begins after this time. */
+/** The time budget for one cause. No trial begins after it is used up. */
 function causeMsOf(lead: Finding | undefined, { stages, timeoutMs, until = Infinity }: Minimising): number {
   const moreMs = stages[0].target.isRelated ? WAITING_MS_MAX : waitingMsOf(lead);
   return Math.min(until - performance.now(), stretchedMs(CAUSE_MS, timeoutMs) + moreMs);
@@ -140,7 +146,7 @@ function waitingMsOf(finding: Finding | undefined): number {
   return Math.min(WAITING_MS_MAX, Math.round(micros / 1_000));
 }
 
-/** A text says why there can be no search. */
+/** Returns a string with the reason if no search is possible. */
 function searchFor(
   finding: Finding,
   { history: { scenarios } }: Judgement,

@@ -1,4 +1,7 @@
-/** After the last trial, plays each recipe once more with the line hook, and adds the lines to its trace. */
+/**
+ * After the last trial, runs each recipe once more with the hook that records source lines, and adds those lines to its
+ * trace.
+ */
 import { devNull } from "node:os";
 import { until } from "../../environment/until.ts";
 import { Journal } from "../../history/journal.ts";
@@ -10,7 +13,7 @@ import type { Sent } from "../../runner/trace/noted-texts.ts";
 import { isCovered, withLines } from "../../runner/trace/with-lines.ts";
 import type { Trials } from "./trials.ts";
 
-/** A recipe that waits longer gets the lines of its first steps. */
+/** The time limit for this run. A recipe that takes longer gets source lines only for its first steps. */
 const REPLAY_MS = 2_500;
 const LOOK_EVERY_MS = 20;
 

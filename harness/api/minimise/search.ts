@@ -1,4 +1,7 @@
-/** Finds the smallest recipe that still fails, by leaving out one ingredient after another. */
+/**
+ * Finds the smallest recipe that still fails, by removing one ingredient at a time, such as a fault or a second
+ * replica.
+ */
 import { counted } from "../../core/counted.ts";
 import { isTurnedAway } from "../../judge/evidence/responses/responses.ts";
 import {
@@ -20,9 +23,9 @@ import type { Trial, Trials } from "./trials.ts";
 
 type Steps = readonly Step[];
 
-/** The trials of a recipe. A burst can miss a race, and a rare failure needs many. */
+/** The number of trials per recipe. A burst can miss a race, and a rare failure needs many trials. */
 const TRIES = { usual: 3, burst: 8, rare: 150 };
-/** While the search goes on, a slow recipe gets one trial. */
+/** The time per recipe during the search. A slower recipe gets only one trial. */
 const SEARCH_MS_MAX = 300;
 /** A rare failure gets this long for each recipe. */
 const RARE_MS_MAX = 2_000;
@@ -61,7 +64,7 @@ export class Search {
     return this.#rate(this.#failing() ?? []);
   }
 
-  /** After `repeat`. */
+  /** Call this after `repeat`. */
   async result(): Promise<Found> {
     const { slices, retry } = this.#first;
     const found = this.#failing();
@@ -72,7 +75,8 @@ export class Search {
     if (best === undefined) return this.whyNot();
     for (let next: Steps | undefined = best; next !== undefined; next = await this.#smaller(best)) best = next;
     const controls = this.#cuts(best).map((cut) => ({ without: cut.without, steps: cutOut(best, [cut]) }));
-    // Most races contain this retry, and the first batch has run it.
+    // Uses the sequential retry as the control of a race. Most races contain it, and the first batch has already run
+    // it.
     if (ingredientsOf(best).every((one) => RACE.includes(one)) && ingredientsOf(best).includes("overlap")) {
       const hasOwn = controls.some(({ without, steps }) => without === "overlap" && this.#tried(steps).tries > 0);
       if (!hasOwn) controls.unshift({ without: "overlap", steps: this.#first.retry });
@@ -80,14 +84,14 @@ export class Search {
     controls.push(...(await this.#onOneReplica(best)));
     const needed = controls.filter(({ without }) => without !== "retry" || ingredientsOf(best).length === 1);
     await this.#run([best, ...needed.map(({ steps }) => steps)], this.#triesFor(best), RARE_MS_MAX, best);
-    // The job of a trial may run during the next one, so the trace comes from a trial that has its batch to itself.
+    // Runs one more trial alone to get a clean trace, because a trial's background job may run during the next trial.
     if (this.#first.isLate) await this.#run([best], this.#tried(best).tries + 1, RARE_MS_MAX, best);
     return this.#recipeOf(best, controls);
   }
 
   /**
-   * For a search whose time ended before a trial had failed. Only a trial records statements, so the smallest part of
-   * the scenario that has had none gets one, which ends by `until`. Undefined: there is no such part.
+   * Runs one last trial if the time ended before any trial failed, because only a trial records statements. It uses the
+   * smallest untried subset of the scenario, and ends by `until`. Returns undefined if there is no such subset.
    */
   async lastTrial(until: number): Promise<Found | undefined> {
     const untried = this.#first.slices.find((steps) => this.#tried(steps).tries === 0);
@@ -97,7 +101,7 @@ export class Search {
     return this.#failing() === undefined ? this.whyNot() : this.#recipeOf(untried, []);
   }
 
-  /** For a failure that no trial has repeated. */
+  /** Explains why no trial reproduced the failure. */
   whyNot(): Found {
     const { slices } = this.#first;
     const tries = slices.reduce((sum, steps) => sum + this.#tried(steps).tries, 0);
@@ -137,10 +141,11 @@ export class Search {
     const { plain, slices } = this.#first;
     const [slice = []] = slices;
     const guess = ingredientsOf(slice).includes("fault") ? shortened(slice) : slice;
-    // A reading can take longer than many trials, so the first batch has the likely controls too.
+    // Reading the effects can take longer than many trials, so the first batch also includes the likely controls.
     const controls = this.#cuts(guess).filter(({ without }) => ["fault", "overlap"].includes(without));
     const own = [guess, ...controls.map((cut) => cutOut(guess, [cut]))];
-    // No plain recipe has another request with the same key, and their trials may use up a quota.
+    // Runs the guess first if it reuses a key for a different request. No basic recipe does that, and their trials may
+    // use up a quota.
     const isOwnFirst = ingredientsOf(guess).includes("other-request") && !ingredientsOf(guess).includes("fault");
     return (isOwnFirst ? [...own, ...plain] : [...plain, ...own]).filter(hasRequest);
   }
@@ -151,7 +156,10 @@ export class Search {
     return tried.filter((steps) => this.#tried(steps).failed > 0).sort(this.#byMerit)[0];
   }
 
-  /** An interleaving needs two replicas. A burst that fails on two can show whether the race does. */
+  /**
+   * Tests whether the race needs two replicas. An interleaving always uses two, so this sends a failing burst to one
+   * replica instead.
+   */
   async #onOneReplica(best: Steps): Promise<readonly Pick<Control, "without" | "steps">[]> {
     const { race } = this.#first;
     const { failed, tries } = this.#tried(race);
@@ -163,14 +171,14 @@ export class Search {
     return this.#tried(steps).tries < TRIES.burst ? [] : [{ without: "second-replica", steps }];
   }
 
-  /** Undefined: the recipe needs all that it has, as far as the time allowed to try. */
+  /** A smaller recipe that still fails. Undefined if every ingredient that could be tried in time is needed. */
   async #smaller(best: Steps): Promise<Steps | undefined> {
     const cuts = this.#cuts(best);
     const tries = this.#triesFor(best);
     const msMax = tries > TRIES.usual ? RARE_MS_MAX / 2 : SEARCH_MS_MAX;
     const singles = cuts.map((cut) => cutOut(best, [cut]));
     await this.#run(singles, tries, msMax, best);
-    // Fewer racers that seldom fail make a worse recipe.
+    // Removing a retry must keep at least half the failure rate. A smaller race that seldom fails is a worse recipe.
     const isKept = (steps: Steps, isOfRetry: boolean): boolean =>
       this.#rate(steps) > 0 && (!isOfRetry || this.#rate(steps) >= this.#rate(best) / 2);
     const spare = cuts.filter((cut) => !cut.isOnlyControl && isKept(cutOut(best, [cut]), cut.without === "retry"));
@@ -186,7 +194,7 @@ export class Search {
     return cutsOf(best, this.#first.own).filter((cut) => isNew(cutOut(best, [cut])));
   }
 
-  /** `like`: a recipe whose trials take about as long, if these have its fault too. */
+  /** `like` is a recipe whose trial duration is the estimate for those of `recipes` that have a fault. */
   #run(recipes: readonly Steps[], tries: number, msMax: number, like: Steps = []): Promise<void> {
     const ms = this.#trialsOf(like).at(-1)?.ms ?? 0;
     const batch = recipes.map((steps) => {
@@ -196,12 +204,15 @@ export class Search {
     return this.#trials.run(this.#stage, batch, this.#until);
   }
 
-  /** A control proves something only if the failure would have shown in so many trials. */
+  /**
+   * Gives a rare failure more trials. A passing control proves something only if the failure would have appeared in
+   * that many.
+   */
   #triesFor(best: Steps): number {
     return Math.min(TRIES.rare, Math.ceil(TRIES.usual / this.#rate(best)));
   }
 
-  /** Fewer and lighter ingredients, then the more reliable, then the shorter one. */
+  /** Sorts by fewer and simpler ingredients, then by higher failure rate, then by fewer requests. */
   readonly #byMerit = (one: Steps, other: Steps): number =>
     weightOf(one) - weightOf(other) ||
     this.#rate(other) - this.#rate(one) ||
@@ -225,7 +236,10 @@ export class Search {
   }
 }
 
-/** The status of a trial whose requests all met a rate limit, a lost login, or an outage. Null: one got through. */
+/**
+ * The status of a trial whose requests all hit a rate limit, an expired login, or an outage. Null if any request got
+ * through.
+ */
 function blockOf({ history: { attempts } }: Trial): number | null {
   const [first] = attempts;
   return first !== undefined && isTurnedAway(first) && attempts.every(isTurnedAway) ? first.outcome.status : null;

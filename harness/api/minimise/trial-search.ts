@@ -1,6 +1,6 @@
 /**
- * Finds the recipe of a failed trial of a group. A group takes seconds to show what is right, so a round runs the trial and
- * its smaller versions in one step, each with fresh objects, and is judged once.
+ * Minimises a failed trial of a group. A group takes seconds to establish its baseline, so each round runs the trial
+ * and its smaller versions in one step, each with fresh objects, and is judged once.
  */
 
 import { counted } from "../../core/counted.ts";
@@ -15,25 +15,28 @@ import type { Stage } from "../../runner/stage.ts";
 import type { Trial, Trials } from "./trials.ts";
 
 const ROUNDS_MAX = 3;
-/** A burst can miss a race. */
+/** The number of tries per plan. A burst gets more, because it can miss a race. */
 const TRIES = { usual: 3, burst: 10 };
-/** The first round has this many of the smallest versions. Their controls are smaller still, so it is often the only one. */
+/**
+ * The first round has this many of the smallest versions. Their controls are even smaller, so one round is often
+ * enough.
+ */
 const VERSIONS_MAX = 8;
 
 export interface FailedTrial {
   readonly step: Extract<Step, { do: "related" }>;
   readonly group: string;
   readonly plan: TrialPlan;
-  /** The whole clean sequence of its story. */
+  /** The full baseline sequence for the trial's story. */
   readonly clean: TrialPlan["steps"];
 }
 
-/** One object of a round. */
+/** One execution of a plan in a round, with its own object. */
 interface Try {
   readonly plan: TrialPlan;
   readonly marker: string;
   readonly round: Trial;
-  /** Undefined: it has not failed in the way and the place of the original. */
+  /** Undefined unless it failed in the same way and place as the original. */
   readonly failure: BrokenInvariant | undefined;
   readonly isFine: boolean;
 }
@@ -78,7 +81,7 @@ export class TrialSearch {
     return this.#rate(this.#best());
   }
 
-  /** After `repeat`. */
+  /** Call this after `repeat`. */
   async result(): Promise<Found> {
     const cutsOf = (plan: TrialPlan) => trialCuts(plan, this.#failed.clean);
     for (let round = 1; round < ROUNDS_MAX; round += 1) {
@@ -102,7 +105,7 @@ export class TrialSearch {
     };
   }
 
-  /** For a failure that no try has repeated. */
+  /** Explains why no try reproduced the failure. */
   whyNot(): Found {
     const { length } = this.#triesOf(this.#failed.plan);
     if (length === 0) return { reason: "No trial of it reached its end within the time for one cause." };
@@ -110,13 +113,13 @@ export class TrialSearch {
     return { reason: `It did not fail again when ${subject} ran alone (${counted(length, "trial")}).` };
   }
 
-  /** The smallest version that fails, unless it does so far more seldom than the original. */
+  /** The smallest version that fails at least half as often as the original. */
   #best(): TrialPlan {
     const { plan } = this.#failed;
     return this.#smaller.find((one) => this.#rate(one) > 0 && this.#rate(one) >= this.#rate(plan) / 2) ?? plan;
   }
 
-  /** Gives each plan the tries that it lacks. */
+  /** Runs each plan until it has had `tries` tries in total. */
   async #round(plans: readonly TrialPlan[], tries: number): Promise<void> {
     const due = plans.flatMap((plan) => Array<TrialPlan>(Math.max(0, tries - this.#triesOf(plan).length)).fill(plan));
     if (due.length === 0) return;

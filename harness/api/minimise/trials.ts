@@ -1,4 +1,4 @@
-/** Runs recipes one at a time, judges them, and writes them into the history apart from the run. */
+/** Runs recipes one at a time, judges them, and writes them into the history separately from the run's own events. */
 
 import { devNull } from "node:os";
 import { dirname } from "node:path";
@@ -25,12 +25,12 @@ import type { Stage } from "../../runner/stage.ts";
 import { overhear, overheardTrace } from "../../runner/trace/overheard.ts";
 import { recordTraces, traced } from "../../runner/trace/recorder.ts";
 
-/** The operations that follow a recipe have names that begin so. Their own violations do not count. */
+/** The name prefix of the extra operations that follow a recipe. Their own violations do not count. */
 export const CONTEXT = "context-";
 
-/** The last reading may end this long after the time of its cause. */
+/** The last reading of the effects may end this long after the time budget of its cause. */
 const READING_GRACE_MS = 5_000;
-/** The jobs of earlier trials get this many times as long as a clean one takes. */
+/** The jobs of earlier trials get this multiple of a fault-free job's duration to finish. */
 const BACKLOG_TIMES = 4;
 
 export interface Trial {
@@ -38,17 +38,17 @@ export interface Trial {
   readonly ms: number;
   readonly history: History;
   readonly isFine: boolean;
-  /** Those that fail a run. */
+  /** The violations that would fail a run. */
   readonly violations: readonly BrokenInvariant[];
 }
 
 export interface Wanted {
   readonly steps: readonly Step[];
-  /** How many trials it should have in all. */
+  /** The total number of trials that these steps should have. */
   readonly tries: number;
-  /** It gets no further trial in this batch once it has taken this long. */
+  /** The steps get no further trial in this batch once their trials have taken this long. */
   readonly msMax: number;
-  /** What one trial probably takes, if it has had none. */
+  /** The estimated duration of one trial, used until one has run. */
   readonly expectedMs: number;
 }
 
@@ -57,7 +57,7 @@ export class Trials implements AsyncDisposable {
   readonly #history: Journal;
   readonly #journal = new Journal(devNull, (event) => this.#add(event));
   readonly #builder = new HistoryBuilder();
-  /** Each reading repeats all earlier ones, so only the last of each kind is stored. */
+  /** Each reading of the effects includes all earlier ones, so only the last of each kind is stored. */
   readonly #readings = new Map<string, Event>();
   readonly #done = new Map<string, Trial[]>();
   readonly #stages = new Map<string, Stage>();
@@ -101,7 +101,10 @@ export class Trials implements AsyncDisposable {
     this.#judgingMs = performance.now() - from;
   }
 
-  /** A trial of a group has many objects. Only the steps about this one reach the history. */
+  /**
+   * Records the trace of the object with this marker. A group's trial has many objects, and the others stay out of the
+   * history.
+   */
   traceObject(stage: Stage, { id, history }: Trial, marker: string): void {
     const trace = overheardTrace(stage, id, [history.attempts.filter(({ attempt }) => attempt.reference === marker)]);
     if (trace !== undefined) this.replaceTrace(stage, id, trace);
@@ -134,7 +137,7 @@ export class Trials implements AsyncDisposable {
       let lastMs = earlier.at(-1)?.ms ?? expectedMs;
       for (let count = earlier.length, spentMs = 0; count < tries && spentMs < msMax; count += 1) {
         if (performance.now() + lastMs > until || stage.state.isBroken) break;
-        // The fault would hit the job of an earlier trial.
+        // Waits for the jobs of earlier trials first, because the fault would hit them.
         if (begun.length > 0 && ingredientsOf(steps).includes("fault")) await untilWorkIsDone(stage, until);
         const from = performance.now();
         const id = this.#nextId();
@@ -166,15 +169,15 @@ export class Trials implements AsyncDisposable {
   }
 
   #add(event: Event): void {
-    // A reading also reports the jobs of the run.
+    // Ignores events of the run's own scenarios. A reading also reports their jobs.
     if ("scenario" in event && typeof event.scenario === "string" && !this.#ids.has(event.scenario)) return;
     this.#builder.add(event);
-    // A reading of the rules has only the new rows.
+    // A reading of the rules has only the new rows, so each one is stored.
     const isWhole = event.type !== "scenario" && event.type !== "rules";
     const isReading = "stage" in event && isWhole && !("scenario" in event && event.scenario);
     if (isReading) this.#readings.set(`${event.type} ${event.stage}`, event);
     else this.#history.record({ type: "trial", at: event.at, event });
-    // The watch of the tables follows the attempts.
+    // Forwards the attempts, because the table watcher follows them.
     if (event.type === "invoked" || event.type === "completed") this.#history.announce(event);
   }
 }
@@ -182,7 +185,7 @@ export class Trials implements AsyncDisposable {
 async function untilWorkIsDone({ running: { workers }, signal }: Stage, until: number): Promise<void> {
   if (!workers || workers.delayMs === 0) return;
   const quietMs = quietMsOf(workers);
-  // A worker that has not polled yet looks idle.
+  // Waits first, because a worker that has not polled yet looks idle.
   await sleep(quietMs, undefined, { signal });
   await workers.watch.untilSettled(quietMs, Math.min(BACKLOG_TIMES * quietMs, until - performance.now()), signal);
 }

@@ -15,7 +15,7 @@ export async function rememberReportFolder(folder: string): Promise<void> {
     .catch(() => undefined);
 }
 
-/** Null: there is none. */
+/** Returns null if no page exists. */
 export async function lastPage(): Promise<string | null> {
   const remembered = await readFile(place(), "utf8").catch(() => "");
   const inner = await Promise.all(

@@ -7,7 +7,7 @@ import { makeReport } from "../../report/make-report.ts";
 import type { Report } from "../../report/report.ts";
 import { withOperationScripts } from "../../report/scripts/with-scripts.ts";
 
-/** `known` only keeps the causes of known and of new failures apart. */
+/** `known` is used only to separate the causes of known failures from those of new ones. */
 export function reportOf(judgement: Judgement, known?: readonly KnownFile[]): Report {
   return withOperationScripts(makeReport(judgement, journeyReport, known), judgement.history);
 }

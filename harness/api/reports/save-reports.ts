@@ -20,10 +20,10 @@ export async function saveReports(
   directory: string,
   history = join(directory, "history.ndjson"),
 ): Promise<void> {
-  // Loading their libraries takes as long as a whole short command, and most commands write no report.
+  // Imported lazily. Its libraries take as long to load as a whole short command, and most commands write no report.
   const { pageOf } = await import("./page.ts");
   const page = await pageOf(report, judgement, history).catch(async (error: unknown) => {
-    // The other reports do not need the page.
+    // Saves the other reports even if the page fails.
     await saveReportsWith(report, directory, NO_PAGE);
     throw error;
   });
@@ -47,7 +47,7 @@ export async function saveReportsWith(
   });
 }
 
-/** `files` are texts by their names. */
+/** `files` maps file names to their content. */
 export async function writeReportFiles(directory: string, files: Readonly<Record<string, string>>): Promise<void> {
   try {
     await mkdir(directory, { recursive: true });

@@ -20,13 +20,13 @@ import { shownPath } from "./shown-path.ts";
 
 export function routeGroupsOf({ history }: Judgement): readonly RouteGroup[] {
   const all = routeGroupsIn(history.scenarios);
-  // An inconclusive scenario may have run twice.
+  // Keeps the last group of each name, because an inconclusive scenario may have run twice.
   return [...new Map(all.map((one) => [one.name, one])).values()];
 }
 
 /**
- * Resolves to lines for the user. `extent`: the `groups` are `some` routes of the journeys, or `all`. With `only`, the lines
- * of other routes go.
+ * Resolves to lines for the user. `extent` says whether `groups` has `some` or `all` routes of the journeys. With
+ * `only`, the lines of other routes are also removed.
  */
 export async function saveSnapshots(
   { file, directory, acceptsUnreplayed }: Target,
@@ -39,13 +39,13 @@ export async function saveSnapshots(
     const own = groups.filter(({ facts }) => facts.journey === name);
     const seen = [...grouped(own, (one) => lineOf(one, own, journey))].map(([line, ways]) => seenRouteOf(line, ways));
     const isFirst = Object.keys(journey.saved ?? {}).length === 0;
-    // The list of logs is written only once, so it needs the clean plays of all routes.
+    // The list of log tables is written only once, so it needs the baselines of all routes.
     if (isFirst && own.some(({ facts }) => facts.isUnfinished && !facts.repeat)) {
       lines.push(`${shownPath(path)} was not filled, because the run ended early: run with --update-routes`);
       continue;
     }
     const old = snapshotTextAt(path);
-    // A part of the routes would leave out some logs of a snapshot that has had notes for them.
+    // Adds `logs` to an existing snapshot only after a run of all routes. A subset would miss some log tables.
     const isWhole = own.length > 0 && (extent !== "some" || isFirst);
     const logs = isWhole && journey.logs === undefined ? logsIn(own) : undefined;
     const isComplete = extent === "only" && own.length > 0;
@@ -82,7 +82,10 @@ function logsIn(groups: readonly RouteGroup[]): readonly string[] {
   return [...new Set(groups.flatMap(rolesIn).flatMap(({ kind, name }) => (kind === "log" ? name : [])))].sort();
 }
 
-/** A route moves to its present name, unless the line with its former name has an answer or shows a regression. */
+/**
+ * The route's name in the snapshot. It gets its current name, unless the line with its former name has an answer or
+ * shows a regression.
+ */
 function lineOf({ facts }: RouteGroup, all: readonly RouteGroup[], journey: JourneyFile): string {
   const { route, formerRoute = route } = facts;
   const lines = Object.keys({ ...journey.saved, ...journey.routes }).map(plainRoute);

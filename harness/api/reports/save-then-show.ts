@@ -5,11 +5,11 @@ interface Ending<Found> {
   /** What an interrupted command reports instead of a pass. It returns any other result as it is. */
   readonly withoutPass: (found: Found) => Found;
   readonly save: (found: Found) => Promise<unknown>;
-  /** Also called if the reports cannot be saved, so that a full disk does not hide the result. */
+  /** Called even if the reports cannot be saved, so that a full disk does not hide the result. */
   readonly show: (found: Found) => void;
 }
 
-/** The signal can come at any time before the verdict is shown. The files and the output then still agree. */
+/** Saves again if an interrupt arrives while saving, so that the files and the printed verdict agree. */
 export async function saveThenShow<Found>(found: Found, ending: Ending<Found>): Promise<Found> {
   const { signal, withoutPass, save, show } = ending;
   let saved = signal.aborted ? withoutPass(found) : found;

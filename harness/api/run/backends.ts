@@ -14,10 +14,10 @@ const URLS = {
   toxiproxy: { protocols: ["http:", "https:"], example: "http://127.0.0.1:8474" },
 };
 
-/** Null: the text is not what `expectedBackend` says. */
+/** Returns null if the text has none of the forms that `expectedBackend` describes. */
 export function backendIn(text: string, server: ChosenServer): Backend | null {
   if (text === "embedded" || text === "container") return { kind: text };
-  // libpq allows a URL without a host, whose socket stands behind `?host=`.
+  // libpq allows a URL without a host if `?host=` names a socket. Add a host so that the URL parses.
   const url = /[?&]host=/.test(text) ? text.replace("@/", "@localhost/") : text;
   return URL.canParse(url) && URLS[server].protocols.includes(new URL(url).protocol) ? { kind: "url", url } : null;
 }

@@ -1,6 +1,6 @@
 /**
- * Says from when a violation in a finished scenario is certain. Until then the rest of the run could take it back: an
- * effect may still arrive, and later requests may show a used-up quota, a dead connection, or a slow machine.
+ * Decides when a violation in a finished scenario becomes certain. Before that, the rest of the run could disprove it:
+ * an effect may still arrive, and later requests may reveal a used-up quota, a dead connection, or a slow machine.
  */
 
 import { hasResponse, isServerError, isSuccess } from "../../judge/evidence/responses/responses.ts";
@@ -19,8 +19,9 @@ export interface Circumstances {
 }
 
 /**
- * A time: it is certain if a reading that begins then still shows it. `open`: later requests decide. `never`: only the
- * end of the run does.
+ * - A time: the violation is certain if a reading of the effects that begins then still shows it.
+ * - `open`: later requests decide.
+ * - `never`: only the end of the run decides.
  */
 export type CertainFrom = Micros | "open" | "never";
 
@@ -29,9 +30,10 @@ export function certainFrom(history: History, violation: Violation, circumstance
   const { limits = [], endpoints } = history.run;
   if (call !== undefined && !isAwaited(history, siteOf(call))) return "never";
   if (kind === "never-refunded") return "never";
-  // The target may refund a second charge.
+  // A duplicate is certain at once, except for a second charge, which the target may still refund.
   if (harm === "twice") return kind === "extra-charge" ? settledAt(history) : 0;
-  // Jobs are followed at the end, and a documented limit also covers the broken promises that follow from its harm.
+  // Pending jobs are polled only at the end. A documented limit may also excuse contract violations that follow from
+  // its harm.
   if (Object.values(endpoints).some(({ pending }) => pending) || (harm === undefined && limits.length > 0))
     return "never";
   const isOfGroundTruth = harm === "lost" || OF_GROUND_TRUTH.includes(kind);
@@ -43,14 +45,17 @@ export function certainFrom(history: History, violation: Violation, circumstance
   return isOfGroundTruth ? settledAt(history) : 0;
 }
 
-/** The calls of a background job get their operations only at the end. */
+/** Whether the request waits for this call. Calls from a background job are linked to operations only at the end. */
 function isAwaited({ outbound }: History, site: string): boolean {
   return Object.values(outbound?.footprints ?? {})
     .flat()
     .some((one) => one.isAwaited && siteOf(one) === site);
 }
 
-/** As long after the scenario as the last reading of a run waits. After a fault, the target also gets its lease. */
+/**
+ * When the scenario's effects must have arrived, with the same wait as a run's last reading. After a fault, the wait
+ * also covers the lease.
+ */
 function settledAt({ operations, faults, contract: { leaseMs }, run }: History): Micros {
   const lastAt = operations.reduce((last, one) => Math.max(last, one.lastAt), 0);
   const slowMs = Math.max(0, ...Object.values(run.endpoints).map((one) => one.slowMs ?? 0));
@@ -58,7 +63,10 @@ function settledAt({ operations, faults, contract: { leaseMs }, run }: History):
   return lastAt + 1000 * (Math.max(EFFECT_WITHIN_MS, repairMs) + slowMs);
 }
 
-/** After these attempts, new operations succeeded on their endpoints, and on the replicas that gave server errors. */
+/**
+ * Whether new operations succeeded after these failed attempts: on their endpoints, and on the replicas that gave
+ * server errors.
+ */
 function worksAgain(history: History, attempts: readonly Recorded[]): boolean {
   const failed = attempts.filter(hasResponse);
   if (failed.length === 0) return true;

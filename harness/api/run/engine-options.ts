@@ -22,7 +22,7 @@ export interface EngineChoices extends SizeOptions, EnvironmentChoices {
 
 type Setting = Pick<RunOptions, "size" | "directory" | "signal" | "progress">;
 
-/** Stands in a command line for a target that has no file. */
+/** The placeholder in a command line for a target that has no file. */
 const NO_FILE = "<target file>";
 
 /** Throws a `usage` failure for a host that is not allowed. */

@@ -54,16 +54,16 @@ export interface RunOptions extends FitOptions, Pick<RepeatOptions, "knowsFailur
   readonly command: string;
   readonly shard?: ShardStart | undefined;
   readonly explores?: true;
-  /** The run goes on with this service and its recording, if it still runs. */
+  /** A service that `init` has started. If it is still running, the run reuses it and its recording. */
   readonly started?: StartedService | undefined;
   /** For the history and the report. */
   readonly notes?: readonly string[];
-  /** Runs instead of the scenarios, which then only say what to start. */
+  /** Replaces the default way of running the scenarios. They then only decide which servers to start. */
   readonly play?: typeof runAll;
   readonly onEvent?: (event: Event) => void;
   /** Should the failures of this judgement be minimised? Default: no. */
   readonly minimises?: (judgement: Judgement) => boolean;
-  /** What switches that off. Default: `--no-minimise`. */
+  /** The option that disables minimising, for messages. Default: `--no-minimise`. */
   readonly skippedBy?: string;
   /** Called with the verdict while everything still runs. The environments stop when it has resolved. */
   readonly whileUp?: (judgement: Judgement, copies: RunningEnvironments) => Promise<void>;
@@ -81,7 +81,7 @@ export function run(
 ): Promise<Judgement> {
   const { target, notes } = withoutQueries(described);
   const options = { ...given, notes: [...notes, ...(given.notes ?? [])] };
-  // `init` has promised a number of requests.
+  // A plain run adds nothing, because `init` has announced a maximum number of requests.
   const used = options.isPlain ? {} : { ...proxiesOf(target, scenarios), showsChanges: true };
   return withSecondTry(target, { ...options, used }, (check) => runOnce(target, scenarios, invariants, options, check));
 }
@@ -157,7 +157,7 @@ async function record(
   const leading = { ...stageOf(environments.first), ...(withAnother && { withAnother }) };
   await using found = await calibrate([leading], { ...given, scenarios, later, upAt: given.started?.upAt }).catch(
     (error: unknown) => {
-      // A start that fails also aborts what the first environment waits for.
+      // If another environment failed to start, that also aborted the calibration, so report that failure.
       environments.failed.throwIfAborted();
       throw error;
     },
@@ -167,7 +167,7 @@ async function record(
   await check(first);
   const repeatsBodies = !sizeFor(scenarios, given.size).takesTurns && scenarios.some((one) => one.repeatsBodies);
   const repeaters = repeatsBodies ? await furtherRepeaters(first, found) : [];
-  // What the first requests have left must not count for a scenario.
+  // Reads the rules once, so that rows from the calibration requests do not count for a scenario.
   await Promise.all(stages.map(({ state, signal }) => state.rules?.look(signal)));
   const options = fitRun(given, found.fit);
   const notes = [...(given.notes ?? []), ...found.notes];
@@ -195,12 +195,12 @@ async function record(
     judged.push(judgement);
     const next = repeats.after(judgement);
     if (next === null) {
-      // The failed trial of a journey has its plan and its trace already.
+      // A journey needs no minimising, because its failed trial already has a plan and a trace.
       if (target.file.journeys) return judgement;
       const isDue =
         judgement.result === "fail" && judgement.history.ending === "done" && options.minimises?.(judgement);
       const minimising = { ...options, stages, until: size.scenariosUntil };
-      // A history takes no traces of the run after its first trial.
+      // Records traces before minimising, because a history accepts no traces of the run after its first trial.
       const traced = await withOverheardTraces(judgement, stages, invariants);
       return isDue ? await minimise(traced, minimising) : traced;
     }
@@ -208,7 +208,10 @@ async function record(
   }
 }
 
-/** An uncaught error ends the scenarios. The ground truth is still read, because it proves their failures. */
+/**
+ * Makes an uncaught error abort only the scenarios. The effects are still read afterwards, because they prove the
+ * failures.
+ */
 function untilCrash(stage: Stage): Stage {
   return { ...stage, signal: manyListeners(AbortSignal.any([stage.signal, crashed])) };
 }
@@ -273,7 +276,7 @@ function stageMaker(
   });
 }
 
-/** Also after an error, the run reads the ground truth and judges what was recorded. */
+/** Turns most errors into an ending, so that the run still reads the effects and judges what was recorded. */
 async function runToTheEnd(stages: Stages, work: () => Promise<void>, { signal }: RunOptions): Promise<End> {
   try {
     await unlessOverdue(unlessOverdue(work(), crashed), signal);
@@ -291,7 +294,7 @@ async function runToTheEnd(stages: Stages, work: () => Promise<void>, { signal }
 function endAfter(error: unknown, { secrets, target }: Stage): End {
   const message = redacted(messageOf(error), secrets);
   if (error instanceof Failure && error.code === "target-lost") return { ending: "target-lost", message };
-  // A control follows each failure of a journey, so a later error cannot have caused it.
+  // A journey's failures stay valid. A control run followed each of them, so a later error cannot have caused them.
   const keepsFailures = !(error instanceof Failure) || target.file.journeys !== undefined;
   return { ending: "failed", message, ...(keepsFailures && { keepsFailures }) };
 }

@@ -36,9 +36,12 @@ import type { Stage, TrialWatch } from "../../runner/stage.ts";
 import { type CertainFrom, certainFrom } from "./certain-violations.ts";
 import { RecordSoFar } from "./record-so-far.ts";
 
-/** Reading and judging take at most this share of the time. A scenario that gets no turn waits for the next one. */
+/**
+ * Reading and judging take at most this share of the run's time. Beyond it, a finished scenario waits for the next
+ * check.
+ */
 const TIME_SHARE = { usual: 0.03, bail: 0.2 };
-/** One defect fails many scenarios, and the report lists them all. */
+/** The most failures to announce early. One defect fails many scenarios, and the report lists them all. */
 const LINES_MAX = 5;
 /** With `--bail`, the next scenario waits this long at most for a violation to become certain. */
 const WAIT_MS_MAX = 5_000;
@@ -66,7 +69,7 @@ export class FailureWatch implements ScenarioWatch {
   readonly #failed = new Set<string>();
   /** The failures of journeys so far, by their routes and trials. */
   readonly #onRoutes = new Map<string, RouteViolation>();
-  /** The lanes of one environment read it in turn. */
+  /** The last check of each environment. Its parallel scenarios queue their checks behind it. */
   readonly #looks = new Map<StageName, Promise<unknown>>();
   #spentMs = 0;
   #isOver = false;
@@ -127,7 +130,7 @@ export class FailureWatch implements ScenarioWatch {
     };
   }
 
-  /** A second play has confirmed the failure, so it is certain. Each route is named once. */
+  /** Announces each failed route once. A confirmation run has reproduced the failure, so it is certain. */
   #failRoute(id: string, group: RouteGroup): void {
     const { known = [], bail } = this.#choices;
     for (const finding of this.#judgeGroup(id, group)?.findings ?? []) {
@@ -251,7 +254,10 @@ function isTwice({ violation }: Suspect): boolean {
   return violation.harm === "twice";
 }
 
-/** Footprints are learned from the scenarios that the reading covers. So few operations can prove only a second effect. */
+/**
+ * Learns the expected writes from the scenarios that finished before the reading. With so few operations, they can
+ * prove only a duplicate effect.
+ */
 function withTables(run: RunHistory, stage: StageName, readAt: Micros): readonly History[] {
   if (!run.tables?.has(stage)) return [];
   const scenarios = run.scenarios.filter(

@@ -22,11 +22,11 @@ export interface FinishedRun {
   readonly stories?: readonly Story[];
 }
 
-/** How a run follows one of its parts. */
+/** The callbacks and signal that a run passes to one of its parts. */
 export interface PartObserver {
   readonly signal: AbortSignal;
   readonly progress: Progress;
-  /** Called when the reports are saved. Also called if they cannot be, so that a full disk does not hide the result. */
+  /** Called after the reports are saved, or after saving failed, so that a full disk does not hide the result. */
   readonly onJudged: (finished: FinishedRun) => void;
   readonly onSaved: (finished: FinishedRun) => Promise<void>;
 }

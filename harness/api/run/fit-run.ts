@@ -6,7 +6,7 @@ import type { EnvironmentsOptions } from "../../runner/environments.ts";
 
 export interface FitOptions extends EnvironmentsOptions, Pick<PlannedRun, "fitsExcept"> {
   readonly timeoutMs: number;
-  /** How one violation of the run is replayed; without one, none can be. */
+  /** The settings for replaying a violation of the run. Without them, no replay is possible. */
   readonly recipe?: ReplaySettings;
 }
 

@@ -1,4 +1,7 @@
-/** Each trial of a journey is undone by a restore. A query at the end of the run would find nothing, and seem to hold. */
+/**
+ * Removes `rules`, `effects`, and `totals` from a journey run. A restore undoes each trial, so these queries would find
+ * nothing at the end, and seem to pass.
+ */
 import type { Target } from "../../model/target/target.ts";
 
 export function withoutQueries(target: Target): { readonly target: Target; readonly notes: readonly string[] } {

@@ -1,4 +1,4 @@
-/** Gives the causes of a failed group of related messages their steps, which were only in memory so far. */
+/** Writes the traces of a failed `related` group into the history. Until now they were only in memory. */
 
 import { grouped } from "../../core/grouped.ts";
 import { readHistory } from "../../history/read-history.ts";

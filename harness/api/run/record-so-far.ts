@@ -14,7 +14,8 @@ export class RecordSoFar {
   readonly #exhaustion = new Set<string>();
 
   constructor() {
-    // Only the end of the run says when the machine was busy. Until then, that may excuse any slow error.
+    // Assumes a busy machine throughout, which may excuse any slow error. The real busy periods are known only at the
+    // end of the run.
     this.#builder.add({ type: "busy", at: 0, spans: [{ from: 0, until: Infinity }] });
   }
 
@@ -27,7 +28,7 @@ export class RecordSoFar {
     return withJourneyJudge(this.#builder.build());
   }
 
-  /** `scenarios`: some of those in `history`. */
+  /** `scenarios` is a subset of the scenarios in `history`. */
   judged(history: RunHistory, scenarios: readonly History[]): readonly ScenarioVerdict[] {
     return judgeScenarios({ ...history, scenarios }, invariants, this.#exhaustion);
   }

@@ -1,6 +1,6 @@
 /**
- * Decides after each judgement whether the run goes on. The judge names the scenarios that a repeat can decide, so a run
- * that passes is judged once.
+ * Decides after each judgement whether to repeat scenarios. The judge lists the ones that a repeat can decide, so a
+ * passing run is judged only once.
  */
 import type { Judgement } from "../../judge/judge.ts";
 import { openWorkIn } from "../../judge/late-work-notes.ts";
@@ -14,7 +14,7 @@ import type { Stages } from "../../runner/running-order.ts";
 export interface RepeatOptions {
   readonly size: RunSize;
   readonly progress: Progress;
-  /** A failure may be a known one, and then the other scenarios decide the exit code. */
+  /** The run has known failures. After a failure, the other scenarios may then still decide the exit code. */
   readonly knowsFailures?: boolean;
 }
 
@@ -32,7 +32,7 @@ export class Repeats {
     this.#options = options;
   }
 
-  /** The work to do before the run reads the ground truth and judges again. Null: this judgement is the last. */
+  /** The work to do before the run reads the effects and judges again. Returns null if this judgement is final. */
   after(judgement: Judgement): (() => Promise<void>) | null {
     const { history, scenarios } = judgement;
     const isFirst = this.#until === null;
@@ -43,7 +43,8 @@ export class Repeats {
     const isDecided = !this.#options.knowsFailures && scenarios.some(({ result }) => result === "fail");
     const wanted = scenarios.flatMap(({ history: one, repeat }) => {
       const stage = this.#stages.find(({ state }) => state.played.has(one.scenario.id));
-      // Missing work may be a further defect, or the cause of the known failure.
+      // Even after a failure, repeats a scenario with unfinished background work. That may be another defect, or the
+      // failure's cause.
       if (repeat === undefined || stage === undefined || (isDecided && openWorkIn(one) === 0)) return [];
       return { stage, scenario: one.scenario, repeat };
     });

@@ -2,7 +2,10 @@
 import { resolve } from "node:path";
 import type { Target } from "../../model/target/target.ts";
 
-/** `isWhole`: no route is left out. Otherwise the target gets only the code. */
+/**
+ * `isWhole` means that the run covers all routes. Otherwise the target gets only the source code, and no list of
+ * routes.
+ */
 export async function withRoutesInCode(target: Target, isWhole = true): Promise<Target> {
   const { journeys, start } = target.file;
   if (!start) return target;

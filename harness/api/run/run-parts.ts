@@ -10,11 +10,11 @@ import { saveThenShow } from "../reports/save-then-show.ts";
 import type { FinishedRun, PartObserver } from "./finished-run.ts";
 import { type PartPlace, saveWhole, type WholeRun, wholeOf } from "./whole-run.ts";
 
-/** How the command line or the API follows a run. */
+/** The callbacks and signal that the command line or the API passes to a run. */
 export interface Observer {
   readonly signal: AbortSignal;
   readonly progress: Progress;
-  /** Called once, after the reports. Also called if they cannot be saved, so that a full disk does not hide the result. */
+  /** Called once after the reports are saved, or after saving failed, so that a full disk does not hide the result. */
   readonly onJudged?: (whole: WholeRun) => Promise<void>;
 }
 
@@ -47,14 +47,15 @@ export async function runParts<Part extends PartPlace>(turns: Turns<Part>, obser
         onJudged: (one) => {
           finished = finished === undefined ? [one] : [...finished, one];
         },
-        // The verdict comes before `run` resolves, since `--keep` waits there.
+        // Gives the verdict before `run` resolves, because `--keep` waits inside `run`.
         onSaved: async (one) => {
           if (finished === undefined) return;
           crashed.throwIfAborted();
           const ending = signal.aborted ? INTERRUPTED : turns.endsAfter?.(one, part);
           const soFar = wholeOf(parts, finished, ending ?? UNFINISHED);
           if (ending || part === parts.at(-1)) whole = await conclude(soFar, directory, observer);
-          // A command that is killed later must not leave the pass of its first part.
+          // Saves an unfinished result, so that a command that is killed later does not leave only its first part's
+          // pass.
           else await saveWhole(soFar, directory);
         },
       });

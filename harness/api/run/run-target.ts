@@ -44,7 +44,7 @@ export interface RunChoices extends EngineChoices, ShardChoices {
   readonly only?: readonly string[];
   readonly except?: readonly string[];
   readonly route?: string | readonly string[] | undefined;
-  /** Counts from the start of the process. Each command, and each call of the API, has its own. */
+  /** Measured from the start of the process. Each command and each API call has its own process. */
   readonly budgetMs?: number | undefined;
   readonly bail?: boolean;
   /** Default: true, unless `IDEMPROOF_NO_MINIMISE` is set. */
@@ -52,7 +52,7 @@ export interface RunChoices extends EngineChoices, ShardChoices {
   readonly known?: readonly string[];
   readonly failOnLimits?: boolean;
   readonly reportDir: string;
-  /** From `init --run`. */
+  /** The service that `init --run` has already started. */
   readonly started?: StartedService | undefined;
 }
 
@@ -66,7 +66,7 @@ type Inspecting = PartObserver & Pick<RunObserver, "inspect">;
 interface Work {
   readonly scenarios: readonly Scenario[];
   readonly size: RunSize;
-  /** With `--shard`: one for each part. */
+  /** With `--shard`: how each part's scenarios are divided among the shards. */
   readonly divisions: ReadonlyMap<TargetPart["target"], Division>;
 }
 
@@ -147,7 +147,7 @@ function ownIn(part: TargetPart, { divisions }: Work, { shard }: RunChoices): (s
   return ({ id }) => tasks?.some(({ scenario }) => scenario === id) ?? true;
 }
 
-/** Finds wrong choices before a folder is made. */
+/** Also validates the choices, before a report folder is created. */
 async function workOf(parts: TargetParts, choices: RunChoices): Promise<Work> {
   for (const { target } of parts) checkHosts(target.file, choices.allowHost ?? []);
   const texts = routeTexts(choices.route);
@@ -187,7 +187,7 @@ async function runPart(
   }
 }
 
-/** Null: `bail` left out scenarios, and then the whole history showed no failure. */
+/** Returns null if `bail` skipped scenarios, but the final judgement found no failure. */
 async function runOnce(
   part: TargetPart & { readonly directory: string },
   work: BegunWork,
@@ -226,7 +226,7 @@ async function runOnce(
     // A shard starts and learns all that the whole run would, so that its scenarios get the same plans.
     play: (stages, all, fitted) => runAll(stages, all, fitted, progress, ownIn(part, work, choices), watch),
     timeoutMs: choices.timeoutMs ?? FIRST_TIMEOUT_MS,
-    // A target that the run did not start keeps running anyway.
+    // `inspect` applies only to a target that the run started. Any other keeps running anyway.
     ...(inspect &&
       part.target.file.start !== undefined && {
         whileUp: async (judged, copies) => {

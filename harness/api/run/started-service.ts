@@ -1,6 +1,7 @@
 /**
- * `init --run` starts the service as a run does, and proves its test with the recorder of a run. The run then takes over
- * the processes and the recording, if the written file still describes them. Nothing is kept beyond this process.
+ * `init --run` starts the service as a run does, and records its test with the run's recorder. The run then takes over
+ * the processes and the recording, if the written target file still describes them. Nothing is kept beyond this
+ * process.
  */
 
 import { join, resolve } from "node:path";
@@ -35,10 +36,10 @@ export class StartedService implements AsyncDisposable {
   #claim: ReportDirectory | undefined;
   #stores: RestorableTarget | undefined;
   #recording: FirstRecording | undefined;
-  /** False: it has stopped, or a run must stop it. */
+  /** False once the service has stopped, or a run has taken it over. */
   #isOwn = true;
 
-  /** `directory`: that of the reports, which gets the logs. */
+  /** `directory` in the options is the report folder, which gets the logs. */
   static async open(target: Target, given: Options): Promise<StartedService> {
     const options = { ...given, directory: resolve(given.directory), size: sizeOf({ quick: true }, true) };
     const claim = await ReportDirectory.claim(options.directory);
@@ -79,7 +80,7 @@ export class StartedService implements AsyncDisposable {
     record?: (stage: Stage, target: RestorableTarget) => Promise<RecordedTest>,
   ): Promise<RecordedTest | undefined> {
     const { signal, directory } = this.#options;
-    // The last statements of a start, and those of the ready requests, are no polls.
+    // Waits, so that the last statements of the start and of the ready checks are not mistaken for background polling.
     await sleep(BACKGROUND_MS, undefined, { signal });
     // A stage needs a history, although a recording adds nothing to it.
     const path = join(directory, "history.ndjson");
@@ -123,14 +124,14 @@ export class StartedService implements AsyncDisposable {
     await this.#release();
   }
 
-  /** Only the first caller gets them, and must stop them. */
+  /** Only the first caller gets the environments, and must stop them. */
   takeEnvironments(): Environments | undefined {
     const wasOwn = this.#isOwn;
     this.#isOwn = false;
     return wasOwn ? this.#environments : undefined;
   }
 
-  /** Only the first caller gets it, and must close its stores. */
+  /** Only the first caller gets the recording, and must close its stores. */
   takeRecording(): FirstRecording | undefined {
     const recording = this.#recording;
     this.#recording = undefined;

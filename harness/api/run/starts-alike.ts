@@ -1,4 +1,7 @@
-/** Do two target files give the same processes, mocks, and recording? Any key that is not named here must be equal. */
+/**
+ * Whether two target files give the same processes, mocks, and recording. All keys must be equal, except those excluded
+ * below.
+ */
 import { isDeepStrictEqual } from "node:util";
 import type { TargetFile } from "../../model/target/target.ts";
 import { rulesOf } from "../../runner/tables/table-rules.ts";
@@ -19,7 +22,7 @@ function decisivePartOf(file: TargetFile): unknown {
     ]),
     tables: { on: tables?.on, isWatched: tables?.watch !== false, ignore: rulesOf(file).ignore },
   };
-  // A key without a value equals a missing key.
+  // The JSON round trip drops undefined values, so that they equal missing keys.
   return JSON.parse(JSON.stringify(part));
 }
 

@@ -26,7 +26,7 @@ export interface WholeRun {
   readonly error?: unknown;
 }
 
-/** `finished` has an entry for each of the first `places`. `whyUntested` explains the rest. */
+/** `finished` has the results of the first entries of `places`. `whyUntested` says why the others have none. */
 export function wholeOf(places: readonly PartPlace[], finished: WholeRun["parts"], whyUntested: string): WholeRun {
   const [first] = finished;
   if (places.length === 1) return { report: first.report, result: first.result, parts: finished };
@@ -47,7 +47,7 @@ function nameOf({ watched }: Report): PartName {
   return watched?.isReceiver ? "deliveries" : "operations";
 }
 
-/** With the ids that their violations have in the report of the whole. */
+/** The failure stories of all parts, with the violation ids of the joined report. */
 export function storiesOfWhole({ report, parts }: Pick<WholeRun, "report" | "parts">): readonly Story[] {
   return parts.flatMap((part, index) => withIds(storiesOfPart(part), report, index));
 }
@@ -74,8 +74,8 @@ export async function pageOfWhole({ report, parts }: WholeRun): Promise<string> 
 }
 
 /**
- * Replaces the page, report.md, and junit.xml of the first part. Its report.json stays its own, because `replay` and
- * `merge` read it together with its history.
+ * Overwrites the first part's page, report.md, and junit.xml with the joined ones. Its report.json still describes that
+ * part, because `replay` and `merge` read it together with the part's history.
  */
 export async function saveWhole(whole: WholeRun, directory: string): Promise<void> {
   if (whole.report.whole === undefined) return;

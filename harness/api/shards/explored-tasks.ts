@@ -2,7 +2,7 @@
 import type { Scenario, Step } from "../../model/run/scenario.ts";
 import type { Task } from "../../runner/division.ts";
 
-/** Only the scenarios that have a task. The tasks that are left share the remaining time equally. */
+/** Keeps only the scenarios that have a task. The remaining tasks share the remaining time equally. */
 export function withTasks(scenarios: readonly Scenario[], tasks: readonly Task[]): readonly Scenario[] {
   return scenarios.flatMap((scenario) => {
     const own = tasks.filter((task) => task.scenario === scenario.id);

@@ -26,10 +26,13 @@ export function finishIdle({ target, shard, seed, directory }: Idle, observer: P
   return finish({ report, judgement, directory, result: "pass" }, observer);
 }
 
-/** For a shard that ran. If all its scenarios were skipped, only `merge` can tell whether the run checked anything. */
+/**
+ * Gives a shard the verdict `skip` if all its scenarios were skipped. Only `merge` can then tell whether the run
+ * checked anything.
+ */
 export function asShard(finished: FinishedRun): FinishedRun {
   const { history, scenarios } = finished.judgement;
-  // Each shard has routes of its own, so no other one makes up for them.
+  // A journey shard keeps its verdict, because no other shard tests its routes.
   if (isJourneyRun(finished.report)) return finished;
   const isSkipped = history.ending === "done" && scenarios.every(({ result }) => result === "skip");
   const { known: _, ...found } = finished.report;

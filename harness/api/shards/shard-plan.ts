@@ -1,4 +1,6 @@
-/** What `shard.json` of `run`, `explore`, and `fuzz` tells `merge`: who runs what, and what counts as a failure. */
+/**
+ * What `shard.json` of `run`, `explore`, and `fuzz` tells `merge`: which shard runs what, and what counts as a failure.
+ */
 
 import { createHash } from "node:crypto";
 import { join } from "node:path";
@@ -14,7 +16,7 @@ export const shardPlanSchema = z.object({
   parts: z
     .array(
       z.object({
-        /** Inside the folder of the shard. Empty for the first part. */
+        /** Relative to the shard's folder. Empty for the first part. */
         folder: z.enum(["", ...PART_NAMES]),
         /** The tasks of each shard. Left out by `fuzz`, where every shard has work. */
         division: z.array(z.array(task).readonly()).readonly().optional(),
@@ -32,12 +34,12 @@ export function filesOf(parts: TargetParts): readonly string[] {
   return parts.flatMap(({ folder = "" }) => RUN_FILES.map((name) => join(folder, name)));
 }
 
-/** For a setting that is too long to show in an error. */
+/** A short hash, for a setting that is too long to show in an error. */
 export function hashOf(value: unknown): string {
   return createHash("sha256").update(JSON.stringify(value)).digest("hex").slice(0, 16);
 }
 
-/** The order of a list option changes nothing. */
+/** Sorts a list option, so that its order does not matter when shards are compared. */
 export function listSetting(values: readonly string[] | undefined): string | undefined {
   return values && [...new Set(values)].sort().join(",");
 }

@@ -1,4 +1,6 @@
-/** Says what a run with `--url` may cost before its first request, and makes the meter hold it to that. */
+/**
+ * Announces the maximum cost of a run with `--url` before its first request, and makes the request meter enforce it.
+ */
 
 import { warn } from "../../core/warning.ts";
 import type { Target } from "../../model/target/target.ts";

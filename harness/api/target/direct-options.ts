@@ -1,4 +1,4 @@
-/** The flags that describe a running service, and what they say beside its request. */
+/** The flags that describe a running service, and the limits and settings that they give. */
 
 import { Failure } from "../../core/fail.ts";
 import type { CurlOption } from "../../detect/curl/options.ts";
@@ -25,7 +25,7 @@ export interface DirectOptions {
 
 const UNIT_MS: Readonly<Record<string, number>> = { s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 };
 
-/** Do the flags describe the target? */
+/** Whether `--url` or `--curl` describes the target, instead of a file. */
 export function isDirect({ url, curl }: DirectOptions): boolean {
   return url !== undefined || curl !== undefined;
 }
@@ -53,7 +53,7 @@ function rateOf(text: string): Rate {
   );
 }
 
-/** The list gets the credentials, so it must be on the host of the service. */
+/** Parses `--effects`. That request carries the credentials, so it must go to the service's host. */
 function listOf(line: string, [url = ""]: readonly string[]): string {
   const address = line.trim().replace(/^GET +/i, "");
   const base = url.replace(/\/$/, "");

@@ -16,7 +16,7 @@ const SECRET_CHARACTERS_MIN = 8;
 
 interface DirectRequest {
   readonly request: Written;
-  /** Those of the user, without the key. */
+  /** The user's headers, without the key header. */
   readonly headers: Headers;
   /** Left out if the key is where the contract has it. */
   readonly placement?: KeyPlace;
@@ -25,7 +25,7 @@ interface DirectRequest {
 export function directRequest(given: Sample, options: DirectOptions): DirectRequest {
   const { outcome = [], contract = "strict", effects = "" } = options;
   const type = Object.entries(given.headers).find(([name]) => name.toLowerCase() === "content-type")?.[1];
-  // A pattern names a field of the text as it is.
+  // Does not parse a form if `--outcome` has a pattern, because a pattern matches the raw text.
   const mayBeForm = (type === undefined || /x-www-form-urlencoded/i.test(type)) && !outcome.some(isPattern);
   const read = mayBeForm && isFormText(given.body) ? withBody({ ...given, headers: {} }, given.body) : given;
   const key = keyIn({ ...read, headers: given.headers });

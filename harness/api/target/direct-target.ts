@@ -14,7 +14,7 @@ import { parseTarget } from "../../target-file/target-file.ts";
 import { type DirectOptions, remoteOf } from "./direct-options.ts";
 import { directRequest } from "./direct-request.ts";
 
-/** The options with `--curl` written as the flags that it stands for. Those flags replace its parts. */
+/** Expands `--curl` into the equivalent flags. Flags that the user also gave take precedence. */
 export async function withoutCurl({ curl, ...options }: DirectOptions): Promise<DirectOptions> {
   if (curl === undefined) return options;
   const text = (curl.startsWith("@") ? await fileText(curl.slice(1), "--curl: ") : curl).trim().replace(/^\$ /, "");
@@ -22,7 +22,8 @@ export async function withoutCurl({ curl, ...options }: DirectOptions): Promise<
   const { origin, sample } = curlRequest(words);
   const { header = [] } = options;
   const replaced = header.map((line) => headerOf(line)[0].toLowerCase());
-  // The run sets this type by itself, and a replay would ask for it as a secret of the user.
+  // Drops the default content type. The run sets it itself, and a replay would ask the user for it as if it were a
+  // secret.
   const usualType = isFormText(sample.body) ? "application/x-www-form-urlencoded" : "application/json";
   const isUsual = (name: string, value: string) => name === "content-type" && value === usualType && sample.body !== "";
   const pasted = Object.entries(sample.headers).filter(
@@ -85,7 +86,7 @@ function curlWarnings({ connection = [], unexpanded = [] }: DirectOptions): read
   ];
 }
 
-/** The flag for each place of a target file. */
+/** Maps paths in a target file to their flags, for error messages. */
 const FLAGS: readonly (readonly [RegExp, string])[] = [
   [/^contract\.extends/, "--contract"],
   [/^operations\.request\.(outcome|success)[^:]*/, "--$1"],
@@ -110,7 +111,7 @@ export async function bodyText(given: string): Promise<string> {
   return given.startsWith("@") ? fileText(given.slice(1), "--body: ") : given;
 }
 
-/** `place`: what stands before the name of a file that cannot be read. */
+/** `place` is the prefix of the error message if the file cannot be read. */
 export async function fileText(file: string, place = ""): Promise<string> {
   try {
     return await readFile(file, "utf8");

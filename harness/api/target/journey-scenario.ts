@@ -1,4 +1,4 @@
-/** On a journey, the id of a scenario selects the trials and the checks that do what it does for operations. */
+/** For a journey, a scenario id selects the trials and checks that test the same situation. */
 
 import { PHASES } from "../../journeys/trials/phases.ts";
 import { isKeySituation, KEY_SITUATIONS } from "../../model/run/key-checks.ts";
@@ -12,7 +12,7 @@ interface Ids {
   readonly except?: readonly string[] | undefined;
 }
 
-/** The chosen scenarios. That of journeys is among them if an id selects any of its trials. */
+/** The chosen scenarios. They include the `journey` scenario if an id selects any of its trials. */
 export async function chosenScenarios({ only, except }: Ids, routes: RouteChoice): Promise<readonly Scenario[]> {
   const all = await loadScenarios();
   const chosen = chosenAmong(all, only, except);

@@ -4,7 +4,10 @@ import { Failure } from "../../core/fail.ts";
 import { suggestion } from "../../core/nearest-name.ts";
 import { isThere, shippedTargets } from "./targets.ts";
 
-/** An existing path wins over a name. A text that cannot be a name is a path, and reading it says what is wrong. */
+/**
+ * An existing path takes precedence over a name. Text that cannot be a name is treated as a path, whose reader reports
+ * any error.
+ */
 export async function pathOfTarget(given: string): Promise<string> {
   if (/[^\w-]/.test(given) || (await isThere(given))) return given;
   const shipped = await shippedTargets();

@@ -12,20 +12,20 @@ type Parts<Part> = readonly [Part, ...Part[]];
 export function scenariosOfPart({ file, isRelated }: Target, all: readonly Scenario[]): readonly Scenario[] {
   const kinds = groupOutlinesOf(file).map(({ kind }) => kind);
   if (isRelated) return all.filter((scenario) => runsGroups(scenario, kinds));
-  // Only a receiver has something else to do in the scenario of a group.
+  // Skips the scenarios of groups here. Only a receiver of deliveries has other work in them.
   const isMoot = (scenario: Scenario): boolean =>
     runsGroups(scenario, [...KEYLESS_KINDS, "journey"]) ||
     (runsGroups(scenario, kinds) && (file.deliveries === undefined || runsGroups(scenario, ["same"])));
   return all.filter((scenario) => !isMoot(scenario));
 }
 
-/** The parts for which one of the chosen scenarios is left. */
+/** The parts to which at least one chosen scenario applies. */
 export function partsWithScenarios<Part extends { readonly target: Target }>(
   parts: Parts<Part>,
   chosen: readonly Scenario[],
 ): Parts<Part> {
   const [first, ...others] = parts.filter(({ target }) => scenariosOfPart(target, chosen).length > 0);
-  // The report folder must not keep the report of an earlier run.
+  // The first remaining part writes to the top of the report folder, so that no report of an earlier run stays there.
   if (first !== undefined) return [{ ...first, folder: undefined }, ...others];
   const ids = chosen.map(({ id }) => id).join(", ");
   const hint = parts.some(({ target }) => target.file.journeys)
@@ -34,7 +34,7 @@ export function partsWithScenarios<Part extends { readonly target: Target }>(
   throw new Failure("usage", `${parts[0].target.file.name}: nothing in the target file can be tested by ${ids}${hint}`);
 }
 
-/** For a command that sends each message about an object of its own. */
+/** Drops the parts with groups, for a command that sends each message about a separate object. */
 export function withoutGroups<Part extends { readonly target: Target }>(
   parts: Parts<Part>,
   command: string,
@@ -49,7 +49,7 @@ export function withoutGroups<Part extends { readonly target: Target }>(
   return [first, ...others];
 }
 
-/** For `explore`. */
+/** Drops the journeys, which `explore` does not support. */
 export function withoutJourneys<Part extends { readonly target: Target }>(parts: Parts<Part>): Parts<Part> {
   const [first, ...others] = parts.filter(({ target }) => !target.file.journeys);
   const text =
@@ -59,7 +59,7 @@ export function withoutJourneys<Part extends { readonly target: Target }>(parts:
   return [first, ...others];
 }
 
-/** For a command that is about keys. */
+/** Throws if the target has only groups without keys, for a command that needs keys. */
 export function checkHasKeys(target: Target, command: string): void {
   if (target.isRelated && groupOutlinesOf(target.file).every(({ kind }) => isKeyless(kind)))
     throw onlyGroups(target, command);

@@ -39,7 +39,7 @@ export function partsWithRoutes(parts: TargetParts, texts: readonly string[] | u
   return [first, ...others];
 }
 
-/** Changes only the scenario of journeys. */
+/** Adds the route choice to the `journey` scenario. Returns other scenarios unchanged. */
 export function withRouteChoice(scenario: Scenario, chosen: RouteChoice): Scenario {
   if (scenario.id !== "journey") return scenario;
   return {

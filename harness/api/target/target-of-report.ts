@@ -13,7 +13,7 @@ export interface FoundTarget extends KnowingTarget {
   readonly path: string;
 }
 
-/** Undefined: the run had no file, or that is not in this folder, or it describes another service. */
+/** Returns undefined if the run had no target file, the file is not in this folder, or it describes another service. */
 export async function targetOfReport({ recipe, target }: Report): Promise<FoundTarget | undefined> {
   const given = recipe?.source.kind === "file" ? recipe.source.path : null;
   const place = given?.replace(new RegExp(`#(${PARTS.join("|")})$`), "");

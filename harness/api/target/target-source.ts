@@ -41,7 +41,10 @@ export function sourceOf({ file }: DescribedTarget, path: string | undefined, op
   };
 }
 
-/** The value of a harmless header, such as a tenant, may be a part of the path too. */
+/**
+ * Redacts header secrets only in the query. The value of a harmless header, such as a tenant, may also be part of the
+ * path.
+ */
 function withoutQuerySecrets(line: string, secrets: readonly string[]): string {
   return withoutEnvironment(line).replace(/\?.*/s, (query) => redacted(query, secrets));
 }

@@ -10,9 +10,9 @@ export interface ShippedTarget {
 }
 
 export interface ZooTarget extends ShippedTarget {
-  /** The invariants that it violates in every run. */
+  /** The invariants that the target violates in every run. */
   readonly declared: readonly string[];
-  /** Consequences that depend on which of the racing requests wins. It must violate no others. */
+  /** Invariants that it may also violate, depending on which racing request wins. It must violate no others. */
   readonly possible: readonly string[];
   /** Scenarios that show all of these violations. Empty if not known. */
   readonly seenIn: readonly string[];

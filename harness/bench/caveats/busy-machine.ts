@@ -2,10 +2,13 @@
 import { cpus } from "node:os";
 import { cpuMsOfTree } from "../../environment/process/process-group.ts";
 
-/** A service that the bench did not start counts as another process. At a fifth of its capacity it stays below this. */
+/**
+ * The CPU share from which the machine counts as busy. A service that the bench did not start counts as another
+ * process, but stays below this at a fifth of its capacity.
+ */
 const BUSY_SHARE = 1 / 3;
 
-/** The returned function gives their share of all cores since this call, from 0 to 1. */
+/** Returns a function that gives the CPU share of other processes since this call, from 0 to 1. */
 export function watchOtherWork(): () => number {
   const from = cpuTimes();
   return () => {

@@ -1,4 +1,7 @@
-/** Finds a database whose commits wait for no disk. A key usually costs commits, so its price would be too low. */
+/**
+ * Detects a database whose commits do not wait for a disk. A key usually adds commits, so its measured cost would be
+ * too low.
+ */
 import { readdir, statfs } from "node:fs/promises";
 import { dirname } from "node:path";
 import { isLoopback } from "../../environment/sandbox/policy.ts";
@@ -13,7 +16,10 @@ const QUERY_MS = 5_000;
 const TOO_CHEAP = "so commits cost less than on a disk";
 const OTHER_FOLDER = "set TMPDIR to a folder on a disk, such as /var/tmp";
 
-/** By scheme. `folder`: where the data is. `lazy`: a setting with which a commit returns before the disk has it. */
+/**
+ * A query for each URL scheme. `folder` is the data directory. `lazy` names a setting that lets a commit return before
+ * it is on disk.
+ */
 const QUERIES: Readonly<Record<string, string>> = {
   postgres: `select (select setting from pg_settings where name = 'data_directory') as folder,
     case when current_setting('synchronous_commit') = 'off' then 'synchronous_commit = off'
@@ -28,7 +34,7 @@ export async function commitCaveats({ running, target, signal }: Stage): Promise
   for (const [name, url] of Object.entries(running.databases)) {
     const { folder, lazy } = await settingsAt(url, signal);
     const fix = running.ownServers?.includes(name) ? OTHER_FOLDER : "use a server with its data on a disk";
-    // The folder of the data may be closed to this user.
+    // Also tries the parent folder, because this user may have no access to the data directory.
     if (typeof folder === "string" && isLoopback(new URL(url).hostname) && (await isInMemory(folder, dirname(folder))))
       found.add(inMemory("tmpfs", fix));
     else if (lazy)

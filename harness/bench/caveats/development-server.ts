@@ -1,4 +1,4 @@
-/** Recognises a development server. A sign only adds a caveat to the figures, and changes no result. */
+/** Detects a development server. A match only adds a caveat to the report, and changes no result. */
 import type { TargetFile } from "../../model/target/target.ts";
 
 /** The `Server` headers of the servers that come with Flask, Django, Python, and Ruby. */
@@ -14,7 +14,7 @@ const COMMANDS = [
 const SETTING =
   /^((NODE|RAILS|RACK|MIX|APP)_ENV|(ASPNETCORE|DOTNET)_ENVIRONMENT)=dev(elopment)?$|^(FLASK|DJANGO|APP)_DEBUG=(1|true)$/i;
 
-/** `server`: that header of a response. */
+/** `server` is the `Server` header of a response. */
 export function developmentCaveats(
   start: Pick<NonNullable<TargetFile["start"]>, "command" | "env"> | undefined,
   server = "",

@@ -1,7 +1,7 @@
 /**
- * Where a service keeps a key. A first use and its replay show that: the first use writes the key there, and the
- * replay looks there. If the service stores only a hash that we do not know, it is the first new row that the replay
- * looks for.
+ * Finds where a service stores a key, from a first use and its replay: the first use writes the key there, and the
+ * replay reads it. If the service stores only an unknown hash, the place is the first newly written one that the replay
+ * accesses.
  */
 
 import { leavesIn } from "../../detect/sample.ts";
@@ -11,7 +11,7 @@ import { mentions } from "../../store-proxy/held-session.ts";
 import type { TimedStatement } from "./statement-log.ts";
 import type { Trace } from "./tracer.ts";
 
-/** A shorter text is among other values by chance. */
+/** A shorter text could match other values by chance. */
 const CHARACTERS_MIN = 4;
 const ADDS_RECORD = /\b(insert|merge|replace)\b|^(set|hset|hmset|eval|fcall|multi)/;
 
@@ -32,7 +32,7 @@ export interface KeyPlace {
   readonly name: string;
   readonly database: string;
   readonly isTable: boolean;
-  /** Its row is also the effect, as an order with a column for the key is. */
+  /** True if the row is also the effect, such as an order with a column for the key. */
   readonly isShared: boolean;
 }
 
@@ -70,7 +70,7 @@ export function formsOf(key: string): readonly string[] {
   return longEnough(namesOfKey(key));
 }
 
-/** For `KeySample.payload`. */
+/** Builds `KeySample.payload`. */
 export function payloadOf(body: string, key: string): readonly string[] {
   return leavesIn(body).flatMap(({ value }) => (String(value).includes(key) ? [] : String(value)));
 }

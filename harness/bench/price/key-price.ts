@@ -20,7 +20,7 @@ import type { Trace } from "./tracer.ts";
 /** How many requests are traced. The first one opens connections and fills caches, and is left out. */
 export const TRACED = { least: SAMPLES_MIN.p50 + 1, most: 21 };
 
-/** `places`: of the last request. */
+/** `places` says where the last request stored its key. */
 export type Priced = { readonly price: KeyPrice; readonly places: readonly KeyPlace[] } | { readonly reason: string };
 
 type Serves = (one: TimedStatement) => boolean;
@@ -44,7 +44,7 @@ export function priceOf(all: readonly KeySample[], roleOf: RoleOf): Priced {
   return { price: { requests: split.length, places: namesOf(false), sharedPlaces: namesOf(true), key, rest }, places };
 }
 
-/** What one of these requests costs, in the terms in which a database counts. */
+/** The cost of one of these requests, in the same units as a database's own counters. */
 export function costsOf(traces: readonly Trace[]): Costs {
   const works = (ofRedis: boolean) =>
     traces.map((trace) => workOf(trace, ({ statement }) => Boolean(statement.namesKeys), ofRedis));
@@ -57,7 +57,10 @@ export function costsOf(traces: readonly Trace[]): Costs {
   };
 }
 
-/** A read or a lock with the key serves it, in any table. A write does only in a table of key records. */
+/**
+ * A read or lock that contains the key counts as key handling in any table. A write counts only in a table of key
+ * records.
+ */
 function servesKey(key: string, places: readonly KeyPlace[]): Serves {
   const forms = formsOf(key);
   const areOwn = (names: readonly string[]): boolean =>
@@ -66,7 +69,7 @@ function servesKey(key: string, places: readonly KeyPlace[]): Serves {
     writes.length > 0 ? areOwn(writes) : areOwn(reads) || mentions(identity, forms);
 }
 
-/** `isOfKey`: the work of the statements that serve the key. Otherwise that of all others. */
+/** Sums the statements that handle the key if `isOfKey` is true, and otherwise all other statements. */
 function workOf({ transactions, respondedAt }: Trace, serves: Serves, isOfKey: boolean): Work {
   const statements = transactions.flatMap((transaction) =>
     transaction.filter((one, at) => isInKeyPart(one, transaction, at, serves) === isOfKey),
@@ -85,7 +88,7 @@ function workOf({ transactions, respondedAt }: Trace, serves: Serves, isOfKey: b
   };
 }
 
-/** A `begin`, a `commit`, or a savepoint serves the key if all that it encloses does. */
+/** A `begin`, `commit`, or savepoint counts as key handling if all statements that it encloses do. */
 function isInKeyPart(one: TimedStatement, transaction: Transaction, at: number, serves: Serves): boolean {
   if (touchesData(one) || one.statement.namesKeys) return serves(one);
   const enclosed = enclosedBy(transaction, at).filter(touchesData);
@@ -94,7 +97,7 @@ function isInKeyPart(one: TimedStatement, transaction: Transaction, at: number, 
 
 function enclosedBy(transaction: Transaction, at: number): readonly TimedStatement[] {
   const { text = "" } = transaction[at]?.statement ?? {};
-  // A statement is prepared just before it runs.
+  // An empty text only prepares a statement, so it belongs to the next one.
   if (text === "") return transaction.slice(at + 1, at + 2);
   const direction = depthChangeOf(text);
   if (direction === 0) return transaction;
@@ -112,13 +115,15 @@ function depthChangeOf(text: string): number {
   return text.startsWith("release") ? -1 : 0;
 }
 
-/** A client may send several at once, or only prepare one. */
+/** Counts the statements in one message. A client may send several at once, or only prepare one. */
 function statementsIn({ statement: { text, namesKeys } }: TimedStatement): number {
   if (namesKeys) return 1;
   return text === "" ? 0 : text.split("; ").length;
 }
 
-/** Statements that overlap count once. No client waits for those after its response. */
+/**
+ * The time spent waiting for statements. Overlaps count once, and statements that end after the response do not count.
+ */
 function waitedMs(statements: readonly TimedStatement[], respondedAt: number): number {
   let [sum, coveredUntil] = [0, -Infinity];
   for (const { from, until } of statements.toSorted((one, other) => one.from - other.from)) {

@@ -1,4 +1,4 @@
-/** The bytes that one key stores: the average record of each place that its statements have shown. */
+/** The bytes stored for one key: the sum of the average record sizes in all places that store the key. */
 import { messageOf } from "../../core/fail.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import type { Stage } from "../../runner/stage.ts";
@@ -10,7 +10,7 @@ import { filledIndexBytes, sumOf, type TableSize, tableSizes } from "../table-si
 import type { KeyPlace } from "./key-places.ts";
 import type { Priced } from "./key-price.ts";
 
-/** Call it after the load, whose keys have filled the pages. `body`: the bytes of a response. */
+/** Call it after the load, when its keys have filled the database pages. `body` is the size of a response in bytes. */
 export async function keyStorageOf(stage: Stage, priced: Priced, body: number): Promise<MeasuredStorage> {
   const without = (reason: string) => ({ reason: `storage was not measured: ${redacted(reason, stage.secrets)}` });
   if ("reason" in priced) return without("no record of a key was found");

@@ -6,10 +6,10 @@ import { type KeySample, payloadOf, type RoleOf } from "./key-places.ts";
 import { type Priced, priceOf, TRACED } from "./key-price.ts";
 import type { Tracer } from "./tracer.ts";
 
-/** Limit for the setups, beyond the least that a price needs. */
+/** The time limit for setups beyond the minimum number that the measurement needs. */
 const SETUPS_MS = 3_000;
 
-/** `bodyBytes`: of a response. */
+/** `bodyBytes` is the size of a response body. */
 export async function priceOperation(
   target: LoadTarget,
   tracer: Tracer,

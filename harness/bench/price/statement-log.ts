@@ -1,4 +1,4 @@
-/** Listens at a store proxy, and keeps each statement with its times. The proxy holds nothing meanwhile. */
+/** Records each statement that passes a store proxy, with its times. The proxy delays no statement during this time. */
 import {
   type HeldSession,
   rowsIn,
@@ -11,12 +11,12 @@ import type { StoreProxy } from "../../store-proxy/store-proxy.ts";
 export interface TimedStatement extends Pick<SentStatement, "statement" | "identity"> {
   /** The name of its store in the target file. */
   readonly database: string;
-  /** False: it was sent before the response to the statement before it. */
+  /** False if the statement was pipelined: sent before the response to the previous one. */
   readonly isRoundTrip: boolean;
   /** In milliseconds, by `performance.now()`. */
   readonly from: number;
   until: number;
-  /** It has failed, or has found no row. */
+  /** True if the statement failed or found no row. */
   isEmpty: boolean;
 }
 
@@ -70,7 +70,10 @@ export class StatementLog implements StatementTap {
   }
 }
 
-/** It reads, writes, or locks something. All others, such as `begin`, only manage the connection or a transaction. */
+/**
+ * Whether the statement reads, writes, or locks data. Others, such as `begin`, only manage the connection or a
+ * transaction.
+ */
 export function touchesData({ statement: { kind, reads, writes } }: TimedStatement): boolean {
   return kind === "read" || kind === "write" || reads.length + writes.length > 0;
 }

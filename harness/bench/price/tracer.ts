@@ -1,10 +1,16 @@
-/** Sends single requests to a replica behind a store proxy, and tells their statements from those of its timers. */
+/**
+ * Sends single requests to a replica behind a store proxy, and separates their statements from those of background
+ * timers.
+ */
 import { setTimeout as sleep } from "node:timers/promises";
 import { type StatementLog, type Transaction, touchesData } from "./statement-log.ts";
 
-/** For how long the idle replica is heard. A slower timer meets few requests, and the medians leave it out. */
+/**
+ * How long the idle replica is observed to find its timers. A slower timer overlaps few requests, so it does not affect
+ * the medians.
+ */
 const IDLE_MS = 600;
-/** Many libraries store the response just after they have sent it. */
+/** Tracing continues for this long, because many libraries store the response right after they have sent it. */
 const AFTER_RESPONSE_MS = 15;
 
 /** Why a target has no replica behind a store proxy. */
@@ -32,7 +38,7 @@ export class Tracer {
     this.#idle = idle;
   }
 
-  /** Null: `send` has resolved to false, because the request did not get the expected response. */
+  /** Returns null if `send` resolves to false, which means that the response was not the expected one. */
   async trace(send: () => Promise<boolean>): Promise<Trace | null> {
     const { transactions } = this.#log;
     const known = transactions.length;
@@ -41,7 +47,7 @@ export class Tracer {
     await sleep(AFTER_RESPONSE_MS);
     const [begun, idle] = [transactions.slice(known), this.#idle];
     return {
-      // A transaction that has only begun shows later whose it is.
+      // A getter, because only later statements show whether a newly begun transaction belongs to a timer.
       get transactions() {
         return begun.filter((one) => !idle.has(beginningOf(one)));
       },
@@ -50,7 +56,7 @@ export class Tracer {
   }
 }
 
-/** A job begins with the statement by which its timer looks for work. */
+/** The first data statement. It identifies a background job, which begins by polling for work. */
 function beginningOf(transaction: Transaction): string | undefined {
   return transaction.find(touchesData)?.statement.text;
 }

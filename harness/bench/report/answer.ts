@@ -11,7 +11,7 @@ import { containsZero, type KeyCost, keyCostOf, medianOf } from "./key-cost.ts";
 const LIST = new Intl.ListFormat("en");
 const LOWER_BOUND = "The added time is a lower bound: it leaves out the work inside the process.";
 
-/** Sentences. The first one is the headline. */
+/** Returns sentences, of which the first is the headline. */
 export function answerOf(report: BenchReport): readonly [string, ...string[]] {
   const trouble = troubleOf(report);
   const [headline, ...others] = trouble === null ? figuresOf(report.targets) : ([`${trouble}.`] as const);
@@ -72,7 +72,7 @@ function capacityOf(targets: readonly BenchTarget[]): readonly string[] {
   return [`Capacity is ${least}${withKeys} requests a second${without}.`];
 }
 
-/** A short measurement has two digits. */
+/** Rounds to two significant digits, because the measurement is short. */
 export function capacityText(rate: number): string {
   return countOf(Number(rate.toPrecision(2)));
 }

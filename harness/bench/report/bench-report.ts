@@ -35,17 +35,17 @@ const benchClass = z.strictObject({
   strayed: z.int(),
   /** The statuses of those responses. */
   strayedAs: z.array(z.strictObject({ status: z.int(), count: z.int() })),
-  /** Of these, conflicts that found their key free. All others are among the samples. */
+  /** How many of `strayed` were conflicts that found their key free. Only these are left out of the samples. */
   unmeasured: z.int(),
   /** Requests that got no response. */
   unanswered: z.int(),
-  /** Shed load: those of `strayed` that got 429 or 503, and `timedOut`. Left out by older releases. */
+  /** Shed load: the requests that got an unexpected 429 or 503, or timed out. Absent in reports of older releases. */
   shed: z.int().optional(),
-  /** Those of `unanswered` that timed out. Left out by older releases. */
+  /** How many of `unanswered` timed out. Absent in reports of older releases. */
   timedOut: z.int().optional(),
   /** Requests that were not sent, because no suitable key was ready. */
   impossible: z.int(),
-  /** With `--url` or `--rate-limit`: requests that got 429. They are in no other figure. */
+  /** The requests that got 429, with `--url` or `--rate-limit`. They count in no other statistic. */
   throttled: z.int().optional(),
   /** The quantiles for which there are enough samples. */
   figures: z.array(figure),
@@ -60,12 +60,15 @@ const benchClass = z.strictObject({
   costsOfReference: costs.nullable(),
 });
 
-/** Microseconds, of the requests that were planned to start during a point. With under 100 samples, p99 is the max. */
+/**
+ * The latency in microseconds of the requests that were planned to start in one time slice. With under 100 samples, p99
+ * is the maximum.
+ */
 const latency = z.strictObject({ samples: z.int(), p50: z.number(), p99: z.number() });
 
 /** One slice of the measured time. Rates are requests per second, of all classes. */
 const point = z.strictObject({
-  /** Since the end of the warm-up. */
+  /** The start of the slice, counted from the end of the warm-up. */
   atMs: z.number(),
   durationMs: z.number(),
   /** Requests that were planned to start. */
@@ -88,25 +91,25 @@ const storeWork = z.strictObject({
   micros: estimate,
 });
 
-/** From the statements of single requests. It leaves out the work inside the process. */
+/** The cost of a key, from the statements of single requests. It leaves out the work inside the service's process. */
 const keyPrice = z.strictObject({
   requests: z.int(),
   /** The tables that hold only key records, or the name of a store without tables. */
   places: z.array(z.string()),
-  /** The tables that hold the key in the row of the effect. Writing that row counts as the rest. */
+  /** The tables that hold the key in the row of the effect. Writing that row counts in `rest`. */
   sharedPlaces: z.array(z.string()),
   key: storeWork,
   rest: storeWork,
 });
 
-/** First uses a second, from clients that each send their next request at once. */
+/** First uses per second, from clients that send their next request as soon as they have a response. */
 const capacity = z.strictObject({
   withKeys: z.number(),
   /** Null without a baseline. */
   withoutKeys: z.number().nullable(),
   clients: z.int(),
   requests: z.int(),
-  /** False: more clients may get more. */
+  /** False if more clients might reach a higher rate. */
   isSaturated: z.boolean(),
 });
 
@@ -146,20 +149,23 @@ const benchTarget = z.strictObject({
   check: z.string(),
   /** Why effects were not checked. Null if they were. */
   booksNote: z.string().nullable(),
-  /** Only with `--url` or `--rate-limit`. */
+  /** Set only with `--url` or `--rate-limit`. */
   spent: spendingSchema.optional(),
-  /** Only with `--url`: what the first requests have found. */
+  /** What the first probe requests found. Set only with `--url`. */
   notes: z.array(z.string()).optional(),
-  /** The names of the `rules` of the target file. Left out if it has none. */
+  /** The names of the `rules` of the target file. Absent if it has none. */
   rules: z.array(z.string()).optional(),
   /** Whether the interval of A/A at p50 contains zero. Null if A/A was not requested or had too few samples. */
   againHoldsZero: z.boolean().nullable(),
   classes: z.array(benchClass),
-  /** Left out by older releases. */
+  /** Absent in reports of older releases. */
   timeline: z.array(point).optional(),
   /** Why there are no exact costs, or what they leave out. Null if neither applies. */
   costsNote: z.string().nullable(),
-  /** The statements that serve the key. Null if none was found. Left out by older releases, like the next four. */
+  /**
+   * The statements that handle the key. Null if none was found. This field and the next four are absent in reports of
+   * older releases.
+   */
   price: keyPrice.nullable().optional(),
   /** Why there is no price, or null. */
   priceNote: z.string().nullable().optional(),
@@ -190,7 +196,10 @@ export const benchSchema = z.strictObject({
   /** `missed`: no invariant was violated and everything was measured, but a threshold was missed. */
   result: z.enum(["pass", "fail", "inconclusive", "missed"]),
   reasons: z.array(z.string()),
-  /** Why the figures may not hold in production, in sentences. They change no result. Left out by older releases. */
+  /**
+   * Why the figures may not hold in production, in sentences. They change no result. Absent in reports of older
+   * releases.
+   */
   caveats: z.array(z.string()).optional(),
   version: z.string(),
   command: z.string(),
@@ -207,7 +216,10 @@ export const benchSchema = z.strictObject({
     lateMicros: z.strictObject({ p50: z.number(), p99: z.number(), max: z.number() }),
     /** The limit for `lateMicros` at p99. Beyond it the tails are unreliable. */
     lateMicrosMax: z.number(),
-    /** The lateness has made the bench inconclusive. Left out by older releases, in which `lateMicrosMax` decides. */
+    /**
+     * True if the lateness made the bench inconclusive. Absent in reports of older releases, where `lateMicrosMax`
+     * decides.
+     */
     isLate: z.boolean().optional(),
   }),
   /** The volume for which storage is projected. */

@@ -1,6 +1,7 @@
 /**
- * Shed load in a bench: requests that the target refused with 429 or 503, or that timed out. It is a figure, and no
- * failure. But if a class has much of it, its latencies describe refusals and timeouts, and not the key layer.
+ * Shed load in a bench: requests that the target refused with 429 or 503, or that timed out. It is a measurement, not a
+ * failure. But if many requests of a class are shed, its latencies describe refusals and timeouts instead of the
+ * idempotency layer.
  */
 import type { BenchTarget, ClassReport } from "./bench-report.ts";
 
@@ -9,7 +10,7 @@ export const SHED_STATUSES: readonly number[] = [429, 503];
 /** A larger share of shed requests moves the p99. */
 const SHED_SHARE_MAX = 0.01;
 
-/** From 0 to 1. Every shed request is a sample. */
+/** The share of shed requests, from 0 to 1. `samples` includes them. */
 export function shedShareOf({ shed = 0, samples }: Pick<ClassReport, "shed" | "samples">): number {
   return samples === 0 ? 0 : shed / samples;
 }

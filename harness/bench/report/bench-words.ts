@@ -89,7 +89,10 @@ export function loadText({ load, seed, targets }: BenchReport): string {
   return `${rate}, ${load.pace} gaps, ${load.blocks} blocks, seed ${seed}`;
 }
 
-/** Several routes of a target were measured. Each is an entry with the name and the verdict of that target. */
+/**
+ * Whether several routes of a target were measured. Each route is then an entry with the name and verdict of that
+ * target.
+ */
 export function hasRoutes(targets: readonly BenchTarget[]): boolean {
   return firstOfEach(targets).length < targets.length;
 }
@@ -99,13 +102,13 @@ export function firstOfEach(targets: readonly BenchTarget[]): BenchTarget[] {
   return targets.filter((one, at) => targets.findIndex(({ target }) => target === one.target) === at);
 }
 
-/** What tells an entry from the others. */
+/** A name that distinguishes this entry from the others. */
 export function nameOf({ target, operation }: BenchTarget, all: readonly BenchTarget[]): string {
   if (!hasRoutes(all)) return target;
   return firstOfEach(all).length === 1 ? operation : `${target}: ${operation}`;
 }
 
-/** For pictures and titles, which show only the name of a target. */
+/** Gives each entry a unique `target` name, because plots and titles show only that field. */
 export function withOwnNames(report: BenchReport): BenchReport {
   return { ...report, targets: report.targets.map((one) => ({ ...one, target: nameOf(one, report.targets) })) };
 }
@@ -124,7 +127,10 @@ export function measuredIn(classes: readonly ClassReport[]): readonly ClassRepor
   return classes.filter(({ left }) => left === null);
 }
 
-/** The classes whose costs were measured. A difference to a replay would look like the cost of a key. */
+/**
+ * The classes whose costs were measured. Without a baseline, no difference is shown, because a difference to a replay
+ * would look like the cost of a key.
+ */
 export function countedIn({ classes, comparedWith }: BenchTarget): readonly ClassReport[] {
   return measuredIn(classes)
     .filter(({ costs }) => costs !== null)

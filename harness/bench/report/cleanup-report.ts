@@ -17,13 +17,13 @@ export const cleanupSchema = z.strictObject({
   expired: z.int(),
   /** How many of them the target's own cleanup removed before the wait ended. */
   removed: z.int(),
-  /** From their expiry until the last one was removed. Null if some remained when the wait ended. */
+  /** The time from the expiry until the last record was removed. Null if some remained when the wait ended. */
   tookMs: z.number().nullable(),
   /** Requests per second. */
   rate: z.number(),
-  /** While all records exist and none has expired. */
+  /** The latencies while all records exist and none has expired. */
   before: tail,
-  /** From their expiry until the last one was removed, but for no less time than `before`. */
+  /** The latencies from the expiry until the last record was removed, measured for at least as long as `before`. */
   during: tail,
   /** Requests that got no response, or a response that is wrong for a first use. */
   others: z.int(),

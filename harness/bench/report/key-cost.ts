@@ -6,11 +6,11 @@ import type { BenchTarget, ClassReport, Estimated } from "./bench-report.ts";
 export interface KeyCost {
   /** Microseconds. */
   readonly time: Estimated;
-  /** Of the time of a request without a key. */
+  /** `time` as a share of the time of a request without a key. */
   readonly share: number;
-  /** It is the time in the stores alone. */
+  /** True if `time` covers only the time in the data stores. */
   readonly isLowerBound: boolean;
-  /** Undefined: not counted. */
+  /** Each count is undefined if it was not measured. */
   readonly statements: number | undefined;
   readonly roundTrips: number | undefined;
   readonly commits: number | undefined;
@@ -28,7 +28,7 @@ export function containsZero({ low, high }: Estimated): boolean {
   return low <= 0 && high >= 0;
 }
 
-/** Null: there is neither a baseline nor a price. */
+/** Returns null if there is no baseline, and no statement that handles the key was found. */
 export function keyCostOf(target: BenchTarget): KeyCost | null {
   const median = medianOf(target, "first-use");
   const isPaired = target.comparedWith === "baseline";
@@ -38,7 +38,8 @@ export function keyCostOf(target: BenchTarget): KeyCost | null {
   const more = (...names: readonly Cost[]) => (isPaired ? differenceIn(target, names) : undefined);
   return {
     time,
-    // The two figures come from different requests. On a busy machine their difference can be near zero.
+    // The divisor has a minimum. Its two values come from different requests, so on a busy machine their difference can
+    // be near zero.
     share: time.value / Math.max(median.absolute.value - time.value, median.absolute.value / 10),
     isLowerBound: !isPaired,
     statements: more("statements", "redis-commands") ?? key?.statements,

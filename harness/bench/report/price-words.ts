@@ -24,7 +24,7 @@ export function priceRows({ key, rest }: KeyPrice): string[][] {
   ];
 }
 
-/** What the price leaves out, or why it is missing. A baseline needs no price. */
+/** What the price leaves out, or why it is missing. With a baseline, a missing price is not mentioned. */
 export function priceRemarks({ price, priceNote, comparedWith }: BenchTarget): string[] {
   if (!price) return priceNote && comparedWith !== "baseline" ? [`the key has no price: ${priceNote}`] : [];
   return price.sharedPlaces.map(

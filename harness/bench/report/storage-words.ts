@@ -43,7 +43,7 @@ export function volumeText({ perDay, retentionDays }: BenchReport["volume"]): st
   return `${countOf(Math.round(perDay))} new records per day, kept for ${daysText(retentionDays)}: ${countOf(Math.round(perDay * retentionDays))} records`;
 }
 
-/** The same, and how to choose another volume if none was given. */
+/** `volumeText`, with a hint on how to choose a volume if none was given. */
 export function volumeAndOptionsText(volume: BenchReport["volume"]): string {
   const options = volume.isAssumed ? " (assumed; set yours with --volume and --retention)" : "";
   return `${volumeText(volume)}${options}`;

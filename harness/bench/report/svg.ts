@@ -1,4 +1,4 @@
-/** What all plots need: the picture and text in it. */
+/** SVG helpers for all plots: the root element and text. */
 
 export const WIDTH = 760;
 

@@ -3,7 +3,7 @@ import { Failure } from "../../core/fail.ts";
 import { isRead, type Journey, type JourneyStep, routesOf } from "../../load/journeys/journey.ts";
 import { namesRoute } from "../../model/run/route-choice.ts";
 
-/** In the order of the journeys. Each journey loses the steps after its last chosen one. */
+/** Returns the steps in journey order. It also cuts each journey after its last chosen step. */
 export function chooseSteps(journeys: readonly Journey[], route: string | undefined): readonly JourneyStep[] {
   const writers = journeys.flatMap(({ steps }) => steps).filter((one) => !isRead(one));
   const found = writers.filter((one) =>
@@ -27,7 +27,7 @@ export function chooseSteps(journeys: readonly Journey[], route: string | undefi
   return chosen;
 }
 
-/** A key in a header can be left out for a baseline. */
+/** Prefers a step with its key in a header, because that key can be removed for a baseline. */
 function bestOf(steps: readonly JourneyStep[]): JourneyStep | undefined {
   const once = steps.filter(({ isOnce }) => isOnce);
   return once.find(({ keyHeaders }) => keyHeaders.length > 0) ?? once[0] ?? steps[0];

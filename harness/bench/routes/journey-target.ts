@@ -1,4 +1,7 @@
-/** A started target with the routes that a bench measures there. The sums of a load judge all of them together. */
+/**
+ * A started target and the routes that a bench measures on it. As in a load, the database totals judge all routes
+ * together.
+ */
 
 import { Failure } from "../../core/fail.ts";
 import { shellWord } from "../../core/shell-word.ts";
@@ -127,7 +130,7 @@ export class JourneyTarget implements AsyncDisposable {
   }
 }
 
-/** A step that works for no new user is among the gaps, which make the bench inconclusive. */
+/** The chosen steps that work for a new user. The others are reported as gaps, which make the bench inconclusive. */
 function playableOf(chosen: readonly JourneyStep[], { journeys, gaps, notes }: ReadyJourneys): readonly JourneyStep[] {
   const steps = chosen.filter((step) => journeys.some(({ steps: all }) => all.includes(step)));
   const [first] = steps;

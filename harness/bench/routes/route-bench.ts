@@ -1,6 +1,6 @@
 /**
- * A bench of journeys: the schedule and the statistics of any bench, with the users and the sums of a load. The routes
- * of a target are measured one after another, and the targets side by side.
+ * Benchmarks journeys. It uses the bench's usual schedule and statistics, with the virtual users and database totals of
+ * a load. The routes of a target are measured one after another, and several targets at the same time.
  */
 import { join } from "node:path";
 import { Failure, messageOf } from "../../core/fail.ts";

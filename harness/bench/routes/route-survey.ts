@@ -1,6 +1,6 @@
 /**
- * What single requests show about each route before the load: whether it has a baseline, and which of its statements
- * serve the key. They go to a replica of their own, and count in no sum.
+ * Probes each route with single requests before the load, to learn whether it has a baseline and which statements
+ * handle the key. These requests go to a separate replica, and do not count in the totals.
  */
 import { Books } from "../../load/journeys/books.ts";
 import type { JourneyStep } from "../../load/journeys/journey.ts";
@@ -22,12 +22,12 @@ import { exactly } from "../subject.ts";
 import { isReplayed, withoutKey } from "./route-requests.ts";
 import { WaitingUsers } from "./waiting-users.ts";
 
-/** Limit for the users of one route, beyond the least that a price needs. */
+/** The time limit for preparing more users of a route than the minimum that the measurement needs. */
 const USERS_MS = 3_000;
 
 export interface RouteSurvey {
   readonly step: JourneyStep;
-  /** Null: the service accepts the request without its key. */
+  /** Null if the service accepts the request without its key. */
   readonly whyNoBaseline: string | null;
   readonly priced: Priced;
   readonly exactCosts: ExactCosts;
@@ -54,7 +54,7 @@ export async function surveyRoutes(
       surveys.push({ step, whyNoBaseline, ...traced });
     }
   }
-  // The end of that replica must not cut a job.
+  // Waits for background jobs, so that stopping the extra replica does not interrupt one.
   if (counted && ready.plays.late.size > 0) await ready.plays.settled();
   return surveys;
 }
@@ -76,7 +76,7 @@ class SurveyedRoute {
     this.#transport = transport;
   }
 
-  /** The second user shows a service that takes all requests without a key for one. */
+  /** Uses two users, to detect a service that treats all requests without a key as the same request. */
   async whyNoBaseline(): Promise<string | null> {
     const [step, { reader, roles, stage }] = [this.#step, this.#ready];
     if (step.keyHeaders.length === 0) return `${step.route} has no key in a header that could be left out`;

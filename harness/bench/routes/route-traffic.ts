@@ -16,9 +16,12 @@ import { isReplayed, withoutKey } from "./route-requests.ts";
 import type { RouteSurvey } from "./route-survey.ts";
 import type { WaitingUsers } from "./waiting-users.ts";
 
-/** Replays go to the latest keys, which no service has forgotten. */
+/** Replays use only this many recent keys, so that none of them has expired. */
 const USED_MAX = 32;
-/** The jobs of the steps before a route would slow it. Most workers poll more often than this. */
+/**
+ * How long to wait for the jobs of earlier steps, which would slow the route down. Most workers poll more often than
+ * `quietMs`.
+ */
 const JOBS = { quietMs: 300, withinMs: 15_000 };
 
 interface Parts {
@@ -89,7 +92,7 @@ export class RouteTraffic implements Subject {
     if (belongs && name === "first-use") {
       users.passed(user, step);
       if (this.#used.push(user) > USED_MAX) this.#used.shift();
-      // A request without a key leaves out some writes, such as the record of its key.
+      // Counts the outcome as unknown, because a request without a key skips some writes, such as the key record.
     } else if (!isReplay) counts.open += 1;
     return { outcome: answer.outcome, belongs };
   }

@@ -1,6 +1,6 @@
 /**
- * The users of one journey, each before its next step. They play the steps before a route outside of the timing. A user
- * who has sent one measured route goes on to the next, so all routes together need one journey for each user.
+ * The virtual users of one journey, each waiting for its next step. The steps before a measured route are not timed.
+ * After one measured route a user continues to the next, so each user plays the journey only once for all routes.
  */
 import { Failure } from "../../core/fail.ts";
 import { settleAll } from "../../core/settle-all.ts";
@@ -12,13 +12,13 @@ import type { Transport } from "../../load/traffic/transport.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import type { Amount } from "../subject.ts";
 
-/** Users who keep the pauses of a test mostly wait. */
+/** More users run at once if the journey has pauses, because they then mostly wait. */
 const AT_ONCE = { busy: 8, pausing: 64 };
 
 interface Parts {
   readonly ready: ReadyJourneys;
   readonly transport: Transport;
-  /** Gets each step that a user has played. */
+  /** Counts each step that a user has played. */
   readonly books: Books;
   readonly signal: AbortSignal;
 }
@@ -44,13 +44,15 @@ export class WaitingUsers {
     return this.#queueOf(step).shift();
   }
 
-  /** For a user that has got the recorded response at this step. */
+  /** Moves a user to the next step. Call it when the user got the recorded response at this step. */
   passed(user: User, step: JourneyStep): void {
     this.#parts.books.of(step).done += 1;
     this.#before[this.#steps.indexOf(step) + 1]?.push(user);
   }
 
-  /** Brings the nearest users to the step, and then new ones. Resolves to whether any of them sent a request. */
+  /**
+   * Advances users to the step: first those closest to it, then new ones. Returns whether any of them sent a request.
+   */
   async bringTo(
     step: JourneyStep,
     { least, most, withinMs }: Amount,
@@ -70,7 +72,7 @@ export class WaitingUsers {
     return goal > 0 && coming > had;
   }
 
-  /** The sums are exact only for users who have come to the end. Those who have sent nothing need not begin. */
+  /** Plays each started journey to its end, because the totals are exact only for finished journeys. */
   async finish(): Promise<void> {
     await this.#inParallel(async () => {
       for (const [at, queue] of this.#before.entries())

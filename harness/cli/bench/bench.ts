@@ -111,7 +111,10 @@ function checkCombination(paths: readonly string[], options: BenchArguments): vo
     );
 }
 
-/** All are measured in one way: by their journeys with `--route` or if one has nothing else, or else by their operations. */
+/**
+ * All targets are measured in the same way. Journeys are used with `--route`, or if one target has nothing else.
+ * Otherwise operations are used.
+ */
 function targetsIn(files: readonly TargetParts[], { route, operation }: BenchArguments): readonly DescribedTarget[] {
   const isOfRoutes = route !== undefined || files.some(([{ target }]) => target.file.journeys);
   if (isOfRoutes && operation !== undefined)

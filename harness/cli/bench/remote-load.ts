@@ -10,9 +10,9 @@ import type { BenchArguments } from "./bench-arguments.ts";
 
 /** Requests a second. The capacity of the service is unknown, so they stay low. */
 const RATE = { withoutLimit: 10, most: 50 };
-/** At this share of a rate limit, few requests must wait for their turn. */
+/** The default share of a rate limit to use. At this share, the limit delays few requests. */
 const LIMIT_SHARE = 0.6;
-/** A warm-up has whole blocks, so it may be twice its share. */
+/** The warm-up is rounded up to whole blocks of requests, so it may take twice its share. */
 const WITH_WARM_UP = 1 + 2 * WARM_UP_SHARE;
 
 export interface RemoteLoad extends TrafficCost {
@@ -26,7 +26,7 @@ export function remoteLoadOf(targets: readonly Target[], options: BenchArguments
   if (!remote?.isDirect && !remote?.rate) return undefined;
   const { objectsMax = Infinity, isDirect } = remote;
   const choices = { operation: options.operation, again: options.aa === true };
-  // With `--url`, an experiment may add the baseline.
+  // With `--url`, a probe may add one more request class as the baseline.
   const classes = targets.flatMap((one) => measuredOperationOf(one, choices).classes).length + (isDirect ? 1 : 0);
   const fewest = classes * BLOCKS_MIN;
   const needed = FIRST_REQUESTS + fewest + classes;
@@ -44,7 +44,7 @@ export function remoteLoadOf(targets: readonly Target[], options: BenchArguments
       `--duration: found ${options.duration} s at ${rate} requests a second, expected at least ${Math.ceil(fewest / rate)} s`,
     );
   const timed = Math.floor(Math.min(wanted, Math.max(fewest, (objectsMax - FIRST_REQUESTS) / WITH_WARM_UP)));
-  // Rounding must not cost the last request.
+  // Adds a millisecond, so that rounding down does not drop the last request.
   const durationMs = Math.floor((1000 * timed) / rate) + 1;
   const writes = Math.ceil(WITH_WARM_UP * timed) + 2 * FIRST_REQUESTS;
   return { rate, durationMs, writes, traffic: `${rate} requests/s for ${Math.round(durationMs / 100) / 10} s` };

@@ -61,7 +61,7 @@ export async function chosenProgram(
     throw new Failure("usage", `found ${paths.join(" ")}, expected one client file. Put -- before a command`);
   }
   const client = await readClient(paths[0], options);
-  // One word in quotes is a line for the shell.
+  // A single quoted argument is run as a shell command.
   const command = typed.length > 1 ? typed : (typed[0] ?? client.file.command);
   if (command === undefined) {
     throw new Failure(

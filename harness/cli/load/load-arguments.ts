@@ -7,7 +7,7 @@ import { typedMs } from "../options/duration.ts";
 
 const EXPECTED_RATE = `operations per second, up to ${RATE_MAX}`;
 
-/** `500`, `500/s`, or `0.5`. */
+/** Parses `500`, `500/s`, or `0.5`. */
 export function rateOf(text: string): number {
   const rate = typedRate(text);
   if (rate === null || rate === 0) throw new InvalidArgumentError(`Expected a number of ${EXPECTED_RATE}.`);
@@ -19,7 +19,7 @@ function typedRate(text: string): number | null {
   return digits === undefined || Number(digits) > RATE_MAX ? null : Number(digits);
 }
 
-/** `30s:100,2m:1000`. A repeated option adds its stages. */
+/** Parses `30s:100,2m:1000`. A repeated option adds its stages. */
 export function stagesOf(text: string, before: readonly LoadStage[] = []): readonly LoadStage[] {
   const stages = text.split(",").map((part) => {
     const [time = "", amount = "", ...rest] = part.split(":");
@@ -34,7 +34,7 @@ export function stagesOf(text: string, before: readonly LoadStage[] = []): reado
 
 const KINDS = ["duplicates", "retries", "mismatches"] as const;
 
-/** `duplicates=10,retries=5%`. */
+/** Parses `duplicates=10,retries=5%`. */
 export function mixOf(text: string): Partial<Mix> {
   const shares = text.split(",").map((part) => {
     const [, name, share] = /^\s*(\w+)\s*[=:]\s*(\d+(?:\.\d+)?)\s*%?\s*$/.exec(part) ?? [];
@@ -62,7 +62,7 @@ export function millisecondsOf(text: string): number {
   throw new InvalidArgumentError("Expected milliseconds from 1 to 600000, or a time such as 2s.");
 }
 
-/** Returns milliseconds since 1970. A time without a zone would differ between machines. */
+/** Returns milliseconds since 1970. Requires a time zone, because a local time would differ between machines. */
 export function startOf(text: string): number {
   const trimmed = text.trim();
   if (/^\d{10}(\.\d+)?$/.test(trimmed)) return Math.round(Number(trimmed) * 1000);

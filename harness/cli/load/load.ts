@@ -34,10 +34,13 @@ interface Options extends LoadChoices, TrafficOptions {
   readonly json?: boolean;
 }
 
-/** A log gets a line at least every ten seconds, also on a busy machine. */
+/** The progress interval. It gives a log a line at least every ten seconds, even on a busy machine. */
 const PROGRESS_MS = 5_000;
 
-/** Work that the deadline has cut off must not keep the process alive. The reaper ends the servers without it. */
+/**
+ * The process exits after this delay, even if work that missed the deadline still runs. The reaper process stops the
+ * servers.
+ */
 const LEFTOVERS_MS = 2_000;
 
 export function loadCommand(): Command {
@@ -115,7 +118,7 @@ async function load(path: string | undefined, options: Options): Promise<number>
       printLoad(concluded, directory, json === true);
     },
   }).finally(progress.end);
-  // A later signal must not contradict the last line.
+  // Fixes the exit code now, so that a later signal cannot contradict the printed result.
   const code = signal.aborted && report.result !== "pass" ? exitCodes.interrupted : exitCodeOf(report.result);
   await writeJobSummary(loadMarkdown(report));
   setTimeout(() => process.exit(), LEFTOVERS_MS).unref();

@@ -4,7 +4,7 @@ import { checkHosts } from "../../api/target/hosts.ts";
 import { laterPartsOf } from "../../api/target/target-parts.ts";
 import type { NamedTarget } from "../named-run.ts";
 
-/** The files in the folder of a matrix. */
+/** Names that a target's folder must not take, because the matrix uses them for its own files. */
 const RESERVED = ["matrix.md", "matrix.json", "writing"];
 
 /** A file with operations and deliveries gives two targets. */
@@ -23,7 +23,10 @@ export async function matrixTargets(
   return found;
 }
 
-/** Two versions of one service often have one name. Some file systems ignore case, and anchors ignore dots too. */
+/**
+ * Makes a name unique, because two versions of a service often share one. Ignores case, as some file systems do, and
+ * dots, as Markdown anchors do.
+ */
 function freeName(name: string, taken: readonly string[]): string {
   const plain = (text: string): string => text.toLowerCase().replaceAll(".", "");
   const used = new Set(taken.map(plain));

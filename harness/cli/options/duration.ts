@@ -24,7 +24,7 @@ export function upToMs(most: number, least = 1): (text: string) => number {
   };
 }
 
-/** A bare number is seconds. Null: the text is not a time. */
+/** A bare number is seconds. Returns null if the text is not a time. */
 export function typedMs(text: string): number | null {
   return /^\s*\d+(\.\d+)?\s*$/.test(text) ? Number(text) * 1_000 : msWithUnit(text);
 }

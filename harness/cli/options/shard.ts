@@ -15,7 +15,7 @@ function shardOf(text: string): Shard {
   throw new InvalidArgumentError(`Expected ${EXPECTED_SHARD}.${hint}`);
 }
 
-/** A script may pass a variable that it never set. All its runs would then look like one. */
+/** Refuses an empty name. A script may pass an unset variable, and all its runs would then look like one. */
 function runNameOf(text: string): string {
   if (text.trim() === "") throw new InvalidArgumentError("Expected a name, such as the id of the CI run.");
   return text;

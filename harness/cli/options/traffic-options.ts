@@ -7,7 +7,7 @@ export interface TrafficOptions extends DirectOptions {
   readonly dryRun?: boolean;
 }
 
-/** These have another default than in a run. */
+/** Help texts for the options whose default differs from that of `run`. */
 const DESCRIPTIONS: Readonly<Record<string, string>> = {
   contract: "the API's idempotency contract, from `idemproof list contracts` (default: neutral)",
   outcome: "the field to change in mismatched requests, such as /amount (default: send none)",
@@ -19,7 +19,10 @@ export function addTrafficOptions(command: Command): Command {
   return command.option("--dry-run", "with --url: count the planned requests and objects, and send nothing");
 }
 
-/** Only a run can name the contract that fits best. Here, promises that the service never made would hide its figures. */
+/**
+ * Defaults to the `neutral` contract. Only `run` can find the contract that fits best, and violations of a wrong one
+ * would hide the measurements.
+ */
 export function withUsualContract(options: TrafficOptions): DirectOptions {
   return isDirect(options) ? { contract: "neutral", ...options } : options;
 }

@@ -6,7 +6,7 @@ import type { Report } from "../../report/report.ts";
 import { sourceOf } from "../../report/reporters/failures/failure-source.ts";
 import { printable } from "../../report/reporters/printable.ts";
 
-/** GitHub shows no more of one kind in a step. */
+/** GitHub shows at most this many annotations of one kind per step. */
 const ANNOTATIONS_MAX = 10;
 
 export function annotationsOf(given: Report): readonly string[] {

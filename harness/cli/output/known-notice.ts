@@ -1,4 +1,4 @@
-/** Tells the owner of a service that fails for the first time how to get a gate that passes. */
+/** After a service's first failed run, tells the user how to accept its failures so that CI passes. */
 import { join, resolve, sep } from "node:path";
 import { ownCommand } from "../../api/own-command.ts";
 import { packageRoot } from "../../api/package.ts";
@@ -8,7 +8,10 @@ import type { TargetPart } from "../../api/target/target-parts.ts";
 import { shellWord } from "../../core/shell-word.ts";
 import { LATEST_REPORT } from "../known.ts";
 
-/** Null: the target is not the user's own file, it has known failures, or accepting this run would not make one pass. */
+/**
+ * Returns null if the target is not the user's own file, already has known failures, or would not pass even with this
+ * run's failures accepted.
+ */
 export function knownNotice({ source, target }: TargetPart, { parts }: WholeRun, reportDir: string): string | null {
   const reports = parts.map(({ report }) => report);
   const isOwn = source?.kind === "file" && !target.directory.startsWith(join(packageRoot, "targets") + sep);

@@ -1,4 +1,4 @@
-/** A notice about how the command was called. It stands first, and again above the verdict, where people look. */
+/** A notice about how the command was called. It is printed first, and again above the verdict, where people look. */
 import { existsSync, realpathSync } from "node:fs";
 import { join } from "node:path";
 import { ownCommand } from "../../api/own-command.ts";
@@ -23,7 +23,7 @@ export function noticeOwnTarget(command: "run" | "explore" | "fuzz" | "load" | "
   console.error(notice);
 }
 
-/** `--database` takes a URL. */
+/** Hides the password in a URL, such as the value of `--database`. */
 function withoutPassword(word: string): string {
   return word.replace(/(\/\/[^/:@]*:).*@/, "$1<password>@");
 }

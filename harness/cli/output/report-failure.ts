@@ -13,7 +13,7 @@ const BY_FAILURE: Record<FailureCode, number> = {
   "target-lost": exitCodes.usage,
 };
 
-/** Prints the error. Only a bug in Idemproof comes with a stack, since the user cannot correct it. */
+/** Prints the error. Only a bug in Idemproof gets a stack trace, since the user cannot correct it. */
 export function reportFailure(error: unknown): number {
   console.error(`idemproof: ${safe(textOf(error))}`);
   return exitCodeOfError(error);
@@ -33,7 +33,7 @@ function isAbort(error: unknown): boolean {
   return error instanceof Error && error.name === "AbortError";
 }
 
-/** A message may quote a response or a log. */
+/** Redacts secrets and escapes control characters, because a message may quote a response or a log. */
 function safe(text: string): string {
   return escapedLines(withoutEnvironment(text));
 }

@@ -20,9 +20,9 @@ import { withNotice } from "./notice.ts";
 
 export interface Printing extends Pick<TerminalOptions, "isNarrowed" | "exitCode"> {
   readonly json?: boolean | undefined;
-  /** A line for the place above the verdict. */
+  /** A line to print above the verdict. */
   readonly notice?: string | null;
-  /** Where the reports are written. Null: nowhere. */
+  /** The report folder, or null if no reports are written. */
   readonly directory: string | null;
 }
 
@@ -46,7 +46,7 @@ export function readableReport(report: Report, options: Printing & TerminalOptio
 export function terminalOptions(judgement: Judgement | null, directory: string | null): TerminalOptions {
   return {
     color: hasColor(),
-    // This clock begins with the process.
+    // `performance.now()` counts from the start of the process.
     waitedMs: performance.now(),
     callerHeaders: judgement?.history.run?.callerHeaders ?? {},
     ...(directory === null ? {} : { page: shownPath(join(directory, PAGE)) }),

@@ -1,4 +1,6 @@
-/** The end of a command that judges the parts of a target: one exit code, and one report whose last line has it. */
+/**
+ * Ends a command that judges the parts of a target: sets one exit code, and prints one report whose last line shows it.
+ */
 import { join } from "node:path";
 import { PAGE } from "../../api/reports/save-reports.ts";
 import { jsonOfParts, storiesOfWhole, type WholeRun } from "../../api/run/whole-run.ts";
@@ -17,21 +19,21 @@ interface Showing extends Pick<Printing, "json" | "directory" | "isNarrowed" | "
   readonly open?: boolean | undefined;
 }
 
-/** Sets the exit code too. */
+/** Prints the verdict, and sets the exit code. */
 export async function showVerdict(whole: WholeRun, showing: Showing): Promise<void> {
   const { directory, json, open } = showing;
   if (whole.error !== undefined) reportFailure(whole.error);
   if (directory !== null) annotate(whole.report);
   process.stdout.write(json ? jsonOfParts(whole).join("") : verdictText(whole, showing));
   process.exitCode = exitCodeOfWhole(whole);
-  // From here on, a signal would make the exit code contradict the last line.
+  // From here on, a signal must not change the exit code, which the last line has already shown.
   expectSignal();
   if (directory === null) return;
   await writeJobSummary(markdownSummary(whole.report));
   if (open) await openPage(join(directory, PAGE));
 }
 
-/** An error decides, unless it only leaves a part undecided beside a failure. */
+/** An error decides the exit code, except that a failure outweighs an error that only makes a part inconclusive. */
 export function exitCodeOfWhole({ result, error }: WholeRun): number {
   const code = error === undefined ? exitCodeOf(result) : exitCodeOfError(error);
   return result === "fail" && code === exitCodes.inconclusive ? exitCodes.violated : code;

@@ -17,7 +17,7 @@ export const REFERENCE = "reference";
 
 export interface ZooRunOptions extends SizeOptions, EnvironmentChoices {
   readonly scenarios: readonly Scenario[];
-  /** For the history and the reports. */
+  /** The folder for the history and the reports. */
   readonly directory: string;
   readonly signal: AbortSignal;
 }
@@ -41,7 +41,8 @@ export async function judged(target: ZooTarget, options: ZooRunOptions): Promise
     declared,
     possible,
     repair,
-    // The scenarios of a whole run can show a more common consequence of the defect first.
+    // Only a quick run must advise the right repair first. A full run can show a more common consequence of the defect
+    // before it.
     advised: options.quick ? advised.slice(0, 1) : advised,
     violated: judgement.invariants.filter(({ result }) => result === "fail").map(({ invariant }) => invariant.id),
     verdict: judgement.result,

@@ -56,7 +56,7 @@ export async function countCatches(zoo: readonly ZooTarget[], options: SeedsOpti
   return notRun.length > 0 ? exitCodes.inconclusive : exitCodes.pass;
 }
 
-/** Consecutive, so that the first one is enough to repeat all. After the largest comes 0. */
+/** Consecutive seeds, so that the first is enough to repeat all. They wrap to 0 after the largest. */
 function seedsFrom(first: number, count: number): readonly number[] {
   return Array.from({ length: count }, (_, index) => (first + index) % (SEED_MAX + 1));
 }

@@ -30,7 +30,7 @@ interface Options extends SizeOptions, EnvironmentChoices {
 
 /** At six seconds for each run, the whole zoo takes two days with so many seeds. */
 const SEEDS_MAX = 1_000;
-/** Clients mostly wait. More at once would blur the waits that are measured. */
+/** Clients mostly wait, so several can run at once. More than this would distort their measured waits. */
 const CLIENTS_AT_ONCE = 3;
 
 export function zooCommand(): Command {
@@ -120,7 +120,7 @@ async function runOnce(zoo: readonly ZooTarget[], options: ZooRunOptions & Pick<
   return notRun.length > 0 ? exitCodes.inconclusive : exitCodes.pass;
 }
 
-/** Does the work with each item, `atOnce` of them at the same time. After a failure or an interruption, it begins no other. */
+/** Runs `work` for each item, `atOnce` at a time. Starts no further item after a failure or an interruption. */
 async function workThrough<Item, Result>(
   items: readonly Item[],
   atOnce: number,

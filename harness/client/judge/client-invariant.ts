@@ -5,11 +5,11 @@ import type { Invariant, Proof, Violation } from "../../model/run/invariant.ts";
 import type { Conduct } from "./operations.ts";
 
 export interface ClientInvariant extends Invariant<Conduct> {
-  /** It compares several scenarios, so one alone may not show its violation again. */
+  /** Set if the invariant compares several scenarios, so that one scenario alone may not reproduce its violation. */
   readonly needsWholeRun?: true;
 }
 
-/** The violation belongs to the scenario of its last witness. */
+/** Builds a violation from the requests that prove it. It belongs to the scenario of the last request. */
 export function shownBy(witnesses: readonly ClientRequest[], proof: Proof & { readonly repair: string }): Violation {
   return { ...proof, key: witnesses[0]?.key ?? null, attempts: witnesses.map(({ id }) => id) };
 }

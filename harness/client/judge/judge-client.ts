@@ -1,4 +1,4 @@
-/** Judges the history of a client. Verdicts combine by the same table as those of a target. */
+/** Judges the history of a client. Verdicts are combined by the same rules as for a target. */
 import { announceVerdict } from "../../core/verdict-channel.ts";
 import {
   type ClientHistory,
@@ -71,7 +71,7 @@ export function judgeClient(history: ClientHistory): ClientJudgement {
   return { conduct, result: hasGaps ? "inconclusive" : result, reasons, notes: notesOn(conduct), findings, scenarios };
 }
 
-/** The fault-free scenario always runs, so it does not count as work beside others that were chosen. */
+/** Gives a reason if all chosen scenarios were skipped. The fault-free scenario always runs, so it does not count. */
 function allSkippedReasons(scenarios: readonly ClientScenarioVerdict[]): readonly string[] {
   const others = scenarios.filter(({ scenario }) => scenario.id !== UNDISTURBED);
   const isIdle = others.length > 0 && others.every(({ result }) => result === "skip");

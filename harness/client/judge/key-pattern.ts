@@ -1,4 +1,4 @@
-/** Finds what makes the keys of a client easy to guess. A time beside enough random bits, as in UUIDv7, is fine. */
+/** Finds what makes the keys of a client easy to guess. A timestamp with enough random bits, as in UUIDv7, is fine. */
 import { createHash } from "node:crypto";
 import {
   ASCENDING_KEYS_MIN,
@@ -38,9 +38,9 @@ function withoutTime({ key, at }: SeenKey): string {
   return key.replace(/\d{10}(\.\d+|\d{0,9})/g, (digits) => (isNow(digits) ? "" : digits)).replace(DATE_AND_TIME, "");
 }
 
-/** An upper limit: every place at which the keys differ may be random. */
+/** An upper bound on the random bits. It assumes that every position at which the keys differ is random. */
 function changingBits(keys: readonly string[]): number {
-  // Numbers of different lengths must not shift the text behind them.
+  // Pads numbers, so that different lengths do not shift the text after them.
   const aligned = keys.map((key) => key.replace(/\d+/g, (digits) => digits.padStart(20, "0")));
   return Math.min(bitsByPlace(keys), bitsByPlace(aligned));
 }

@@ -13,7 +13,7 @@ export interface ClientOperation {
   readonly round: Round;
   /** In order of arrival. */
   readonly requests: readonly [ClientRequest, ...ClientRequest[]];
-  /** An earlier start left it without a final response, and this start resumed it. */
+  /** True if an earlier start of the program left the operation without a final response, and this start resumed it. */
   readonly isResumed: boolean;
 }
 
@@ -36,7 +36,7 @@ export function conductOf(history: ClientHistory): Conduct {
     const resumed = [...grouped(round.requests.filter(isResumed), identityOf).values()];
     const fresh = round.requests.filter((request) => !isResumed(request));
     const own = [...grouped(fresh, ({ route }) => route)].flatMap(([route, sent]) => {
-      // The first start may also finish what an earlier run has left.
+      // The first start has no limit, because it may also finish operations that an earlier run has left.
       const count = round === history.rounds[0] ? Infinity : (usual.get(route) ?? Infinity);
       const found = onOneRoute(sent, count);
       if (found.length > count && found.some(isUnfinished)) unclear.add(round);
@@ -64,8 +64,11 @@ function onOneRoute(sent: Attempts, usualCount: number): readonly Attempts[] {
 }
 
 /**
- * An equal body under a new key is a retry only if the earlier key never comes again and has no final response, or was
- * sent before a kill. The start must also have more keys than usual. Otherwise it is a second, equal purchase.
+ * An equal body under a new key is a retry only if all of these hold:
+ * - The earlier key is never sent again.
+ * - The earlier key has no final response, or was sent before a kill.
+ * - This start of the program has more keys than usual.
+ * Otherwise it is a second, equal purchase.
  */
 function byKeyAndBody(sent: readonly ClientRequest[], usualCount: number): readonly Attempts[] {
   const byKey = [...grouped(sent, identityOf).values()];
@@ -94,7 +97,7 @@ function isUnfinished(requests: ClientOperation["requests"]): boolean {
   return !isFinal(lastOf(requests));
 }
 
-/** A slow response may have arrived just as the client gave up. */
+/** A slow response is not final, because it may have arrived at the moment when the client gave up. */
 export function isFinal({ answer, disturbance }: ClientRequest): boolean {
   return (answer === "success" || answer === "refusal") && disturbance !== "slow";
 }
@@ -107,7 +110,7 @@ export function effectsOf({ requests }: ClientOperation): number {
   return requests.filter(({ hasEffect }) => hasEffect).length;
 }
 
-/** Each attempt with the one after it. */
+/** Pairs each attempt with the next one. */
 export function retriesOf({ requests }: ClientOperation): readonly (readonly [ClientRequest, ClientRequest])[] {
   return requests.slice(1).map((retry, index) => [requests[index] ?? retry, retry]);
 }

@@ -10,7 +10,7 @@ import type { Counterpart } from "./counterpart.ts";
 import { fingerprintOf, routeOf } from "./request-record.ts";
 import type { Script } from "./scenarios.ts";
 
-/** Each route with faults adds the client's waits to every round. */
+/** Limits the routes that get faults, because each adds the client's waits to every round. */
 const ROUTES_MAX = 5;
 
 interface Chosen {
@@ -19,7 +19,10 @@ interface Chosen {
   readonly until: number;
 }
 
-/** Each round has its own ground truth. `usual`: how many operations a fault-free start makes on each route. */
+/**
+ * Each round gets a new mock API with its own effects. `usual` is the number of operations that a fault-free start
+ * makes on each route.
+ */
 export function failingApi(client: DescribedClient, script: Script, usual: ReadonlyMap<string, number>): Counterpart {
   const api = new ContractApi(lenient(client));
   const chosen = new Map<string, Chosen>();

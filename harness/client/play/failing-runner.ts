@@ -6,7 +6,9 @@ import type { ClientRunner } from "./run-client.ts";
 import { clientScenarios } from "./scenarios.ts";
 
 export const SILENCE_MS = 20_000;
-/** A run starts the program dozens of times, and keeps all requests in memory. */
+/**
+ * Limits the requests of one start, because a run starts the program dozens of times and keeps all requests in memory.
+ */
 const REQUESTS_MAX = 1_000;
 
 export function failingRunner(client: DescribedClient, silenceMs = SILENCE_MS): ClientRunner {

@@ -39,7 +39,7 @@ export function startOf(program: Program, { env, tls }: ClientFile, names: Names
     ...(tls && Object.fromEntries(AUTHORITY_VARIABLES.map((name) => [name, "${ca}"]))),
     ...env,
   }).map(([name, value]) => [name, filledIn(String(value), names)]);
-  // The shell says what is wrong with a program that does not exist.
+  // Always uses a shell, which prints a clear error if the program does not exist.
   const words = typeof command === "string" ? [command] : ['exec "$@"', "sh", ...command];
   return {
     file: "/bin/sh",

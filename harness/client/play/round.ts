@@ -123,14 +123,14 @@ export class RoundRunner {
     return reaction;
   }
 
-  /** Runs the program once. Null: the script has killed it. */
+  /** Runs the program once. Returns null if an injected fault killed it. */
   async #live(names: Readonly<Record<string, string>>): Promise<RoundEnd | null> {
     const { client, program, reaper, addresses, directory } = this.#stage;
     const { scenario, number } = this.#plan;
     const log = join("logs", `${scenario}-${number}${this.#life === 0 ? "" : "-restart"}.log`);
     const process = await reaper.start(startOf(program, client.file, names, join(directory, log)));
     const stopped = await this.#waitFor(process);
-    // Also after a normal exit: its child processes must not send requests into the next round.
+    // Kills even after a normal exit, so that no child process sends requests into the next round.
     await process.signal("SIGKILL");
     const exit = await process.exited;
     addresses.cutConnections();

@@ -12,7 +12,7 @@ import { type ClientStage, RoundRunner } from "./round.ts";
 import type { ClientScenario, Script } from "./scenarios.ts";
 import type { RoundLimits } from "./watch.ts";
 
-/** Each start that has to be stopped costs a whole timeout. */
+/** The run ends after the program had to be stopped this often, because each time costs a whole timeout. */
 const STOPPED_MAX = 3;
 
 /** What differs between `client` and `stutter`. */
@@ -98,7 +98,10 @@ function factsOf({ mode, scenarios }: ClientRunner, { name, version, command, cl
   };
 }
 
-/** Faults prove nothing about a program that does not work without them. */
+/**
+ * Returns why the run cannot continue after a fault-free start, or null. Faults prove nothing about a program that
+ * fails without them.
+ */
 async function obstacleIn(
   { requests, end }: Round & { readonly end: RoundEnd },
   number: number,

@@ -14,19 +14,20 @@ export interface Script {
   /** The remaining steps are dropped this long after the first one. */
   readonly forMs?: number;
   /**
-   * Applies to only one operation of a start, because it ends the work of the client. Default: the first on each route.
+   * Injects the faults into only this operation of a start, because they end the client's work. By default, the first
+   * operation on each route gets them.
    */
   readonly only?: "first" | "middle" | "last";
 }
 
 export interface ClientScenario extends ClientScenarioFacts {
-  /** The script of the next round, after the rounds of this scenario so far. Null: it is done. */
+  /** The script of the next round, given this scenario's finished rounds. Returns null when the scenario is done. */
   next(finished: readonly Round[]): Script | null;
 }
 
-/** A client with long waits would need many minutes for all chains. */
+/** The time limit for all chains of retries. A client with long waits would otherwise need many minutes. */
 const CHAINS_MS_MAX = 180_000;
-/** Chains that take longer get one failure less. */
+/** If the first chain of retries takes longer than this, later chains get one failure less. */
 const CHAIN_MS_MAX = 4_000;
 
 export function inTurn(...rounds: readonly (readonly PlacedFault[])[]): ClientScenario["next"] {
@@ -37,7 +38,7 @@ function oneByOne(...scripts: readonly Script[]): ClientScenario["next"] {
   return ({ length }) => scripts[length] ?? null;
 }
 
-/** If the operation takes effect, at most two attempts fail, because most clients make three. */
+/** Scenarios in which the operation takes effect fail at most two attempts, because most clients make three. */
 export function clientScenarios({ inFlight: { answers } }: Contract): readonly ClientScenario[] {
   return [
     {
@@ -108,7 +109,7 @@ export function clientScenarios({ inFlight: { answers } }: Contract): readonly C
       id: "client-killed",
       title: "The client is killed while it waits for its response, and starts again",
       requirement: "The operation takes effect once, although the program starts twice.",
-      // At its last operation, a client has the most that it could repeat.
+      // Kills the client at its last operation, where it has the most work that it could repeat.
       next: oneByOne({ steps: ["kill-after-effect"], only: "last" }, { steps: ["kill-before-effect"], only: "first" }),
     },
     {

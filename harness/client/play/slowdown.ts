@@ -1,9 +1,9 @@
-/** Measures how busy the machine is. The load average does not show that: in a container it is that of the host. */
+/** Measures how busy the machine is. The load average is not usable, because a container reports the host's value. */
 
 /** Longer than the time for which a scheduler prefers a process that has slept. */
 const WORK_MICROS = 20_000;
 
-/** Works for a moment, and returns the time that passed for each unit of processor time. 1: a core was free. */
+/** Uses the CPU briefly, and returns elapsed time divided by CPU time. A result of 1 means that a core was free. */
 export function slowdown(): number {
   const began = performance.now();
   const before = process.cpuUsage();

@@ -22,7 +22,9 @@ export function stutterProxy(api: URL, contract: Contract, step: PlacedFault | n
   /** Fingerprints whose last response was lost. The next equal request gets through, whatever its key. */
   const waiting = new Set<string>();
 
-  /** Null: there was no whole response. The client then sees a closed connection, as it would without the proxy. */
+  /**
+   * Returns null without a complete response. The client then sees a closed connection, as it would without the proxy.
+   */
   function passOn(incoming: KeyedRequest["incoming"]) {
     return forwarded(api, incoming, incoming.left).catch(() => null);
   }
@@ -41,7 +43,7 @@ export function stutterProxy(api: URL, contract: Contract, step: PlacedFault | n
       return rankOf(other, contract) < rankOf(one, contract) ? [other, one] : [one, other];
     }
     const first = await exchange(request);
-    // After an error response the duplicate may be executed, and the test would not know.
+    // Sends the duplicate only after a success. After an error, the API might execute it without the test knowing.
     return how === "copy-later" && first.answer.kind === "success" ? [first, await exchange(request)] : [first];
   }
 
@@ -61,7 +63,7 @@ export function stutterProxy(api: URL, contract: Contract, step: PlacedFault | n
   };
 }
 
-/** Of two responses, the tests get the one that a single request would have got. */
+/** Ranks two responses, so that the tests get the one that a single request would have got. */
 function rankOf({ reply, answer }: Exchange, { replay: { marker, statuses } }: Contract): number {
   const isReplay =
     (marker && reply?.headers[marker.header.toLowerCase()] === marker.value) || statuses.includes(answer.status ?? 0);
@@ -70,7 +72,8 @@ function rankOf({ reply, answer }: Exchange, { replay: { marker, statuses } }: C
 
 function responseOf(reply: Reply | null, contract: Contract): ApiResponse {
   if (reply === null) return { status: null, kind: "unanswered", digest: "" };
-  // The client gets the bytes as they came. A body that cannot be decoded is compared by the reason for that.
+  // Decodes only for the comparison, and the client gets the original bytes. If decoding fails, the error message is
+  // compared.
   const text = decoded(
     Buffer.from(reply.body),
     reply.headers["content-encoding"]?.toString(),

@@ -5,10 +5,10 @@ import type { ClientRunner } from "./run-client.ts";
 import { type ClientScenario, inTurn } from "./scenarios.ts";
 import { stutterProxy } from "./stutter-proxy.ts";
 
-/** The records of a round stay in memory. */
+/** Limits the requests of a round, because their records stay in memory. */
 const REQUESTS_MAX = 100_000;
 
-/** Tests that fail run once more without faults. Some cannot run twice on one database. */
+/** Runs failed tests once more without faults as a control, because some tests cannot run twice on one database. */
 function withControl(step: PlacedFault): ClientScenario["next"] {
   return (finished) => (finished[0]?.end?.told === "succeeded" ? null : inTurn([step], [])(finished));
 }

@@ -23,7 +23,7 @@ export class Watch {
     this.#limits = limits;
   }
 
-  /** Counts a request. False: it is beyond the limit. */
+  /** Counts a request. Returns false if it exceeds the limit. */
   admit(): boolean {
     if (this.#requests > 0) this.#longestWaitMs = Math.max(this.#longestWaitMs, performance.now() - this.#lastAt);
     this.#requests += 1;

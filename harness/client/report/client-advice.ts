@@ -18,7 +18,7 @@ export interface Advice {
   readonly doubts?: readonly Harm[];
 }
 
-/** False: the contract does not make this promise. */
+/** An entry is false if the contract does not make that promise. */
 type Statements = readonly (Advice | false)[];
 
 /** The statements, by the title of their section. */
@@ -216,7 +216,7 @@ function ofTime({ retentionMs, afterRetention }: Contract): Statements {
 
 const UNITS = Object.entries({ day: 86_400_000, hour: 3_600_000, minute: 60_000, second: 1_000 });
 
-/** Never rounded. One day is 24 hours, as publishers write it. */
+/** Formats a duration without rounding. One day is written as 24 hours, as API providers do. */
 function spanText(ms: number): string {
   const [unit, size] = UNITS.find(([name, one]) => ms % one === 0 && (name !== "day" || ms > one)) ?? ["second", 1_000];
   return counted(ms / size, unit);
@@ -226,7 +226,7 @@ function responsesText(responses: readonly ResponsePattern[]): string {
   return plain(patternsText(responses));
 }
 
-/** Text of the target file, which must not become markup. */
+/** Escapes text from the target file, so that it is not read as Markdown. */
 export function plain(text: string): string {
   return text.replaceAll(/\s+/g, " ").replaceAll(/[\\`*_[\]<>&#~|]/g, "\\$&");
 }

@@ -61,7 +61,7 @@ export function clientReportOf({ conduct, result, reasons, notes, findings, scen
   };
 }
 
-/** One violation for each scenario and repair, harm first. The others are only counted. */
+/** Lists one violation for each scenario and repair, those with harm first. The others are only counted. */
 function listed(
   { invariant, violations }: ClientFinding,
   { run }: Conduct,
@@ -98,7 +98,7 @@ function witnessOf(request: ClientRequest): ReportedViolation["witnesses"][numbe
   };
 }
 
-/** Violations with one repair have one cause. */
+/** Violations with the same repair have the same cause. */
 function causesOf(violations: readonly ReportedViolation[]): NonNullable<Report["causes"]> {
   return [...grouped(violations.toSorted(byHarm), ({ repair }) => repair).values()].map(
     ([{ harm, id }, ...others]) => ({

@@ -19,7 +19,7 @@ export interface Moved {
 type Environment = Readonly<Record<string, string | undefined>>;
 type Move = (value: string, name: string, place: string) => string;
 
-/** A shorter secret without a name of its own may be a part of other values. */
+/** The minimum length of a secret inside another value. A shorter one could match unrelated text. */
 const INNER_CHARACTERS_MIN = 6;
 
 /** `keyHeader`: the header of the idempotency key, if the user named it. */
@@ -54,11 +54,11 @@ export function withoutCredentials(
   return { sample: withoutInnerSecrets(named, move), moved };
 }
 
-/** Those that the name of their field does not show, such as the password in a URL. */
+/** Moves the secrets that no field name reveals, such as the password in a URL. */
 function withoutInnerSecrets(sample: Sample, move: Move): Sample {
   const others = Object.entries(sample.headers).filter(([name]) => !isCredentialHeader(name));
   const secrets = secretsInMessage({ headers: Object.fromEntries(others), url: sample.path, body: sample.body }).filter(
-    // Numbers are those of test cards, and a variable would turn them into texts.
+    // Skips numbers. They are test card numbers, and a variable would turn them into strings.
     (one) => one.length >= INNER_CHARACTERS_MIN && /\D/.test(one),
   );
   const hidden = (text: string, name: string): string =>
@@ -72,7 +72,7 @@ function withoutInnerSecrets(sample: Sample, move: Move): Sample {
   };
 }
 
-/** The scheme stays readable. */
+/** Keeps the authorization scheme, such as `Bearer`, in the file. */
 function inHeader(name: string, value: string, move: Move): string {
   const [, scheme, rest = ""] = (name === "authorization" && /^([A-Za-z-]+) +(.+)$/.exec(value)) || [];
   if (scheme === undefined) return move(value, name, `the header ${name}`);

@@ -11,13 +11,13 @@ import { commandWords } from "./words.ts";
 
 export interface CurlRequest {
   readonly origin: string;
-  /** With its key and the headers of the caller. */
+  /** The request, including its key and the caller's headers. */
   readonly sample: Sample;
 }
 
 /** Headers that every client sets by itself. */
 const OWN_HEADERS = /^(content-length|connection|accept-encoding|sec-.*|priority)$/i;
-/** These hold no list, and servers differ in which of two lines they take. */
+/** These headers cannot hold a list. If one is repeated, servers differ in which line they use. */
 const SINGLE_HEADERS = /^(authorization|content-type|host)$/;
 const OF_THE_REQUEST =
   /^(url(-query)?|data(-.*)?|json|form(-string)?|get|head|request|user(-agent)?|oauth2-bearer|referer|cookie|header)$/;
@@ -33,7 +33,7 @@ const UNSUPPORTED: readonly (readonly [names: RegExp, advice: string])[] = [
   [/^(socks.*|preproxy)$/, "an HTTP proxy in --proxy"],
 ];
 
-/** `words`: as a shell has split the command, or the whole command as one word. */
+/** `words` is the command as a shell has split it, or the whole command as one word. */
 export function curlRequest(words: readonly string[]): CurlRequest {
   const options = optionsOf(words);
   for (const { name } of options) {
@@ -68,7 +68,7 @@ export function curlRequest(words: readonly string[]): CurlRequest {
   };
 }
 
-/** It reads none of the files that the command names. */
+/** Returns the command's URL without reading any file that the command names. */
 export function curlUrl(words: readonly string[]): URL {
   return urlOf(optionsOf(words).filter(({ name }) => name === "url"));
 }

@@ -1,7 +1,7 @@
 /** The options of a curl command, each under its long name and with its value. */
 
 export interface CurlOption {
-  /** Without dashes. A word that is not an option is a `url`. */
+  /** The long name without dashes. A word that is not an option gets the name `url`. */
   readonly name: string;
   readonly value: string;
 }
@@ -43,7 +43,7 @@ const LONG_WITH_VALUE = new Set(
   ),
 );
 
-/** `words`: those after `curl`. */
+/** `words` are the arguments after `curl`. */
 export function optionsIn(words: readonly string[]): readonly CurlOption[] {
   const options: CurlOption[] = [];
   const rest = words.values();

@@ -3,9 +3,9 @@ import { Failure } from "../../core/fail.ts";
 
 const PART = /\$'((?:\\.|[^'\\])*)'|'([^']*)'|"((?:\\.|[^"\\])*)"|\\(.)|(\$\w+|\$\{\w+\})|(['"])/gs;
 const WORD = /#.*|(?:\$'(?:\\[\s\S]|[^'\\])*'|'[^']*'|"(?:\\[\s\S]|[^"\\])*"|\\[\s\S]|\S)+/g;
-/** What follows belongs to another command, such as `| jq`. */
+/** A shell operator that ends the curl command, as in `| jq`. */
 const END = /^(\||&|;|\d?>)/;
-/** Only upper case: `${operation}` and `${key}` are names of a target file. */
+/** Matches only upper-case variables, because `${operation}` and `${key}` are placeholders of a target file. */
 const VARIABLE = /^\$\{?([A-Z_][A-Z0-9_]*)\}?$/;
 const ANSI_ESCAPE = /\\(u[\da-f]{1,4}|U[\da-f]{1,8}|[^x0-7])|(?:\\x[\da-f]{1,2}|\\[0-7]{1,3})+/gis;
 const ESCAPES: Readonly<Record<string, string>> = {

@@ -8,19 +8,19 @@ import { type Records, recordsIn, traces } from "./records.ts";
 
 export interface Ledger {
   readonly table: string;
-  /** The SQL that gives the marker. */
+  /** The SQL expression that selects the marker. */
   readonly reference: string;
-  /** Chooses one of several rows of an operation, as with double entry. Null: there is one. */
+  /** Selects one of an operation's several rows, as in double-entry bookkeeping. Null if there is only one row. */
   readonly condition: string | null;
   /** Columns that a run can compare with the response. */
   readonly columns: readonly string[];
   /** Columns that hold a number of the request. */
   readonly numbers?: readonly string[];
-  /** One of them, to which a second effect adds instead of making a row. */
+  /** The one of `numbers` that a duplicate increases instead of inserting a row. */
   readonly total?: string;
-  /** Where the keys are, if the effects are here. */
+  /** Where the key records are, assuming that this table holds the effects. */
   readonly records: Records;
-  /** The marker is a short id from this step of `setup`. Other steps may give the same ids. */
+  /** Set to a `setup` step if the marker is a short id from that step. Other steps may return the same ids. */
   readonly counter?: string;
 }
 
@@ -35,7 +35,7 @@ export function isPassing(table: string): boolean {
   return PASSING.test(operationName(table.replaceAll(/["`]/g, "")));
 }
 
-/** The likeliest first. `body`: the request as JSON. */
+/** Returns the candidate tables, the most likely first. `body` is the request as JSON. */
 export function ledgersIn(
   rows: readonly WrittenRow[],
   sent: Sent,
@@ -48,7 +48,7 @@ export function ledgersIn(
   const isNamedByPath = ({ table }: WrittenRow): boolean => operationName(bare(table)) === operationName(sent.path);
   const rankOf = (row: WrittenRow): number => {
     const shared = row.cells.filter((cell) => [...values, sent.reference].some((value) => isEqual(cell, value))).length;
-    // A table of keys may repeat the whole request, and would hide a second effect.
+    // Ranks a key table lower. It may store the whole request, and would hide a duplicate effect.
     const mayBeRecord = holds(row, traces(sent.key)) || row.cells.some(({ column }) => OF_A_RECORD.test(column));
     const isOneOfSeveral = inserted.some((one) => one.table === row.table && one !== row);
     return 100 * Number(mayBeRecord) + 50 * Number(isOneOfSeveral) - 200 * Number(isNamedByPath(row)) - shared;
@@ -84,7 +84,10 @@ function referenceIn(row: WrittenRow, { reference, key }: Sent, dialect: SqlSynt
   return null;
 }
 
-/** Only the id and fields of the request: other columns, such as a state, may change after the response. */
+/**
+ * The columns to compare with the response: only the id and the request's fields. Others, such as a state, may change
+ * after the response.
+ */
 function responseColumns(
   { cells }: WrittenRow,
   { answer, reference }: Sent,
@@ -104,7 +107,10 @@ function responseColumns(
     .map(({ column }) => column);
 }
 
-/** What tells this row from the others and does not depend on the request: a sign, or a word such as `debit`. */
+/**
+ * SQL conditions that select this row among the others and do not depend on the request: a sign, or a word such as
+ * `debit`.
+ */
 function conditionsFor(row: WrittenRow, others: readonly WrittenRow[], values: readonly string[]): readonly string[] {
   const conditions = row.cells.flatMap(({ column, type, text }, index) => {
     const theirs = others.map(({ cells }) => cells[index]?.text ?? null);
@@ -113,7 +119,7 @@ function conditionsFor(row: WrittenRow, others: readonly WrittenRow[], values: r
     if (isNumber && Number(text) > 0 && theirs.every((one) => Number(one) <= 0)) return [`${column} > 0`];
     return /^([a-z_ :-]{1,30}|[01])$/i.test(text) && !values.includes(text) ? [`${column} = ${sqlText(text)}`] : [];
   });
-  // Another word may be the name of the caller's account.
+  // Prefers known words, because any other word may be the name of the caller's account.
   return ranked(conditions, (one) => Number(!/> 0$|debit|credit|side|direction|kind|type/i.test(one)));
 }
 
@@ -125,13 +131,13 @@ export function totalsQuery({ table, reference }: Ledger, column: string): strin
   return `select ${reference} as operation, sum(${column}) as ${column} from ${table} group by 1`;
 }
 
-/** One query for all. A table that several operations write to is read once. */
+/** Builds one query for all ledgers. A table that several operations write to is read once. */
 export function effectsQuery(ledgers: readonly Ledger[], dialect: SqlSyntax): string {
   const distinct = [...new Map(ledgers.map((one) => [`${one.table} ${one.reference} ${one.condition}`, one])).values()];
   const shared = (ledgers[0]?.columns ?? []).filter((column) =>
     ledgers.every(({ columns }) => columns.includes(column)),
   );
-  // Columns of one name can have two types.
+  // Casts to text for the union, because columns with the same name can have different types.
   const columns = shared.map((column) => (distinct.length === 1 ? column : `${dialect.asText(column)} as ${column}`));
   const selectOf = ({ table, reference, condition }: Ledger): string =>
     `select ${[`${reference} as operation`, ...columns].join(", ")} from ${table}${condition === null ? "" : ` where ${condition}`}`;

@@ -1,4 +1,4 @@
-/** Turns the commits of a change log into rows whose names can stand in a query. */
+/** Turns the commits of a change log into rows whose table and column names can be used in SQL. */
 import type { Row } from "../../probes/reading.ts";
 import type { Commit } from "../../probes/tables/change-log.ts";
 import type { WrittenRow } from "../../stores/written-row.ts";
@@ -10,7 +10,7 @@ export interface Table {
 }
 
 export interface LoggedRow extends WrittenRow {
-  /** Its cells are those before the deletion, as far as they are known. */
+  /** A deleted row has its cells from before the deletion, as far as they are known. */
   readonly isDeleted: boolean;
 }
 

@@ -5,9 +5,9 @@ import { bare, type Cell, holds, type WrittenRow } from "../../stores/written-ro
 import { ranked } from "../sample.ts";
 
 export interface Records {
-  /** Null: a run could not find its keys in them. */
+  /** Null if a run could not find its keys in the records. */
   readonly query: { readonly sql: string; readonly completed: readonly string[] } | null;
-  /** A run demands that a record is completed together with its effect. That was seen. */
+  /** True if the record was seen to complete in the same transaction as the effect, which a run requires. */
   readonly isAtomic: boolean;
   readonly seen: string;
 }
@@ -21,7 +21,7 @@ export function traces(key: string): readonly string[] {
   return [key, ...hashes, hash("sha256", key, "base64url"), hash("sha256", key, "base64")];
 }
 
-/** `effect`: the effect of the same request. */
+/** `effect` is the row that the same request wrote as its effect. */
 export function recordsIn(rows: readonly WrittenRow[], key: string, effect: WrittenRow, dialect: SqlSyntax): Records {
   const none = (seen: string): Records => ({ query: null, isAtomic: false, seen });
   const keyed = rows.filter((row) => holds(row, traces(key)));

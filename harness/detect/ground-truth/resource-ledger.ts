@@ -10,21 +10,21 @@ import type { WatchedDatabase } from "./watched-database.ts";
 interface Place {
   readonly table: string;
   readonly column: string;
-  /** The step of `setup` whose value is there, or `operation`. */
+  /** The `setup` step whose value the column holds, or `operation`. */
   readonly step: string;
 }
 
 type Marks = Readonly<Record<string, string | number>>;
 
-/** A shorter value can occur in other columns by chance, so only the name of a column can suggest it. */
+/** A shorter value can occur in other columns by chance, so its column is found only by name. */
 const DISTINGUISHING_CHARACTERS = 8;
 /** Two operations, and one of them again with another key. */
 export const RESOURCE_REQUESTS = 3;
 
 export interface ResourceLedgers {
-  /** The likeliest first. All hold the same value. */
+  /** The candidate tables, the most likely first. All hold the same setup value. */
   readonly ledgers: readonly Ledger[];
-  /** That value, for an operation that took effect. */
+  /** The setup value of one operation that took effect. */
   readonly mark: string;
 }
 
@@ -46,7 +46,8 @@ export async function resourceLedgers(client: Client, database: WatchedDatabase)
   const twice = await countsAfter();
   const updated = (await database.changes()).map(({ table }) => table);
   const isIgnored = new Identity(sent, other).isSame(sent, twin);
-  // A row that a second effect only updates would hide every duplicate.
+  // Keeps only tables that get a new row for each effect. A row that a second effect only updates would hide every
+  // duplicate.
   const counting = places.filter(({ table }, index) => {
     const [none = 0, one = 0, two = 0] = [before[index], once[index], twice[index]];
     const hadNoEffect = !twin.isSuccess || (isIgnored && !updated.includes(table));
@@ -72,7 +73,7 @@ export async function resourceLedgers(client: Client, database: WatchedDatabase)
   };
 }
 
-/** The last step makes what the operation acts on, so it comes first. */
+/** Starts with the last setup step, because it creates the object that the operation acts on. */
 async function placesOf(marks: Marks, database: WatchedDatabase): Promise<readonly Place[]> {
   const columns = (await database.query(database.dialect.columns)).map(({ owner, name }) => ({
     table: String(owner),

@@ -7,10 +7,10 @@ const LEVELS_MAX = 3;
 const FOREIGN = /^(node_modules|vendor|\.git|\.?venv|reports)$/;
 const NAME = /\.(db|sqlite)3?$/i;
 
-/** Their paths below `folder`. Only files that were written or opened for writing since `sinceMs` count. */
+/** Returns paths relative to `folder`. Only files that were written or opened for writing since `sinceMs` count. */
 export async function sqliteFilesIn(folder: string, sinceMs: number, levels = LEVELS_MAX): Promise<readonly string[]> {
   const found: string[] = [];
-  // A folder that cannot be read has no database of the service either.
+  // Skips an unreadable folder, because it cannot hold the service's database.
   for (const entry of await readdir(folder, { withFileTypes: true }).catch(() => [])) {
     const path = join(folder, entry.name);
     if (entry.isDirectory() && levels > 1 && !FOREIGN.test(entry.name))

@@ -13,7 +13,7 @@ import type { ChangeLogOptions } from "../../stores/store.ts";
 import { holds, sqlText, type WrittenRow } from "../../stores/written-row.ts";
 import { loggedRows, type Table } from "./logged-rows.ts";
 
-/** A table of a database in use can be long, and the machine can be busy. */
+/** A generous timeout, because a table in use can be large and the machine can be busy. */
 const STATEMENT_MS = 10_000;
 /** The most rows that one request is expected to write to one table. */
 const FOUND_MAX = 20;
@@ -30,7 +30,7 @@ export class WatchedDatabase implements AsyncDisposable {
   readonly #signal: AbortSignal;
   /** Tables that the log has shown. */
   readonly #logged = new Set<string>();
-  /** A text is the reason why it is missing. */
+  /** The change log, or a string that says why there is none. */
   #log: ChangeLog | string = "none was opened";
   #kept: readonly WrittenRow[] = [];
 
@@ -57,7 +57,7 @@ export class WatchedDatabase implements AsyncDisposable {
     return this.hasLog && this.#logged.has(table);
   }
 
-  /** Why rows were searched for, for a comment. */
+  /** Says why the tables were searched, for a comment in the target file. */
   get way(): string {
     const why = typeof this.#log === "string" ? `no change log: ${this.#log}` : this.#log.omitted.join("; ");
     return `found by a search of the tables (${why})`;
@@ -118,7 +118,10 @@ export class WatchedDatabase implements AsyncDisposable {
     return [...columns].map(([table, own]) => ({ table, columns: own }));
   }
 
-  /** One connection serves all tables. After a failure each table gets its own, which shows the one to leave out. */
+  /**
+   * Searches all tables over one connection. After a failure it searches each table separately, to find the one to
+   * leave out.
+   */
   async #search(tables: readonly Table[], texts: readonly string[]): Promise<readonly WrittenRow[]> {
     try {
       const all = await this.queryAll(tables.map((table) => this.#searchQuery(table, texts)));
@@ -139,7 +142,7 @@ export class WatchedDatabase implements AsyncDisposable {
 
   #searchQuery({ table, columns }: Table, texts: readonly string[]): string {
     const values = columns.map(({ name }) => this.dialect.asText(String(name)));
-    // The stores have no common function that finds a text.
+    // Uses `replace`, because the databases have no common function for finding a substring.
     const conditions = values.map(
       (value) => `(${texts.map((text) => `replace(${value}, ${sqlText(text)}, '') <> ${value}`).join(" or ")})`,
     );

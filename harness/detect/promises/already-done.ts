@@ -1,11 +1,11 @@
-/** The line that lets a refused retry count as a success. It must not let other refusals count too. */
+/** Suggests the setting that lets a refused retry count as a success, without matching other refusals. */
 import { matches, matchesAny, type ResponsePattern, type Statuses } from "../../model/target/contract.ts";
 import { errorCodeOf } from "../../model/target/error-code.ts";
 import type { Responded } from "../../model/target/operation.ts";
 import { leavesIn } from "../sample.ts";
 import { PLAIN_TEXT } from "./mismatch-code.ts";
 
-/** A text with a digit may differ for each request. */
+/** Matches a constant error message. A text with a digit may differ for each request. */
 const FIXED_SENTENCE = /^(?!(bad request|unprocessable \w+)$)[^\d\n<{]{1,80} [^\d\n]{1,80}$/i;
 
 /** `invalid`: the response to an invalid request. */

@@ -18,7 +18,7 @@ export interface ComparedPromise {
   readonly seen: string;
 }
 
-/** Where operations differ, it shows one that contradicts the contract. */
+/** If operations behave differently, the result shows one that contradicts the contract. */
 export function compared(contract: Contract, observations: readonly Observation[]): readonly ComparedPromise[] {
   return byPromise(observations).map((all) => {
     const claimed = valueAt(contract, `/${all[0].promise.replace(".", "/")}`);
@@ -41,7 +41,10 @@ export interface Nearness {
 }
 
 const NEAREST = 3;
-/** A contract that promises much and is contradicted once is further away than one that promises a little less. */
+/**
+ * One contradiction outweighs this many agreements, so a contract that promises a little less ranks above one that is
+ * contradicted.
+ */
 const DIFFERENCE_WEIGHT = 3;
 
 /** The contracts that agree with most of what was seen. */
@@ -73,7 +76,7 @@ function takesMoreKeys({ key }: Contract, { promise, value }: Observation): bool
   return promise === "key.format" && value === "visible-ascii" && key.malformed === "undocumented";
 }
 
-/** `[{ status: 409 }]` is `[409]`. */
+/** Shortens `[{ status: 409 }]` to `[409]`. */
 function plain(value: unknown): unknown {
   if (!Array.isArray(value)) return value;
   return value.map((one: unknown) => (isMap(one) && Object.keys(one).join() === "status" ? one["status"] : one));

@@ -1,4 +1,4 @@
-/** What a duplicate gets while the first request is in flight. */
+/** Observes the response to a duplicate while the first request is in flight. */
 import { errorCodeOf } from "../../model/target/error-code.ts";
 import { retrySignalOf, USUAL_CONFLICTS } from "../../model/target/retry-signal.ts";
 import type { Exchange } from "../client.ts";
@@ -29,7 +29,8 @@ export async function ofDuplicates({ client, identity }: Trial): Promise<readonl
     if (refusals.length > 0) twin ??= await client.sendTwin(winner);
   }
   const isFinal = ({ answer }: Exchange): boolean => retrySignalOf(client.target.contract, answer) === "final";
-  // Such a refusal comes from the handler, as "seat taken" does, and does not say that the first request is in flight.
+  // A refusal that a new key also gets comes from the handler, such as "seat taken". It does not mean that the first
+  // request is in flight.
   const ofHandler = refusals.filter((one) => twin !== undefined && isRefusedAlike(one, twin));
   const conflicts = refusals.filter((one) => !isFinal(one) && !ofHandler.includes(one));
   const final = refusals.find(isFinal);
@@ -52,7 +53,7 @@ export async function ofDuplicates({ client, identity }: Trial): Promise<readonl
   return [responses, ofRetryAfter(conflicts)];
 }
 
-/** For a file whose run sees the effects. */
+/** Rewords the observation for a target file whose run can read the effects. */
 export function withEffectsSeen(observation: Observation): Observation {
   return { ...observation, seen: observation.race?.seen ?? observation.seen };
 }
@@ -64,7 +65,7 @@ function ofResponses(conflicts: readonly Exchange[], ofHandler: readonly Exchang
       "inFlight.answers",
       `a duplicate got ${ofHandler[0].shown}, and a new key is refused in the same way`,
     );
-  // A service that holds duplicates back may still refuse them after a longer wait.
+  // Leaves the promise open, because a service that makes duplicates wait may still refuse them after a longer time.
   if (conflict === undefined) {
     const seen = `no duplicate was told to wait in ${BURSTS} bursts of ${DUPLICATES_PER_BURST}. Write [] if duplicates always wait`;
     return unseen("inFlight.answers", seen);

@@ -3,17 +3,17 @@ import { randomBytes } from "node:crypto";
 import type { Client, Exchange } from "../client.ts";
 import { answered, type Observation, type Trial, unseen } from "./observation.ts";
 
-/** No publisher allows longer keys, and every web server accepts such a header. */
+/** The longest key to try. No published API allows longer keys, and every web server accepts such a header. */
 const LENGTH_MAX = 1_025;
 /** The shortest key that a run sends, unless keys are UUIDs. */
 const SHORT = 17;
-/** What a service usually says instead of a server error. */
+/** The usual statuses for a bad key. They are proposed if the service responds with a server error. */
 const REFUSALS = [400, 422];
 const A_SERVER_ERROR = "a server error";
 
 export async function ofKeys(trial: Trial): Promise<readonly Observation[]> {
   const { client, first } = trial;
-  // Without its key, such a path names another resource.
+  // A key in the path cannot be left out, because the path would then name another resource.
   const missing = "path" in client.target.contract.key.placement ? null : await client.send({ key: null });
   const short = await sendWith(client, () => newKey(SHORT));
   const takesText = short.isSuccess;
@@ -41,7 +41,7 @@ function newKey(length: number): string {
   return `k-${randomBytes(length).toString("hex")}`.slice(0, length);
 }
 
-/** Null: the longest key was accepted. */
+/** Finds the shortest refused key by binary search. Returns null if the longest key was accepted. */
 async function shortestTooLong(client: Client, known: number): Promise<Exchange | null> {
   let refused = await sendWith(client, () => newKey(LENGTH_MAX));
   if (refused.isSuccess) return null;
@@ -69,7 +69,8 @@ function ofMalformed(bad: Readonly<Record<string, Exchange>>): Observation {
   const all = Object.values(bad);
   if (all.every(({ isRefusal }) => isRefusal)) return answered("key.malformed", all, seen);
   if (all.some(({ isError }) => isError)) {
-    // The scenario sends all these keys, and would report one that the service accepts on purpose.
+    // Promises a refusal only if no key was accepted. The scenario sends all these keys, and would report one that the
+    // service accepts on purpose.
     const isChecked = !all.some(({ isSuccess }) => isSuccess);
     const refusals = all.filter(({ isRefusal }) => isRefusal).map(({ answer }) => answer.status);
     return {

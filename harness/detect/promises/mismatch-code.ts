@@ -1,4 +1,7 @@
-/** A service refuses other things with the status of a mismatch, such as a lack of funds. Only the body tells them apart. */
+/**
+ * Finds the text that identifies a mismatch response. A service may use the same status for other refusals, such as a
+ * lack of funds.
+ */
 import { fieldText } from "../../core/field.ts";
 import { parseJson } from "../../core/json.ts";
 import { matches, type ResponsePattern } from "../../model/target/contract.ts";
@@ -10,19 +13,22 @@ import { answered, type Observation, unseen } from "./observation.ts";
 import { sendSettled } from "./settled.ts";
 
 const SENTENCES = ["/detail/code", "/detail", "/error/message", "/message", "/title"];
-/** The whole of a body that is no JSON. */
+/** Matches the whole of a body that is not JSON. */
 export const PLAIN_TEXT = "^\\s*(.*?)\\s*$";
 const SENTENCE_CHARACTERS_MAX = 160;
 /** These statuses suggest a mismatch even without a code. */
 const TELLING = [409, 422];
 
-/** `refused`: a used key with another payload. A second such request shows which text is the same for every key. */
+/**
+ * `refused` is the exchange of a used key with another payload. A second such request shows which text is the same for
+ * every key.
+ */
 export async function ofMismatch(client: Client, refused: Exchange, seen: string): Promise<Observation> {
   const { operation } = await sendSettled(client);
   const again = await client.send({ operation, payload: { kind: "other" } });
   const { body, form } = client.operation.request;
   const fields = leavesIn(typeof body === "string" ? body : JSON.stringify(body ?? form ?? {}));
-  // Another field would be named in another text.
+  // A message that names a field is unusable, because it changes with the field that differs.
   const namesField = (text: string): boolean =>
     fields.some(({ pointer }) => text.toLowerCase().split(/\W+/).includes(nameAt(pointer).toLowerCase()));
   const pattern = patternsOf(refused.answer).find(
@@ -43,7 +49,7 @@ function patternsOf(response: Responded): readonly ResponsePattern[] {
     return isTelling ? { status, pointer, value } : [];
   });
   const code = errorCodeOf(response);
-  // A code such as `invalid_request` is that of every refusal.
+  // A general code such as `invalid_request` is unusable, because every refusal has it.
   const isGeneral =
     code !== null &&
     "value" in code &&

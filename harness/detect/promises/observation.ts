@@ -35,7 +35,7 @@ export type PromiseName = keyof typeof UNSEEN;
 
 export interface Observation {
   readonly promise: PromiseName;
-  /** For the target file. */
+  /** The value to write into the target file. */
   readonly value: unknown;
   /** What the service did. */
   readonly seen: string;
@@ -46,11 +46,14 @@ export interface Observation {
   readonly actual?: unknown;
   /** The refusal that a retry got, and the line that accepts it. */
   readonly refusedRetry?: string;
-  /** Duplicates at the same moment got different successes. Its `seen` is for a file whose run sees the effects. */
+  /**
+   * Set if concurrent duplicates got different successes. `seen` is the wording for a target file whose run can read
+   * the effects.
+   */
   readonly race?: { readonly seen: string };
-  /** Nothing was seen that decides it. */
+  /** Set if no observation decides the promise. */
   readonly isOpen?: true;
-  /** Does a contract allow what was seen? Default: it says the same, or lists it among others. */
+  /** Whether the contract's value allows what was seen. By default it must equal or include the observed value. */
   readonly fits?: (claimed: unknown) => boolean;
 }
 
@@ -65,7 +68,7 @@ export function unseen(promise: PromiseName, seen: string): Observation {
   return { promise, value: UNSEEN[promise], seen, isOpen: true };
 }
 
-/** A promise that lists responses. */
+/** An observation for a promise whose value is a list of responses. */
 export function answered(promise: PromiseName, exchanges: readonly Exchange[], seen: string): Observation {
   return {
     promise,

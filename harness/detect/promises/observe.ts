@@ -1,4 +1,4 @@
-/** Reads a contract from how a service treats keys. What no request shows stays `undocumented`. */
+/** Infers a contract from how a service treats keys. Promises that no request reveals stay `undocumented`. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { Failure } from "../../core/fail.ts";
@@ -12,9 +12,12 @@ import { ofReplay } from "./retries.ts";
 import { ofError, ofPayloads, ofScope } from "./reuse.ts";
 import { sendSettled } from "./settled.ts";
 
-/** For one operation of a file with one caller: 3 plain, 17 keys, 21 duplicates, 9 payloads, 3 invalid, 5 of another operation, 2 late retries. */
+/**
+ * The most requests for one operation with one caller: 3 plain, 17 keys, 21 duplicates, 9 payloads, 3 invalid, 5 of
+ * another operation, 2 late retries.
+ */
 export const OBSERVING_REQUESTS_MAX = 60;
-/** For each further caller, query, or failure that a file names. */
+/** The most extra requests for a further caller, query, or failure that a file names. */
 export const OPTIONAL_REQUESTS_MAX = 13;
 /** A busy service may store a response this long after it has sent it. */
 const STORED_LATE_MS = 1_000;
@@ -44,7 +47,7 @@ const WHY_UNSEEN: Partial<Record<PromiseName, string>> = {
   internalHeaders: "not tried: name the headers that only your own servers may set",
 };
 
-/** Of the client's operation. `earlier`: the client of another operation. */
+/** Observes the client's operation. `earlier` is the client of another operation, for testing the scope of keys. */
 export async function observe(client: Client, earlier?: Client): Promise<readonly Observation[]> {
   const { query, invalid, fails, request } = client.operation;
   const [other, first] = [await client.send(), await sendSettled(client)];
@@ -59,7 +62,7 @@ export async function observe(client: Client, earlier?: Client): Promise<readonl
   const wrong =
     retry.isRefusal && invalid !== undefined ? await client.send({ payload: { kind: "invalid" } }) : undefined;
   const found = [...ofReplay(trial, retry, wrong), ...(await ofKeys(trial))];
-  // Without a replay, a conflict or a mismatch looks the same as the response that every retry gets.
+  // Stops if retries are not replayed. A conflict or a mismatch would then look like the response to any retry.
   if (!trial.identity.isSame(first, retry)) return found.filter(({ promise }) => promise !== "key.caseSensitive");
   const [, caller] = Object.keys(client.target.file.callers);
   found.push(...(await ofPayloads(trial)), ...(await ofDuplicates(trial)));
@@ -68,7 +71,7 @@ export async function observe(client: Client, earlier?: Client): Promise<readonl
   if (query !== undefined) found.push(await ofScope("scope.query", client, client, { withQuery: true }));
   if (invalid !== undefined) found.push(await ofError("stored.validation", client, { payload: { kind: "invalid" } }));
   if (fails !== undefined) found.push(await ofError("stored.failedBeforeEffect", client, { condition: "fails" }));
-  // A replay of the present state shows only when that state has changed.
+  // Retries again at the end, because a replay of the current state differs only after that state has changed.
   const late = await client.send({ operation: first.operation });
   const body = ofReplay(trial, late).find(({ promise, actual }) => promise === "replay.body" && actual === undefined);
   return found.map((one) => (one.promise === body?.promise && one.value === "verbatim" ? body : one));
@@ -76,7 +79,7 @@ export async function observe(client: Client, earlier?: Client): Promise<readonl
 
 export type SamePromise = readonly [Observation, ...Observation[]];
 
-/** For every promise, what all operations showed of it. */
+/** Groups the observations of all operations by promise. */
 export function byPromise(observations: readonly Observation[]): readonly SamePromise[] {
   return (Object.keys(UNSEEN) as PromiseName[]).map((promise) => {
     const [first = unseen(promise, WHY_UNSEEN[promise] ?? "not tried"), ...others] = observations.filter(
@@ -86,14 +89,14 @@ export function byPromise(observations: readonly Observation[]): readonly SamePr
   });
 }
 
-/** A file has one contract, so it promises what all its operations keep. */
+/** Combines the observations into what all operations keep, because a target file has only one contract. */
 function keptByAll(all: SamePromise): Observation {
   const [first] = all;
   const harm = all.find(({ actual }) => actual !== undefined);
   if (all.every(({ value }) => isDeepStrictEqual(value, first.value))) return harm ?? first;
   const { promise } = first;
   const seen = `the operations differ: ${[...new Set(all.map((one) => one.seen))].join("; ")}`;
-  // An operation that could not be tried says nothing against the others.
+  // Ignores operations for which this promise could not be tested.
   const tried = /^(mismatch|inFlight\.answers)$/.test(promise) ? all.filter(({ isOpen }) => !isOpen) : all;
   const values = tried.map(({ value }) => value);
   if (values.every(Array.isArray)) return { promise, value: distinct(values.flat()), seen };

@@ -1,4 +1,4 @@
-/** What a retry gets after the first response. */
+/** Observes the response to a retry after the first request has completed. */
 import { type Contract, matchesAny, type Statuses } from "../../model/target/contract.ts";
 import type { Exchange } from "../client.ts";
 import { alreadyDoneAdvice } from "./already-done.ts";
@@ -57,7 +57,7 @@ export function ofReplay(
 }
 
 function ofMarker({ answer: first }: Exchange, { answer: retry }: Exchange): Observation {
-  // A time or an id would differ from replay to replay.
+  // Accepts only a constant value. A time or an id would differ between replays.
   const [header, value] =
     Object.entries(retry.headers).find(
       ([name, text]) => MARKER.test(name) && first.headers[name] !== text && /^([a-z_-]+|1)$/i.test(text),

@@ -1,4 +1,7 @@
-/** What a used key gets with another payload, from another caller, at another operation, and after an error. */
+/**
+ * Observes the response to a used key with another payload, from another caller, at another operation, and after an
+ * error.
+ */
 
 import type { AttemptPlan } from "../../model/run/scenario.ts";
 import { changeableFields, spellingsOf } from "../../model/target/payload.ts";
@@ -26,7 +29,7 @@ export async function ofPayloads({ client, identity }: Trial): Promise<readonly 
   if (other.isRefusal) return [fingerprint, await ofMismatch(client, other, seen)];
   if (other.isError) return [fingerprint, harm("a server error", `${seen}, which a run reports`)];
   if (!other.isSuccess) return open(seen);
-  // The fingerprint may lack only this field.
+  // Changes all fields, because the fingerprint may leave out only the first one.
   const all = await client.send({ operation: first.operation, payload: { kind: "other" } });
   if (all.isRefusal && !isRefusedAlike(all, await client.sendTwin(first, { payload: { kind: "other" } }))) {
     const lacking = `${seen}, although other fields are compared, which a run reports`;
@@ -95,7 +98,7 @@ export async function ofScope(
   const isFirst = ({ answer }: Exchange): boolean => answer.body.text === retry.answer.body.text;
   const isOwn = own.answer.body.text.includes(own.reference) || (isFirst(first) && !isFirst(own));
   if (own.isSuccess && isOwn) return { promise, value: ["separate"], seen: seenAs(own) };
-  // That request had another marker, which may be the only reason for the refusal.
+  // Tries again with the same marker, because the different marker may have been the only reason for a refusal.
   const equal = await other.send({ ...plan, operation: first.operation });
   if (own.isRefusal && equal.isRefusal) return { promise, value: ["mismatch"], seen: seenAs(equal) };
   const isShared =

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { AttemptPlan } from "../../model/run/scenario.ts";
 import type { Client, Exchange } from "../client.ts";
 
-/** Between these limits, a service gets as long as its slowest response took. */
+/** The wait is as long as the service's slowest response, within these limits. */
 const STORED_WITHIN_MS = { least: 100, most: 500 };
 
 export async function settled({ traffic }: Client, moreMs = 0): Promise<void> {
@@ -11,7 +11,7 @@ export async function settled({ traffic }: Client, moreMs = 0): Promise<void> {
   await sleep(ms + moreMs, undefined, { signal: traffic.signal });
 }
 
-/** A request whose key is used again. */
+/** Sends a request and waits for late writes, so that its key can be reused. */
 export async function sendSettled(client: Client, plan: Partial<AttemptPlan> = {}): Promise<Exchange> {
   const exchange = await client.send(plan);
   await settled(client);

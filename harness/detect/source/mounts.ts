@@ -2,11 +2,11 @@
 import type { ProjectFiles, SourceFile } from "./project-files.ts";
 
 export const PATH = "[\"'`](/[^\"'`\\s]*)[\"'`]";
-/** Routers are not nested deeper, and files may mount each other. */
+/** Limits the recursion, because files may mount each other. Real routers are not nested deeper. */
 const LEVELS_MAX = 4;
 const PREFIXES_MAX = 4;
 
-/** Another file mounts the routes of this one. */
+/** The prefix under which another file mounts this file's routes. */
 export function mountOf(files: ProjectFiles, { path, text }: SourceFile, level = 0): string {
   const module = path.replace(/(\/index)?\.\w+$/, "");
   const above = (holder: SourceFile): string =>

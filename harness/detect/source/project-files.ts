@@ -8,10 +8,10 @@ export interface SourceFile {
   readonly text: string;
 }
 
-/** Libraries, results of builds, tests, and front ends say nothing about how the service starts. */
+/** Skips libraries, build output, tests, and front ends, which do not show how the service starts. */
 const SKIPPED =
   /^(\.|(node_modules|venv|site-packages|vendor|dist|coverage|generated|__\w+__|tests?|e2e|static|testdata)$)/;
-/** Further down, these may be the names of routes or modules. */
+/** Skipped only at the top level. In subfolders, these may be the names of routes or modules. */
 const SKIPPED_AT_THE_TOP = /^(env|build|target|docs?|examples?|public|frontend|reports)$/;
 const SOURCE = /\.([cm]?[jt]s|py|go|java|kt|prisma|properties)$|(^|\/)application[\w-]*\.ya?ml$/;
 const OTHER_TEXT =
@@ -20,7 +20,7 @@ const TEST = /[._](test|spec|e2e-spec|d|min)\.\w+$|(^|\/)(test_\w+|tests|conftes
 const IMPORTED = /(?<=from ["'])\.\.\/[\w./-]+\.[cm]?[jt]s(?=["'])/g;
 /** Such a line is minified code or data, and would make the searches slow. */
 const GENERATED_LINE = /^.{500,}$/gm;
-/** A larger file is generated. */
+/** Larger files are assumed to be generated, and are skipped. */
 const FILE_BYTES_MAX = 512 * 1024;
 /** Keeps `init` fast in a folder that is far more than a service, such as a home folder. */
 const PATHS_MAX = 10_000;
@@ -47,7 +47,7 @@ export class ProjectFiles {
     return existsSync(join(this.directory, path));
   }
 
-  /** Empty: there is no such file. PowerShell saves text as UTF-16. */
+  /** Returns an empty string if there is no such file. It also reads UTF-16, which PowerShell writes. */
   text(path: string): string {
     try {
       const file = join(this.directory, path);
@@ -57,18 +57,18 @@ export class ProjectFiles {
       const encoding = bytes[0] === 0xff ? "utf-16le" : bytes[0] === 0xfe ? "utf-16be" : "utf-8";
       return new TextDecoder(encoding).decode(bytes).replaceAll(/\r\n?/g, "\n");
     } catch {
-      // A project has only a few of the files that are looked for.
+      // A missing file is normal, because a project has only a few of the files that `init` looks for.
       return "";
     }
   }
 
-  /** The folders from its parent up to the root of its repository. Empty: it is that root, or is in no repository. */
+  /** The parent folders up to the repository root. Empty if the project is that root, or is in no repository. */
   get above(): readonly string[] {
     const root = ABOVE.findIndex((folder) => this.has(`${folder}/.git`));
     return this.has(".git") ? [] : ABOVE.slice(0, root + 1);
   }
 
-  /** Those at the top come first. */
+  /** The project's files, those in upper folders first. */
   get paths(): readonly string[] {
     if (this.#paths !== undefined) return this.#paths;
     const [folders, paths] = [[""], [] as string[]];
@@ -85,7 +85,7 @@ export class ProjectFiles {
     if (this.#sources !== undefined) return this.#sources;
     const read = (path: string): SourceFile => ({ path, text: this.text(path).replaceAll(GENERATED_LINE, "") });
     const own = this.paths.filter((path) => SOURCE.test(path) && !TEST.test(path)).map(read);
-    // Several services may share code that is beside their folders.
+    // Includes imported files outside the folder, because several services may share code.
     const imported = own.flatMap(({ path, text }) => (text.match(IMPORTED) ?? []).map((one) => join(path, "..", one)));
     this.#sources = [...own, ...[...new Set(imported)].filter((path) => path.startsWith("../")).map(read)];
     return this.#sources;
@@ -105,7 +105,7 @@ export class ProjectFiles {
   }
 
   foldersIn(folder: string): readonly string[] {
-    // Below `src`, a Java package may have any name.
+    // Skips no folder among Java or Kotlin packages, which may have any name.
     const isPackage = /(^|\/)main\/(java|kotlin)(\/|$)/.test(folder);
     return this.#entries(folder)
       .filter((entry) => entry.isDirectory() && (isPackage || !SKIPPED.test(entry.name)))
@@ -131,7 +131,7 @@ export class ProjectFiles {
       const entries = readdirSync(join(this.directory, folder), { withFileTypes: true });
       return entries.sort((one, other) => (one.name < other.name ? -1 : 1));
     } catch {
-      // Such as the data folder of a database, which belongs to another user.
+      // Skips an unreadable folder, such as a database's data folder that belongs to another user.
       return [];
     }
   }

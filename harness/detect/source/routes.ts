@@ -5,12 +5,12 @@ import { groupOf, mountOf, PATH, usualPrefixes } from "./mounts.ts";
 import { isAside, type ProjectFiles, type SourceFile } from "./project-files.ts";
 
 export interface Route {
-  /** With `{name}` for parameters. */
+  /** The path, with `{name}` for parameters. */
   readonly path: string;
-  /** Where else the service may serve it, because a prefix is easy to miss. */
+  /** Other paths at which the service may serve the route, because a prefix is easy to miss. */
   readonly otherPaths: readonly string[];
   readonly source: SourceFile;
-  /** The code from the route on. */
+  /** The source code from the route's declaration onwards. */
   readonly code: string;
 }
 
@@ -18,13 +18,13 @@ type Found = Pick<Route, "source" | "code"> & { readonly mount: string; readonly
 
 const QUOTE = "[\"'`]";
 const ROUTES = [
-  // Express, Fastify, FastAPI, Flask, Gin, chi, and Echo. Clients of other services have a `post` too.
+  // Express, Fastify, FastAPI, Flask, Gin, chi, and Echo. HTTP clients also have a `post`, so they are excluded.
   `(?<!(?:axios|client|http|request|requests|session)(?:\\(\\w*\\))?)\\.(?:post|Post|POST)(?:<[^(]*>)?\\(\\s*(?:${PATH}|""|'')`,
   `\\.route\\(\\s*${PATH}[^\\n]*\\n?\\s*(?:\\.get\\(.*\\s*)?(?:\\.post\\(|.*${QUOTE}POST)`,
   `"POST (/[^"\\s]*)"`,
   `(?:${QUOTE}POST${QUOTE}|MethodPost)(?:,\\s*url:)?[^\\n]*?${PATH}`,
   `${PATH}[^\\n]*?(?:${QUOTE}POST${QUOTE}|MethodPost)`,
-  // The handler checks the method.
+  // Go's `Handle` and `HandleFunc`, where the handler checks the method.
   `\\.Handle(?:Func)?\\("(/(?!health|ready|metrics)[^"]+)"(?!.*Methods\\()`,
 ].map((source) => new RegExp(source, "g"));
 /** A server without a router compares the path by itself. A pattern for `/orders/{id}` suggests `/orders`. */
@@ -69,7 +69,7 @@ export function routesIn(files: ProjectFiles): readonly Route[] {
     .filter(({ path }) => !path.includes("$"));
 }
 
-/** Go's `HandleFunc` names no method, so its handler refuses the others. */
+/** Whether a Go handler accepts only GET. `HandleFunc` names no method, so the check is in the handler's body. */
 function takesOnlyGet({ sources }: ProjectFiles, code: string): boolean {
   const [, name] = /^\.Handle(?:Func)?\(.*?(\w+)\)+$/m.exec(code.replace(/\n.*/s, "")) ?? [];
   if (name === undefined) return false;

@@ -1,4 +1,4 @@
-/** The routes in the code of a service that may write. A result lists them, so a doubtful one is left out. */
+/** Finds the routes in a service's code that may write. The report lists them, so uncertain matches are left out. */
 import { groupOf, mountOf, PATH } from "./mounts.ts";
 import { isAside, type ProjectFiles, type SourceFile } from "./project-files.ts";
 import { OF_A_CLASS, routesIn } from "./routes.ts";
@@ -12,11 +12,11 @@ const COMPARED = new RegExp(
   "g",
 );
 const ANNOTATED = /@(Post|Put|Patch|Delete)(?:Mapping)?\b(?:\(\s*(?:(?:value|path)\s*=\s*)?["']([^"']*))?/g;
-/** Of Flask and Django. */
+/** The start of a Flask or Django view. */
 const VIEW = /^(\.route\(|@|(async )?def |class )/;
 const COMMENT = /^[ \t]*(\/\/|#|\/?\*).*/gm;
 
-/** Such as `DELETE /orders/:id`. A path may lack a prefix. */
+/** Returns routes such as `DELETE /orders/:id`. A path may lack its prefix. */
 export function writingRoutesIn(files: ProjectFiles): readonly string[] {
   const views = routesIn(files).filter(
     ({ source, code }) => source.path.endsWith(".py") && !isAside(source.path) && VIEW.test(code),

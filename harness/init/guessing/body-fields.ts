@@ -1,4 +1,4 @@
-/** Guesses the body of a request from the code of its handler. The service has the last word: `init` tries the guess. */
+/** Guesses the body of a request from the code of its handler. `init` then tests the guess against the service. */
 
 import { ranked, type Written } from "../../detect/sample.ts";
 import type { ProjectFiles, SourceFile } from "../../detect/source/project-files.ts";
@@ -6,7 +6,7 @@ import { valuesFor } from "./field-values.ts";
 
 interface Handler {
   readonly source: SourceFile;
-  /** The code from the route on. */
+  /** The source text that starts at the route's declaration. */
   readonly code: string;
 }
 
@@ -52,7 +52,10 @@ function bodyOf(files: ProjectFiles, fields: readonly Field[], depth: number): W
   );
 }
 
-/** If neither the code nor the name says what a field takes, a column with its name may. */
+/**
+ * Guesses a scalar value. If neither the code nor the name gives the field's type, uses the type of an SQL column with
+ * that name.
+ */
 function plainValue(files: ProjectFiles, name: string, type: string): unknown {
   const [guess] = valuesFor(name, type);
   if (guess !== "text" || type !== "") return guess;
@@ -62,7 +65,9 @@ function plainValue(files: ProjectFiles, name: string, type: string): unknown {
   return valuesFor(name, kind)[0];
 }
 
-/** A route may only name its handler, and the schema of its body. The last name comes first. */
+/**
+ * Finds the definitions of the handler and the body schema that a route refers to by name. The last name comes first.
+ */
 function namedBy(files: ProjectFiles, { code }: Handler): readonly Handler[] {
   const [call = ""] = code.split(/=>|\bfunc(?:tion)? ?\(|;|\)\n(?!\s*\))/);
   const names = [...call.replaceAll(/["'`][^"'`]*["'`]/g, "").matchAll(/(?:(\w+)\.)?(\w{3,})/g)].slice(1).reverse();
@@ -143,7 +148,7 @@ function fieldsOf({ source: { path }, code }: Handler): readonly Field[] {
   if (path.endsWith(".java")) return pairs(bare, /private (?!static)(?:final )?(?<type>[\w<>]+) (?<name>\w+)\s*;/g);
   if (code.startsWith("class") && !path.endsWith(".py"))
     return pairs(
-      // The options of a decorator, such as its message, would look like the members of a nested object.
+      // Removes the options of decorators, such as a message. They would look like the members of a nested object.
       code.replaceAll(/@\w+\((?:[^()]|\([^()]*\))*\)/g, (decorator) => decorator.replace(/\{.*\}/s, "")),
       /(?<=[{;])(?<rule>[^;]*?)^\s+(?:@.*\) )?(?:readonly |public )*(?<name>\w+)!?: (?<type>[^;\n]+);/gm,
     );

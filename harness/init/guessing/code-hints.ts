@@ -1,4 +1,4 @@
-/** Where the code of a service seems to take its webhooks and its keys. */
+/** Searches the code of a service for its webhook routes and the names of its idempotency keys. */
 
 import { isKeyField, isLikelyKey } from "../../detect/key-place.ts";
 import { ranked } from "../../detect/sample.ts";
@@ -7,7 +7,7 @@ import { routesIn } from "../../detect/source/routes.ts";
 
 const KEY_NAMES_MAX = 3;
 
-/** The paths that may receive webhooks, those that name the sender first. */
+/** The paths that may receive webhooks. Paths that contain the sender's name come first. */
 export function webhookPaths(files: ProjectFiles, sender: string): readonly string[] {
   const paths = routesIn(files).flatMap(({ path }) =>
     /hook|event|notif/i.test(path) && !path.includes("{") ? path : [],
@@ -19,7 +19,7 @@ export function readsKeyHeader(files: ProjectFiles): boolean {
   return files.find(/["'`](x-|HTTP_(X_)?(?=\w+_KEY))?idempoten[a-z]+(-|(?<=HTTP_\w+)_)key["'`]/i) !== undefined;
 }
 
-/** Names in the code that may be those of a key's header or field. */
+/** Strings in the code that may name the header or field of an idempotency key. */
 export function keyNamesIn({ sources }: ProjectFiles): readonly string[] {
   const names = sources.flatMap(({ text }) => text.match(/(?<=["'`])[a-z][\w-]{4,40}(?=["'`])/gi) ?? []);
   const likely = names.filter((name) =>

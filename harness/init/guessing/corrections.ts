@@ -1,6 +1,6 @@
 /**
- * Corrects a guessed request by what the service said when it refused it. Validators of all frameworks name the field
- * and its rule, so this needs no knowledge of any. The service judges each correction.
+ * Corrects a guessed request from the validation error in the response. All frameworks name the field and its rule, so
+ * no framework needs code of its own here. Each correction is tested against the service.
  */
 import { isMap, parseJson, pointerTo, valueAt } from "../../core/json.ts";
 import { withValue } from "../../core/payload-text.ts";
@@ -29,7 +29,10 @@ const CHOICES =
   /(?:one of(?: the following(?: values)?)?|expected|should be(?= ')|either|supported(?: \w+)?):? *[[(]?["']?([\w-]+)["']?(?=\s*(?:[,|\]]|or\b))/i;
 const TEXT_CHARACTERS_MAX = 2_000;
 
-/** Null: the refusal suggests nothing new. `tried`: filled here, for one request and its corrections. */
+/**
+ * Returns the corrected request, or null if the error suggests nothing new. Adds each value to `tried`, which all
+ * corrections of one request share.
+ */
 export function corrected(sample: Sample, refusal: string, tried: Set<string>): Sample | null {
   const isNew = (place: string, value: unknown): boolean => tried.size < tried.add(JSON.stringify([place, value])).size;
   const [, header] = /\b(x-[\w-]+)/i.exec(refusal.slice(0, TEXT_CHARACTERS_MAX)) ?? [];
@@ -40,7 +43,7 @@ export function corrected(sample: Sample, refusal: string, tried: Set<string>): 
   }
   if (!isMap(parseJson(sample.body))) return null;
   const found = complaintsIn(parseJson(refusal) ?? refusal, "", sample.body);
-  // A refusal that names nothing is most often about the type of an id.
+  // An error that names no field is most often about the type of an id.
   const vague = leavesIn(sample.body).filter(({ pointer }) => /(_id|Id|currency)$/.test(pointer));
   const complaints = found.length > 0 ? found : vague.map(({ pointer }) => ({ pointer, text: "" }));
   let { body } = sample;
@@ -58,7 +61,10 @@ export function corrected(sample: Sample, refusal: string, tried: Set<string>): 
   return body === sample.body ? null : { ...sample, body };
 }
 
-/** `at`: the keys of the error's body that lead here, which may be those of the request. */
+/**
+ * Collects the messages of an error body by field. `at` is the path within that body so far, which may equal the path
+ * of a request field.
+ */
 function complaintsIn(error: unknown, at: string, body: string): readonly Complaint[] {
   if (typeof error === "string") {
     const text = error.slice(0, TEXT_CHARACTERS_MAX);
@@ -97,7 +103,7 @@ function inSentences(sentences: string, body: string): readonly Complaint[] {
       .flatMap(([, list = ""]) => list.match(/\w+/g) ?? [])
       .filter((name) => !NO_FIELD.test(name) && !known.some(({ pointer }) => plain(nameAt(pointer)) === plain(name)))
       .map((name) => pointerTo(name.replace(/^[A-Z](?=[a-z])/, (first) => first.toLowerCase())));
-    // A list of required fields also names those that are there.
+    // A list of required fields also names the fields that the request already has. They need no correction.
     const isList = named.length > 0 && /required|missing|include|expected/i.test(text);
     return [...named, ...(isList ? [] : known.map(({ pointer }) => pointer))].map((pointer) => ({
       pointer,

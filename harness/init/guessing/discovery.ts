@@ -43,7 +43,7 @@ export interface Discovered extends ApiDocument {
 
 const DOCUMENT_FILE = /(^|\/)(openapi|swagger)[\w.-]*\.(json|ya?ml)$/;
 
-/** Starts one replica, and tries the requests there. A service that runs already gets only GET requests. */
+/** Starts one replica, and tries the requests there. An already running service gets only GET requests. */
 export async function discovered(
   given: Given,
   files: ProjectFiles,
@@ -71,7 +71,7 @@ export async function discovered(
     const found = { ...(described ?? { root, unread: [], title: "the code" }), isGuessed: !described };
     if (described) {
       addBodies(found.root, guessed, ["{}"]);
-      // A handler that reads its raw body has none in the document.
+      // The OpenAPI document has no body for a handler that reads the raw request, so use the documented examples.
       addBodies(found.root, { paths: Object.fromEntries(shown) }, ["{}", ""]);
     }
     if (!isStarted) return { ...found, users: null, caller: null };
@@ -89,7 +89,7 @@ export async function discovered(
     if (refusal === null || hasCallers || users !== null) return { ...found, users, caller: null };
     const ofReadme = documentedCaller(documented);
     if (ofReadme && (await refusalOf(ofReadme)) === null) return { ...found, users, caller: ofReadme };
-    // A document says which credentials it wants, so the question about them comes later.
+    // An OpenAPI document declares its credentials, so with a document `init` asks for them later.
     const caller = described ? null : await dialog.caller(withoutEnvironment(refusal), undefined);
     if (caller !== null) await refusalOf(caller);
     return { ...found, users, caller };
@@ -103,7 +103,10 @@ function documentedCaller(documented: readonly Documented[]): Written | undefine
   return first && { headers: Object.fromEntries(first) };
 }
 
-/** A generated document often has no fields, because the code lacks the annotations. */
+/**
+ * Replaces empty bodies in the document with guessed ones. A generated document often has no fields, because the code
+ * lacks annotations.
+ */
 function addBodies(root: Written, guessed: Written, empty: readonly string[]): void {
   for (const write of writesOf(root)) {
     const requestBody = valueIn(guessed, ["paths", write.ownPath, write.method.toLowerCase(), "requestBody"]);
@@ -112,7 +115,7 @@ function addBodies(root: Written, guessed: Written, empty: readonly string[]): v
   }
 }
 
-/** Where the code of NestJS, FastAPI, or Django puts its document. */
+/** The paths at which the code serves its OpenAPI document, for example with NestJS, FastAPI, or Django. */
 function documentPaths(files: ProjectFiles): readonly string[] {
   const hints = [
     [/SwaggerModule\.setup\(\s*["'`]\/?([\w/-]+)/, "-json"],
@@ -139,7 +142,7 @@ async function inFolder(
   );
   const isOwn = (path: string): boolean => files.has(path) && !ofPeers.includes(resolve(files.directory, path));
   for (const path of paths.filter((one) => DOCUMENT_FILE.test(one) && isOwn(one))) {
-    // Such a name may also be that of a generator's settings.
+    // Skips a file that is not a valid document. The settings of a generator may have such a name too.
     const document = await readDocument(join(files.directory, path)).catch(() => null);
     if (document !== null) return { ...document, title: path };
   }

@@ -12,7 +12,10 @@ export interface Documented {
 }
 
 const PAGE = /(^|\/)(readme|api)[\w.-]*\.md$|\.(http|rest)$/i;
-/** A curl command, or a line such as `POST /orders`. Only this machine is the project's own service. */
+/**
+ * Matches a curl command, or a line such as `POST /orders`. URLs of remote hosts do not match, because they belong to
+ * other services.
+ */
 const REQUEST =
   /(?:\bcurl\b(?:[^\n]|\\\n)*?|\bPOST\b[\s`*|"']*)(?:(?:https?:\/\/)?(?:localhost|127\.0\.0\.1)(?::\d+)?|\$\{?\w+\}?|\{\{\w+\}\}|(?<=POST[\s`*|]+))(\/[\w/{}:<>$.-]*)/g;
 const HEADER = /(?:^|-H +["']|--header +["'])([a-z]+(?:-[a-z]+)+|authorization): *([^"'\n]+)/gim;
@@ -28,7 +31,9 @@ export function documentedRequests(files: ProjectFiles, method = "POST"): readon
   });
 }
 
-/** Those of the first example for this path, also one without a body. `$NAME` gets the value of that variable. */
+/**
+ * The headers of the first example for this path, even if it has no body. `$NAME` is replaced by the variable in `env`.
+ */
 export function documentedHeaders(files: ProjectFiles, path: string, env: Written): Headers {
   const { text = "" } = examplesIn(files, "POST").find((one) => one.path === path) ?? {};
   return headersWith(text, env);

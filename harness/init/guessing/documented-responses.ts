@@ -5,7 +5,10 @@ import type { ProjectFiles } from "../../detect/source/project-files.ts";
 /** JSON in backticks, in the sentence or the block after the route. */
 const NEXT_JSON = /^(?:(?!\b(?:GET|POST|PUT|PATCH|DELETE)\b|\n#)[^{[]|\{\w+\}){0,200}?`(?:json)?\s*([{[][^`]*)`/;
 
-/** `route`: such as `GET /rates/*`. Only for a read, because the JSON after a write may be its request. */
+/**
+ * `route` is, for example, `GET /rates/*`. Handles only GET, because the JSON after a writing route may be its request
+ * body.
+ */
 export function documentedResponse(files: ProjectFiles, route: string): unknown {
   const [method, path = ""] = route.split(" ");
   if (method !== "GET" || !/\w/.test(path)) return undefined;

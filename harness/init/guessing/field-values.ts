@@ -1,8 +1,8 @@
-/** Values for a field of which only the name is known, and perhaps a type or a complaint of the service. */
+/** Guesses values for a field from its name, and from its type or a validation error if there is one. */
 import { operationName } from "../../detect/sample.ts";
 
 const UUID = "3f2b8c1e-7a4d-4e6f-9b0a-5c1d2e3f4a5";
-/** The other side of a transfer must not be the first one. */
+/** Matches the receiver of a transfer, which needs a different value than the sender. */
 const RECEIVER = /^(to|dest\w*|target|receiver|recipient|payee|credit|beneficiary)\b/;
 const BY_NAME: readonly (readonly [RegExp, readonly unknown[]])[] = [
   [/currency/, ["usd", "USD", "EUR"]],
@@ -25,7 +25,10 @@ const BY_TYPE: readonly (readonly [RegExp, unknown])[] = [
   [/bool/i, true],
 ];
 
-/** The likeliest first. `about`: the field's type in the code, or what the service said about it. */
+/**
+ * Returns values to try, the most likely first. `about` is the field's type in the code, or the service's error message
+ * about it.
+ */
 export function valuesFor(field: string, about: string): readonly unknown[] {
   const name = operationName(field);
   const number = RECEIVER.test(name) ? 2 : 1;

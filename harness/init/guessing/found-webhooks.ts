@@ -1,4 +1,4 @@
-/** Gives each webhook route that `init` has found a delivery, or says why it gets none. */
+/** Proposes a delivery for each webhook route that `init` found, or explains why it cannot. */
 
 import { isDeepStrictEqual } from "node:util";
 import { Failure } from "../../core/fail.ts";
@@ -24,14 +24,14 @@ import { handlersIn } from "./handlers.ts";
 import { withSetup } from "./webhook-setup.ts";
 
 export interface FoundWebhooks {
-  /** With the responses of mocks that the deliveries need. */
+  /** Includes the mock responses that the deliveries need. */
   given: Given;
-  /** Where the deliveries have their id. */
+  /** The location of the message id in the deliveries. */
   id?: Payload["id"] | undefined;
   readonly groups: WebhookGroups[];
-  /** Those below `deliveries`. */
+  /** The lines below `deliveries` in the target file. */
   readonly lines: string[];
-  /** Of the deliveries, such as `POST /hooks`. */
+  /** The routes of the deliveries, such as `POST /hooks`. */
   readonly routes: string[];
   readonly leftOut: LeftOut[];
   readonly notes: string[];
@@ -43,11 +43,11 @@ export interface FoundWebhooks {
 interface Session {
   readonly options: InitOptions;
   readonly files: ProjectFiles;
-  /** One of them may make the object that a webhook names. */
+  /** One of these operations may create the object that a webhook refers to. */
   readonly operations?: Operations;
 }
 
-/** Each needs a start of the service. */
+/** Limits the webhook routes to try, because each needs a start of the service. */
 const TRIED_MAX = 3;
 const WITH_A_PAYLOAD = "Save a real payload, and give it to init with --webhook";
 const WITH_A_SETUP = "If it is about an object that must exist, give its delivery a `setup` that makes it";
@@ -65,13 +65,16 @@ export function withWebhooksApart(source: InitSource, files: ProjectFiles): Init
   return { ...source, webhooks, candidates: operations, leftOut: leftOut.filter(isOther) };
 }
 
-/** It is in the user's file, and only the `setup` of its group gives the values that it needs. */
+/** Whether this is a webhook request from the user's file that needs values from the `setup` of its group. */
 function isRedelivery({ own, samples: [sample] }: Candidate): boolean {
   const needsStep = namesIn(sample.body).some((name) => name !== "operation" && name !== "key");
   return own !== undefined && own["setup"] === undefined && isWebhookRoute(sample) && needsStep;
 }
 
-/** `given` has a ready check. The payloads are guesses, so a delivery stays only if it took effect. */
+/**
+ * Tries each webhook route. The payloads are guesses, so a delivery is kept only if it took effect. `given` must have a
+ * ready check.
+ */
 export async function foundWebhooks(
   given: Given,
   webhooks: readonly Candidate[],
@@ -130,7 +133,7 @@ async function tryWebhook(webhook: Candidate, session: Session, found: FoundWebh
     found.requests += requests;
     const seen = judgement instanceof Failure ? null : writesSeen(judgement, () => line);
     const hasEffect = seen?.roles.some((role) => role === "effect" || role === "unclear");
-    // A receiver that looks its message up does nothing until the mock has the provider's response.
+    // A receiver that fetches the message from its provider has no effect until the mock returns a realistic response.
     const lookup = isReal && !(judgement instanceof Failure) ? lookupIn(judgement) : undefined;
     if (seen !== null && (hasEffect || lookup !== undefined)) {
       found.given = given;
@@ -159,11 +162,11 @@ async function tryWebhook(webhook: Candidate, session: Session, found: FoundWebh
   if (failed !== undefined) found.leftOut.push(failed);
 }
 
-/** `isReal`: it is from a curl line. */
+/** `isReal` means that the request comes from a curl line and is not a guess. */
 function payloadOf({ samples: [sample] }: Candidate, isReal: boolean, files: ProjectFiles): Payload {
   const { path, body, headers, isForm = false } = sample;
   const guessed = guessedPayload(body, files, path, isReal);
-  // A run writes the id and the signature of each message.
+  // Drops the headers with the id and the signature, because a run generates them for each message.
   const isConstant = ([header]: readonly [string, string]): boolean =>
     !/signature|hmac|timestamp/i.test(header) &&
     (typeof guessed.id === "string" || header !== guessed.id.header.toLowerCase());
@@ -175,8 +178,8 @@ function payloadOf({ samples: [sample] }: Candidate, isReal: boolean, files: Pro
 }
 
 /**
- * All deliveries of a file have their id at one place. An id in the body can move to any header, because `${message}`
- * repeats it in its field. Undefined: there is no such place.
+ * Gives all payloads the same id location, as a target file requires. An id in the body can move to any header, because
+ * `${message}` repeats it in its field. Returns undefined if no location fits all.
  */
 function withOneId(payloads: readonly Payload[], earlier: Payload["id"] | undefined): readonly Payload[] | undefined {
   const ids = payloads.map(({ id }) => id);

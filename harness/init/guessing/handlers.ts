@@ -1,4 +1,7 @@
-/** What the code says about one route. A service that ignores a key and one that takes none respond alike. */
+/**
+ * Reads facts about a route from its code. Responses alone cannot show whether a service ignores its key or takes no
+ * key at all.
+ */
 
 import { endsWithRoute } from "../../detect/route-words.ts";
 import type { ProjectFiles, SourceFile } from "../../detect/source/project-files.ts";
@@ -7,13 +10,16 @@ import { type Route, routesIn } from "../../detect/source/routes.ts";
 export interface HandlerFacts {
   /** `shared`: code outside all handlers names a key, such as a middleware, so any route may read one. */
   readonly key: "own" | "shared" | "none";
-  /** The handler stands at its route, and does not look at the body. */
+  /** The handler is written inline at its route, and does not read the body. */
   readonly ignoresBody: boolean;
-  /** Empty: the route was not found in the code. */
+  /** The handler's code. Empty if the route was not found in the source. */
   readonly code: string;
 }
 
-/** Not the word in a sentence, and not a key that the service makes up for a call of its own. */
+/**
+ * Matches code that names an idempotency key. Excludes the word in prose, and keys that the service generates for its
+ * outgoing calls.
+ */
 const NAMES_A_KEY =
   /idempoten(?:cy|ce)(?! [a-z])(?![-_]?key["'`]?\s*[:=]\s*f?["'`])|idempotent[-_(]|idempotent(?:key|token|id)|@idempotent/i;
 const COMMENT = /^\s*(?:#|\/\/|\/?\*).*|\s(?:#|\/\/) .*/gm;
@@ -38,7 +44,10 @@ export function handlersIn(files: ProjectFiles): (path: string) => HandlerFacts 
   };
 }
 
-/** Up to the next line that is indented as little as the route. A decorator is followed by its function. */
+/**
+ * The code of a handler: up to the next line that is not indented more than the route. For a decorator, includes the
+ * function after it.
+ */
 function handlerOf({ source: { text }, code }: Route): string {
   const [before = ""] = /.*$/.exec(text.slice(0, Math.max(0, text.indexOf(code)))) ?? [];
   const [indent = ""] = /^[ \t]*/.exec(before) ?? [];

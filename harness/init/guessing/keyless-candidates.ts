@@ -1,4 +1,4 @@
-/** Marks the candidates that may take no key. A route whose code reads one is never marked, however it behaves. */
+/** Marks the candidates that may take no key. A route whose code reads a key is never marked, however it behaves. */
 
 import { looksScheduled } from "../../detect/route-words.ts";
 import { type Candidate, leavesIn, type Written } from "../../detect/sample.ts";
@@ -26,9 +26,10 @@ export function withKeyless(
     if (key === "own") return candidate;
     const keyHeader = files.find(KEY_HEADER)?.match[1]?.toLowerCase();
     const takesBody = !ignoresBody && leavesIn(body).length > 0;
-    // A curl line without a key says more about its route than code elsewhere does.
+    // A curl line without a key is stronger evidence about its route than shared code that mentions a key.
     const mayReadKey = key === "shared" && !candidate.isFurther;
-    // At a service that runs already, a scheduled run would handle the items of others.
+    // Proposes a scheduled run only if `init` starts the service. On a running service, it would process other people's
+    // items.
     if (planned?.setups === undefined || !("start" in place) || !looksScheduled(path, takesBody))
       return mayReadKey ? candidate : { ...candidate, keyless: { ignoresBody, keyHeader } };
     const shown = documentedHeaders(files, path, env);
@@ -38,7 +39,7 @@ export function withKeyless(
   });
 }
 
-/** The usual way in which a scheduler identifies itself. */
+/** Guesses the header with the secret that authenticates a scheduler. */
 function secretHeader(code: string, files: ProjectFiles, env: Written): Headers {
   const [, secret] = Object.entries(env).find(([name]) => SECRET.test(name)) ?? [];
   if (typeof secret !== "string" || secret.includes("${")) return {};

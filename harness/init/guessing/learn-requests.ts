@@ -35,7 +35,7 @@ const CORRECTIONS_MAX = 10;
 
 export interface Hints {
   readonly documented: readonly Documented[];
-  /** The code refuses requests for a lack of funds or stock, and a run sends hundreds. */
+  /** The code refuses requests when funds or stock run out. This matters because a run sends hundreds of requests. */
   readonly hasLimits: boolean;
   readonly hasKeyHeader: boolean;
 }
@@ -45,7 +45,10 @@ interface Tried {
   readonly exchange: Exchange;
 }
 
-/** Changes `root`. Resolves to the first refusal if no request passed the authentication. */
+/**
+ * Updates the document `root` in place. Resolves to a description of the first refusal if no request passed
+ * authentication.
+ */
 export async function learnRequests(
   traffic: Traffic,
   given: Given,
@@ -62,15 +65,16 @@ export async function learnRequests(
     for (const sample of samplesOf(write, hints))
       if (!all.some(({ exchange }) => exchange.isSuccess))
         all.push(...(await tryWithCorrections(traffic, given, write, sample)));
-    // A request that is valid may still lack a resource, which a setup makes later.
+    // Prefers a success, then a valid request that failed. That request may only lack a resource, which a setup creates
+    // later.
     const [best] = ranked(all, ({ exchange }) =>
       exchange.isSuccess ? 0 : isInvalid(exchange) || exchange.isError ? 2 : 1,
     );
     if (best === undefined) continue;
-    // A request that was not let in says nothing against the document's own example.
+    // After 401 or 403, keep the document's own example, because the service has not validated the body.
     if (![401, 403].includes(best.exchange.answer.status) || exampleOf(write.media) === undefined) record(write, best);
     declareKey(write, best.sample, hints);
-    // A scheduler has credentials of its own.
+    // Ignores scheduled routes here, because a scheduler has its own credentials.
     if (!looksScheduled(write.path, true)) first ??= best.exchange;
   }
   return first && [401, 403].includes(first.answer.status) ? `POST ${first.path} got ${first.shown}` : null;
@@ -128,7 +132,7 @@ async function tryWithCorrections(
       else sample = corrected(sample, exchange.isError ? "" : text, tried);
     }
   } catch (error) {
-    // The trial of the operation meets the same failure, and reports it.
+    // Ignores the failure here. It occurs again when `init` tries the operation, and is reported then.
     if (!(error instanceof Failure) || error.code === "target-lost") throw error;
   }
   return all;
@@ -138,7 +142,7 @@ function isInvalid({ answer, shown }: Exchange): boolean {
   return [400, 422].includes(answer.status) && !/insufficient|not found|not exist|unknown account/i.test(shown);
 }
 
-/** As if the document had said so. */
+/** Writes the tried request and the schema of its response into the document. */
 function record(write: Write, { sample, exchange }: Tried): void {
   const { operation, media, parameters } = write;
   Object.assign(media, { example: parseJson(sample.body.replaceAll("$${", "${")) });

@@ -1,4 +1,7 @@
-/** A service that compares a header with a variable accepts the value that `init` gave that variable. */
+/**
+ * Guesses the header for the service's own API key. Its value is the test secret that `init` put into the key's
+ * variable.
+ */
 
 import type { Written } from "../../detect/sample.ts";
 import type { ProjectFiles } from "../../detect/source/project-files.ts";

@@ -1,4 +1,7 @@
-/** Many services only verify a token that another service has issued. `init` chooses their secret, so it can sign one. */
+/**
+ * Signs a JWT for a service that only verifies tokens from another service. This works because `init` chooses the
+ * service's secret.
+ */
 import { createHmac } from "node:crypto";
 import { isMap, parseJson } from "../../core/json.ts";
 import { isCredentialHeader } from "../../detect/key-place.ts";
@@ -11,7 +14,7 @@ import { readVariables } from "../project/settings/read-variables.ts";
 import type { Variable } from "../project/settings/variables.ts";
 
 export interface OwnToken {
-  /** The variables with the secret that has signed it. */
+  /** The variables that hold the signing secret. */
   readonly env: Written;
   readonly header: string;
   readonly value: string;
@@ -21,14 +24,15 @@ export interface OwnToken {
 const LIBRARY = /jwt|jose|jsonwebtoken/i;
 const SIGNS = /JWT\w*_(SECRET|KEY)|TOKEN_SECRET|AUTH_SECRET|^SECRET(_KEY)?$/;
 const JWT = /^((?:[A-Za-z]+ )?)(eyJ[\w-]+)\.(eyJ[\w-]+)\.[\w-]*$/;
-/** Such a claim may be a credential by itself. */
+/** Matches claims that may be credentials themselves. */
 const OF_A_SESSION = /SESSION|^(JTI|NONCE)$/;
 /** The first second of 2100. */
 const EXPIRES_AT_SECONDS = 4_102_444_800;
 
 /**
- * `env`: that of the start. `proposed`: the values that `init` chose. A secret of the user never signs a token.
- * The claims of the last token in `recorded` come first, because they have the roles that the requests need.
+ * Returns tokens to try. `env` holds the variables of `start`, and `proposed` the values that `init` chose. Never signs
+ * with a secret of the user. The claims of the last token in `recorded` come first, because they have the roles that
+ * the requests need.
  */
 export function ownTokens(
   { files, stack }: Project,
@@ -72,7 +76,7 @@ function tokensIn({ headers }: Sample) {
   });
 }
 
-/** Anybody can read the claims of a token in the file. */
+/** Replaces secret claims. The token is written to the target file, where anyone can decode it. */
 function withoutCredentials(claims: Written): Written {
   const hidden = (name: string, value: unknown, isSecret: boolean): unknown => {
     const upper = upperName(name);
@@ -87,7 +91,10 @@ function withoutCredentials(claims: Written): Written {
   return hidden("", claims, false) as Written;
 }
 
-/** The service compares these claims with its variables, to which `init` may have given other values. */
+/**
+ * Takes the issuer and audience claims from the service's variables, which `init` may have changed. The service checks
+ * that they match.
+ */
 function partiesIn(env: Written): Written {
   const claims = Object.entries(env).flatMap(([name, value]) => {
     const [, party] = /^(?:(?:JWT|TOKEN|AUTH)\w*_)?(ISS|AUD)(?:UER|IENCE)?$/.exec(upperName(name)) ?? [];
@@ -96,13 +103,13 @@ function partiesIn(env: Written): Written {
   return Object.fromEntries(claims);
 }
 
-/** Services differ in the claim from which they take the user. */
+/** Puts the user id into all common claims, because services read different ones. */
 function claimsOf(user: string | number): Written {
   const ids = { sub: String(user), id: user, userId: user, user_id: user };
   return { ...ids, email: "alice@example.com" };
 }
 
-/** RFC 7519, with HMAC. */
+/** Signs a JWT (RFC 7519) with HMAC. */
 function signed(claims: Written, bits: string, secret: string): string {
   const parts = [{ alg: `HS${bits}`, typ: "JWT" }, claims].map((one) =>
     Buffer.from(JSON.stringify(one)).toString("base64url"),

@@ -1,4 +1,4 @@
-/** The user gives one curl line, and the README shows the other routes. They go only to a service that `init` starts. */
+/** Adds the routes from the README to the user's curl line. These requests go only to a service that `init` starts. */
 import { Failure } from "../../core/fail.ts";
 import { withoutCredentials } from "../../detect/curl/credentials.ts";
 import { curlRequest, curlUrl } from "../../detect/curl/curl-request.ts";
@@ -19,10 +19,10 @@ const CURL = /^[ \t]*(?:\$ )?(curl (?:'[^']*'|"(?:\\[\s\S]|[^"\\])*"|\\[\s\S]|[^
 /** An option that reads a file of the user. */
 const READS_A_FILE = /\s(-[bdH]|--[\w-]+)[\s=]*["']?\w*@|\s(-b|--cookie)\b/;
 const DESTRUCTIVE = /\b(delete|remove|destroy|purge|reset|clear|drop|wipe|shutdown|log-?out|revoke)\b/i;
-/** Each makes `init` and the runs longer. */
+/** Limits the routes taken from the README, because each slows down `init` and later runs. */
 const FURTHER_MAX = 5;
 
-/** `source`: that of a curl line. Sorts its requests and those of the README into operations and webhooks. */
+/** `source` comes from a curl line. Sorts its requests and the README's requests into operations and webhooks. */
 export function withReadme(source: InitSource, given: Given, files: ProjectFiles): InitSource {
   const { origin, candidates } = source;
   if (origin === null || !("start" in given.place)) return source;
@@ -40,7 +40,7 @@ export function withReadme(source: InitSource, given: Given, files: ProjectFiles
     const one = orNothing(() => givenCandidate(sample, null));
     if (one === undefined) return [];
     const headers = Object.entries(withTestSecrets(callerHeaders(sample.headers, one.key), files, env));
-    // The caller has its headers already, and the file gets no credentials except those that `init` made up.
+    // Drops headers that the caller already has, and all credentials except the ones that `init` generated.
     const isKept = ([name, value]: [string, string]): boolean =>
       (isReceiver(one) || !(name in ofCaller)) && (!isCredentialHeader(name) || value !== sample.headers[name]);
     const further = { ...one, isNamed: false, isGuess: one.isKeyAssumed === true, isFurther: true };
@@ -53,16 +53,17 @@ export function withReadme(source: InitSource, given: Given, files: ProjectFiles
     all.some((other) => other !== one && other.name === one.name) ? `${one.name}-webhook` : one.name;
   const webhooks = all.filter(isReceiver).map((one) => ({ ...one, name: nameOf(one) }));
   const notes = JSON.stringify(webhooks).includes("${env:") ? source.notes : [];
-  // The headers of a webhook are those of its sender.
+  // If the user's curl line is a webhook, its headers belong to the sender, so the caller gets none.
   const ofSender = webhooks.some(({ isNamed }) => isNamed) && { caller: { headers: {} }, notes };
   return { ...source, ...ofSender, candidates: all, webhooks };
 }
 
-/** Those that write, at the address of the user's line. */
+/** The writing curl commands in the README that have the same origin as the user's curl line. */
 function curlLinesIn(files: ProjectFiles, origin: string): readonly Sample[] {
   const text = files.paths.filter((path) => /^readme(\.\w+)?$/i.test(path)).map((path) => files.text(path));
   return [...text.join("\n").replaceAll("\r\n", "\n").matchAll(CURL)].flatMap(([, line = ""]) => {
-    // A variable in a header is left out later. Elsewhere it would bring a value of the user's shell.
+    // Skips a line with a variable, which would take a value from the user's shell. Variables in headers are removed
+    // later.
     const hasVariable = line.replaceAll(/(-H|--header) +("[^"]*"|'[^']*')/g, "").includes("$");
     if (READS_A_FILE.test(line) || hasVariable || orNothing(() => curlUrl([line]).origin) !== origin) return [];
     const sample = orNothing(() => curlRequest([line]).sample);
@@ -99,7 +100,7 @@ function isSameRoute(one: Candidate, other: Candidate): boolean {
   return parts.length === others.length && parts.every(isSame);
 }
 
-/** A line of a README may be only a sketch. */
+/** Returns undefined if parsing fails, because a command in a README may be incomplete. */
 function orNothing<Result>(read: () => Result): Result | undefined {
   try {
     return read();

@@ -9,10 +9,10 @@ import { readsKeyHeader } from "./code-hints.ts";
 const JSON_TYPE = "application/json";
 const FORM = "application/x-www-form-urlencoded";
 
-/** Of two routes with one path, the first counts. */
+/** If two routes have the same path, uses the first. */
 export function documentOf(files: ProjectFiles, routes: readonly Route[]): Written {
   const firsts = distinct(routes, ({ path }) => path);
-  // A class that stores the key may also be that of the body.
+  // Drops the key field if the code reads a key header. One class may both store the key and describe the body.
   const isInBody = ([name]: readonly [string, unknown]): boolean => !isKeyField(name) || !readsKeyHeader(files);
   const bodyOf = (route: Route): Written => Object.fromEntries(Object.entries(bodyIn(files, route)).filter(isInBody));
   const hasOnlyForms = files.find(/\.urlencoded\(/) && !files.find(/(express|parser)\.json\(|[ (]json\(/i);

@@ -17,7 +17,10 @@ type Job = Pick<KeylessOperation, "name" | "line" | "command"> & {
   readonly request?: Sample;
 };
 
-/** `isAlone`: the file has no other operation. Beside one, a wrong guess would make its run inconclusive. */
+/**
+ * `isAlone` means that the file has no other operation. Otherwise the jobs are commented out, because a wrong guess
+ * would make the run inconclusive.
+ */
 export function scheduledCommands(
   given: Given,
   candidates: readonly Candidate[],

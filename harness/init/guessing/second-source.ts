@@ -1,4 +1,7 @@
-/** A collection or a curl line is often older than its service. If none of its requests works, `init` tries another way. */
+/**
+ * A collection or a curl line is often outdated. If none of its requests works, `init` tries a second source of
+ * requests.
+ */
 import { readFile } from "node:fs/promises";
 import { asFailure, Failure, withGuess } from "../../core/fail.ts";
 import { curlRequest } from "../../detect/curl/curl-request.ts";
@@ -20,7 +23,7 @@ interface Source {
   readonly words: Arguments;
 }
 
-/** If the second source fails too, the failure and the draft are those of the first. */
+/** If the second source also fails, restores the first source's draft and throws its failure. */
 export async function withSecondSource<Result>(
   first: Given,
   words: Arguments,
@@ -44,12 +47,12 @@ export async function withSecondSource<Result>(
     );
   } catch (error) {
     const failure = asFailure(error);
-    // The message may have got the first error added.
+    // Searches all causes, because the original error may have been wrapped to extend its message.
     const base =
       causesOf(failure)
         .map((one) => starts.get(one))
         .find(Boolean) ?? first;
-    // The second source may sign up a user, who is better than a token that `init` has made up.
+    // Drops the token that `init` generated. The second source may sign up a real user, which is better.
     const { authorization, ...headers } = base.headers ?? {};
     const source = secondSource(failure, words, options, authorization !== undefined);
     if (source === null) throw failure;
@@ -80,12 +83,13 @@ function secondSource(
   const status = failure.refusal?.status ?? 0;
   const isRefused = causesOf(failure).some((one) => one instanceof NoneAccepted);
   const isChosen = words.partial !== null || request !== undefined || body !== undefined || record;
-  // Another start would only wait for the rate limit again.
+  // Gives up after 429, because another start would only wait for the rate limit again.
   if (!isRefused || isChosen || status === 429) return null;
   if (words.traffic !== null)
     return { title: "asks the service for its operations", words: { ...words, traffic: null } };
   if (!isCurl(words.words[0] ?? "") || !(needsToken || [401, 403, 404].includes(status))) return null;
-  // A replay signs up a user for a stale token, and finds the beginning of a path that a README leaves out.
+  // Treats the curl line as a recording. Its replay signs up a user if the token is stale, and finds a path prefix that
+  // a README omits.
   const { method, path, headers, body: text } = curlRequest(words.words).sample;
   const requests = [recorded({ method, url: path, headers: Object.entries(headers), body: text })];
   return { title: "replays it like a recording", words: { ...words, words: [], traffic: { saved: { requests } } } };

@@ -1,23 +1,23 @@
-/** What a new row needs, from the catalogue of the database. */
+/** Reads from the database catalogue which values a new row needs. */
 
 import type { WatchedDatabase } from "../../detect/ground-truth/watched-database.ts";
 import { bare } from "../../stores/written-row.ts";
 import type { SqlKind } from "../project/stacks/stack.ts";
 
 export interface Column {
-  /** These two are written as SQL needs them. */
+  /** `table` and `name` are quoted for use in SQL. */
   readonly table: string;
   readonly name: string;
-  /** With its length or precision. `enum` for any enum, and the base type for a domain. */
+  /** The type with its length or precision. It is `enum` for any enum, and the base type for a domain. */
   readonly type: string;
-  /** It refuses null, and has no default. */
+  /** The column is `not null` and has no default. */
   readonly isRequired: boolean;
   readonly isPrimary: boolean;
-  /** The column that its foreign key names. Without a name, that is the primary key. */
+  /** The column that the foreign key references. An empty `name` means the primary key. */
   readonly parent?: { readonly table: string; readonly name: string } | undefined;
-  /** The sequence of PostgreSQL that numbers it. */
+  /** The PostgreSQL sequence that generates the column's values. */
   readonly sequence?: string | undefined;
-  /** The first value of its enum or of its check. */
+  /** The first value that the column's enum or check constraint allows. */
   readonly choice?: string | undefined;
 }
 
@@ -59,7 +59,7 @@ const QUERIES: Readonly<Record<SqlKind, string>> = {
 
 export async function columnsOf(database: WatchedDatabase, kind: SqlKind): Promise<readonly Column[]> {
   const rows = await database.query(QUERIES[kind]);
-  // A column has a row for each of its foreign keys, and an ORM may add the same key at each start.
+  // Removes duplicates. The query returns a row per foreign key, and an ORM may add the same key at each start.
   const distinct = new Map(rows.map((row) => [JSON.stringify([row["owner"], row["name"]]), row]));
   return [...distinct.values()].map(({ owner, name, type, required, prime, parent, target, choices, sequence }) => ({
     table: String(owner),
@@ -73,7 +73,7 @@ export async function columnsOf(database: WatchedDatabase, kind: SqlKind): Promi
   }));
 }
 
-/** A name in double quotes may hold a single quote. */
+/** The first string literal in `sql`. Skips identifiers in double quotes, which may contain a single quote. */
 function firstTextIn(sql: string): string | undefined {
   const texts = [...sql.matchAll(/"[^"]*"|'((?:[^']|'')*)'/g)].flatMap(([, text]) => text ?? []);
   return texts[0]?.replaceAll("''", "'");

@@ -1,10 +1,12 @@
-/** Finds the rows that the fields of a request name: `from_account_id` names one of `accounts`. */
+/**
+ * Finds the rows that the fields of a request refer to. For example, `from_account_id` refers to a row of `accounts`.
+ */
 
 import { snakeName, thingIn } from "../../detect/sample.ts";
 import { bare } from "../../stores/written-row.ts";
 import type { Column } from "./seed-columns.ts";
 
-/** A number that requests use up. */
+/** Matches columns with a quantity that requests use up, such as a balance. */
 const FUNDS = /balance|stock|inventory|available|quantity|credits|capacity|seats|remaining|limit|^(amount|qty|funds)/;
 const NOT_FUNDS = /reserved|held|locked|pending|frozen|sold|used|_id$/;
 const SIDE =
@@ -52,7 +54,7 @@ export function columnsNamedBy(field: string, value: unknown, columns: readonly 
     ...own.filter((one) => isCalled(one, name.slice(stem.length + 1))),
     ...own.filter(({ isPrimary }) => isPrimary),
   ];
-  // Such as the wallet of a user, or the stock of a product.
+  // Also finds tables with funds that use this id, such as the wallet of a user or the stock of a product.
   const funded = columns.filter(
     (one) =>
       isCalled(one, name) &&
@@ -71,12 +73,15 @@ export function childrenOf(key: Column, columns: readonly Column[]): readonly Co
   return columns.filter((one) => one !== key && (parentOf(one, columns) === key || plainName(one.name) === name));
 }
 
-/** Such as that of users: each of its rows owns other rows. */
+/** Whether each row of the table owns other rows, as in a table of users. */
 export function isOfHolders(table: string): boolean {
   return HOLDER.test(thingIn(bare(table)));
 }
 
-/** A table of transfers or of keys also has amounts and the ids of accounts. It is no table of funds. */
+/**
+ * Whether the table records requests, such as transfers or keys. Such a table has amounts and account ids too, but
+ * holds no funds.
+ */
 export function isOfRequests(table: string, columns: readonly Column[]): boolean {
   return (
     columns.some((one) => one.table === table && /idempoten|request_(id|key)/.test(plainName(one.name))) ||

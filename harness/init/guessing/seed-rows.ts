@@ -5,7 +5,7 @@ import { sqlText } from "../../stores/written-row.ts";
 import type { Column } from "./seed-columns.ts";
 import { childrenOf, isFunds, isOfHolders, isOfRequests, NUMERIC, parentOf, plainName } from "./seed-names.ts";
 
-/** Enough for every operation of a run, and little enough for `numeric(10, 2)`. */
+/** The seeded amount of funds. It covers all operations of a run, and fits into `numeric(10, 2)`. */
 const PLENTY = 10_000_000;
 const UUID = "3f2b8c1e-7a4d-4e6f-9b0a-5c1d2e3f4a";
 const BY_TYPE: readonly (readonly [RegExp, string])[] = [
@@ -22,7 +22,7 @@ export class NewRows {
   readonly #adopted = new Set<string>();
   readonly #columns: readonly Column[];
   readonly #database: WatchedDatabase;
-  /** For each table, the column that names its rows, and the values that have a row by now. */
+  /** For each table, the column that identifies its rows, and the values that already have a row. */
   readonly #made = new Map<string, { readonly key: Column; readonly values: Set<string> }>();
 
   constructor(columns: readonly Column[], database: WatchedDatabase) {
@@ -30,7 +30,7 @@ export class NewRows {
     this.#database = database;
   }
 
-  /** Sample data has funds for a few requests, and a run sends hundreds. */
+  /** Raises low funds. Sample data has enough for a few requests, but a run sends hundreds. */
   async topUp(): Promise<void> {
     for (const column of this.#columns.filter((one) => isFunds(one) && !isOfRequests(one.table, this.#columns))) {
       const [{ table, name }, plenty] = [column, plentyFor(column)];
@@ -40,7 +40,10 @@ export class NewRows {
     }
   }
 
-  /** `fields`: the values of the request by their plain names, such as its currency. */
+  /**
+   * Ensures that a row has `value` in the column `key`. `fields` has the request's values, such as its currency, by
+   * their snake-case names.
+   */
   async add(key: Column, value: string, fields: ReadonlyMap<string, string>): Promise<void> {
     const { table } = key;
     const { key: earlier, values: made } = this.#made.get(table) ?? { key, values: new Set<string>() };
@@ -49,7 +52,7 @@ export class NewRows {
     const own = this.#columns.filter((one) => one.table === table && one !== key);
     const existing = await this.#database.query(`select 1 from ${table} where ${key.name} = ${literal(key, value)}`);
     if (existing.length > 0 || (await this.#adopt(key, value, made))) return;
-    // A table with one number, such as `energy`, may call its funds by any name.
+    // If no column name suggests funds, treats the required numbers as funds, such as `energy`.
     const numbers = own.filter(
       (one) => one.isRequired && NUMERIC.test(one.type) && !/id$|version|price|cents/i.test(plainName(one.name)),
     );
@@ -57,7 +60,7 @@ export class NewRows {
     const cells = new Map([[key, value]]);
     for (const column of own) {
       const name = plainName(column.name);
-      // Any other column may be unique.
+      // Only the first row takes the request's values, because any column except a currency may be unique.
       const given = made.size === 1 || /currency/.test(name) ? fields.get(name) : undefined;
       if (funds.includes(column)) cells.set(column, String(plentyFor(column)));
       else if (column.isRequired)
@@ -68,7 +71,7 @@ export class NewRows {
       const parent = parentOf(column, this.#columns);
       const isFree = column !== key && !fields.has(plainName(column.name));
       if (parent !== undefined && isFree && !isOfHolders(parent.table) && (await this.#isShared(column))) {
-        // The sample data may get other ids at each start.
+        // Selects the parent with a subquery, because the sample data may get different ids at each start.
         values.push(`(select ${parent.name} from ${parent.table} order by 1 limit 1)`);
         continue;
       }
@@ -87,8 +90,9 @@ export class NewRows {
   }
 
   /**
-   * Sample data often gets random ids, so those of a recording are stale. A new currency would lack the rows that belong to
-   * it, such as the treasury's wallet. So one of the sample data gets the recorded id. `taken`: the ids that requests name.
+   * Gives the recorded id to an existing row of the sample data. Sample data often gets random ids, so the ids in a
+   * recording are stale. A new row would lack its related rows: a new currency would have no treasury wallet. `taken`
+   * has the ids that requests refer to.
    */
   async #adopt(key: Column, value: string, taken: ReadonlySet<string>): Promise<boolean> {
     const { table, name } = key;
@@ -99,7 +103,7 @@ export class NewRows {
     let isShared = false;
     for (const child of children) isShared ||= await this.#isShared(child);
     if (!isShared || count < taken.size) return false;
-    // Its name, unlike its id, is the same at each start.
+    // Orders by a text column, because a row's name is the same at each start and its id is not.
     const order = this.#columns.find((one) => one.table === table && one !== key && /char|text/.test(one.type)) ?? key;
     const old = `(select ${name} from (select ${name} ${free} order by ${order.name} limit 1) one)`;
     for (const one of [...children, key])
@@ -109,13 +113,13 @@ export class NewRows {
     return true;
   }
 
-  /** Rows of the sample data share a parent, such as a currency. A new one would lack the rows that belong to it. */
+  /** Whether rows of the sample data share a parent, such as a currency. A new parent would lack its related rows. */
   async #isShared({ table, name }: Column): Promise<boolean> {
     return (await this.#database.query(`select 1 from ${table} group by ${name} having count(*) > 1`)).length > 0;
   }
 }
 
-/** A value that the column accepts. `number`: of the row in its table. */
+/** A value that the column accepts. `number` is the row's position in its table. */
 export function usualValue({ name, type, choice }: Column, number: number): string {
   const plain = plainName(name);
   if (choice !== undefined) return choice;

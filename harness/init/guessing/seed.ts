@@ -1,6 +1,7 @@
 /**
- * A service that `init` starts has empty tables, and often no route that opens an account. This proposes a command that
- * creates the rows that a refused request names, and tops up the others. The service has the last word: `init` starts it again with the command.
+ * Proposes a seed command that creates the rows that a refused request refers to, and raises the funds in other rows. A
+ * service that `init` starts has empty tables, and often no route that opens an account. `init` tests the command by
+ * restarting the service with it.
  */
 
 import { withValue } from "../../core/payload-text.ts";
@@ -15,9 +16,9 @@ import { columnsNamedBy, plainName } from "./seed-names.ts";
 import { fits, NewRows, usualValue } from "./seed-rows.ts";
 
 export interface Seed {
-  /** For `start.seed`. */
+  /** The value of `start.seed`. */
   readonly command: string;
-  /** By their lines. An id is another one if its column would refuse it. */
+  /** The requests by route, such as `POST /orders`. An id that does not fit its column's type is replaced. */
   readonly samples: ReadonlyMap<string, Sample>;
 }
 
@@ -27,26 +28,26 @@ interface Field {
   replaced(sample: Sample, value: string): Sample;
 }
 
-/** Each holds only for the session of the seed. */
+/** Each statement disables foreign key checks only for the seed's own connection. */
 const WITHOUT_FOREIGN_KEYS = {
   postgres: "set session_replication_role = replica",
   mysql: "set foreign_key_checks = 0",
   sqlite: "pragma foreign_keys = off",
 };
 
-/** The code refuses requests for a lack of funds or stock. */
+/** Whether the code refuses requests when funds or stock run out. */
 export function hasLimits(files: ProjectFiles): boolean {
   return files.find(/insufficient|out.of.stock|not.enough/i) !== undefined;
 }
 
-/** Null: no row is missing or short of funds. `on`: the name of the database in the target file. */
+/** Returns null if no row is missing or low on funds. `on` is the name of the database in the target file. */
 export async function seedFor(
   refused: readonly Candidate[],
   database: WatchedDatabase,
   on: string,
 ): Promise<Seed | null> {
   const kind = on.startsWith(SQLITE) ? "sqlite" : (["postgres", "mysql"] as const).find((one) => one === on);
-  // Any other file may be the developer's.
+  // Seeds an SQLite file only in the scratch folder. Any other file may hold the developer's data.
   if (kind === undefined || (kind === "sqlite" && !on.includes("${scratch}"))) return null;
   const columns = await columnsOf(database, kind);
   const rows = new NewRows(columns, database);
@@ -59,7 +60,7 @@ export async function seedFor(
     const named = fields.flatMap((field, index) =>
       columnsNamedBy(field.name, field.value, columns).map((column) => ({ field, column, number: index + 1 })),
     );
-    // The account that `account_id` names also serves as that of `user_id`.
+    // Primary keys come first, so the account created for `account_id` is reused for `user_id`.
     for (const { field, column, number } of ranked(named, ({ column }) => Number(!column.isPrimary))) {
       const value = fits(column, String(field.value)) ? String(field.value) : usualValue(column, number);
       if (value !== String(field.value)) sample = field.replaced(sample, value);
@@ -78,7 +79,7 @@ export async function seedFor(
 function fieldsOf(line: string, { path, body }: Sample): readonly Field[] {
   const [shape, steps] = [line.replace(/^\w+ /, "").split("/"), path.replace(/\?.*/, "").split("/")];
   const inPath = steps.flatMap((value, index): readonly Field[] => {
-    // The line of a partial file has the value in the place of the parameter.
+    // A route from a partial target file has a value instead of `{name}`, so a number also counts as a parameter.
     const [, parameter] = /^\{(\w+)\}$/.exec(shape[index] ?? "") ?? /^()\d+$/.exec(value) ?? [];
     if (parameter === undefined) return [];
     const name = /^(id|pk|)$/.test(parameter) ? `${steps[index - 1]?.replace(/s$/, "")}_id` : parameter;
@@ -116,7 +117,7 @@ function fieldsOf(line: string, { path, body }: Sample): readonly Field[] {
   return [...inPath, ...inQuery, ...inBody];
 }
 
-/** A command that runs the statements of its input. */
+/** A shell command that runs the SQL statements from its standard input. */
 function clientFor(kind: SqlKind, on: string): string {
   if (kind !== "sqlite") return SQL_CLIENTS[kind];
   const file = on.slice(SQLITE.length);

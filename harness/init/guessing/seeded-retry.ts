@@ -12,7 +12,10 @@ const SEEDED =
 const TOPPED_UP = "start.seed tops up the sample data, because a run sends hundreds of requests";
 const CORRECT_THE_ROWS = "the rows that init proposes in `start.seed` are not enough: correct them, or the body";
 
-/** The draft keeps the rows of `trial`, because to correct them is easier than to write them. */
+/**
+ * Carries the seeded `trial`, so that the draft keeps its rows. Correcting them is easier than writing them from
+ * scratch.
+ */
 export class SeededFailure extends Failure {
   readonly trial: Trial;
 
@@ -38,7 +41,7 @@ export async function tryWithSeed(trial: Trial): Promise<Findings> {
   if (topUp === null) return accepted(outcome);
   const installed = { ...trial, isInstalled: true };
   const funded = await tryWithRows(withSeed(installed, topUp));
-  // The client of the database may be missing, or a constraint may forbid the change.
+  // The seed can fail because the database client is missing, or because a constraint forbids the change.
   const isRefused = funded instanceof Failure && funded.step === "seed";
   if (!isRefused) return withNote(accepted(funded), TOPPED_UP);
   return withClientNote(accepted(await tryWithRows(installed)), funded, "top up the sample data for a run");
@@ -68,7 +71,7 @@ function lacksData(failure: Failure): boolean {
   return failure.refusal?.of === "first" && !isUnauthorized(failure) && saysNoData(failure.refusal.shown);
 }
 
-/** A table that cannot be read gets no rows, and the trial keeps its own result. */
+/** If a table cannot be read, no seed is proposed, and the trial keeps its original result. */
 function noSeed(error: unknown): null {
   if (error instanceof Failure) return null;
   throw error;
@@ -78,7 +81,7 @@ function withNote(found: Findings, note: string): Findings {
   return { ...found, proposal: { ...found.proposal, notes: [note, ...found.proposal.notes] } };
 }
 
-/** A seed that only lacks its program is worth another try. */
+/** If the seed failed because its SQL client is missing, tells the user to install it and try again. */
 function withClientNote(found: Findings, { log = "" }: Failure, aim: string): Findings {
   const [, client] = /\b(psql|mysql|python3): (?:command )?not found/.exec(log) ?? [];
   return client ? withNote(found, `init found no ${client} to ${aim}: install it, and run init again`) : found;

@@ -1,4 +1,4 @@
-/** Asks a service that `init` has started at which of the possible paths it serves each route of its code. */
+/** Probes a service that `init` started, to find out which of its possible paths each route in the code really has. */
 
 import { ranked } from "../../detect/sample.ts";
 import type { Route } from "../../detect/source/routes.ts";
@@ -7,10 +7,12 @@ import { isDestructive } from "../openapi/meaning.ts";
 
 const ROUTES_MAX = 40;
 
-/** Without the routes that it does not serve, such as those of a mock. All of them if it serves none. */
+/** Drops the routes that the service does not serve, such as a mock's routes. Returns all routes if it serves none. */
 export async function servedRoutes(traffic: Traffic, routes: readonly Route[]): Promise<readonly Route[]> {
   const responses = new Map<string, string>();
-  /** Without the path and the time, so that the responses to unknown paths are equal. */
+  /**
+   * Removes the path and all digits (such as a time) from the response, so that responses to unknown paths are equal.
+   */
   const responseAt = async (route: string): Promise<string> => {
     const path = route.replaceAll(/\{\w*\}/g, "1");
     if (!responses.has(path)) {
@@ -20,14 +22,14 @@ export async function servedRoutes(traffic: Traffic, routes: readonly Route[]): 
     return responses.get(path) ?? "";
   };
   const usual = await responseAt("/idemproof-no-such-path");
-  // Another 404 is the route's own, for a resource that it did not find.
+  // A 404 that differs from the usual one means that the route exists, but did not find the resource.
   const isMissing = (response: string): boolean =>
     response.startsWith("405") || (response.startsWith("404") && (response === usual || !usual.startsWith("404")));
   const maySend = (path: string): boolean => !isDestructive({ method: "POST", ownPath: path, operation: {} });
   const found = new Map<Route, string>();
   for (const route of ranked(routes.slice(0, ROUTES_MAX), ({ path }) => Number(!maySend(path)))) {
     const paths = [route.path, ...route.otherPaths];
-    // A route that is not sent probably begins as the served ones do.
+    // A destructive route is not probed. Its path probably has the same prefix as the served routes.
     const isUnlike = (path: string): boolean =>
       ![...found.values()].some((one) => one.split("/")[1] === path.split("/")[1]);
     for (const path of maySend(route.path) ? paths : ranked(paths, (one) => Number(isUnlike(one)))) {

@@ -1,4 +1,7 @@
-/** A service that `init` starts has no users. If anybody may sign up, `init` does so, and proposes the same for each run. */
+/**
+ * A service that `init` starts has no users. If sign-up is open, `init` registers users, and proposes a seed that does
+ * the same in each run.
+ */
 import { shellWord } from "../../core/shell-word.ts";
 import { leavesIn, nameAt, ranked, type Written } from "../../detect/sample.ts";
 import type { ProjectFiles } from "../../detect/source/project-files.ts";
@@ -13,16 +16,16 @@ import { type Write, writesOf } from "../openapi/operations.ts";
 import { documentOf } from "./route-document.ts";
 
 export interface SignedUp {
-  /** For `start.seed`. */
+  /** The value of `start.seed`. */
   readonly seed: string;
   readonly callers: Written;
 }
 
-/** The second one lets a run check that callers do not share keys. */
+/** The second user lets a run check that callers do not share keys. */
 const USERS = ["alice", "bob"] as const;
 const TOKEN = /^(access_?token|token|jwt|access|auth_?token|id_?token)$/i;
 
-/** Null: the service has no such operations, or refuses them. */
+/** Returns null if the service has no routes for sign-up and login, or refuses the requests. */
 export async function signedUp(traffic: Traffic, writes: readonly Write[]): Promise<SignedUp | null> {
   const commands: string[] = [];
   const callers: Record<string, Written> = {};
@@ -38,8 +41,8 @@ export async function signedUp(traffic: Traffic, writes: readonly Write[]): Prom
 }
 
 /**
- * A browser's recording often begins after the registration, or after the login. The service's own routes then give both.
- * `served`: the OpenAPI document of the service, if it has one.
+ * Builds sign-up and login requests from the service's routes, because a browser recording often begins after them.
+ * `served` is the service's OpenAPI document, if it has one.
  */
 export function signUpsIn(files: ProjectFiles, served: Written | undefined): readonly Recorded[] {
   const writes = [served ?? {}, documentOf(files, routesIn(files))].flatMap((root) => writesOf(root));
@@ -48,7 +51,7 @@ export function signUpsIn(files: ProjectFiles, served: Written | undefined): rea
   return requests.map(({ method, path, body }) => recorded({ method, url: path, headers: [], body }));
 }
 
-/** A POST as a line of `start.seed`. */
+/** Formats a POST as a curl command for `start.seed`. */
 export function signUpCommand({ path, headers, body }: Omit<HttpRequest, "method">): string {
   const options = Object.entries(headers).flatMap(([name, value]) => ["-H", shellWord(`${name}: ${value}`)]);
   return `curl -fsS http://127.0.0.1:\${port}${shellWord(path)} ${options.join(" ")} -d ${shellWord(body)}`;
@@ -56,7 +59,7 @@ export function signUpCommand({ path, headers, body }: Omit<HttpRequest, "method
 
 function accountRequests(writes: readonly Write[], user: string) {
   const account = { user, email: `${user}@example.com`, password: TEST_PASSWORD };
-  // Many services want the e-mail address as the name.
+  // Many services expect the e-mail address as the user name.
   const logins = [account, { ...account, user: account.email }].flatMap((one) => loginRequest(writes, one) ?? []);
   return { signUp: signUpRequest(writes, account), logins };
 }
@@ -70,7 +73,7 @@ async function workingLogin(traffic: Traffic, requests: readonly AccountRequest[
   return null;
 }
 
-/** The body of a success. */
+/** Returns the body of a successful response, or null. */
 async function send(traffic: Traffic, request: AccountRequest): Promise<string | null> {
   const outcome = await sendCounted(traffic, httpRequestOf(request));
   return outcome.kind === "responded" && outcome.status < 300 ? outcome.body.text : null;

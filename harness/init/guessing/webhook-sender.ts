@@ -18,11 +18,14 @@ const ID_HEADER =
   /["'`](?:HTTP_)?((?:[a-z\d]+[-_])+(?:(?:event|message|webhook)[-_]id|delivery(?:[-_]id)?)|webhook[-_]id)["'`]/i;
 const SIGNATURE_HEADER = /["'`](x-[\w-]*(?:signature|hmac)[\w-]*)["'`]/i;
 
-/** Of several, the one whose name is in `hint`, such as the path of the webhook. Null: the code shows none. */
+/**
+ * The signature scheme that the code uses, or null. Among several, prefers the one named in `hint`, such as the
+ * webhook's path.
+ */
 export function schemeIn(files: ProjectFiles, hint: string): Scheme | null {
   const scheme = likeliestScheme(files, hint);
   if (scheme !== "svix" && scheme !== "standard-webhooks") return scheme;
-  // Both sign alike, and the library of one can check the other. The headers that the code names decide.
+  // Both schemes use the same signature, and either library can verify both. So the header names in the code decide.
   if (files.find(/svix[-_](id|signature)/i)) return "svix";
   return files.find(/(?<![\w-])webhook-(id|signature)|webhook_signature\s*:|HTTP_WEBHOOK_/i)
     ? "standard-webhooks"
@@ -37,7 +40,8 @@ function likeliestScheme(files: ProjectFiles, hint: string): Scheme | null {
       files.find(new RegExp(`(?<![\\w]-)${header.replaceAll("-", ".")}`, "i")) ?? files.find(LIBRARIES[scheme] ?? /$^/)
     );
   });
-  // Most events of Stripe show their sender, so any other sender that the code knows is likelier.
+  // Stripe comes last. Most Stripe events are recognised by their payload, so any other sender in the code is more
+  // likely.
   const isOnlyStripe = found.includes("stripe") && signatureHeaderIn(files) === undefined;
   return (
     found.find((scheme) => hint.toLowerCase().includes(scheme)) ??
@@ -60,7 +64,7 @@ export function idHeaderOf(scheme: Scheme | null, files: ProjectFiles): string |
   return own === undefined ? read[0] : (read.find((name) => name.includes(String(scheme))) ?? own);
 }
 
-/** That of a sender without a named scheme. */
+/** The signature header that the code reads, for a sender without a known scheme. */
 export function signatureHeaderIn(files: ProjectFiles): string | undefined {
   return files.find(SIGNATURE_HEADER)?.match[1]?.toLowerCase();
 }

@@ -1,6 +1,6 @@
 /**
- * A webhook may be about a thing that must exist. If its payload has `cart_id`, then `POST /carts` probably makes that,
- * or a `PUT /carts/c1` of the README.
+ * Guesses a `setup` that creates the object that a webhook refers to. For `cart_id` in the payload, that is probably
+ * `POST /carts`, or a `PUT /carts/c1` from the README.
  */
 import { withValue } from "../../core/payload-text.ts";
 import { leavesIn, nameAt, type Written } from "../../detect/sample.ts";
@@ -12,7 +12,7 @@ import { bodyIn } from "./body-fields.ts";
 import { readsKeyHeader } from "./code-hints.ts";
 import { documentedRequests } from "./documented-requests.ts";
 
-/** `own`: the user's partial target file. The payload itself if the code shows no such thing. */
+/** Returns the payload unchanged if the code shows no such object. `own` is the user's partial target file. */
 export function withSetup(payload: Payload, files: ProjectFiles, own: Written | undefined): Payload {
   let text = JSON.stringify(payload.body);
   const setup: Record<string, Written> = {};
@@ -34,7 +34,7 @@ export function withSetup(payload: Payload, files: ProjectFiles, own: Written | 
   return Object.keys(setup).length === 0 ? payload : { ...payload, body: JSON.parse(text), setup };
 }
 
-/** The client chooses the id of such a thing, so the marker can be that id. */
+/** Finds a documented PUT that creates the object. The client chooses its id, so `${operation}` can be the id. */
 function documentedPut(field: string, value: unknown, files: ProjectFiles): Written | undefined {
   const thing = /^([a-z]+)(_id|Id)$/.exec(field)?.[1];
   const put = documentedRequests(files, "PUT").find(({ path }) => {

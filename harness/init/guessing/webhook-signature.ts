@@ -1,4 +1,4 @@
-/** The `sign` of a delivery, as far as its payload and the code of its receiver show it. */
+/** Writes the `sign` setting of a delivery, based on its payload and the receiver's code. */
 
 import type { ProjectFiles } from "../../detect/source/project-files.ts";
 import type { Given } from "../proposal/proposal.ts";

@@ -5,7 +5,10 @@ import type { SeenCall } from "../../environment/dependencies/seen-call.ts";
 import type { TargetFile } from "../../model/target/target.ts";
 import { FailedTest } from "./test-run.ts";
 
-/** Adds the call and the line to write to the first line, which the draft keeps. Any other error stays as it is. */
+/**
+ * Adds advice about the mock's response to the first line of a `FailedTest`, because the draft keeps that line. Returns
+ * other errors unchanged.
+ */
 export function withGuessedCall(
   error: unknown,
   { dependencies = {} }: TargetFile,

@@ -1,4 +1,4 @@
-/** Finds a start of the service with which its journeys pass. */
+/** Finds start settings with which the journeys of the service pass. */
 
 import { Failure } from "../../core/fail.ts";
 import type { Arguments } from "../arguments.ts";
@@ -15,7 +15,7 @@ import { forJourneys } from "./journey-variables.ts";
 import { initJourneys } from "./journeys.ts";
 import { hasForeignStore, isByHand, journeysOf } from "./wanted-journeys.ts";
 
-/** A text says why only operations can test this. */
+/** If journeys cannot test this service, returns a string with the reason. `init` then writes operations. */
 export async function withJourneys(
   basics: Given,
   { partial, traffic }: Arguments,
@@ -39,7 +39,7 @@ export async function withJourneys(
     const notes = [...service.notes, ...(one.notes ?? [])];
     if (traffic === null || !(isByHand(options) || traffic.saved.requests.length > 0))
       return initJourneys(one, notes, session);
-    // Its libraries take long to load.
+    // Imported lazily, because its libraries are slow to load.
     const { initRecording } = await import("./saved-recording.ts");
     return initRecording(one, traffic, notes, session);
   };

@@ -1,6 +1,6 @@
 /**
- * The variables of a service that its own test drives. The test expects the behaviour of the code as it is, so the file
- * sets only what the service cannot do without. A failed start or test shows what that is.
+ * Chooses the variables for a service that is driven by its own test. The test expects the default behaviour, so the
+ * file sets only required variables. A failed start or test shows which ones are required.
  */
 
 import { spawnSync } from "node:child_process";
@@ -19,7 +19,10 @@ const SWITCH_NAME = /^(USE|ENABLE|DISABLE|SKIP|REQUIRE|ALLOW|NO|FEATURE|FF)_/;
 const OWN_SIGNING_KEY =
   /^((APP|AUTH|ACCESS|REFRESH|ID|TOKEN|JWT|SESSION|COOKIE|RSA|SIGNING|ENCRYPTION|FERNET)_)*((PRIVATE|PUBLIC|SECRET|ENCRYPTION|FERNET|SIGNING|JWT)_KEY|(?<!^APP_)SECRET)(_AS)?(_BASE64|_PEM)?$/;
 const SWITCH_VALUE = /^(true|false|yes|no|on|off|0|1)$/i;
-/** An application that reads more addresses has optional integrations, and a value would switch them on. */
+/**
+ * An application that reads more addresses than this has optional integrations. Setting their addresses would enable
+ * them.
+ */
 const PROVIDERS_MAX = 4;
 
 export function forJourneys(service: Service, options: InitOptions): Service {
@@ -33,7 +36,7 @@ export function forJourneys(service: Service, options: InitOptions): Service {
   const variables = all
     .filter((one) => !(isCopied(one) && one.name in process.env))
     .map((one) => withValueIn(ofTests, one));
-  // A saved journey sends the made-up secrets instead of the recorded ones.
+  // Only a test can go without the generated secrets. A saved journey sends them in place of the recorded ones.
   const isTest = options.recordCommand !== undefined;
   const withheld = variables.filter((one) =>
     isCopied(one) ? SWITCH_VALUE.test(one.value) : isTest && isNeedless(one, reads),
@@ -46,7 +49,10 @@ export function forJourneys(service: Service, options: InitOptions): Service {
   };
 }
 
-/** `--start` says how the service starts, and not whom it calls. This is for a project whose start `init` has not found. */
+/**
+ * Finds the provider addresses of a project whose start command `init` did not find. `--start` gives only the command,
+ * and not the dependencies.
+ */
 function providersOf({ project, variables, plain }: Service, reads: readonly Read[], options: InitOptions) {
   if (options.start === undefined || plain !== undefined) return { needed: [], optional: [] };
   const all = variablesFor(reads, [], project.stack ?? { libraries: "" }, false).filter(
@@ -69,7 +75,10 @@ function committedTestSettings(files: ProjectFiles): Readonly<Record<string, str
   return plainSettingsIn(testSettingsIn(files, testEnvFilesIn(files).filter(isTracked)));
 }
 
-/** A made-up secret may have the wrong form, as for an RSA key. The value of the tests has the right one. */
+/**
+ * Uses the signing key from the tests' env file. A generated secret may have the wrong format, for example for an RSA
+ * key.
+ */
 function withValueIn(settings: Readonly<Record<string, string>>, variable: Variable): Variable {
   const { name, value: guess } = variable;
   const value = settings[name];
@@ -85,7 +94,7 @@ function isNeedless(variable: Variable, reads: readonly Read[]): boolean {
   return SWITCH_NAME.test(name) || (hasDefault && !value.startsWith("sk_test_"));
 }
 
-/** A secret or a shown address that hides no value of the developer. */
+/** Whether `init` generated this secret or display-only address, and it overrides no value of the developer. */
 export function isMadeUp({ name, value, keepsCallsOff, replaces }: Variable): boolean {
   if (replaces !== undefined || name in process.env || value.includes("${") || keepsCallsOff) return false;
   return value.includes(NO_HOST) ? isShownAddress(upperName(name)) : namesSecret(upperName(name));

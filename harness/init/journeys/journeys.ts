@@ -1,4 +1,4 @@
-/** Writes a target file with journeys, after each of their tests has passed once, and then their snapshots. */
+/** Runs the test of each journey once. If all pass, writes the target file and then the route snapshots. */
 
 import { saveSnapshots } from "../../api/reports/save-snapshots.ts";
 import { Failure } from "../../core/fail.ts";
@@ -53,7 +53,7 @@ export async function initJourneys(
   }
   const textOf = (given: Given) => journeysText(given, known, { on: proof.on, untested }, output.ownText);
   const text = textOf(withSnapshotNames(proof.given));
-  // The survey may be interrupted, so the file names its snapshots only when they exist.
+  // The file names its snapshots only after they exist, because the run that creates them may be interrupted.
   await output.save(textOf(proof.given));
   if (handOver) {
     await saveSnapshots(journeyTarget(proof.given), [], "some");
@@ -88,7 +88,10 @@ async function provedAlone(given: Given, name: string, session: Session): Promis
   });
 }
 
-/** Call it before the start. The result completes `given` with what the service does during its test. */
+/**
+ * Call this before the service starts. The returned function completes `given` with what the service does during its
+ * test.
+ */
 function lookAt(given: Given, session: Session): Look {
   const { files } = session;
   const sinceMs = Date.now();
@@ -103,7 +106,7 @@ function lookAt(given: Given, session: Session): Look {
       Boolean(undeclaredKey ?? key) && valueIn(given.place, ["dependencies", dependency, "preset"]) === undefined;
     const hasWritten = (one: string): boolean =>
       calls.some(({ dependency, noun }) => dependency === one && noun !== null);
-    // The call of a job may come after the end of the test.
+    // Also checks the source code for keys, because a background job may make its call after the test has ended.
     const hasKeys = (one: string): boolean =>
       calls.some((call) => call.dependency === one && hasGuessedKey(call)) ||
       (valueIn(given.place, ["dependencies", one, "respond"]) !== undefined &&
@@ -118,13 +121,13 @@ function lookAt(given: Given, session: Session): Look {
   };
 }
 
-/** Names the SQLite file of the service, and takes back a PostgreSQL that it did not use. */
+/** Finds the service's SQLite file, and removes an assumed PostgreSQL database that the service did not use. */
 async function withDatabase(
   given: Given,
   started: { readonly running: RunningTarget; readonly sinceMs: number; readonly signal: AbortSignal },
   { options }: Session,
 ): Promise<Pick<Proof, "given" | "on">> {
-  // A run may go on with this database, so the look must install no watch there.
+  // Installs no change tracking, because a run may take over this database.
   const own = { ...given.own, tables: { ...mapIn(given.own, ["tables"]), watch: false } };
   const looked = await lookedDatabase(options, { given: { ...given, own }, ...started });
   if (looked === null) return { given };

@@ -1,4 +1,4 @@
-/** Saves what a person has clicked, or a file with traffic, as a journey without secrets. */
+/** Saves a manual recording, or a file with recorded traffic, as a journey without secrets. */
 
 import { existsSync } from "node:fs";
 import { mkdir, rm, writeFile } from "node:fs/promises";
@@ -30,8 +30,8 @@ import { freeName, isByHand } from "./wanted-journeys.ts";
 const HEAD = "Saved by `idemproof init`. Each run plays these requests. Read the file before you commit it.";
 
 /**
- * A text says why the traffic is no journey. A file must play whole. What a person has clicked is kept as far as it
- * plays, because it exists nowhere else.
+ * Returns a string with the reason if the traffic cannot become a journey. All requests from a file must work. From a
+ * manual recording, the working requests are kept, because no other copy exists.
  */
 export async function initRecording(
   first: Given,
@@ -79,7 +79,10 @@ export async function initRecording(
   }
 }
 
-/** Linking has a start of its own, because it needs a fresh database. */
+/**
+ * Links the ids and tokens of the recorded requests. Starts the service separately, because this needs a fresh
+ * database.
+ */
 async function linked(given: Given, traffic: GivenTraffic, session: Session): Promise<LinkedJourney> {
   const { options, files } = session;
   const { alone, environment } = singleStart(given, session);

@@ -4,7 +4,7 @@ import type { ProjectFiles } from "../../detect/source/project-files.ts";
 import { isSigned, SIGNING_VARIABLE } from "../../recordings/player/signatures.ts";
 import type { Recorded } from "../../recordings/recorded.ts";
 
-/** A made-up value for each such variable of the code. Every known scheme accepts its form. */
+/** Generates a value for each signing variable in the code, in a format that every known scheme accepts. */
 export function signingSecrets(
   requests: readonly Recorded[],
   { sources }: ProjectFiles,

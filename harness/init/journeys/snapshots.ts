@@ -20,7 +20,10 @@ import type { Summary } from "../summary.ts";
 
 type Survey = Pick<Summary, "notes" | "refusal" | "advice">;
 
-/** A journey of the user stays as it is. A run finds its snapshot by the default name. */
+/**
+ * Adds `snapshot` to new journeys. The user's own journeys stay unchanged, and a run finds their snapshots by the
+ * default name.
+ */
 export function withSnapshotNames(given: Given): Given {
   const journeys = Object.entries(given.journeys ?? {}).map(([name, one]) => [
     name,
@@ -29,11 +32,11 @@ export function withSnapshotNames(given: Given): Given {
   return { ...given, journeys: Object.fromEntries(journeys) };
 }
 
-/** `text`: the target file. It has a refusal if no route can be tested. */
+/** `text` is the target file. The result has a `refusal` if no route can be tested. */
 export async function initSnapshots(text: string, given: Given, options: InitOptions): Promise<Survey> {
   const signal = interruption();
   const started = mapIn(asStarted(new YamlSource(text).value, valueIn(given.place, ["start", "sandbox"])), []);
-  // Clean plays go to the first replica, and a second one would double each start.
+  // Uses one replica. Baseline runs go only to the first, and a second would double the cost of each start.
   const file = { ...started, start: { ...mapIn(started, ["start"]), replicas: 1 } };
   const scenarios = (await loadScenarios(["journey"])).map((one) => withRouteChoice(one, { isSurvey: true }));
   try {

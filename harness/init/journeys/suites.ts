@@ -21,18 +21,18 @@ import { startBesideSuite } from "./start-beside-suite.ts";
 import type { Look, Proof } from "./test-for-run.ts";
 import { FailedTest } from "./test-run.ts";
 
-/** The two ways to prove a command. Each resolves to the target file that works. */
+/** The functions needed to try a command as a test or as a suite. Both ways result in a working target file. */
 interface Provers {
   /** Runs the command as a test that sends its requests to the running service. */
   asTest(given: Given, name: string, session: Session): Promise<Proof>;
-  /** Prepares a look at the started service, which finds its health route and its database. */
+  /** Returns a function that inspects the started service, to find its health route and its database. */
   lookAt(given: Given, session: Session): Look;
 }
 
 type Kind = "command" | "suite";
 
 const TEST_RUNNER = /\b(pytest|unittest|jest|vitest|mocha|tap|ava|tox)\b|[ -]test\b(?![/.])/;
-/** What a test says if it expects a running service, and finds none. */
+/** Matches the output of a test that expects a running service and cannot reach it. */
 const LACKS_SERVICE =
   /IDEMPROOF_URL|BASE_URL|API_URL|Invalid URL|parse URL|fetch failed|MissingSchema|\bConnect(ion)?Error\b|ECONNREFUSED(?!.*:(5432|3306|6379))/;
 
@@ -52,7 +52,7 @@ export async function provedEitherWay(given: Given, name: string, session: Sessi
   }
 }
 
-/** For the draft that a failure leaves: the journey gets the kind whose error the user sees. */
+/** Sets the journey's kind in the draft after a failure. It is the kind whose error the user sees. */
 export function withLikelyKind(given: Given, name: string, session: Session, failure: Failure): Given {
   const isOfTest = causesOf(failure).some((one) => one instanceof FailedTest);
   return withKind(
@@ -62,7 +62,10 @@ export function withLikelyKind(given: Given, name: string, session: Session, fai
   );
 }
 
-/** In a draft, the kind is a guess of an earlier `init`. In any other file it is the choice of the user. */
+/**
+ * The kinds to try, in order. A kind in a draft is only a guess of an earlier `init`. In any other file it is the
+ * user's choice.
+ */
 function kindsOf(given: Given, name: string, { files, output }: Session): readonly [Kind, Kind?] {
   const { suite, file, port, urlVariable } = mapIn(given.journeys, [name]);
   const start = mapIn(given.place, ["start"]);
@@ -98,7 +101,10 @@ function suggestsOtherKind(error: unknown): boolean {
   );
 }
 
-/** `init` gives a Django project SQLite if it lists no other driver. But only on PostgreSQL can a test's rows be read. */
+/**
+ * Tries the suite on PostgreSQL first, because a test's rows can be read only there. By default, `init` gives SQLite to
+ * a Django project that lists no other driver.
+ */
 async function asSuite(given: Given, name: string, session: Session, provers: Provers): Promise<Proof> {
   const files = mapIn(given.place, ["start", "files"]);
   const moved = Object.entries(files).map(([path, text]) => [path, onPostgres(String(text))] as const);
@@ -115,7 +121,7 @@ function harvested(given: Given, name: string, session: Session, { lookAt }: Pro
   const [target, look] = [journeyTarget(alone), lookAt(given, session)];
   return withSuiteDatabase(environment.database ?? EMBEDDED, (database) =>
     firstLook(target, { ...environment, ...database.options }, async (running, signal, progress) => {
-      // This comes first, because the suite stops the service, and may add a database file of its own.
+      // Inspects the service first, because the suite stops it, and may add a database file of its own.
       const proof = await look(running, signal, async () => []);
       if (session.handOver) progress.end();
       const { step: tell } = session.handOver?.progress ?? progress;

@@ -1,6 +1,6 @@
 /**
- * For `--run`: proves the test on a service that the run can take over. That service has proxies and a second replica, and
- * its recorder pauses. So where one of these may have caused a failure, a plain start decides.
+ * For `--run`: tries the test on a service that the run can take over. That service has proxies, a second replica, and
+ * a recorder that pauses. If these may have caused a failure, the test is tried again on a plain start without them.
  */
 
 import { backendsOf } from "../../api/run/backends.ts";
@@ -29,7 +29,7 @@ export interface Proof {
   readonly on?: string;
 }
 
-/** `test` runs the test, and resolves to its requests. */
+/** Inspects the running service during its test. `test` runs the test, and resolves to its requests. */
 export type Look = (
   running: RunningTarget,
   signal: AbortSignal,
@@ -46,7 +46,8 @@ export async function provedForRun(
   await handOver?.stop();
   if (handOver === undefined || handOver.hasFailed) return onPlainStart(given);
   const { alone, environment } = singleStart(given, session);
-  // Only the test shows which calls carry keys. Until such a call, a mock that honours keys behaves as any other.
+  // Lets all guessed mocks honour keys, because only the test shows which calls carry them. This does not affect calls
+  // without a key.
   const keyed = withKeysAt(given, (mock) => valueIn(given.place, ["dependencies", mock, "preset"]) === undefined).given;
   const target = journeyTarget(withStart(keyed, { ready: valueIn(alone.place, ["start", "ready"]) }));
   const [journey, ...others] = Object.entries(target.file.journeys ?? {});

@@ -1,4 +1,4 @@
-/** The recorder of a run, without checkpoints. A test that passes through it meets what it meets in a run. */
+/** The recording proxy of a run, without checkpoints. A test sees the same behaviour through it as in a run. */
 
 import { allTextsOf } from "../../journeys/record/exact-request.ts";
 import { Recorder } from "../../journeys/record/recorder.ts";
@@ -9,11 +9,11 @@ export interface TestProxy extends AsyncDisposable {
   readonly url: string;
   readonly silentMs: number;
   readonly requests: readonly Recorded[];
-  /** The test has passed a limit of recordings. */
+  /** Set if the test has exceeded a recording limit. */
   readonly refusal: string | undefined;
 }
 
-/** Its requests have only their lines, their times, and their responses. */
+/** Keeps only the method, path, time, and response of each request. */
 export async function openRecorder(service: URL, port: number): Promise<TestProxy> {
   const requests: Recorded[] = [];
   const recorder = await Recorder.open(service, port, async (request, send) => {

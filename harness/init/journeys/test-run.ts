@@ -16,7 +16,7 @@ import { lineOf } from "../../recordings/routes.ts";
 import { openRecorder } from "./test-proxy.ts";
 
 const SILENCE_MS = 60_000;
-/** For a test that sends requests without end. */
+/** The total timeout, for a test that never stops sending requests. */
 const WHOLE_MS = 10 * 60_000;
 const LOOK_MS = 50;
 const OUTPUT_CHARACTERS = 3_000;
@@ -25,14 +25,14 @@ const WHERE_TO_SEND =
 
 interface Options {
   readonly openProxy?: typeof openRecorder;
-  /** Gets the count of the requests so far, in words. */
+  /** Receives the number of requests so far, as progress text. */
   readonly tell?: (count: string) => void;
 }
 
 export class FailedTest extends Failure {
   readonly requests: readonly Recorded[];
   readonly problem: string;
-  /** It says what to write into the response of a mock. */
+  /** The message says what to write into the response of a mock. */
   readonly hasAdvice: boolean;
 
   constructor(problem: string, output: string, requests: readonly Recorded[], advice?: ResponseAdvice) {
@@ -87,7 +87,7 @@ export async function runTest(
         ? `did not end in ${WHOLE_MS / 60_000} minutes: choose a shorter test`
         : `hangs. It sent no request for ${timeoutMs / 1000} s: let it end by itself, or raise journeys.${name}.timeoutMs`;
   const output = (await endOfLog(log)).trim().slice(-OUTPUT_CHARACTERS);
-  // The caller of this function names a replica that has ended.
+  // Skips the cause if a replica has exited, because the caller of this function reports that.
   const cause = running.ended() === null ? await failedProcessText(running, began) : "";
   throw new FailedTest(`${cause}the test of the journey ${name} ${problem}`, output, requests);
 }

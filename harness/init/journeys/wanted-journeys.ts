@@ -13,7 +13,7 @@ import { allowedIn } from "../start/sandbox.ts";
 const FIXED_STORE = /^(jdbc:)?(postgres|mysql|mariadb|redis|mongodb)[\w+]*:\/\/(?!.*(\$\{(?!env:)|\.invalid))/;
 const ALLOWED_STORE = /:(543\d|330[6-9]|63(79|80)|27017)$|\.(db|sqlite3?)$/;
 
-/** An option that describes a request asks for operations. */
+/** Any option that describes a request means that the user wants operations. */
 export function wantsJourneys({ traffic, partial, words, payloads }: Arguments, options: InitOptions): boolean {
   const { operations, request, header, keyHeader, keyField } = options;
   if (operations || (request ?? header ?? keyHeader ?? keyField) !== undefined) return false;
@@ -23,7 +23,10 @@ export function wantsJourneys({ traffic, partial, words, payloads }: Arguments, 
   return traffic.saved.requests.some(({ request }) => isWrite(request)) && !has("operations") && !has("callers");
 }
 
-/** A journey restores the stores before each trial, and must never do that to a store of the user. */
+/**
+ * Whether the service uses a store that the run does not manage. A journey restores stores before each trial, and must
+ * never do that to the user's own store.
+ */
 export function hasForeignStore({ place }: Pick<Given, "place">, { database = "" }: InitOptions): boolean {
   const start = mapIn(place, ["start"]);
   return (
@@ -34,11 +37,11 @@ export function hasForeignStore({ place }: Pick<Given, "place">, { database = ""
   );
 }
 
-/** Those of the user's file, and that of `--record-command`. */
+/** The journeys of the user's file, plus the journey for `--record-command`. */
 export function journeysOf(given: Given, { recordCommand, recordVariable, recordPort }: InitOptions): Written {
   const own = mapIn(given.own, ["journeys"]);
   if (recordCommand === undefined) return own;
-  // The user has typed the command for this folder, and a journey runs in that of the service.
+  // The user typed the command for the current folder, but a journey runs in the service's folder.
   const back = relative(serviceFolder(given), ".");
   const command = back === "" ? recordCommand : `cd ${shellWord(back)} && ${recordCommand}`;
   const script = recordCommand
@@ -65,7 +68,7 @@ export function freeName(path: string, isTaken: (name: string) => boolean): stri
   return name;
 }
 
-/** A person sends the requests. */
+/** Whether a person sends the recorded requests manually. */
 export function isByHand({ record = false, recordCommand }: InitOptions): boolean {
   return record && recordCommand === undefined;
 }

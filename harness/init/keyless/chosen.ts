@@ -1,4 +1,4 @@
-/** Which operations without a key a file gets, beside those with one, and what is said about the others. */
+/** Chooses which operations without a key go into the target file, and explains why the others are left out. */
 
 import type { Candidate } from "../../detect/sample.ts";
 import { NoKeySeen } from "../proposal/left-out.ts";
@@ -8,13 +8,13 @@ interface Chosen {
   readonly keyless: readonly KeylessOperation[];
   /** Why other operations are left out. */
   readonly problems: readonly LeftOut[];
-  /** Those of the problems that the user has to fix if no operation is left. */
+  /** The problems that the user must fix if no operation remains. */
   readonly obstacles: readonly LeftOut[];
 }
 
 const NO_OBJECT = "it was not seen to count once for an object";
 
-/** `keyed`: the lines of the operations with a key. */
+/** `keyed` lists the routes of the operations that have a key. */
 export function chosenKeyless(
   found: readonly KeylessOperation[],
   candidates: readonly Candidate[],
@@ -22,25 +22,26 @@ export function chosenKeyless(
   problems: readonly LeftOut[],
 ): Chosen {
   const isAbout = (problem: LeftOut) => (one: { readonly line: string }) => problem.line === one.line;
-  // A curl line shows that its request has no key.
+  // Whether the request comes from an additional curl line, which proves that it has no key.
   const isFurther = (line: string): boolean => candidates.some((one) => one.line === line && one.isFurther);
-  // Beside operations with a key, one that may repeat is more likely to lack its key than to count once.
+  // If other operations have keys, drop one whose repeat took effect again. It more likely lacks its key than counts
+  // once per object.
   const keyless = found.filter(
     ({ line, question }) => !keyed.includes(line) && (keyed.length === 0 || question === undefined || isFurther(line)),
   );
   const others = problems.filter((problem) => !keyless.some(isAbout(problem)));
   if (keyed.length > 0) return { keyless, problems: others, obstacles: [] };
-  // The other operations could pass, and would hide that a key does not work.
+  // If an operation that should have a key failed, keep none. The others could pass and hide the broken key.
   const withKey = candidates.filter((one) => one.keyless === undefined);
   if (keyless.length === 0 || others.some((problem) => withKey.some(isAbout(problem))))
     return { keyless: [], problems, obstacles: problems };
-  // A service without keys does not lack one.
+  // This service uses no keys, so do not report a missing key as the problem.
   const reworded = others.map((one) => (lacksOnlyKey(one) ? { line: one.line, why: NO_OBJECT } : one));
   const obstacles = keyless.some(isOn) ? [] : others.filter((one) => !lacksOnlyKey(one));
   return { keyless, problems: reworded, obstacles };
 }
 
-/** A form redirects when it has done its work. */
+/** A redirect also counts as a working request, because forms redirect after success. */
 function lacksOnlyKey({ cause }: LeftOut): boolean {
   return cause instanceof NoKeySeen || (cause?.refusal?.of === "first" && [302, 303].includes(cause.refusal.status));
 }

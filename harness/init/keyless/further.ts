@@ -1,4 +1,7 @@
-/** A further request, such as `POST /orders/1/cancel`, acts on what an earlier one made. That one becomes its `setup`. */
+/**
+ * An additional request, such as `POST /orders/1/cancel`, acts on an object that an earlier request created. The
+ * earlier request becomes its `setup`.
+ */
 import { withValue } from "../../core/payload-text.ts";
 import {
   type Candidate,
@@ -13,18 +16,18 @@ import {
 import { OPERATION } from "../proposal/spots.ts";
 import { type Maker, stepsOf } from "./makers.ts";
 
-/** One way to name a new object. */
+/** One way to refer to a new object, with the setup that creates it. */
 interface Link {
   readonly text: string;
   readonly ownSetup: Written;
 }
 
-/** The service shows which sample is right. The request as it was given is the last one. */
+/** Adds linked variants of the request, to be tried against the service. The original request comes last. */
 export function linked(candidate: Candidate, makers: readonly Maker[]): Candidate {
   const { samples, keyless } = candidate;
   if (keyless?.setups !== undefined)
     return { ...candidate, keyless: { ...keyless, setups: makers.map((one) => stepsOf(one, "item")) } };
-  // The longest path makes the innermost object.
+  // Longer paths come first, because they create the most deeply nested object.
   const [first, ...others] = ranked(makers, ({ sample }) => -sample.path.length).flatMap((maker) => [
     ...byPath(samples[0], maker),
     ...byField(samples[0], maker),
@@ -44,7 +47,7 @@ function byPath(sample: Sample, maker: Maker): readonly Sample[] {
   }));
 }
 
-/** Such as `order_id` after `POST /orders`. */
+/** Links by a body field, such as `order_id` after `POST /orders`. */
 function byField(sample: Sample, maker: Maker): readonly Sample[] {
   const field = leavesIn(sample.body).find(({ pointer }) => isIdOf(nounOf(maker), nameAt(pointer)));
   if (field === undefined) return [];
@@ -55,7 +58,7 @@ function byField(sample: Sample, maker: Maker): readonly Sample[] {
   }));
 }
 
-/** `id`: what the example has. Either the client chooses such an id, or the response has it. */
+/** `id` is the id in the example request. Either the client chooses such an id, or the response returns it. */
 function linksTo(id: string, maker: Maker): readonly Link[] {
   const { sample, key, response = '{"id":1}' } = maker;
   const noun = nounOf(maker);

@@ -1,4 +1,7 @@
-/** An operation as the `setup` of another one. A constant key there would give all trials one object. */
+/**
+ * Turns an operation into the `setup` of another one. It gets a fresh key, because a constant key would give all trials
+ * the same object.
+ */
 import { isMap, parseJson } from "../../core/json.ts";
 import { withValue } from "../../core/payload-text.ts";
 import type { KeyPlace } from "../../detect/key-place.ts";
@@ -8,15 +11,18 @@ import { withOwnSteps } from "./setups.ts";
 
 export interface Maker {
   readonly sample: Sample;
-  /** Undefined: it takes no key. */
+  /** Undefined if the operation takes no key. */
   readonly key: KeyPlace | undefined;
-  /** The body of a success. */
+  /** The body of a successful response. */
   readonly response?: string | undefined;
 }
 
 type Tried = Pick<TriedOperation, "line" | "sample"> & Partial<Pick<TriedOperation, "sent" | "key">>;
 
-/** Each in the form in which it worked. A further request that did not work makes nothing. */
+/**
+ * The requests that create objects, each in the variant that worked. An additional request that did not work is left
+ * out.
+ */
 export function makersAmong(candidates: readonly Candidate[], tried: readonly Tried[]): readonly Maker[] {
   return candidates.flatMap(({ line, samples: [sample], key, isKeyAssumed, isFurther }): readonly Maker[] => {
     if (!/^(POST|PUT)$/.test(sample.method)) return [];
@@ -26,7 +32,7 @@ export function makersAmong(candidates: readonly Candidate[], tried: readonly Tr
   });
 }
 
-/** The steps that make a new object. The last one is `name`, and has the keys of `more`. */
+/** The setup steps that create a new object. The last step is called `name`, and also gets the properties of `more`. */
 export function stepsOf({ sample: given, key }: Maker, name: string, more: Written = {}): Written {
   const { ownSetup, ...sample } = withOwnSteps(given);
   // A PUT makes a new item only under a new name.
@@ -35,7 +41,10 @@ export function stepsOf({ sample: given, key }: Maker, name: string, more: Writt
   return { ...ownSetup, [name]: { request: writtenRequest(withNewKey({ ...sample, path }, key)), ...more } };
 }
 
-/** A key in the body is often the name of the object, so the marker there ties its rows and calls to the trial. */
+/**
+ * Gives the request a fresh key. A key in the body is often the object's name, so `${operation}` there links its rows
+ * and calls to the trial.
+ */
 export function withNewKey(sample: Sample, key: KeyPlace | undefined, inBody = "${operation}"): Sample {
   if (key === undefined || "path" in key) return sample;
   if ("header" in key)

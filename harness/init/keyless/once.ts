@@ -20,11 +20,11 @@ interface Twice {
 }
 
 const SAMPLES_MAX = 8;
-/** Without the requests of the setups. */
+/** This limit does not include setup requests. */
 export const ONCE_REQUESTS_MAX = SAMPLES_MAX * (2 + KEY_FORMS_MAX) + 2 + KEY_SEARCH_REQUESTS;
 const LACKS_FUNDS = /insufficient|not.enough|balance|funds/i;
 
-/** Null: it names no object, has no effect, or reads a key. */
+/** Returns null if the request refers to no object, has no effect, or reads a key. */
 export async function tryOnce(explored: Explored, candidate: Candidate): Promise<KeylessOperation | null> {
   const draft = await accepted(explored, candidate);
   const object = draft && objectOf(draft.sample);
@@ -35,7 +35,7 @@ export async function tryOnce(explored: Explored, candidate: Candidate): Promise
     ? amountOf(seen.first) > 0 || exchange.answer.status === 202
     : !/log-?in|sign-?in/i.test(exchange.answer.headers["location"] ?? "");
   if (!exchange.isSuccess || !hasEffect) return null;
-  // Only a refusal shows that a request counts once for a whole session.
+  // A request counts once per session only if the service refuses its repeat.
   const isSession = object === sessionOf(draft.sample) && !issuedKeysOf(draft.sample).includes(object);
   if (isSession && seen.repeat.exchange.isSuccess) return null;
   for (const placement of [draft.key.placement, ...draft.otherPlaces]) {
@@ -65,7 +65,7 @@ async function accepted(explored: Explored, candidate: Candidate): Promise<Draft
   const draft = await acceptedDraft(explored.traffic, explored.given, tried, keyFormsAt(candidate.key)).catch(
     asFailedTry,
   );
-  // The trial with a key meets the same failure, and reports it.
+  // Ignores the failure here. It occurs again in the try with a key, and is reported then.
   return draft instanceof Failure ? null : draft;
 }
 
@@ -80,7 +80,10 @@ function samplesOf({ samples, own, keyless, isReplayed }: Candidate): readonly S
   ).slice(0, SAMPLES_MAX);
 }
 
-/** The step that issues its key, or makes what it acts on: the last one in its path, one in its body, or its session. */
+/**
+ * The setup step that issues the request's key or creates its object. That object is the last one in the path, one in
+ * the body, or the session.
+ */
 function objectOf(sample: Sample): string | undefined {
   const { path, body, ownSetup = {} } = sample;
   const names = [...namesIn(path).toReversed(), ...namesIn(body)].filter((name) => name in ownSetup);
@@ -88,13 +91,13 @@ function objectOf(sample: Sample): string | undefined {
   return issuedKeysOf(sample)[0] ?? namedByMarker(sample) ?? named ?? sessionOf(sample);
 }
 
-/** The client chooses the id of such an object, and the marker is that id. */
+/** The setup step that creates an object whose id the client chooses. That id is `${operation}`. */
 function namedByMarker({ path, ownSetup = {} }: Sample): string | undefined {
   if (namesIn(path).at(-1) !== "operation") return undefined;
   return Object.keys(ownSetup).findLast((name) => JSON.stringify(ownSetup[name]).includes("${operation}"));
 }
 
-/** The token of a guest stands for its basket. */
+/** The setup step that gives a session token in a header. For example, a guest's token identifies the basket. */
 function sessionOf({ headers: { cookie: _, ...headers }, ownSetup = {} }: Sample): string | undefined {
   return namesIn(Object.values(headers).join(" ")).find((name) => name in ownSetup);
 }
@@ -105,15 +108,15 @@ async function sentTwice(explored: Explored, draft: Draft, key: string | null): 
   return { first, repeat: await watched(explored, client, { key, operation: first.exchange.operation }) };
 }
 
-/** Equal with and without a key, unless the service reads it. */
+/** Summarises the result of a repeat. It is the same with and without a key, unless the service reads the key. */
 function outcomeOf(seen: Twice): string {
   const [first, repeat] = [seen.first.exchange.answer, seen.repeat.exchange.answer];
-  // A time in the response may or may not differ.
+  // Removes times from the responses, because they differ only by chance.
   const [one, other] = [first, repeat].map(({ body }) => body.text.replaceAll(/\d\d:\d\d:[\d.]+/g, ""));
   return JSON.stringify([repeat.status, one === other, seen.repeat.exchange.isSuccess && isUnchanged(seen)]);
 }
 
-/** The second of two equal updates changes no value, except for the time that it stores. */
+/** Whether the repeat made no call and only wrote the same values again. Timestamps are ignored. */
 function isUnchanged({ first, repeat }: Twice): boolean {
   const timeless = (row: Watched["rows"][number]): string =>
     contentOf({ ...row, cells: row.cells.filter(({ type }) => !/time/i.test(type)) });
@@ -156,7 +159,10 @@ function verdictOn(
   };
 }
 
-/** An action, or an entry such as a payment. One with an amount may be a part, unless it left its object `paid`. */
+/**
+ * Whether the request seems to count once per object: an action, or an entry such as a payment. An entry with an amount
+ * may be a partial payment, unless it set its object to `paid`.
+ */
 function isFinal({ path, body }: Sample, { rows }: Watched): boolean {
   const state = stateAfter(path);
   if (state === undefined) return isAction(path);

@@ -11,11 +11,11 @@ import { formsOf } from "./setups.ts";
 import { amountOf, watched } from "./watch.ts";
 
 const SAMPLES_MAX = 16;
-/** Without the requests of the setups. */
+/** This limit does not include setup requests. */
 export const SCHEDULED_REQUESTS_MAX = 3 + 5 * SAMPLES_MAX;
 const EXAMPLE = { item: { request: { method: "POST", path: "/items", body: { note: "${operation}" } } } };
 
-/** Null: it wants a body or reads a key, so no scheduler calls it. */
+/** Returns null if the route needs a body or reads a key, because then no scheduler calls it. */
 export async function tryScheduled(explored: Explored, candidate: Candidate): Promise<KeylessOperation | null> {
   const { name, line, key, keyless, samples } = candidate;
   const { method, path, headers } = samples[0];
@@ -46,7 +46,8 @@ export async function tryScheduled(explored: Explored, candidate: Candidate): Pr
   ).slice(0, SAMPLES_MAX)) {
     const maker = await openClient(explored, sample, key);
     await scheduler.send({ key: null });
-    // A broken run also handles the earlier items again, so only the difference shows the new one.
+    // Measures a baseline first. A faulty scheduled run processes earlier items again, so only an increase shows the
+    // new item.
     const usual = amountOf(await watched(explored, scheduler));
     const used = `\${uuid:${randomUUID()}}`;
     const handlesNew = async () =>
@@ -58,14 +59,14 @@ export async function tryScheduled(explored: Explored, candidate: Candidate): Pr
   return leftOut("init found no request that gives it work. Write a `setup` that makes one item due");
 }
 
-/** In a run, the header of a scheduled request replaces that of the caller. */
+/** Lets the scheduled request's authorization header replace the caller's, as it does in a run. */
 function asScheduler(given: Given, { headers }: Sample): Given {
   if (!("authorization" in headers)) return given;
   const [first] = Object.values(callersOf(given));
   return { ...given, caller: {}, callers: { scheduler: { headers: { ...mapIn(first, ["headers"]), ...headers } } } };
 }
 
-/** The dates that `init` makes up are in the future. */
+/** Moves the future dates that `init` generates into the past. */
 function inThePast(setup: Written): Written {
   return JSON.parse(JSON.stringify(setup).replaceAll('"2030-01-01', '"2020-01-01')) as Written;
 }

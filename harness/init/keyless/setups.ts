@@ -1,4 +1,4 @@
-/** The forms of a `setup` that are tried for an operation without a key. A run makes a new object for each trial. */
+/** The variants of a `setup` to try for an operation without a key. A run creates a new object for each trial. */
 
 import { isMap } from "../../core/json.ts";
 import { namesIn } from "../../core/placeholder.ts";
@@ -6,22 +6,25 @@ import { distinct, type Sample, type Written } from "../../detect/sample.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 
 const FREE_TEXT = /^(reference|description|memo|note|comment|message|title|label|subject)$/i;
-/** The texts that `init` makes up for a field of which it knows nothing. */
+/** The placeholder values that `init` gives to unknown fields. */
 const MADE_UP = /^(text|string)$/;
 
-/** With the steps of the caller as its own, and without those that the request does not need. */
+/** Moves the caller's setup steps into the request's own setup, and drops the steps that the request does not need. */
 export function withOwnSteps({ setup, ownSetup, ...sample }: Sample): Sample {
   const steps = Object.entries({ ...setup, ...ownSetup });
   const needed = new Set(usedBy(sample));
   for (const [name, step] of steps.toReversed()) if (needed.has(name)) for (const one of usedBy(step)) needed.add(one);
-  // A step without a value, such as a deposit, prepares what an earlier one made.
+  // Also keeps a step without a value, such as a deposit, if it prepares an object that is kept.
   const kept = steps.filter(
     ([name, step]) => needed.has(name) || (!hasValue(step) && usedBy(step).every((one) => needed.has(one))),
   );
   return kept.length === 0 ? sample : { ...sample, ownSetup: Object.fromEntries(kept) };
 }
 
-/** The likeliest first: with `${operation}` in its texts, as it is, and both for a service that redirects to what it made. */
+/**
+ * The variants of the setup, most likely first: with `${operation}` in its text fields, then unchanged, then both with
+ * ids read from the `Location` header.
+ */
 export function formsOf(given: Sample, keyHeader?: string): readonly Sample[] {
   const changed = (one: Sample, change: (step: Written) => Written): Sample => {
     const steps = Object.keys(one.ownSetup ?? {}).map((name) => [name, change(mapIn(one.ownSetup, [name]))]);
@@ -45,7 +48,9 @@ function withKey(step: Written, header: string): Written {
   return { ...step, request: { ...mapIn(step, ["request"]), headers } };
 }
 
-/** The marker makes each object unique, and ties its rows and calls to its trial. */
+/**
+ * Puts `${operation}` into free-text fields. This makes each object unique, and links its rows and calls to its trial.
+ */
 function marked(step: Written): Written {
   const request = mapIn(step, ["request"]);
   const holder = "form" in request ? "form" : "body";

@@ -8,7 +8,10 @@ import type { Explored } from "../proposal/tried-operation.ts";
 import { ONCE_REQUESTS_MAX, tryOnce } from "./once.ts";
 import { SCHEDULED_REQUESTS_MAX, tryScheduled } from "./scheduled.ts";
 
-/** Null: it is to be tried with a key. Throws if the service refuses an operation that the user has declared. */
+/**
+ * Returns null if the operation should be tried with a key. Throws if the service refuses an operation that the user
+ * has declared.
+ */
 export async function tryKeyless(explored: Explored, candidate: Candidate): Promise<KeylessOperation | null> {
   if (isDeclaredKeyless(candidate)) return declared(explored, candidate);
   if (candidate.keyless === undefined) return null;

@@ -8,12 +8,12 @@ import type { Explored } from "../proposal/tried-operation.ts";
 
 export interface Watched {
   readonly exchange: Exchange;
-  /** Empty without a change log. */
+  /** Empty if the database has no change log. */
   readonly rows: readonly WrittenRow[];
   readonly calls: number;
 }
 
-/** Without a key, unless the plan has one. The writes of the operation's `setup` are not among its own. */
+/** Sends no key unless `plan` has one. The result excludes the writes of the operation's `setup`. */
 export async function watched(explored: Explored, client: Client, plan: Partial<AttemptPlan> = {}): Promise<Watched> {
   const { database, tap } = explored;
   const operation = plan.operation ?? (await client.prepare()).operation;

@@ -1,4 +1,4 @@
-/** The operations of a document with which a user signs up and logs in. */
+/** Finds the sign-up and login operations in an OpenAPI document. */
 import { isMap, parseJson } from "../../core/json.ts";
 import type { Written } from "../../detect/sample.ts";
 import { bodiesOf } from "./bodies.ts";
@@ -20,7 +20,7 @@ const LOGIN = /(log-?in|sign-?in|tokens?|sessions?|authenticate|jwt\/create)\/?$
 const SIGN_UP = /(regist\w+|sign-?up|users?|accounts?)\/?$/i;
 const PASSWORD = /passw|^pwd$/i;
 
-/** Such an operation takes no key, and is not worth a guess. */
+/** Whether the operation is a login, a sign-up, or similar. These take no key, so `init` does not try them. */
 export function isAboutAccounts({ ownPath }: Write): boolean {
   return LOGIN.test(ownPath) || /log-?out|regist|sign-?up|passw|refresh|hook/i.test(ownPath);
 }

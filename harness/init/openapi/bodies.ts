@@ -9,18 +9,20 @@ import { listOf, literal } from "../../environment/openapi/document.ts";
 import { exampleOf, type Field, fieldsOf, keyword, sampleOf } from "../../environment/openapi/schema.ts";
 import type { Write } from "./operations.ts";
 
-/** A schema without examples gives "string", which few services accept for these. */
+/**
+ * Realistic values by field name. A schema without examples gives "string", which few services accept in these fields.
+ */
 const LIKELY_TEXTS: readonly (readonly [name: RegExp, values: readonly string[]])[] = [
   [/currency/i, ["usd", "USD"]],
   [/country/i, ["US", "us"]],
   [/amount|price|^value$/i, ["19.99", "1999"]],
   [/mail/i, ["user@example.com"]],
 ];
-/** The sampler ignores `pattern`. One of these may fit it. */
+/** Values to try for a field with a `pattern`, which the sampler ignores. */
 const USUAL_FORMS = ["ABC", "ABC-123", "1", "1234", "12345", "12345678", "123456789", "+15555550100"];
 const MATCHED_CHARACTERS_MAX = 16;
 
-/** At least one. */
+/** Returns at least one body. */
 export function bodiesOf({ type, media }: Write): readonly string[] {
   if (type === null) return [""];
   const example = exampleOf(media);
@@ -36,12 +38,12 @@ export function bodiesOf({ type, media }: Write): readonly string[] {
   return [...bodies.filter((body) => body !== "{}"), ...bodies.filter((body) => body === "{}")];
 }
 
-/** An example that no target file can hold counts as empty. */
+/** An example that is nested too deeply for a target file counts as empty. */
 function jsonOf(example: unknown): string {
   return isDeeperThan(example, BODY_DEPTH_MAX) ? "{}" : JSON.stringify(example);
 }
 
-/** `turn` chooses among the likely values of a field. */
+/** `turn` is the index into the likely values of each field. */
 function withLikelyValues(body: string, fields: readonly Field[], turn: number): string {
   return leavesIn(body).reduce((text, leaf) => {
     const field = fields.find(({ pointer }) => pointer === leaf.pointer) ?? { pointer: leaf.pointer, schema: {} };
@@ -68,12 +70,12 @@ function matching(pattern: string, texts: readonly string[]): readonly string[] 
     const expression = new RegExp(pattern);
     return texts.filter((text) => text.length <= MATCHED_CHARACTERS_MAX && expression.test(text));
   } catch {
-    // The pattern is in the dialect of another language.
+    // The pattern uses the regular expression syntax of another language.
     return texts;
   }
 }
 
-/** The values of each field that takes only certain ones. */
+/** The allowed values of each field that has `enum` or `const`. */
 export function choicesOf(fields: readonly Field[]): Readonly<Record<string, readonly unknown[]>> {
   const entries = fields.map((field) => {
     const values = listOf(keyword(field, "enum") ?? [keyword(field, "const")]).filter(

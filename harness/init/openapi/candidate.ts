@@ -13,7 +13,7 @@ import { lineOf, successOf, type Write } from "./operations.ts";
 import { requestFor } from "./request.ts";
 import { withSetup } from "./setup-plan.ts";
 
-/** A step of `setup` has an example, a body with its required fields, and one with all. */
+/** Indexes of the three bodies to try for a `setup` step: its example, its required fields, and all its fields. */
 const TURNS = [0, 1, 2];
 const PREPARED_MAX = 6;
 
@@ -45,7 +45,7 @@ export function candidateOf(write: Write, place: KeyPlace, writes: readonly Writ
   };
 }
 
-/** FastAPI appends the path and the method to the name of the handler. */
+/** The operation's name, without the path and method that FastAPI appends to the handler's name. */
 function nameOf({ operation, path, ownPath, method }: Write): string {
   const id = String(operation["operationId"] ?? path);
   const suffix = new RegExp(
@@ -54,7 +54,7 @@ function nameOf({ operation, path, ownPath, method }: Write): string {
   return id.replace(suffix, "") || id;
 }
 
-/** A key inside a map is below the name that the example gives to its entry. */
+/** For a key inside a map, replaces the placeholder in its pointer with the entry name from the example. */
 function inExample(place: KeyPlace, body: string): KeyPlace {
   if (!("body" in place)) return place;
   const [map = "", rest] = place.body.split(`/${ENTRY}`);

@@ -66,7 +66,7 @@ export async function fromDocument(
     );
   const candidates = [...own];
   for (const offer of chosen) {
-    // An example id may name something real, unless the service has a database of its own.
+    // An example id may refer to real data, unless `init` started the service with a separate database.
     const mayInvent = isStarted || (isNamed && !isDestructive(offer.write));
     const candidate = { ...candidateFor(offer, writes, choices, mayInvent), isNamed };
     candidates.push(choices.body === null && chosen.length <= TRIED_MAX ? await dialog.body(candidate) : candidate);
@@ -100,7 +100,7 @@ export async function fromDocument(
   return { ...source, candidates: drafted, problem: oneLine(`${title}: ${whyNone(writes, offers, hint)}`) };
 }
 
-/** The document gives an operation of the partial file its `setup` and its body, if it lacks them. */
+/** Fills in the missing `setup` and body of an operation from the partial file, using the OpenAPI document. */
 function completed(candidate: Candidate, writes: readonly Write[], choices: InitChoices): Candidate {
   const [sample] = candidate.samples;
   if (openParameter(sample) === undefined && (sample.body !== "" || sample.ownSetup !== undefined)) return candidate;
@@ -161,7 +161,10 @@ function candidateFor(offer: Offer, writes: readonly Write[], choices: InitChoic
   };
 }
 
-/** A token for a service with an empty database can only come from its login. */
+/**
+ * The credentials to ask the user for. Prefers a login, because a service with an empty database has no other source of
+ * tokens.
+ */
 function askedCaller(root: Written, write: Write, writes: readonly Write[]): Written | undefined {
   const { caller, variables } = credentialsOf(root, write);
   const user = "${env:IDEMPROOF_AUTH_USER}";
@@ -172,7 +175,10 @@ function askedCaller(root: Written, write: Write, writes: readonly Write[]): Wri
   return { login: { request, ...(token !== undefined && { token }) } };
 }
 
-/** The user's headers replace the credentials of the document. A service is tried without those that are not set. */
+/**
+ * The user's headers replace the credentials from the document. If their variables are not set, the service is tried
+ * without them.
+ */
 function callerOf({ caller, variables }: Credentials, headers: Headers, isTried: boolean): Written {
   const asked = [...Object.keys(mapOf(caller["headers"])), "authorization"];
   if (asked.some((name) => name in headers)) return { headers };

@@ -7,13 +7,16 @@ import { type ApiDocument, BYTES_MAX, readDocument } from "../../environment/ope
 import type { Headers, Outcome } from "../../model/target/operation.ts";
 import { interruption } from "../../terminal/interruption.ts";
 
-/** Those of FastAPI, NestJS, Fastify, springdoc, drf-spectacular, Django Ninja, swag, and swagger-ui-express. */
+/**
+ * The usual document paths of FastAPI, NestJS, Fastify, springdoc, drf-spectacular, Django Ninja, swag, and
+ * swagger-ui-express.
+ */
 const PATHS = [
   ...["/openapi.json", "/api-json", "/docs-json", "/api/docs-json", "/api-docs-json", "/swagger-json"],
   ...["/documentation/json", "/docs/json", "/v3/api-docs", "/api/schema/", "/schema/", "/api/openapi.json"],
   ...["/api/v1/openapi.json", "/swagger/doc.json", "/swagger.json", "/api-docs.json", "/openapi.yaml"],
 ];
-/** A service builds its document at the first request. */
+/** The timeout is long because a service builds its document on the first request. */
 const TIMEOUT_MS = 60_000;
 
 export async function documentAt(address: string, allowed: readonly string[]): Promise<ApiDocument> {
@@ -34,7 +37,7 @@ export async function documentAt(address: string, allowed: readonly string[]): P
   throw new Failure("usage", `${shown} got ${got}, expected an OpenAPI document: ${fix}`);
 }
 
-/** Null: the service has none at these paths. `hints`: paths from its code. */
+/** Returns null if the service has no document at these paths. `hints` are paths found in its code. */
 export async function servedDocument(
   base: URL,
   hints: readonly string[],

@@ -1,4 +1,4 @@
-/** What an operation of a document is for, by the words of its path, its id, and its summary. */
+/** Classifies an OpenAPI operation by the words in its path, id, and summary. */
 import type { Written } from "../../detect/sample.ts";
 
 interface Described {
@@ -16,14 +16,14 @@ const SERVES_THE_API =
 /** PUT and DELETE are idempotent without a key, so they come last. */
 export const METHODS = ["POST", "PATCH", "PUT", "DELETE"];
 
-/** `init` sends such an operation only if the user names it. */
+/** `init` sends a destructive operation only if the user names it. */
 export function isDestructive(write: Described): boolean {
   const { summary, operationId } = write.operation;
   const words = wordsIn(`${fixedPart(write)} ${operationId ?? ""} ${summary ?? ""}`);
   return write.method === "DELETE" || words.some((word) => DESTROYS.test(word));
 }
 
-/** A search that is sent as a POST. A field `idempotency_key` there is a filter. */
+/** Whether the operation is a search sent as a POST. A field `idempotency_key` in a search is only a filter. */
 export function onlyReads(write: Described): boolean {
   const last = fixedPart(write).split(/[/:]/).filter(Boolean).at(-1) ?? "";
   const [verb = ""] = wordsIn(String(write.operation["operationId"] ?? write.operation["summary"] ?? ""));

@@ -8,16 +8,16 @@ import { METHODS, onlyReads, rankOf } from "./meaning.ts";
 
 export interface Write {
   readonly method: string;
-  /** With the path of the server, and with `{name}` for parameters. */
+  /** Includes the server's base path, and has `{name}` for parameters. */
   readonly path: string;
-  /** Without the path of the server. */
+  /** The path without the server's base path. */
   readonly ownPath: string;
   readonly operation: Written;
   readonly parameters: readonly Written[];
-  /** The media type of the body. Null: there is no body. */
+  /** The media type of the body, or null if there is no body. */
   readonly type: string | null;
   readonly media: Written;
-  /** Null: the document names none. */
+  /** Null if the document declares no idempotency key. */
   readonly key: KeyPlace | null;
   /** The parameter of the path that is the key. */
   readonly keyParameter: string | undefined;
@@ -29,7 +29,7 @@ const DESCRIBES_A_KEY = /idempoten(cy|t) (key|token|identifier|check)|for idempo
 const IN_A_FILTER = /(filters?|where|query|criteria|search)\//i;
 const HEADER_IN_PROSE = /\b(?:x-)?idempotency-key\b/i;
 
-/** The most important ones to test come first. Searches are left out. */
+/** The writing operations, with the most important to test first. Searches are left out. */
 export function writesOf(root: Written): readonly Write[] {
   const writes = Object.entries(mapOf(root["paths"])).flatMap(([path, item]) =>
     METHODS.filter((method) => method.toLowerCase() in mapOf(item)).map((method) =>
@@ -111,7 +111,7 @@ function fieldIn(schema: unknown): KeyPlace | null {
   return field === undefined ? null : { body: field.pointer };
 }
 
-/** A filter such as `{ any_: [...] }` has the name of a key too. */
+/** Excludes objects and arrays, because a filter such as `{ any_: [...] }` can have the name of a key too. */
 function isSingleValue(field: Field): boolean {
   return (
     isText(field) ||
@@ -142,7 +142,7 @@ export function successOf(
   };
 }
 
-/** What suggests that an API takes keys although no operation declares one. Null: nothing. */
+/** Describes evidence that an API takes keys although no operation declares one. Returns null if there is none. */
 export function hintAtKeys(root: Written, writes: readonly Write[]): string | null {
   const responses = writes.map((write) => successOf(write));
   if (responses.some(({ headers }) => headers.some(isKeyHeader))) return "its responses have a header for one";

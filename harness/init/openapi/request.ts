@@ -8,7 +8,10 @@ import type { Write } from "./operations.ts";
 /** OpenAPI 3.0, section 4.7.12.2: parameters with these names are ignored. */
 const RESERVED_HEADER = /^(accept|content-type|authorization)$/i;
 
-/** `values`: for parameters of the path. Others get an example if `mayInvent`, and else stay as `{name}`. */
+/**
+ * `values` fills path parameters. Other path parameters get an example value if `mayInvent` is true, and otherwise stay
+ * as `{name}`.
+ */
 export function requestFor(
   write: Write,
   body: string,

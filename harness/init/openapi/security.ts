@@ -10,7 +10,7 @@ export interface Credentials {
   readonly variables: readonly string[];
 }
 
-/** Of the first requirement that headers or a login can meet. */
+/** Uses the first security requirement that headers or a login can meet. */
 export function credentialsOf(root: Written, { operation }: Write): Credentials {
   const schemes = mapOf(mapOf(root["components"])["securitySchemes"]);
   const requirements = listOf(operation["security"] ?? root["security"]).map((requirement) =>
@@ -22,7 +22,7 @@ export function credentialsOf(root: Written, { operation }: Write): Credentials 
   return { caller, variables: JSON.stringify(caller).match(/(?<=[^$]\$\{env:)\w+/g) ?? [] };
 }
 
-/** Null: a caller cannot express it, as with a client certificate. */
+/** Returns null if a caller in a target file cannot express the scheme, such as a client certificate. */
 function callerFor(scheme: Written, scopes: readonly unknown[]): Written | null {
   const { tokenUrl } = mapOf(mapOf(scheme["flows"])["clientCredentials"]);
   if (tokenUrl !== undefined) return { login: loginAt(literal(pathIn(tokenUrl)) || "/", scopes) };

@@ -25,22 +25,22 @@ import { isDestructive, onlyReads } from "./meaning.ts";
 import { successOf, type Write } from "./operations.ts";
 import { requestFor } from "./request.ts";
 
-/** A second request with the same value may be refused. */
+/** Matches fields that may have to be unique, so a second request with the same value may be refused. */
 const UNIQUE = /^(name|slug|handle|username|reference|external_?id|sku|email|owner(_?(id|name))?)$/i;
-/** The sides of a transfer, which name an account without saying so. */
+/** Matches the sides of a transfer. These fields refer to an account, although their names do not say so. */
 const SIDE = /^(from|to|source|destination|sender|receiver|recipient|payer|payee|debit|credit)_id$/;
 const FUNDING = /\/(deposits?|credits?|top-?ups?|funds?)\/?$/i;
 const FUNDS = /balance|stock|inventory|^(available|initial|opening)/i;
-/** Enough for every operation of a run, and little enough for a column of ten digits. */
+/** The amount of funds for a new account. It covers all operations of a run, and fits into a column of ten digits. */
 const PLENTY = 1_000_000;
-/** The last turn does without funds, because a service may limit them. */
+/** Only the first two variants of a setup add funds. The last adds none, because a service may limit them. */
 const FUNDED_TURNS = 2;
 const DEPTH_MAX = 3;
 const UUID_CHARACTERS = 36;
 
 export interface PlanOptions {
   readonly writes: readonly Write[];
-  /** Chooses among the bodies of each step. */
+  /** The index of the body variant that each step uses. */
   readonly turn: number;
   readonly mayInvent: boolean;
 }
@@ -54,14 +54,14 @@ interface Plan extends PlanOptions {
 interface Maker {
   readonly write: Write;
   readonly shape: string;
-  /** The end of the fields that name what it makes, such as `_payment_id`. */
+  /** The suffix of fields that refer to the created object, such as `_payment_id`. */
   readonly idName: string | null;
 }
 
 /** Cached, because a document can have thousands of operations, and each of them needs this list. */
 const makersOf = new WeakMap<readonly Write[], readonly Maker[]>();
 
-/** Null: no other operation makes what this one needs. */
+/** Returns null if no other operation creates an object that this one needs. */
 export function withSetup(write: Write, body: string, options: PlanOptions): Sample | null {
   const steps = new Map<string, Written>();
   const sample = supplied(write, body, { ...options, steps, open: [] });
@@ -70,7 +70,10 @@ export function withSetup(write: Write, body: string, options: PlanOptions): Sam
   return { ...sample, [isShared ? "setup" : "ownSetup"]: Object.fromEntries(steps) };
 }
 
-/** For each operation that creates a resource: a setup that ends with it. The lasting resources come last. */
+/**
+ * Returns one setup for each operation that creates a resource, with that operation as its last step. Long-lived
+ * resources come last.
+ */
 export function creatingSetups(writes: readonly Write[]): readonly Written[] {
   const makers = makersIn(writes).filter(({ write }) => write.method === "POST" && !isAboutAccounts(write));
   return ranked(makers, ({ write }) => Number(isLasting(thingIn(write.path)))).map(({ write }) => {
@@ -124,7 +127,7 @@ function makersIn(writes: readonly Write[]): readonly Maker[] {
   return makers;
 }
 
-/** Returns the name of the value, as `${name}`. */
+/** Adds the step that creates the object to the plan, and returns the placeholder `${name}` for its id. */
 function made(name: string, maker: Write, wanted: string, plan: Plan): string {
   const value = `\${${name}}`;
   if (plan.steps.has(name)) return value;
@@ -134,7 +137,10 @@ function made(name: string, maker: Write, wanted: string, plan: Plan): string {
   return value;
 }
 
-/** The request that pays into a new account. Null: the document has none, or it is the operation itself. */
+/**
+ * The request that pays into a new account. Returns null if the document has none, or if it is the operation under
+ * test.
+ */
 function fundingOf(maker: Write, id: string, plan: Plan): Written | null {
   if (!/^(account|wallet|user|customer|merchant)$/.test(thingIn(maker.path))) return null;
   const below = `${shapeOf(maker.path)}/{}/`;
@@ -158,7 +164,7 @@ function withPlenty(body: string, names: RegExp): string {
     );
 }
 
-/** `PUT /ledgers/{name}` takes the name from its client. */
+/** Adds a step for an object whose name the client chooses, as in `PUT /ledgers/{name}`. */
 function madeByName(maker: Write, plan: Plan): string {
   const [, parameter = ""] = /\{([^}]+)\}\/?$/.exec(maker.path) ?? [];
   const request = stepRequest(maker, plan, new Map([[parameter, "${operation}"]]));
@@ -182,7 +188,7 @@ function withKey({ key }: Write, sample: Sample): Written {
   return writtenRequest(withNewKey(sample, place ?? undefined, "${key}"));
 }
 
-/** `${key}` is new for each step. */
+/** Puts `${key}`, which is new for each step, into fields that may have to be unique. */
 function withUniqueTexts({ media }: Write, body: string): string {
   const fixed = fieldsOf(media["schema"], 1).filter(
     (field) => keyword(field, "enum") !== undefined || Number(keyword(field, "maxLength")) < UUID_CHARACTERS,

@@ -9,7 +9,7 @@ import type { Given, Proposal } from "../proposal/proposal.ts";
 const KEY = { header: "Idempotency-Key" };
 const SETS_KEY = /["'`]idempotency-key["'`]\s*(:|=>|\]\s*=(?!=))|(set|add|append|header)\(["'`]idempotency-key["'`],/i;
 
-/** A dependency that the user has written stays as it is. A failure says why there was no run. */
+/** Leaves dependencies that the user wrote unchanged. `judgement` is a `Failure` if the run did not take place. */
 export function withCallKeys(given: Given, judgement?: Judgement | Failure): { given: Given; notes: string[] } {
   const calls =
     judgement === undefined || judgement instanceof Failure
@@ -20,7 +20,7 @@ export function withCallKeys(given: Given, judgement?: Judgement | Failure): { g
   );
 }
 
-/** The code sets that header in a request. */
+/** Whether the code sets `Idempotency-Key` in an outgoing request. */
 export function sendsCallKeys(files: ProjectFiles): boolean {
   return files.find(SETS_KEY) !== undefined;
 }
@@ -48,7 +48,10 @@ export function withKeysAt(given: Given, hasKeys: (dependency: string) => boolea
   };
 }
 
-/** A mock without `key` gives each duplicate another id, and a correct service may pass that on. */
+/**
+ * Drops race findings from the time when a mock ignored keys. Such a mock gives each duplicate a new id, and a correct
+ * service may return that id.
+ */
 export function withoutStandInRace<Seen extends Pick<Proposal, "findings" | "contract">>(proposal: Seen): Seen {
   const contract = proposal.contract.map((one) => {
     if (one.race === undefined) return one;

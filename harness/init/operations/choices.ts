@@ -1,4 +1,4 @@
-/** What the options of `init` say about the requests, and what becomes of it together with a document or a curl command. */
+/** The request options of `init`, and the result of combining them with an OpenAPI document or a curl command. */
 
 import type { Failure } from "../../core/fail.ts";
 import type { KeyPlace } from "../../detect/key-place.ts";
@@ -10,16 +10,16 @@ import type { LeftOut } from "../proposal/proposal.ts";
 export interface InitChoices {
   readonly requests: readonly Pick<Sample, "method" | "path">[];
   readonly body: string | null;
-  /** With names in lower case. */
+  /** Header names are in lower case. */
   readonly headers: Headers;
   readonly key: KeyPlace | null;
 }
 
 export interface InitSource {
-  /** All have their key at one place. Empty: no operation needs a key. */
+  /** All candidates have their key in the same place. Empty if no operation needs a key. */
   readonly candidates: readonly Candidate[];
   readonly caller: Written;
-  /** Where a curl command sent its request. Never a server of a document. */
+  /** The origin in the user's curl command. Never taken from the `servers` of an OpenAPI document. */
   readonly origin: string | null;
   readonly notes: readonly string[];
   /** Operations that were listed, and are not tried. */

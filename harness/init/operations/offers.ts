@@ -20,7 +20,10 @@ export interface Offer {
   readonly path?: string;
 }
 
-/** The operation that `--request` names: as the document writes it, with values, or with less or more before its path. */
+/**
+ * Finds the operation that `--request` names. The path may be written as in the document, with parameter values, or
+ * with a different prefix.
+ */
 export function named(
   { method, path }: InitChoices["requests"][number],
   writes: readonly Write[],
@@ -42,7 +45,10 @@ export function named(
   return { write, key: key ?? place, isGuess: false, ...(isOwn && { path }) };
 }
 
-/** `needsItems`: a PUT will do if there is no POST, because it can be the `setup` of a scheduled program. */
+/**
+ * With `needsItems`, offers PUT operations if there is no POST, because a PUT can be the `setup` of a scheduled
+ * program.
+ */
 export function offered(
   writes: readonly Write[],
   given: KeyPlace | null,
@@ -60,7 +66,7 @@ export function offered(
     .map((write) => ({ write, key: given ?? write.key ?? USUAL_PLACE, isGuess: true }));
 }
 
-/** A document that declares the keys of other operations may also have routes for a scheduler. */
+/** Adds routes that look like scheduled runs. A document may have them beside its operations with keys. */
 export function withScheduled(offers: readonly Offer[], writes: readonly Write[]): readonly Offer[] {
   const key = offers[0]?.key ?? USUAL_PLACE;
   const more = writes
@@ -69,7 +75,9 @@ export function withScheduled(offers: readonly Offer[], writes: readonly Write[]
   return [...offers, ...more.map((write) => ({ write, key, isGuess: true }))];
 }
 
-/** Prints all, and proposes those with the commonest place of the key: a file has one contract. */
+/**
+ * Prints all offers, and proposes those with the most common key location, because a target file has only one contract.
+ */
 export async function choose(offers: readonly Offer[], most: number, dialog: Dialog): Promise<readonly Offer[]> {
   const isUpload = ({ write }: Offer): boolean => write.type?.startsWith("multipart/") ?? false;
   const isKnown = offers.every(({ isGuess, write }) => !isGuess || write.isInProse);

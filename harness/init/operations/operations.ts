@@ -1,4 +1,4 @@
-/** Tries the operations at the service, asks what the evidence leaves open, and writes the file. */
+/** Tries the operations against the service, asks the user the remaining questions, and writes the target file. */
 
 import { Failure, isUnauthorized, withGuess } from "../../core/fail.ts";
 import { routesIn } from "../../detect/source/routes.ts";
@@ -79,7 +79,8 @@ export async function initOperations(trial: Trial, source: InitSource, session: 
   const keyed = withCallKeys(found.given, ran?.judgement);
   const fair = keyed.notes.length > 0 ? withoutStandInRace(drafted) : drafted;
   const judged = ran === null ? fair : withWrites(fair, ran.judgement);
-  // Without a request of the user, `init` has listed every route by itself.
+  // Searches the code for untested routes only if the user gave the requests. Otherwise `init` has already listed every
+  // route.
   const routes = source.found === undefined && "start" in found.given.place ? routesIn(session.files) : [];
   const explained = [...source.candidates, ...(source.webhooks ?? []), ...leftOut].map(({ line }) => line);
   const unseen = unseenRoutes(routes, [...explained, ...routesNamedIn(found.given)]);
@@ -128,7 +129,7 @@ async function withCredentials(trial: Trial, source: InitSource, session: Sessio
     const last = error instanceof SeededFailure ? error.trial : trial;
     if (!mayAsk || source.found === undefined)
       throw await session.output.failure(error, last.given, { ...source, candidates: last.candidates });
-    // The next init finds all operations again, and can then try them.
+    // The draft gets no operations. The next `init` finds them all again, and can then try them with credentials.
     const asked = source.askedCaller ?? { headers: { authorization: "Bearer ${env:IDEMPROOF_AUTH_TOKEN}" } };
     const variables = [...new Set(JSON.stringify(asked).match(/(?<=\$\{env:)\w+/g))];
     const refused = source.candidates.map(({ line }) => ({ line, why: "the service did not let the user in" }));
@@ -150,7 +151,7 @@ function effectsNotes({ given, seesEffects }: Findings, { effects }: Proposal): 
   return [`no effects: ${effects.seen}`, ...(isUndecided ? [RESPONSES_ONLY] : [])];
 }
 
-/** Those of webhooks, groups, and the events of Stripe. */
+/** The routes that the file names for webhooks, groups, and Stripe events. */
 function routesNamedIn({ place, own }: Findings["given"]): readonly string[] {
   return JSON.stringify([place, own]).match(/POST \/[^"\s?]*/g) ?? [];
 }
@@ -161,7 +162,8 @@ function hasRedis({ place }: Findings["given"]): boolean {
 
 function untried({ given, candidates }: Trial): Findings {
   const [{ samples, key, own }] = candidates;
-  // Finds mistakes in the options. Credentials need not be in the environment before a run.
+  // Builds the target only to validate the options. Omits the caller, because its credentials need not be set before a
+  // run.
   draftTarget({ ...given, caller: {} }, samples[0], { placement: key }, own);
   return { given, proposal: untriedProposal(candidates), requests: 0, seesEffects: false };
 }

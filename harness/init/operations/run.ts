@@ -25,13 +25,15 @@ import { progressOn } from "../../terminal/progress.ts";
 import { databaseOf, type InitOptions } from "../options.ts";
 import type { Given } from "../proposal/proposal.ts";
 
-/** For one operation and one caller: the plain requests that begin a run, and the scenario. */
+/**
+ * The request budget per operation and caller. It covers the plain requests at the start of a run, and the scenario.
+ */
 export const RUN_REQUESTS = 100;
-/** Requests that are on their way when the run is stopped. */
+/** Extra budget for requests that are in flight when the run is stopped. */
 export const RUN_REQUESTS_SPARE = CONCURRENCY;
 
 export interface ShortRun {
-  /** A failure says why the run did not begin or was stopped. */
+  /** A `Failure` if the run did not begin or was stopped. */
   readonly judgement: Judgement | Failure;
   readonly requests: number;
 }
@@ -39,9 +41,9 @@ export interface ShortRun {
 interface Setting extends EngineChoices {
   /** The folder of the target file. */
   readonly directory: string;
-  /** The run is stopped before it sends more. */
+  /** The run is stopped before it sends more requests than this. */
   readonly requestsMax: number;
-  /** It replaces `start.sandbox`, which the user may have switched off. */
+  /** Overrides `start.sandbox`, which the user may have switched off. */
   readonly sandbox?: unknown;
   readonly part?: "deliveries";
 }
@@ -56,7 +58,7 @@ export function settingOf({ place, directory = "." }: Given, options: InitOption
   };
 }
 
-/** `text`: a target file. */
+/** `text` is the content of a target file. */
 export async function shortRun(text: string, setting: Setting): Promise<ShortRun> {
   const interrupted = interruption();
   const limit = new AbortController();
@@ -69,7 +71,7 @@ export async function shortRun(text: string, setting: Setting): Promise<ShortRun
       setting.part,
     );
     using _ = onRequest(({ method, path }) => {
-      // A replica is asked whether it is ready for as long as it needs to start.
+      // Ready checks do not count, because they repeat for as long as a replica needs to start.
       if (`${method} ${path}` !== target.file.start?.ready) requests += 1;
       if (requests > setting.requestsMax - RUN_REQUESTS_SPARE) limit.abort();
     });
@@ -113,7 +115,7 @@ export async function judged(
   }
 }
 
-/** `init` has started the service before, so it is installed. */
+/** Removes `start.install` from the file, because `init` has already installed and started the service. */
 export function asStarted(file: unknown, sandbox: unknown): unknown {
   const { install: _install, built: _built, ...start } = mapIn(file, ["start"]);
   if (Object.keys(start).length === 0) return file;

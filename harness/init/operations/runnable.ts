@@ -1,4 +1,4 @@
-/** An operation may have worked only after other requests of `init`. The short run shows that, at a fresh service. */
+/** Uses a short run on a fresh service to find operations that worked only because of earlier requests from `init`. */
 
 import { Failure, gotServerError } from "../../core/fail.ts";
 import { leftOutNote } from "../proposal/left-out.ts";
@@ -6,8 +6,8 @@ import type { Proposal } from "../proposal/proposal.ts";
 import type { ShortRun } from "./run.ts";
 
 /**
- * Leaves out each operation whose plain request is refused, as long as another one stays.
- * `named`: the lines of those that the user has asked for. `sent`: the requests of the earlier runs.
+ * Drops each operation whose plain request is refused, as long as another operation remains. `named` lists the routes
+ * that the user asked for, which are never dropped. `sent` counts the requests of earlier runs.
  */
 export async function runnable(
   drafted: Proposal,
@@ -32,14 +32,14 @@ export async function runnable(
   return runnable(others, named, run, ran.requests);
 }
 
-/** The plain request, the login, or the step of a `setup` at which each run of the file would end. */
+/** The failure of a plain request, a login, or a `setup` step that would end every run of the file. */
 export function refusalIn(ran: ShortRun | null): Failure | undefined {
   if (!(ran?.judgement instanceof Failure)) return undefined;
   const { isOfSetup, refusal } = ran.judgement;
   return isOfSetup || (refusal?.endpoint !== undefined && refusal.status > 0) ? ran.judgement : undefined;
 }
 
-/** A server error does not show that a request lacks an earlier one. */
+/** A server error gets different advice, because it does not show that an earlier request is missing. */
 export function adviceFor(refusal: Failure): string {
   const seen = "It worked while init tried the operations, and failed after a fresh start.";
   return gotServerError(refusal)

@@ -39,7 +39,7 @@ export async function initSource(
   const { own } = known;
   const [first = ""] = words;
   if (given.isDocument) {
-    // Their libraries take long to load.
+    // Imported lazily, because their libraries are slow to load.
     const [{ fromDocument }, { documentAt }, { readDocument }] = await Promise.all([
       import("../openapi/document.ts"),
       import("../openapi/download.ts"),
@@ -56,7 +56,7 @@ export async function initSource(
       origin: null,
       notes: [],
     };
-  // A curl line without the key of the file's operations may take none.
+  // If a curl line lacks the key that the file's operations use, its route may take no key.
   const isUnkeyed =
     isStarted && isCurl(first) && own.some((one) => !isDeclaredKeyless(one)) && !showsKey(words, choices);
   const isChosen = (options.keyHeader ?? options.keyField) !== undefined;
@@ -73,7 +73,7 @@ function showsKey(words: readonly string[], { key }: InitChoices): boolean {
     .includes(("header" in key ? key.header : nameAt(key.body)).toLowerCase());
 }
 
-/** For a service of which the user has named no request. */
+/** Finds requests to test when the user has named none. */
 export async function foundSource(
   given: Given,
   files: ProjectFiles,
@@ -158,7 +158,7 @@ function fromCurl(words: readonly string[], choices: InitChoices): InitSource {
     );
   const keyHeader = choices.key !== null && "header" in choices.key ? choices.key.header : "";
   const { sample, moved } = withoutCredentials(pasted, process.env, keyHeader);
-  // The trial reads them as a run will.
+  // Puts the credentials into environment variables, so that `init` reads them in the same way as a later run.
   for (const { name, value } of moved) process.env[name] = value;
   keepSecret(moved.map(({ value }) => value));
   const source = fromSample(sample, choices, origin);

@@ -1,4 +1,4 @@
-/** Asks for permission, starts the service if necessary, and tries the proposals of `init` at it. */
+/** Asks for permission, starts the service if necessary, and tries the proposals of `init` against it. */
 
 import { checkHosts } from "../../api/target/hosts.ts";
 import { Failure } from "../../core/fail.ts";
@@ -31,7 +31,7 @@ export interface Findings {
   readonly given: Given;
   readonly proposal: Proposal;
   readonly requests: number;
-  /** A run could see more than the responses. */
+  /** A run can observe effects, and not only responses. */
   readonly seesEffects: boolean;
 }
 
@@ -53,7 +53,10 @@ export interface Trial {
   readonly onRefused?: (refused: readonly Candidate[], looked: Looked) => Promise<void>;
 }
 
-/** Resolves to the most requests that may be sent. Throws a `usage` failure for a wrong or a forbidden trial. */
+/**
+ * Resolves to the maximum number of requests to send. Throws a `usage` failure if the options are wrong or permission
+ * is denied.
+ */
 export async function askPermission({ given, candidates, options }: Trial, dialog: Dialog): Promise<number> {
   const isStarted = "start" in given.place;
   databaseOf(options, isStarted);
@@ -69,7 +72,10 @@ export async function askPermission({ given, candidates, options }: Trial, dialo
   return most;
 }
 
-/** Asks before requests go to a service that runs already. The user has allowed the start of any other. */
+/**
+ * Asks before sending requests to an already running service. For a service that `init` starts, the user has already
+ * agreed.
+ */
 export async function checkedHosts(
   file: TargetFile,
   options: InitOptions,
@@ -84,7 +90,7 @@ export async function checkedHosts(
   if (!(await dialog.allows(withoutEnvironment(announcement)))) throw new Failure("usage", "nothing was sent");
 }
 
-/** A service that cannot run twice is tried again with one replica. */
+/** If a second replica fails to start, tries again with one replica. */
 export async function tryAtService(trial: Trial): Promise<Findings> {
   try {
     return await tryOnce(trial);
@@ -114,7 +120,7 @@ function tryOnce(trial: Trial): Promise<Findings> {
     const traffic = trafficTo(running.urls, signal, rateLimitOf(trial.files));
     const ready = isReadyKnown ? {} : await readyRequest(traffic, candidates[0].samples[0].path, readyPaths);
     const known = withStart(given, { ...ready });
-    // The trial of the operation meets the same failure, and reports it.
+    // Ignores a failure here. It occurs again when `init` tries the operation, and is reported then.
     const send = () => acceptedDraft(traffic, known, candidates[0], keyFormsAt(candidates[0].key)).catch(() => null);
     const mayHaveFile = isAssumed || JSON.stringify(given.place).includes("${scratch");
     const looked = await lookedDatabase(options, { given, running, sinceMs, signal, ...(mayHaveFile && { send }) });
@@ -137,7 +143,7 @@ function tryOnce(trial: Trial): Promise<Findings> {
     const isAlone = mayRunAlone && !isChosen && (await shareNothing(explored, candidates[0]));
     if (isAlone) traffic.urls = running.urls.slice(0, 1);
     const proposing = triedProposal(explored, candidates, looked?.on ?? "").finally(
-      // Another start would only wait for the rate limit again.
+      // Skips the retry if the rate limit is used up, because another start would only wait for it again.
       () => looked && refused.length > 0 && !traffic.limit.isSpent && trial.onRefused?.(refused, looked),
     );
     const calls = running.dependencies?.log.calls ?? [];
@@ -166,7 +172,7 @@ function tryOnce(trial: Trial): Promise<Findings> {
   });
 }
 
-/** Idemproof needs a `ready`. Until one is found, any response to `GET /` will do. */
+/** A target needs `start.ready`. Until `init` finds a ready check, it accepts any response to `GET /`. */
 function environmentTarget(given: Given, [{ samples, key, own }]: Candidates): DescribedTarget {
   const ready = valueIn(given.place, ["start", "ready"]) ?? "GET /";
   return draftTarget(withStart(given, { ready }), samples[0], { placement: key }, own);

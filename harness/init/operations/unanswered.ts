@@ -27,7 +27,10 @@ class Unanswered extends Failure {
   }
 }
 
-/** Throws if `init` can add a route that was missing. `log` grows during the trial. `isWhole`: every operation worked. */
+/**
+ * Awaits `trial`, and throws if a mock lacked a route that `init` can add. `log` grows during the trial. `isWhole`
+ * tells whether every operation worked.
+ */
 export async function withAnsweredCalls<Result>(
   given: Given,
   log: readonly Call[],
@@ -48,7 +51,10 @@ export async function withAnsweredCalls<Result>(
   return result;
 }
 
-/** If the service worked without the responses and fails with them, the file does without them. */
+/**
+ * Proposes mock responses for unanswered calls. They are dropped again if the service worked without them and fails
+ * with them.
+ */
 export function callLeads(failure: Failure, given: Given, files: ProjectFiles): readonly Lead[] {
   const found = unansweredOf(failure);
   const calls = found?.calls.filter((call) => isGuessed(given, call) && !isNoted(given, call)) ?? [];
@@ -112,7 +118,7 @@ export function unansweredOf(failure: Failure): Unanswered | undefined {
   return causesOf(failure).find((one) => one instanceof Unanswered);
 }
 
-/** A dependency that the user has written stays as it is. */
+/** Whether `init` guessed this mock. Dependencies that the user wrote are never changed. */
 function isGuessed({ place, own }: Given, { dependency }: Call): boolean {
   const path = ["dependencies", dependency];
   return valueIn(own, path) === undefined && "respond" in mapIn(place, path);
@@ -135,7 +141,10 @@ function guessNote(call: Call): string {
   return `the service calls ${nameOf(call)}, whose response is a guess: write the real one into dependencies.${call.dependency}.respond`;
 }
 
-/** After a server error, the call is a likelier cause than those that the first line suggests. */
+/**
+ * After a server error, the advice replaces the guessed cause in the first line, because the call is the more likely
+ * cause.
+ */
 function withAdvice(cause: Failure, advice: string): Failure {
   if (cause.guess && gotServerError(cause)) return withGuess(cause, `: ${advice}`);
   return new Failure(cause.code, (guess) => `${cause.wording(guess)}\n  ${advice}`, { cause });

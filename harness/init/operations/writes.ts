@@ -6,26 +6,27 @@ import { grouped } from "../../core/grouped.ts";
 import type { Judgement } from "../../judge/judge.ts";
 import type { Proposal } from "../proposal/proposal.ts";
 
-/** A failure says why there was no run. */
+/** `judgement` is a `Failure` if the run did not take place. */
 export function withWrites(proposal: Proposal, judgement: Judgement | Failure): Proposal {
   if (judgement instanceof Failure) return withNotes(proposal, [uncheckedBecause(judgement)]);
   const lineOf = (name = ""): string => proposal.operations.find((one) => one.name === name)?.line ?? name;
   const { findings, notes, writes, open, isWatched } = writesSeen(judgement, lineOf);
   return {
     ...withNotes(proposal, notes),
-    // Of several databases init looks at none, and a run watches all.
+    // With several databases, `init` inspects none, but a run watches all. So the note that effects are off is dropped.
     ...(proposal.effects?.isOff && isWatched && { effects: undefined }),
     tables: { ...proposal.tables, seen: writes, open },
     findings: [...proposal.findings, ...findings.map((text) => ({ text }))],
   };
 }
 
-/** `lineOf`: the words for an operation. */
+/** `lineOf` gives the display name of an operation, such as `POST /orders`. */
 export function writesSeen(judgement: Judgement, lineOf: (name?: string) => string) {
   const { tables = [], footprints = [], warnings = [], omitted = [] } = judgement.history.watchedTables ?? {};
   const { verdict, reasons, invariants } = reportOf(judgement);
   const twice = invariants.flatMap(({ violations }) => violations.filter(({ harm }) => harm === "twice"));
-  // A question about both harms may only say that the role of a write is unknown.
+  // A warning about both a duplicate and a loss may only mean that the write's role is unknown. So check that the write
+  // was repeated.
   const isRepeated = (name: string) => judgement.history.watchedTables?.perAttempt?.includes(name);
   const findings = [
     ...[...grouped(twice, ({ operation, invariant }) => `${operation} ${invariant}`).values()].map(
@@ -38,7 +39,7 @@ export function writesSeen(judgement: Judgement, lineOf: (name?: string) => stri
         : [],
     ),
   ];
-  // The columns of a key record say nothing that its table does not.
+  // Omits single columns of a key record, because they add nothing to the line about its table.
   const isDetail = ({ name, role }: (typeof footprints)[number]): boolean =>
     role === "key record" && footprints.some((one) => name.startsWith(`${one.name}.`));
   const seen = footprints

@@ -14,7 +14,10 @@ const KEEPS_RUNNING = /^\s*while (True|not |\w*running)|_forever\(|start_consumi
 const SERVES = /\.(listen|run|run_app|serve_forever)\(|\bserve\(/;
 const SUBCOMMAND = /^(serve|server|start|run|api|http|rest|web)([-_:]?(server|api|http|rest))?$/;
 
-/** Each is a program and plain arguments, without a path to the program and without variables. */
+/**
+ * All documented commands that consist of a program and plain arguments. Leading variables and virtualenv paths are
+ * removed.
+ */
 function allCommands(files: ProjectFiles): readonly string[] {
   const commands = files.paths
     .filter((path) => PAGE.test(path))
@@ -29,7 +32,7 @@ function documentedCommands(files: ProjectFiles): readonly string[] {
   return allCommands(files).filter((line) => !OTHER_WORK.test(line));
 }
 
-/** Such as `python worker.py`, by name. */
+/** The documented worker commands, such as `python worker.py`, with their names. */
 export function pythonWorkers(files: ProjectFiles): readonly (readonly [name: string, command: string])[] {
   return allCommands(files).flatMap((command) => {
     const [, module, script = module?.replaceAll(".", "/") ?? ""] = PYTHON_WORKER.exec(command) ?? [];
@@ -40,7 +43,7 @@ export function pythonWorkers(files: ProjectFiles): readonly (readonly [name: st
   });
 }
 
-/** Those that start a server of this project with Python. Then each script that starts one, documented or not. */
+/** The documented commands that start a Python server of this project, followed by every script that starts one. */
 export function pythonCommands(files: ProjectFiles, libraries: string): readonly string[] {
   const isServer = (path: string): boolean => !isAside(path) && SERVES.test(files.text(path));
   const documented = documentedCommands(files).flatMap((command) => {
@@ -59,7 +62,9 @@ export function pythonCommands(files: ProjectFiles, libraries: string): readonly
   return [...new Set([...documented, ...scripts])];
 }
 
-/** Those that run a server in the sources of this project. The result of a build may be old. */
+/**
+ * The documented commands that run a Node.js server from source. Build output is excluded, because it may be outdated.
+ */
 export function nodeCommands(files: ProjectFiles): readonly string[] {
   return documentedCommands(files).filter((command) => {
     const [program, path = ""] = command.split(" ");
@@ -72,17 +77,20 @@ export function nodeCommands(files: ProjectFiles): readonly string[] {
   });
 }
 
-/** Such as `serve` in `go run . serve`, in `./wallet serve`, or in a command of Cobra. */
+/**
+ * The subcommands that start the server, such as `serve` in `go run . serve`, in `./wallet serve`, or in a Cobra
+ * command.
+ */
 export function documentedSubcommands(files: ProjectFiles): readonly string[] {
   const words = documentedCommands(files).flatMap((command) => /^(?:go run |\.?\/)\S+ (\S+)$/.exec(command)?.[1] ?? []);
   const ofCobra = files.sources.flatMap(({ text }) => text.match(/(?<=\bUse: +")[\w:-]+/g) ?? []);
   return [...new Set([...words, ...ofCobra].filter(isSubcommand))];
 }
 
-/** The one with which the image of the project starts, such as `serve` in `CMD ["serve"]`. */
+/** The subcommand with which the project's Docker image starts, such as `serve` in `CMD ["serve"]`. */
 export function imageSubcommand(files: ProjectFiles): string | undefined {
   const [program = "", word = ""] = imageWords(files);
-  // A script or a wrapper takes the name of the program.
+  // After a shell script or a wrapper, the next word is a program name and not a subcommand.
   const isOwn = isSubcommand(word) && !/sh$|init$|tini$|(^|\/)go$/.test(program);
   return isOwn && files.find(new RegExp(`"${word}[" ]`)) ? word : undefined;
 }
@@ -92,12 +100,12 @@ export function deployedCommands(files: ProjectFiles): readonly string[] {
   return [/^web:\s*(.+)/m.exec(files.text("Procfile"))?.[1] ?? "", imageWords(files).join(" ")].filter(Boolean);
 }
 
-/** A project for Node.js whose only start script is `dev` gets its deployed command as the script `start`. */
+/** If a Node.js project's only start script is `dev`, adds its deployed command as the script `start`. */
 export function withDeployedStart(scripts: Readonly<Record<string, string>>, files: ProjectFiles) {
   if (!("dev" in scripts) || ["start:prod", "start", "serve"].some((name) => name in scripts)) return scripts;
   const start = deployedCommands(files).find((command) => {
     const [, path = "", name = ""] = /^(?:node ([\w.][\w./-]*)|npm run ([\w:-]+))$/.exec(command) ?? [];
-    // An image may keep the files in other folders.
+    // Checks that the path exists here or gets built, because an image may keep its files in other folders.
     const isBuilt = /^(\.\/)?(dist|build)\//.test(path) && "build" in scripts;
     return name in scripts || isBuilt || (path !== "" && files.has(path));
   });
@@ -112,7 +120,7 @@ function imageWords(files: ProjectFiles): readonly string[] {
     .flatMap((line) => inOneLine(line.trim()).match(/\S+/g) ?? []);
 }
 
-/** Such as `serve`. */
+/** Whether the word is a subcommand that starts a server, such as `serve`. */
 export function isSubcommand(word: string): boolean {
   return SUBCOMMAND.test(word);
 }

@@ -5,7 +5,7 @@ import { routesIn } from "../../detect/source/routes.ts";
 
 const IS_A_DOCUMENT = /^\W{0,8}(openapi|swagger)["']?\s*:\s*["']?\d/m;
 
-/** The path from the project's folder. Its file or its folder has the name of the dependency. */
+/** Returns the document's path, relative to the project. Its file or folder must be named after the dependency. */
 export function peerDocument(files: ProjectFiles, dependency: string): string | undefined {
   const name = new RegExp(`(^|[^a-z])${dependency.replace(/s$/, "").replaceAll("_", "[-_]?")}s?([^a-z]|$)`, "i");
   const below = (folder: string) =>
@@ -21,7 +21,10 @@ export function peerDocument(files: ProjectFiles, dependency: string): string | 
   );
 }
 
-/** A service that is named like its dependency, such as `payments`, has its own document under that name. */
+/**
+ * Whether the document describes this service itself. A service can have the same name as its dependency, such as
+ * `payments`.
+ */
 function isOwn(files: ProjectFiles, path: string): boolean {
   const served = routesIn(files)
     .map((route) => route.path)

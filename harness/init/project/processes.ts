@@ -51,7 +51,10 @@ export function processesOf(files: ProjectFiles): Processes {
   };
 }
 
-/** For each such server in a compose file of this folder or above it: the files of SQL that it runs at its first start. */
+/**
+ * For each database server of this kind in a compose file here or in a parent folder: the SQL files that it runs on its
+ * first start.
+ */
 export function mountedSql(files: ProjectFiles, kind: "postgres" | "mysql"): readonly (readonly string[])[] {
   const server = kind === "postgres" ? /postg/ : /mysql|mariadb/;
   const filesAt = (path: string): readonly string[] =>
@@ -86,7 +89,7 @@ function servicesIn(files: ProjectFiles, folder: string): readonly (readonly [st
       isMap(one) ? [[name, one] as const] : [],
     );
   } catch {
-    // Such a file gives no hint. With --compose, Docker names its mistake.
+    // Ignores an invalid compose file. With --compose, Docker reports the error.
     return [];
   }
 }

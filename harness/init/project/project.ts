@@ -27,7 +27,7 @@ import { chained, onFreePort, type Stack, type StackFinder, sqlKindOf } from "./
 
 export interface Project {
   readonly files: ProjectFiles;
-  /** Null: it is no kind of project that `init` knows. */
+  /** Null if `init` does not recognise the kind of project. */
   readonly stack: Stack | null;
 }
 
@@ -35,21 +35,23 @@ export interface ProjectStart {
   /** Keys of `start`, without `env`. */
   readonly steps: Readonly<Record<string, unknown>>;
   readonly variables: readonly Variable[];
-  /** Each would switch a feature on, so the file does not get them. */
+  /** Variables that stay out of the target file, because each would enable an optional feature. */
   readonly optional?: readonly Variable[];
   readonly usesStripe: boolean;
   /** The lines of its env files whose values must appear in no output. */
   readonly hidden: readonly Assignment[];
-  /** Why it cannot start. */
+  /** Why the service cannot start. */
   readonly problem?: string | undefined;
 }
 
-/** A package.json beside another project is usually that of its front end. */
+/**
+ * Node.js comes after the other stacks, because a package.json beside another project usually belongs to its front end.
+ */
 const FINDERS: readonly StackFinder[] = [springStack, goStack, pythonStack, nodeStack, procfileStack];
 const MANIFESTS =
   /^(package\.json|requirements\.txt|pyproject\.toml|manage\.py|go\.mod|pom\.xml|build\.gradle(\.kts)?)$/;
 const LOADER = /dotenv|--env-file|@nestjs\/config|pydantic.settings|django-environ|decouple|viper|fastify-cli/i;
-/** Idemproof's own PostgreSQL lacks these. */
+/** Extensions that Idemproof's own PostgreSQL lacks. */
 const EXTENSION =
   /(?:create extension(?: if not exists)?\W+|\b(?=pgvector))(?:pg)?(vector|postgis|pg_cron|timescaledb|pg_partman)\b/i;
 
@@ -64,7 +66,7 @@ export function projectAt(directory: string): Project {
   return { files, stack: null };
 }
 
-/** The service of this folder, or else those of the folders up to two levels below it, the likeliest first. */
+/** The service in this folder, or else the services up to two levels below it, most likely first. */
 export function projectsIn(directory: string): readonly Project[] {
   const top = projectAt(directory);
   const below = top.files.paths
@@ -108,9 +110,9 @@ export function startOf(
     stack.migrate ??
     (processes.migrate && stack.local?.(processes.migrate)) ??
     (isSpring ? undefined : sqlMigration(files, sqlKindOf(stack.libraries)));
-  // Without a migration, the tables exist only after the service has started.
   const hasMongo = needsMongo(stack.libraries);
-  // MongoDB starts only with the replicas.
+  // Without a migration, the tables exist only after the service has started. MongoDB also starts only with the
+  // replicas. In both cases, the data is loaded after the start.
   const isLate = schema === undefined || (hasMongo && sqlKindOf(stack.libraries) === null);
   const data = stack.seed ?? sqlSeed(files, sqlKindOf(stack.libraries), schema);
   const [prepare, seed] = isLate ? [undefined, chained(schema, data)] : [data, undefined];
@@ -142,7 +144,7 @@ export function startOf(
   const ports = portChanges(files, stack, withValues(stack.env, found));
   const variables = withValues(ports.env, withEmptyOutsideKeys(found, files, stack.libraries));
   const isLed = LEADS_TO_SQL.test(JSON.stringify([variables, stack.files, stack.command]));
-  // The paths in the user's command start at the project's folder.
+  // The user's own command gets no scratch copy, because its paths are relative to the project's folder.
   const copy = isLed || ownCommand !== undefined ? null : scratchCopy(files, stack.install);
   const ofKafka = variables.find(({ value }) => value === KAFKA_ADDRESS);
   const kafka = ofKafka && kafkaBroker(files);
@@ -178,7 +180,10 @@ export function startOf(
   };
 }
 
-/** For a service that the user's own commands start: only what keeps it from the values of its env files. */
+/**
+ * For a service that the user's own commands start. Proposes only the variables that override values from its env
+ * files.
+ */
 export function guardOf({ files, stack }: Project, commands: string, envFiles: readonly string[]): ProjectStart {
   const named = pathsFrom(files, envFiles);
   const all = withScripts(files, commands);
@@ -220,14 +225,17 @@ function pathsFrom({ directory }: ProjectFiles, paths: readonly string[]): reado
   return paths.map((path) => relative(directory, resolve(path)));
 }
 
-/** With the texts of the scripts that the commands run. */
+/** The commands, followed by the text of the scripts that they run. */
 function withScripts(files: ProjectFiles, commands: string): string {
   const scripts = scriptsRunBy(files, commands).map(({ text }) => text);
   const shellFiles = (commands.match(/[\w./-]+\.sh\b/g) ?? []).map((path) => files.text(path));
   return [commands, ...scripts, ...shellFiles].join("\n");
 }
 
-/** `install` runs before the stores exist, so its scripts would take their addresses from an env file. */
+/**
+ * Gives `install` invalid database addresses. It runs before the stores exist, so its scripts would otherwise use the
+ * addresses in an env file.
+ */
 function withoutStores(install: string | undefined, variables: readonly Variable[], files: ProjectFiles) {
   const runsCode = /prisma|npm run/.test(install ?? "") || /"(postinstall|prepare)"/.test(files.text("package.json"));
   const stores = variables.filter(({ value }) =>

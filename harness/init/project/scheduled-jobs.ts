@@ -1,4 +1,4 @@
-/** What a scheduler starts in a project: the lines of its crontab, also in a README, and its package scripts. */
+/** Finds a project's scheduled jobs in its crontab, in crontab lines of its README, and in its package scripts. */
 import { basename } from "node:path";
 import { parseJson } from "../../core/json.ts";
 import { distinct } from "../../detect/sample.ts";
@@ -11,21 +11,23 @@ export interface ScheduledJob {
   readonly place: string;
   /** The file of the project that it runs. */
   readonly script: string;
-  /** Without the folders, wrappers, and redirections of the server on which it was written. */
+  /** The command without the folders, wrappers, and redirections of the server that it was written for. */
   readonly command: string;
 }
 
 const LIST = /(^|\/)(crontab[\w.-]*|[\w.-]+\.cron(tab)?|cron\.d\/[\w.-]+|readme[\w.-]*\.md)$/i;
 const CRON_LINE =
   /^[ \t]*(?:(?:[\d*][\d*/,-]*[ \t]+){3}(?:[\w*/,-]+[ \t]+){2}|@(?:hourly|daily|weekly|monthly)\s)(.+)$/gm;
-/** The name of a package script. */
+/** Matches the name of a package script that runs on a schedule. */
 const SCHEDULED_NAME = /(^|[:_-])(cron|hourly|daily|nightly|weekly|monthly)($|[:_-])/;
 const PROGRAM = /(?:^|[\s/])(python[\d.]*|node|tsx|ts-node)((?: +-[\w=.-]+)*) +([\w./-]+)((?: +(?!\d>)[\w=.-]+)*)/;
 const ROUTE = /\bcurl\b.*?(?:https?:\/\/[\w.:-]+|localhost(?::\d+)?|\$\{?\w+\}?)(\/[\w/-]+)/;
-/** Such a program has its own clock, and never ends. */
+/** Matches a program that schedules its own work, and never exits. */
 const OWN_CLOCK = /node-cron|node-schedule|CronJob|croner|setInterval\(|apscheduler|import schedule|while True/;
 
-/** Only programs of the project. A crontab may also have backups and other work that a test must not start. */
+/**
+ * Returns only the project's own programs. A crontab may also list backups and other work that a test must not start.
+ */
 export function scheduledJobsIn(files: ProjectFiles): readonly ScheduledJob[] {
   const scripts = mapIn(parseJson(files.text("package.json")), ["scripts"]);
   const lines = [

@@ -9,7 +9,7 @@ export function additionsTo(
   { place, own = {}, callers }: Given,
   { effects, operations, contract }: Proposal,
 ): readonly string[] {
-  // All of them are about keys.
+  // All additions concern operations with a key.
   if (operations.length === 0) return [];
   const isStarted = "start" in place;
   const lacks = (...path: readonly string[]): boolean => valueIn(own, path) === undefined;
@@ -27,7 +27,8 @@ export function additionsTo(
     Object.keys(callers ?? mapIn(own, ["callers"])).length < 2 &&
       "a second user in `callers`: a run then checks that users do not share keys",
     isStarted &&
-      // A service that holds a duplicate back has no claim that could outlive a request.
+      // Only for a service that refuses concurrent duplicates. One that makes them wait has no claim that could outlive
+      // a request.
       contract.some(({ promise, value }) => promise === "inFlight.answers" && Array.isArray(value)) &&
       lacks("contract", "leaseMs") &&
       "`contract.leaseMs`, if a retry may take over the key of a request that died: a run then checks that takeover",

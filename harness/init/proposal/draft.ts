@@ -1,4 +1,4 @@
-/** A target with one operation, as far as it is known. Each change of the request is tried as a target of its own. */
+/** A draft target with one operation. Each variant of the request is tried as a separate target. */
 import { asFailedTry, Failure, isUnauthorized } from "../../core/fail.ts";
 import { Client, type Exchange, refusalOf } from "../../detect/client.ts";
 import { withoutKey } from "../../detect/given-request.ts";
@@ -31,11 +31,11 @@ export interface Draft {
   readonly sample: Sample;
   readonly key: KeyForm;
   readonly first: Exchange;
-  /** No place stopped a retry, and the key is in a field that seems to name one request. */
+  /** No key location stopped a retry, so the key is assumed to be in a field that seems to identify the request. */
   readonly isKeyGuessed?: boolean;
   /** Where else the request may have its key. */
   readonly otherPlaces: readonly KeyPlace[];
-  /** `more`: keys of the operation beside its request. */
+  /** `more` has the operation's settings other than `request`. */
   clientFor(sample: Sample, more?: Written): Client;
   withKey(key: KeyForm): Draft;
 }
@@ -48,7 +48,7 @@ const USED_KEYS = ["processor", "dependencies", "http2", "redact"];
 /** Throws a `usage` failure if no target file could describe this. */
 export function draftTarget(given: Given, sample: Sample, key: KeyForm, more: Written = {}): DescribedTarget {
   const contract = mapIn(given.own, ["contract"]);
-  // The requests of `init` choose for themselves whether they have a key.
+  // Drops `once`, `scheduled`, and `caller`, because `init` decides for each request whether to send a key.
   const { once: _, scheduled: __, caller: ___, ...keys } = more;
   const operation = { ...keys, request: writtenRequest(sample), ...(sample.ownSetup && { setup: sample.ownSetup }) };
   return targetOf(given, {
@@ -67,7 +67,7 @@ export function openClient(
   return Client.open(traffic, draftTarget(given, sample, { placement }));
 }
 
-/** For a service that is only started. */
+/** A target for starting the service without testing a request. */
 export function bareTarget(given: Given): DescribedTarget {
   return draftTarget(given, ANY_REQUEST, { placement: USUAL_PLACE });
 }
@@ -98,18 +98,21 @@ function targetOf(given: Given, requests: Written): DescribedTarget {
 }
 
 const LIKELY_FIELDS_MAX = 2;
-/** One for a new prefix, and one for a slash at the end. */
+/** The number of redirects to follow: one for a new prefix, and one for a trailing slash. */
 const MOVES_MAX = 2;
-/** With the requests that follow a redirect and a refusal. */
+/** Includes the extra requests after a redirect and after a refusal. */
 export const KEY_FORMS_MAX = 6 + LIKELY_FIELDS_MAX;
 
-/** A UUID, then one in quotes as the IETF draft writes it, then one without dashes. */
+/** The key formats to try: a UUID, a quoted UUID as in the IETF draft, and a UUID without dashes. */
 export function keyFormsAt(placement: KeyPlace): readonly KeyForm[] {
   const quoted = "header" in placement && !placement.quoted ? [{ placement: { ...placement, quoted: true } }] : [];
   return [{ placement }, ...quoted, { placement, maxLength: 32 }];
 }
 
-/** The first sample that the service accepts. Throws a `not-ready` failure with what the first one got. */
+/**
+ * The first sample that the service accepts. If it accepts none, throws a `not-ready` failure with the response to the
+ * first.
+ */
 export async function acceptedDraft(
   traffic: Traffic,
   given: Given,
@@ -185,16 +188,17 @@ async function accepted(
         asked = { placement: named };
         keys.splice(1, 0, asked);
       }
-      // An earlier request may have used up the value that the sample has in its key.
+      // Also tries likely key fields. An earlier request may have used up the sample's value in such a field.
       const fields = otherPlaces.filter(
         (one) => "body" in one && isLikelyKey(one.body) && withoutKey(sample, one) !== sample,
       );
       keys.push(...fields.slice(0, LIKELY_FIELDS_MAX).map((one) => ({ placement: one })));
     }
-    // A refusal that only asked for the key says less than the next one.
+    // If the first refusal only asked for the key, report the next one, which says more.
     if (refused === undefined || key === asked) refused = first;
   }
-  // A file has one place for all its keys, and a strict route refuses a field that it does not know.
+  // Checks whether the key field itself causes the refusal. A target file has one location for all keys, and a strict
+  // route refuses unknown fields.
   const [key = { placement }] = forms;
   if ("body" in key.placement && (await clientWith(key)(sample).send({ key: null })).isSuccess)
     throw new Failure(

@@ -12,9 +12,9 @@ import type { Line } from "./proposal.ts";
 import type { UsualWrites } from "./usual-writes.ts";
 
 const FIELDS_MAX = 12;
-/** Two for `outcome`, and one for `invalid`. */
+/** Two requests for `outcome`, and one for `invalid`. */
 export const REQUESTS_PER_FIELD = 3;
-/** These decide the outcome, whether or not a response shows them. */
+/** These fields always affect the outcome, whether or not a response shows them. */
 const DECISIVE = /amount|price|total|quantity|currency/i;
 
 /** Each field with another value that is probably valid. */
@@ -36,7 +36,10 @@ export function plainFields(body: string): readonly Leaf[] {
   );
 }
 
-/** A field that the service ignores need not be in its fingerprint, so naming it would raise a false alarm. */
+/**
+ * Finds the fields that change the outcome. A field that the service ignores need not be in its payload fingerprint, so
+ * listing it would cause a false alarm.
+ */
 export async function outcomeOf(
   draft: Draft,
   sample: Sample,
@@ -66,7 +69,8 @@ export async function outcomeOf(
       (DECISIVE.test(pointer) ||
         times(await valuesAfter(sent, database)) > times(before) ||
         (await draft.clientFor({ ...sample, body }).send({ operation: sent.operation })).isRefusal);
-    // Another id may name nothing, but another amount is a valid request.
+    // Keeps an amount that caused a server error, because a different amount is a valid request. A different id may
+    // refer to nothing.
     const isKept = sent.isError && DECISIVE.test(pointer) && typeof other === "number";
     if (sent.isError)
       findings.push(`${JSON.stringify(other)} at ${pointer} got ${sent.shown}${isKept ? ", which a run reports" : ""}`);
@@ -85,7 +89,8 @@ export async function outcomeOf(
 }
 
 /**
- * The values in the response and in the rows of an operation. Ids count up, and could equal a small number by chance.
+ * The values in an operation's response and rows. Excludes ids, because they count up and could equal a small number by
+ * chance.
  */
 async function valuesAfter(
   { answer, reference }: Exchange,
@@ -98,7 +103,9 @@ async function valuesAfter(
   return [...shown.map(({ value }) => value), ...cells.map(({ text }) => text)].map((one) => String(one).toLowerCase());
 }
 
-/** A negative amount, or a field without a value. Empty: the service refused none. */
+/**
+ * Finds a payload that the service refuses: a negative number or a null field. Returns an empty map if it refused none.
+ */
 export async function invalidOf(draft: Draft, sample: Sample): Promise<Readonly<Record<string, Line>>> {
   for (const leaf of plainFields(sample.body)) {
     const wrong = typeof leaf.value === "number" ? -1 : isNumber(leaf) ? "-1" : null;

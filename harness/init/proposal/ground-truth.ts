@@ -24,7 +24,10 @@ export function withoutGroundTruth(seen: string, on = "postgres://user@127.0.0.1
   };
 }
 
-/** `kept`: a run requires the effects of all operations of a file or of none. `on` names the database in the file. */
+/**
+ * `kept` lists the operations that stay in the file: a run needs the effects of all its operations, or of none. `on` is
+ * the database's name in the file.
+ */
 export async function groundTruthOf(
   operations: readonly TriedOperation[],
   database: WatchedDatabase,
@@ -32,7 +35,8 @@ export async function groundTruthOf(
 ): Promise<GroundTruthReading & { readonly kept: readonly TriedOperation[] }> {
   const blank = withoutGroundTruth(whyNoEffects(database), on);
   const likeliest = operations.flatMap(({ ledgers }) => ledgers.slice(0, 1));
-  // A query counts every row, also one that records a failed attempt. The run's own reading of the tables does not.
+  // Proposes no `effects` query if a run can watch the tables. Unlike that watch, a query also counts rows that record
+  // failed attempts.
   if (database.hasLog && likeliest.every(({ table }) => database.isLogged(table))) {
     const found = likeliest.length === operations.length ? recordsOf(likeliest, on) : {};
     return { records: { ...blank.records, ...found }, kept: operations };
@@ -42,7 +46,8 @@ export async function groundTruthOf(
   if (booked.length === 0) return { ...blank, kept: operations };
   const ledgers = booked.map(({ ledger }) => ledger);
   const sql = effectsQuery(ledgers, database.dialect);
-  // To drop such an operation would take a check away from the user.
+  // Comments out the query instead of dropping an operation that the user named or that has a finding. Dropping it
+  // would lose a check.
   const needed = operations.find((one) => !booked.some(({ operation }) => operation === one) && mustStay(one));
   if (needed !== undefined) {
     const seen = `it does not show the effects of ${needed.line}. Add them, or give that operation a file of its own`;
@@ -72,7 +77,7 @@ function mustStay({ isNamed, findings, observations }: TriedOperation): boolean 
   );
 }
 
-/** Adds a table of the operation with which no effect counts twice. Two operations may write to one journal. */
+/** Adds the operation with a table that counts no effect twice. Two operations may write to the same journal table. */
 async function withOperation(
   booked: readonly Booked[],
   operation: TriedOperation,

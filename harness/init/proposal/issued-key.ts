@@ -1,10 +1,13 @@
-/** A key that the service has issued names an object, which counts once. No client can choose another key. */
+/**
+ * Handles keys that the service issues. Such a key identifies an object that counts once, and a client cannot choose a
+ * different key.
+ */
 import { namesIn } from "../../core/placeholder.ts";
 import { isKeyField, isKeyHeader, type KeyPlace, USUAL_PLACE } from "../../detect/key-place.ts";
 import { type Candidate, leavesIn, nameAt, type Sample } from "../../detect/sample.ts";
 import { valueIn } from "../../target-file/file-value.ts";
 
-/** The steps of its own `setup` that give its key, in a header or in a field. */
+/** The steps of the request's own `setup` that supply its key, for a header or a field. */
 export function issuedKeysOf({ headers, body, ownSetup = {} }: Sample): readonly string[] {
   const inHeaders = Object.entries(headers).flatMap(([name, value]) => (isKeyHeader(name) ? value : []));
   const inFields = leavesIn(body).flatMap(({ pointer, value }) => (isKeyField(nameAt(pointer)) ? String(value) : []));
@@ -20,7 +23,7 @@ export function placeBesideIssuedKey({ headers }: Sample): KeyPlace {
   return "idempotency-key" in headers ? { header: "X-Idempotency-Key" } : USUAL_PLACE;
 }
 
-/** Is it the step from which another candidate has its key? Then the client has no key yet to send with it. */
+/** Whether this request issues the key of another candidate. If so, the client has no key yet to send with it. */
 export function issuesKey({ isKeyAssumed, samples: [own] }: Candidate, all: readonly Candidate[]): boolean {
   return isKeyAssumed === true && all.some(({ samples }) => issuersOf(samples[0]).includes(own.path));
 }
@@ -30,7 +33,10 @@ function issuersOf(sample: Sample): readonly unknown[] {
   return issuedKeysOf(sample).map((name) => valueIn(sample.ownSetup, [name, "request", "path"]));
 }
 
-/** The code of such a service speaks of keys, also in routes that take none from a client. */
+/**
+ * If the service issues keys, marks every route without a declared key as possibly keyless. Its code mentions keys even
+ * in routes that take none.
+ */
 export function withIssuedKeys(candidates: readonly Candidate[]): readonly Candidate[] {
   if (!candidates.some(({ isKeyAssumed, samples }) => isKeyAssumed && hasIssuedKey(samples[0]))) return candidates;
   return candidates.map((one) => (one.isKeyAssumed ? { keyless: {}, ...one } : one));

@@ -8,7 +8,7 @@ import type { Line } from "./proposal.ts";
 
 export interface Job {
   readonly pending: Line;
-  /** How long it took. 0: it could not be followed. */
+  /** How long the job took, or 0 if it could not be followed. */
   readonly ms: number;
 }
 
@@ -22,7 +22,7 @@ const STATE = /(state|status|phase)$|^(done|finished|completed)$/i;
 const AT_WORK = /ing$|progress|queue|accept|creat|submit|receiv|schedul|start|initiat|^(new|open|active|false)$/i;
 const FAILED = /fail|error|reject|declin|cancel/i;
 
-/** Null: the response leads to no job with a state, so there is nothing that `pending` could follow. */
+/** Returns null if the response links to no job with a state, so `pending` would have nothing to poll. */
 export async function jobOf(client: Client, accepted: Exchange): Promise<Job | null> {
   const from = performance.now();
   for (const { path, way } of linksIn(accepted).slice(0, LINKS_MAX)) {
@@ -73,7 +73,7 @@ function linksIn({ answer, path }: Exchange): readonly { readonly path: string; 
   ];
 }
 
-/** Null: the first response showed no state. */
+/** Polls the job, and returns its last state. Returns null if the first response had no state. */
 async function lastState(client: Client, path: string): Promise<Leaf | null> {
   let last: Leaf | null = null;
   for (const ms of WAITS_MS) {

@@ -1,4 +1,4 @@
-/** Whether an operation needs a key at all, and whether the service looks at one. */
+/** Finds out whether an operation needs a key at all, and whether the service reads one. */
 
 import type { Client } from "../../detect/client.ts";
 import type { WatchedDatabase } from "../../detect/ground-truth/watched-database.ts";
@@ -8,19 +8,24 @@ import { sendSettled, settled } from "../../detect/promises/settled.ts";
 import type { WrittenRow } from "../../stores/written-row.ts";
 
 export interface KeyNeed {
-  /** Why the operation needs no key. Null: it needs one. */
+  /** Why the operation needs no key, or null if it needs one. */
   readonly needless: string | null;
   /** Some request was treated differently because of its key. */
   readonly isKeyRead: boolean;
-  /** It inserts a row, and knows a repeat by its payload. Concurrent duplicates can get past such a check. */
+  /**
+   * The operation inserts a row, and detects a repeat by its payload. Concurrent duplicates can get past such a check.
+   */
   readonly isKnownByPayload?: boolean;
-  /** It refuses a repeat whatever its key is, as a checkout does after it has emptied the basket. */
+  /** The operation refuses a repeat with any key, as a checkout does after it has emptied the basket. */
   readonly refusesRepeats?: boolean;
 }
 
 export const NEED_REQUESTS = 8;
 
-/** Null: the method says nothing. With the key in its path, a PUT creates something and relies on that key. */
+/**
+ * Explains why the HTTP method needs no key, or returns null. A PUT with the key in its path creates something, so it
+ * does rely on that key.
+ */
 export function needlessByMethod({ method, path }: { readonly method: string; readonly path: string }): string | null {
   if (method !== "GET" && path.includes("${key}")) return null;
   return ["GET", "HEAD", "OPTIONS", "PUT", "DELETE"].includes(method)
@@ -28,7 +33,7 @@ export function needlessByMethod({ method, path }: { readonly method: string; re
     : null;
 }
 
-/** Sends one request with two keys. `changed` sends another payload. */
+/** Sends the same request with two different keys. `changed` is a client that sends a different payload. */
 export async function keyNeedOf(client: Client, changed: Client, database: WatchedDatabase | null): Promise<KeyNeed> {
   const other = await sendSettled(client);
   await database?.changes();
@@ -44,7 +49,8 @@ export async function keyNeedOf(client: Client, changed: Client, database: Watch
   // With a setup, the id in a response may be that of the resource, which every effect shares.
   const hasSetup = client.operation.setup !== undefined;
   let isUnchanged = await changesNothing();
-  // What was written may be a job of the first request, which another twin does not meet again.
+  // The writes may come from a background job of the first request. So send the request with a new key once more, and
+  // check again.
   if (!isUnchanged && !hasSetup && getsSameResponse && identity.isVisible && (await client.sendTwin(first)).isSuccess) {
     await settled(client);
     isUnchanged = await changesNothing();
@@ -53,7 +59,8 @@ export async function keyNeedOf(client: Client, changed: Client, database: Watch
   const isOtherEffect = twin.isSuccess && (!getsSameResponse || !isUnchanged);
 
   const retry = await sendSettled(client, { operation: first.operation });
-  // The responses of two operations may be equal, and a replay may have another form than the first response.
+  // Decides by the writes. Responses are unreliable: two operations may get equal ones, and a replay may differ in
+  // format from the first.
   const isStopped = retry.isSuccess && !isUnchanged && ((await database?.changes()) ?? []).length === 0;
   if ("path" in client.target.contract.key.placement) return { needless: null, isKeyRead: true };
   const missing = await client.send({ key: null });
@@ -75,7 +82,7 @@ export async function keyNeedOf(client: Client, changed: Client, database: Watch
   };
 }
 
-/** Without the time of the last change. */
+/** A row's content, without the time of its last change. */
 export function contentOf({ table, cells }: WrittenRow): string {
   return JSON.stringify([table, cells.filter(({ column }) => !/updated|modified/i.test(column))]);
 }

@@ -9,7 +9,10 @@ const FIELDS_MAX = 4;
 const USUAL_NAMES = ["X-Idempotency-Key", "idempotency_key", "idempotencyKey", "X-Request-Id"];
 const ID = /(^|-)(id|key|token|ref|reference|nonce|uuid|number|no)$/;
 
-/** The likeliest first, without `tried`. `names`: of headers and fields that the code of the service has. */
+/**
+ * The key locations to try, most likely first, except `tried`. `names` are header and field names from the service's
+ * code.
+ */
 export function keyPlacesFor({ body }: Sample, tried: KeyPlace, names: readonly string[] = []): readonly KeyPlace[] {
   const hasFields = isMap(parseJson(body));
   const named = (name: string): KeyPlace | [] =>

@@ -16,8 +16,8 @@ export const KEY_SEARCH_REQUESTS = 2 * RETRY_REQUESTS * (1 + KEY_PLACES_MAX) + 1
 const UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i;
 
 /**
- * Takes the first place at which a key stops a retry. If none does, the service may be broken. Then the key goes into a
- * field in which the client names its request, or else into the usual header.
+ * Takes the first location in which a key stops a retry. If there is none, the service may be faulty. The key then goes
+ * into a field that identifies the request, or else into the usual header.
  */
 export async function withKeyFound(draft: Draft, database: WatchedDatabase | null): Promise<Draft> {
   let failing: Draft | undefined;
@@ -36,7 +36,8 @@ export async function withKeyFound(draft: Draft, database: WatchedDatabase | nul
     if (retry === "unknown" && first.isSuccess && (one === draft || isOwnField(draft, one)))
       undecided.push({ ...one, first });
   }
-  // A replay that only repeats the key looks like a new execution.
+  // A replay that only echoes the key looks like a new execution. So test the undecided locations with a different
+  // payload.
   if (undecided.some((one) => isOwnField(draft, one)))
     for (const one of undecided) if (await refusesOtherPayload(one)) return one;
   const guessed = failing ?? named;
@@ -46,18 +47,18 @@ export async function withKeyFound(draft: Draft, database: WatchedDatabase | nul
   return first.isSuccess ? { ...usual, first } : draft;
 }
 
-/** Has `other` its key in a field that the request of `draft` has? */
+/** Whether the second draft has its key in a field that exists in the first draft's request. */
 function isOwnField({ sample }: Draft, { key: { placement } }: Draft): boolean {
   return "body" in placement && valueAt(parseJson(sample.body), placement.body) !== undefined;
 }
 
-/** Is another payload accepted with a new key, and refused with a used one? */
+/** Whether a different payload is accepted with a new key, and refused with a used key. */
 async function refusesOtherPayload({ sample, first, clientFor }: Draft): Promise<boolean> {
   const others = plainFields(sample.body).flatMap(({ pointer, value }) => {
     const other = otherValueOf(pointer, value);
     return other === undefined ? [] : withValue(sample.body, pointer, other);
   });
-  // With `${operation}`, the same text is another payload too.
+  // The original body is tried too, because `${operation}` in it makes each request a different payload.
   for (const body of [...others.slice(0, OTHER_PAYLOADS_MAX - 1), sample.body]) {
     const client = clientFor({ ...sample, body });
     if ((await client.send()).isSuccess) return (await client.send({ key: first.key })).isRefusal;
@@ -65,12 +66,15 @@ async function refusesOtherPayload({ sample, first, clientFor }: Draft): Promise
   return false;
 }
 
-/** The service has accepted new values in the field, so its UUID is one that the client made up. */
+/** Whether the field holds a UUID. The service has accepted new values there, so the client generates that UUID. */
 function namesRequest({ sample }: Draft, field: string): boolean {
   return UUID.test(String(valueAt(parseJson(sample.body), field)));
 }
 
-/** A field that must be unique refuses a retry too. A header that gets the retry its first response is the real key. */
+/**
+ * A unique field also refuses a retry, although it may not be the key. If a header makes the service replay the first
+ * response, that header is the real key.
+ */
 async function besideUniqueField(draft: Draft, field: string, database: WatchedDatabase | null): Promise<Draft | null> {
   for (const placement of [draft.key.placement, ...draft.otherPlaces].filter((place) => "header" in place)) {
     const moved = draft.withKey({ placement });

@@ -24,18 +24,18 @@ export class NoneAccepted extends Failure {
   }
 }
 
-/** `line`: that of the operation which has failed. */
+/** Prefixes the message with `line`, the route of the failed operation. */
 export function withLine(line: string, cause: Failure): Failure {
   return new Failure(cause.code, (guess) => oneLine(`${line}: ${cause.wording(guess)}`), { cause });
 }
 
-/** Those of the failure, or of the one that has caused it. */
+/** The left-out operations that the error or one of its causes lists. */
 export function problemsOf(error: unknown): readonly LeftOut[] {
   if (error instanceof NoneAccepted) return error.problems;
   return error instanceof Error ? problemsOf(error.cause) : [];
 }
 
-/** `otherwise`: for a candidate without a reason. */
+/** `otherwise` is the reason for a candidate that has none in `reasons`. */
 export function leftOutOf(
   candidates: readonly Candidate[],
   reasons: readonly LeftOut[],

@@ -2,10 +2,13 @@
 import type { Exchange } from "../../detect/client.ts";
 import { isLoginPath } from "../../detect/route-words.ts";
 
-/** A path with a new id serves only one request. */
+/** Matches an id in a path. A redirect to a path with a new id applies to only one request. */
 const ID = /^\d+$|^(?=.*\d).{8,}$/;
 
-/** `written`: the path with its placeholders. Undefined: the response names no lasting path of the service at `url`. */
+/**
+ * `written` is the path with its placeholders. Returns undefined unless the response redirects to a stable path of the
+ * service at `url`.
+ */
 export function movedPath(
   written: string,
   { path, answer }: Pick<Exchange, "path" | "answer">,

@@ -41,7 +41,7 @@ export function completedText(own: string, proposed: string): string {
   return document.toString({ lineWidth: 0, flowCollectionPadding: true });
 }
 
-/** A draft may have taken a suite for a smoke test, or the other way round. */
+/** Corrects `command` to `suite` or the reverse, if a draft guessed the wrong kind of test. */
 function renameKinds(document: Document, proposed: unknown): void {
   const kinds = ["command", "suite"];
   for (const [name, journey] of Object.entries(valueIn(proposed, ["journeys"]) ?? {})) {
@@ -51,7 +51,10 @@ function renameKinds(document: Document, proposed: unknown): void {
   }
 }
 
-/** Before the first key that follows it in the proposal, so that the file reads from top to bottom. */
+/**
+ * The index at which to insert `pair`: before the first key that follows it in the proposal. This keeps the usual
+ * order.
+ */
 function placeAmong(own: YAMLMap, proposed: YAMLMap, pair: Pair): number {
   const later = proposed.items.slice(proposed.items.indexOf(pair) + 1).map(nameOf);
   const index = own.items.findIndex((one) => later.includes(nameOf(one)));
@@ -63,7 +66,7 @@ function isChanged(path: readonly string[], value: unknown): boolean {
   return path.join("/") === "start/sandbox" ? value !== false : CHANGED.test(path.join("/"));
 }
 
-/** `contract: strict` has no room for the place of the key. */
+/** The short form `contract: strict` cannot hold the key's location, so it is replaced. */
 function isShortContract(path: readonly string[], value: unknown): boolean {
   return path.join() === "contract" && typeof value === "string";
 }

@@ -36,7 +36,7 @@ export function placeLines({ place, reasons = {}, workers = [], own }: Given): r
             .trimEnd()
             .split("\n")
         : entries({ [name]: value });
-      // At the end of a long line, a reader would miss the comment on a mock.
+      // Puts the comment about a mock's key on its own line. A reader would miss it at the end of a long line.
       if (path === "dependencies/" && isMap(value) && "key" in value && reasons[at] !== undefined)
         return below(name, [...entries(withoutKey(value)), comment(reasons[at]), ...entries({ key: value["key"] })]);
       return [`${first}${reasons[at] === undefined ? "" : ` ${comment(reasons[at])}`}`, ...rest];

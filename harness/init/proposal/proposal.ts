@@ -11,9 +11,9 @@ import { mapIn } from "../../target-file/file-value.ts";
 export interface Line<Value = unknown> {
   readonly value: Value;
   readonly seen: string;
-  /** It is written as a comment, for the user to complete. */
+  /** The line is commented out, for the user to complete. */
   readonly isOff?: boolean;
-  /** The file does not get it. */
+  /** The line is not written to the file. */
   readonly isOmitted?: boolean;
 }
 
@@ -22,7 +22,7 @@ export interface ProposedOperation {
   /** Such as `POST /orders`. */
   readonly line: string;
   readonly sample: Sample;
-  /** The keys beside `request`. */
+  /** The operation's settings other than `request`. */
   readonly lines: Readonly<Record<string, Line>> & { readonly outcome: Line<Written> };
 }
 
@@ -32,15 +32,15 @@ export interface KeylessOperation {
   /** Such as `POST /invoices/{id}/pay`. */
   readonly line: string;
   readonly sample: Sample;
-  /** It runs instead of the request of `sample`. */
+  /** A command that runs instead of the request in `sample`. */
   readonly command?: string;
-  /** The keys beside `request`, with `once` or `scheduled`. */
+  /** The operation's settings other than `request`, including `once` or `scheduled`. */
   readonly lines: Readonly<Record<string, Line>>;
   /** What the user has to check. */
   readonly note?: string | undefined;
-  /** It is written as a comment, with this reason. */
+  /** If set, the operation is commented out, with this reason. */
   readonly whyOff?: string | undefined;
-  /** A yes to it makes the operation a part of the file. */
+  /** If the user answers yes to this question, the operation is enabled in the file. */
   readonly question?: string | undefined;
 }
 
@@ -54,7 +54,7 @@ export interface LeftOut {
   readonly line: string;
   readonly why: string;
   readonly cause?: Failure | undefined;
-  /** What the file would have for it. Undefined: no request was made for it. */
+  /** The operation's content for the file. Undefined if no request was built for it. */
   readonly draft?: { readonly name: string; readonly sample: Sample } | { readonly delivery: readonly string[] };
 }
 
@@ -74,19 +74,19 @@ export interface ProposedTables {
 
 interface Finding {
   readonly text: string;
-  /** That of its operation. */
+  /** The route of the finding's operation. */
   readonly line?: string;
-  /** Duplicates at the same moment got different successes. */
+  /** Concurrent duplicates got different successful responses. */
   readonly isRace?: boolean;
 }
 
 export interface Proposal {
   readonly key: Line<KeyPlace>;
-  /** Those that take a key. */
+  /** The operations that take a key. */
   readonly operations: readonly ProposedOperation[];
   readonly keyless: readonly KeylessOperation[];
   readonly leftOut: readonly LeftOut[];
-  /** For `untested`, such as `POST /refunds`. */
+  /** The routes listed under `untested`, such as `POST /refunds`. */
   readonly untested?: readonly string[];
   /** The lines below `deliveries`. */
   readonly deliveries?: readonly string[];
@@ -117,15 +117,15 @@ export interface Given {
   readonly chosen?: { readonly env: Written; readonly steps: Written };
   /** The names of the processes that work beside the replicas. */
   readonly workers?: readonly string[];
-  /** From the options, a curl command, or a document. */
+  /** The credentials from the options, a curl command, or an OpenAPI document. */
   readonly caller: Written;
-  /** What the service asked for in a refusal. Every caller sends these. */
+  /** Headers that the service asked for in a refusal. Every caller sends them. */
   readonly headers?: Written;
   /** Headers and fields in the code of the service that may hold a key. */
   readonly keyNames?: readonly string[];
   /** An earlier start has run `start.install`. */
   readonly isInstalled?: boolean;
-  /** An earlier start has used up its time, so this one gets less. The file keeps the full time. */
+  /** A shorter start timeout, used after an earlier start timed out. The target file keeps the full timeout. */
   readonly shortReadyMs?: number;
   /** With `--start`: what the options alone say, without the steps and variables that were found. */
   readonly plain?: Pick<Given, "place" | "reasons" | "workers" | "isPostgresAssumed" | "isDatabaseUrlGiven">;
@@ -135,7 +135,7 @@ export interface Given {
   readonly calls?: Readonly<Record<string, "documented" | "guessed" | "unanswered">>;
   /** Instead of `caller`: users that `init` has signed up. */
   readonly callers?: Written;
-  /** As the file has them. */
+  /** The journeys, in the format of the target file. */
   readonly journeys?: Written;
   /** The user's partial target file. */
   readonly own?: Written;

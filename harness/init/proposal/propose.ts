@@ -23,7 +23,7 @@ import type { Explored, TriedOperation } from "./tried-operation.ts";
 import { tryOperation } from "./try-operation.ts";
 import { refusedRepeatNotes, withoutKeyPromises } from "./without-keys.ts";
 
-/** All have their key at one place. */
+/** All candidates have their key in the same place. */
 export type Candidates = readonly [Candidate, ...Candidate[]];
 
 const NO_DATABASE = "no database was looked at. For a running service, --database <url> lets a run count the effects";
@@ -32,13 +32,17 @@ const ISSUES_KEY =
 const GUESSED_PLACE = "a guess: the service was not seen to read a key here";
 const GUESSED_FIELD = "a guess: no place was seen to stop a retry, and this field seems to name one request";
 
-/** Without operations if none is worth a test. Throws if none works. `on` names the database in the file. */
+/**
+ * The proposal has no operations if none is worth testing. Throws if none works. `on` is the database's name in the
+ * file.
+ */
 export async function triedProposal(explored: Explored, candidates: Candidates, on: string): Promise<Proposal> {
   const seen: TriedOperation[] = [];
   const notes: string[] = [];
   const failures: LeftOut[] = [];
   const withoutNeed: LeftOut[] = [];
-  // These come first: the others make many items, and a scheduled run may take only some of them.
+  // Operations without a key are tried first. The others create many items, and a scheduled run may process only some
+  // of them.
   const unkeyed: KeylessOperation[] = [];
   const rest: Candidate[] = [];
   const marked = withIssuedKeys(candidates);
@@ -65,7 +69,7 @@ export async function triedProposal(explored: Explored, candidates: Candidates, 
       if (!(error instanceof Failure) || error.code === "target-lost") throw error;
       const mayLackData = error.refusal?.of === "first" && ![401, 403, 302, 303].includes(error.refusal.status);
       if (!candidate.isFurther && mayLackData) explored.onRefused?.(candidate);
-      // The user's operation stays in the file, and would stop every run.
+      // A failure of the user's own operation is fatal. It stays in the file, and would stop every run.
       if (candidate.own !== undefined) throw withLine(candidate.line, error);
       failures.push({ line: candidate.line, why: error.message, cause: error });
     }
@@ -90,9 +94,9 @@ export async function triedProposal(explored: Explored, candidates: Candidates, 
     rest.push(candidate);
     await tryWithKey(candidate);
   }
-  // These never stop `init`.
+  // Failures of additional requests never stop `init`.
   const ofFurther = failures.splice(firstFailures);
-  // A key that a request or a document has is a promise, also if the service ignores it.
+  // A key in a request or an OpenAPI document counts as a promise, even if the service ignores it.
   const hasNoKey =
     !seen.some(({ isKeyRead }) => isKeyRead) &&
     rest.every(({ line, isKeyAssumed }) => isKeyAssumed || !seen.some((one) => one.line === line));
@@ -126,7 +130,7 @@ export async function triedProposal(explored: Explored, candidates: Candidates, 
     seesEffects || lines["downstream"] ? observations.map(withEffectsSeen) : observations;
   const findings = tried.flatMap((operation) => {
     const { line, findings: own, isKeyRead } = operation;
-    // A service that ignores the key does not know that it was used.
+    // Omits fingerprint findings if the service ignores the key, because it then cannot detect a reused key.
     const harms = observationsOf(operation).filter(
       ({ actual, promise }) => actual !== undefined && (isKeyRead !== false || promise !== "fingerprint"),
     );
@@ -135,12 +139,12 @@ export async function triedProposal(explored: Explored, candidates: Candidates, 
       ...harms.map(({ seen, race }) => ({ line, text: `${line}: ${seen}`, isRace: race !== undefined })),
     ];
   });
-  // A run watches the databases that it starts, and those of its queries.
+  // A run finds the databases that it starts, and the databases of its queries.
   const isFound =
     ("start" in explored.given.place && /^[\w.-]+$/.test(on)) || (groundTruth.effects && !groundTruth.effects.isOff);
   return {
     key: keyLine(tried, candidates, hasNoKey),
-    // Many scenarios use only the first operation.
+    // Operations that read their key come first, because many scenarios use only the first operation.
     operations: ranked(kept, ({ isKeyRead }) => Number(isKeyRead === false)),
     keyless,
     leftOut: leftOutOf(
@@ -156,7 +160,10 @@ export async function triedProposal(explored: Explored, candidates: Candidates, 
   };
 }
 
-/** A failure must not end the trial of the others. The trial with a key meets it too, and reports it. */
+/**
+ * Ignores a failure, so that the other operations are still tried. It occurs again in the try with a key, and is
+ * reported then.
+ */
 async function keylessOrNull(explored: Explored, candidate: Candidate): Promise<KeylessOperation | null> {
   try {
     return await tryKeyless(explored, candidate);
@@ -166,7 +173,7 @@ async function keylessOrNull(explored: Explored, candidate: Candidate): Promise<
   }
 }
 
-/** Asks for the place of the key only if `init` had to guess it, and the request has a place that may be meant. */
+/** Asks for the key's location only if `init` had to guess it, and the request has another plausible location. */
 function unreadKeyNote(
   { line, isKeyAssumed }: Candidate,
   { key, sample, isKeyGuessed }: TriedOperation,
@@ -185,7 +192,7 @@ function unreadKeyNote(
     : `${seen}${isSearched ? `, or in ${field}` : ""}. If ${field} should be its key, give --key-field ${field}`;
 }
 
-/** A place that no user or document has named is written only if it was seen to work. */
+/** A key location that neither the user nor a document named is written only if it was seen to work. */
 function keyLine(tried: readonly TriedOperation[], candidates: Candidates, hasNoKey: boolean): Proposal["key"] {
   const value = tried[0]?.key.placement ?? candidates[0].key;
   const isDefault =
@@ -202,7 +209,7 @@ function keyLine(tried: readonly TriedOperation[], candidates: Candidates, hasNo
       };
 }
 
-/** The service refused a UUID with its dashes, and no other request measured the length. */
+/** Adds `key.maxLength` if the service refused a UUID with dashes, and no other request measured the limit. */
 function shortKeys(tried?: TriedOperation): readonly Observation[] {
   const value = tried?.key.maxLength;
   if (value === undefined || tried?.observations.some(({ promise }) => promise === "key.maxLength")) return [];

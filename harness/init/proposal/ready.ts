@@ -27,7 +27,7 @@ const PATHS = [
 const HINTS_MAX = 4;
 /** The wait before each round. A service may respond with 503 while it warms up. */
 const WAITS_MS = [0, 1_000, 4_000, 10_000, 30_000];
-/** After these, any response below 500 shows that the service is up. */
+/** After this many rounds, any status below 500 shows that the service is up. */
 const PATIENT_ROUNDS = 3;
 export const READY_REQUESTS_MAX = WAITS_MS.length * (HINTS_MAX + PATHS.length + 7);
 
@@ -36,7 +36,10 @@ interface Ready {
   readonly readyStatus?: number;
 }
 
-/** `path`: that of an operation. Express responds to OPTIONS for every route. `hints`: paths from a document. */
+/**
+ * `path` is an operation's path, which is also tried with OPTIONS because Express answers that for every route. `hints`
+ * are paths from an OpenAPI document.
+ */
 export async function readyRequest(traffic: Traffic, path: string, hints: readonly string[] = []): Promise<Ready> {
   const bases = [/^\/[\w-]+(?=\/)/, /^.*?\/v\d+(?=\/)/].flatMap((base) => base.exec(path) ?? []);
   const own = [...bases, path.replace(/\/?([?{$].*)?$/, "")].filter(Boolean);
@@ -57,7 +60,8 @@ export async function readyRequest(traffic: Traffic, path: string, hints: readon
       if (status < 500) others.push({ ready, readyStatus: status });
       isWarming ||= status === 503;
     }
-    // A health check may stay red for the lack of a server that the operations do not need.
+    // Falls back to a status below 500. A health check may keep failing because of a missing server that the operations
+    // do not need.
     const other = others.find(({ ready }) => ready === "GET /") ?? others[0];
     if (other !== undefined && (!isWarming || round >= PATIENT_ROUNDS)) return other;
     if (!isWarming) break;

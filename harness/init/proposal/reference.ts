@@ -17,17 +17,19 @@ import { furtherSpots, OPERATION, type Spot, spotsIn } from "./spots.ts";
 import type { UsualWrites } from "./usual-writes.ts";
 
 export interface Referenced {
-  /** With `${operation}`, if a field takes it. */
+  /** The request, with `${operation}` if a field accepts it. */
   readonly sample: Sample;
   /** An operation that the service has acknowledged. */
   readonly sent: Exchange;
-  /** The likeliest first. */
+  /** The tables that may record the effects, most likely first. */
   readonly ledgers: readonly Ledger[];
-  /** What the ledgers hold for one operation instead of its marker: a value of its `setup`. */
+  /** A value from the operation's `setup` that identifies it in the ledgers, in place of `${operation}`. */
   readonly mark?: string;
 }
 
-/** For each spot: one request, three that check a table, and those that try it together with others. */
+/**
+ * Requests per candidate field: one to try it, three to check a table, and more to try it together with other fields.
+ */
 export const REQUESTS_PER_SPOT = 8;
 
 /** `jobMs`: how long the work goes on after a response. */
@@ -40,7 +42,7 @@ export async function findReference(
   tap?: CallTap,
 ): Promise<Referenced> {
   const { ownSetup } = draft.sample;
-  // The rows of such a setup contain the marker too, and would be mistaken for effects.
+  // If the setup uses `${operation}`, its rows contain that marker too, and would be mistaken for effects.
   const isInSetup = JSON.stringify(ownSetup ?? {}).includes(OPERATION);
   const find = (one: Draft) => findText(one, candidate, isInSetup ? null : database, jobMs, writes, tap);
   let byText = await find(draft);
@@ -54,7 +56,10 @@ export async function findReference(
   return { ...byText, ...(await resourceLedgers(draft.clientFor(byText.sample), database)) };
 }
 
-/** Several fields may have to be unique, so that a marker in one of them is not enough. Null: markers do not help. */
+/**
+ * Puts `${operation}` into several fields, for a request in which more than one must be unique. Returns null if that
+ * does not help.
+ */
 async function withUniqueFields(draft: Draft, candidate: Candidate, { refusal }: UsualWrites): Promise<Sample | null> {
   if (refusal === undefined) return null;
   const send = (sample: Sample) => draft.clientFor(sample).send();
@@ -62,7 +67,7 @@ async function withUniqueFields(draft: Draft, candidate: Candidate, { refusal }:
     ...draft.sample,
     body: spots.reduce((body, { mark }) => mark(body), draft.sample.body),
   });
-  // A field that takes no such text gets another refusal.
+  // Keeps the fields that get the same refusal as before. A field that rejects the marker causes a different one.
   let spots: readonly Spot[] = [];
   for (const spot of furtherSpots(draft.sample, candidate))
     if ((await send(spot.sample)).answer.status === refusal) spots = [...spots, spot];
@@ -74,7 +79,10 @@ async function withUniqueFields(draft: Draft, candidate: Candidate, { refusal }:
   return marked(spots);
 }
 
-/** A unique field, such as a slug, is often in no mail. If the calls come later, a free text is likeliest to be in them. */
+/**
+ * Finds a field that carries the marker into outgoing calls. A unique field such as a slug often appears in no mail. If
+ * the calls happen later, a free-text field is the best guess.
+ */
 async function withMarkedCalls(draft: Draft, sample: Sample, candidate: Candidate, writes: UsualWrites, tap: CallTap) {
   const texts = furtherSpots(sample, candidate).filter(({ isLookup }) => !isLookup);
   for (const spot of [{ sample, isFreeText: false }, ...texts]) {
@@ -95,14 +103,15 @@ async function findText(
 ): Promise<Referenced> {
   const waiting: Referenced[] = [];
   let plain: Referenced | undefined;
-  /** Its marker is in the rows, and in no call. */
+  /** A variant whose marker appears in the rows, but in no outgoing call. */
   let untied: Referenced | undefined;
-  /** Its marker makes the service take the request as a new one. */
+  /** A variant whose marker makes the service treat the request as new. */
   let unique: Referenced | undefined;
   let isCalling = false;
   for (const { sample, isAdded, isLookup } of spotsIn(draft.sample, { ...candidate, key: draft.key.placement })) {
-    // Operations that share a user or a product meet at its row. That is given up only if nothing else ties their calls.
-    // With its key in the body, a request has often no other free text than an address.
+    // A lookup field such as a user or a product keeps its value, so that operations contend for its row. It gets the
+    // marker only if nothing else links calls to operations. An e-mail address is an exception: a request with its key
+    // in the body often has no other free text.
     const isAddress =
       "body" in draft.key.placement &&
       !candidate.own?.["outcome"] &&
@@ -162,8 +171,9 @@ async function lateLedgers(
 }
 
 /**
- * A table that has one row for two effects, such as that of customers, would hide every duplicate. One that gets a row
- * with each retry would accuse a correct service, unless it is the only one. Null: no table has the marker yet.
+ * Finds the tables that get one row per effect. A table with one row for two effects, such as customers, would hide
+ * every duplicate. A table that gets a row for each retry would cause false alarms, so it is used only if there is no
+ * other. Returns null if no table has the marker yet.
  */
 async function checkedLedgers(
   draft: Draft,

@@ -1,4 +1,7 @@
-/** Two processes without a shared store are two services. A run with both would raise a false alarm. */
+/**
+ * Checks whether replicas share a store. Without one they are two separate services, and a run with both would raise a
+ * false alarm.
+ */
 import { Failure } from "../../core/fail.ts";
 import type { WatchedDatabase } from "../../detect/ground-truth/watched-database.ts";
 import { Identity } from "../../detect/identity.ts";
@@ -11,10 +14,13 @@ import type { Explored } from "./tried-operation.ts";
 
 export const SHARE_NOTHING =
   "the service runs with one replica: it made no table, and a second replica did not know the keys of the first. If you deploy several, name their store in `start.env` and remove `replicas`";
-/** To find an accepted request and the place of its key, with their setups. */
+/** The request budget for finding an accepted request and its key location, including setups. */
 export const SHARING_REQUESTS_MAX = 100 + KEY_SEARCH_REQUESTS;
 
-/** Only for a service without a table. One that has tables and keeps its keys in memory has a defect. */
+/**
+ * Whether the replicas share no state. Applies only to a service without tables: one that has tables but keeps its keys
+ * in memory has a defect.
+ */
 export async function shareNothing({ traffic, given, database }: Explored, candidate: Candidate): Promise<boolean> {
   const hasTables = async () => database === null || (await database.query(database.dialect.columns)).length > 0;
   if (await hasTables()) return false;
@@ -27,13 +33,13 @@ export async function shareNothing({ traffic, given, database }: Explored, candi
     const isKnown = new Identity(first, draft.first).isSame(first, elsewhere) || elsewhere.answer.status === 409;
     return first.isSuccess && !isKnown && !(await hasTables());
   } catch (error) {
-    // The trial of the operation meets the same failure, and reports it.
+    // Ignores the failure here. It occurs again when `init` tries the operation, and is reported then.
     if (error instanceof Failure && error.code === "not-ready") return false;
     throw error;
   }
 }
 
-/** A finding if only the replica of the first request knows its key. */
+/** Returns a finding if only the replica that got the first request knows its key. */
 export async function keysInMemory(draft: Draft, database: WatchedDatabase | null): Promise<readonly string[]> {
   if (draft.clientFor(draft.sample).traffic.urls.length < 2) return [];
   if ((await retryAt(draft, database, 1)).retry !== "executed") return [];

@@ -11,7 +11,10 @@ const TIME = /\d\d:\d\d:[\d.]+|\b1\d{9}\b/g;
 
 interface Retried {
   readonly first: Exchange;
-  /** `unknown`: the first request was no new operation, or a retry looks the same with and without a key. */
+  /**
+   * `unknown` means that the first request was not a new operation, or that a retry looks the same with and without a
+   * key.
+   */
   readonly retry: "replayed" | "refused" | "executed" | "error" | "unknown";
 }
 
@@ -41,12 +44,15 @@ export async function retryAt(draft: Draft, database: WatchedDatabase | null, re
   };
 }
 
-/** A service may send back any field of the request, also one that it does not read. A time may differ by chance. */
+/**
+ * Removes the key, the marker, and times from a response. A service may echo a field that it does not read, and times
+ * differ by chance.
+ */
 function withoutEcho({ answer, key, reference }: Exchange): string {
   return answer.body.text.replaceAll(key, "").replaceAll(reference, "").replaceAll(TIME, "");
 }
 
-/** A replay in another form has none of the ids. */
+/** A missing id does not count as new, because a replay in a different format has none of the ids. */
 function hasNewId({ ids }: Identity, first: Exchange, retry: Exchange): boolean {
   return ids.some((pointer) => {
     const [before, after] = [first, retry].map(({ answer }) => fieldText(answer.body.text, pointer));
@@ -54,7 +60,9 @@ function hasNewId({ ids }: Identity, first: Exchange, retry: Exchange): boolean 
   });
 }
 
-/** The state of a resource may refuse a second request, whatever its key is. */
+/**
+ * Classifies a failed retry. If a new key fails in the same way, the cause may be the resource's state and not the key.
+ */
 async function failureOf(client: Client, first: Exchange, retry: Exchange): Promise<Retried["retry"]> {
   if ((await client.sendTwin(first)).shown === retry.shown) return "unknown";
   return retry.isError ? "error" : retry.isRefusal ? "refused" : "unknown";

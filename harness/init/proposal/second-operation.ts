@@ -1,6 +1,6 @@
 /**
- * A `setup` gives each operation a new resource, so a run never sends a second refund for one payment. If that refund
- * gets a server error, the proposal must not hide it.
+ * Sends a second operation for the same resource, such as a second refund for one payment, and reports a server error.
+ * A run would miss that error, because a `setup` gives each operation a new resource.
  */
 import type { Candidate, Written } from "../../detect/sample.ts";
 import type { TriedOperation } from "./tried-operation.ts";

@@ -7,13 +7,13 @@ import { mapIn } from "../../target-file/file-value.ts";
 
 const MAKERS_MAX = 3;
 const VALUES_MAX = 4;
-/** How often the request with its setup is sent, at most. */
+/** The maximum number of times that the request is sent with its setup. */
 export const VALUE_TRIES_MAX = MAKERS_MAX * (VALUES_MAX + 3);
 const WHOLE_BODY = "^(.*)$";
 const TIME = /^\d{4}-\d\d-\d\d|^1\d{9}(\d{3})?(\.\d+)?$/;
 const ID = /(^|-)(id|uuid|sid)$/;
 
-/** Yields the sample with other `value`s. `open`: a client for a sample. */
+/** Yields variants of the sample whose setup steps read a different `value`. `open` creates a client for a sample. */
 export async function* withOtherValues(
   first: Sample,
   open: (sample: Sample) => Promise<Client>,
@@ -22,7 +22,7 @@ export async function* withOtherValues(
   const steps = (): Written => ({ ...sample.setup, ...sample.ownSetup });
   const pathOf = (name: string): unknown => mapIn(steps(), [name, "request"])["path"];
   const giving = Object.keys(steps()).filter((name) => "value" in mapIn(steps(), [name]));
-  // Steps that make the same kind of thing, such as the two accounts of a transfer, have it at the same place.
+  // Steps with the same path, such as those for the two accounts of a transfer, use the same pointer.
   for (const path of [...new Set(giving.map(pathOf))].slice(0, MAKERS_MAX)) {
     const names = giving.filter((name) => pathOf(name) === path);
     const [name = ""] = names;
@@ -35,7 +35,7 @@ export async function* withOtherValues(
   }
 }
 
-/** The places at which two responses to the step differ, the likeliest first. */
+/** The JSON pointers at which two responses to the step differ, most likely first. */
 async function valuesOf(
   name: string,
   steps: Written,
@@ -53,7 +53,7 @@ async function valuesOf(
       .map(({ pointer }) => pointer);
     return ranked(pointers, (pointer) => Number(!ID.test(operationName(nameAt(pointer)))));
   } catch (error) {
-    // The step itself is refused, which the trial of the operation reports.
+    // The step itself was refused. That is reported when `init` tries the operation.
     if (error instanceof Failure && error.code !== "target-lost") return [];
     throw error;
   }

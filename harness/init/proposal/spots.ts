@@ -9,11 +9,11 @@ export interface Spot {
   readonly sample: Sample;
   /** Writes the marker at this spot of a body. */
   readonly mark: (body: string) => string;
-  /** Its name says that it holds free text. */
+  /** The field's name suggests free text. */
   readonly isFreeText: boolean;
   /** The sample did not have the field, so the service may ignore it. */
   readonly isAdded: boolean;
-  /** Its name or its value says that the service looks something up by it, or passes it on. */
+  /** The field's name or value suggests that the service uses it for a lookup, or passes it on. */
   readonly isLookup: boolean;
 }
 
@@ -30,7 +30,7 @@ const EMAIL = /^[^@\s]+@[^@\s]+$/;
 const USUAL_FIELDS = ["/reference", "/description", "/metadata/reference"];
 const SPOTS_MAX = 8;
 
-/** The sample with `${operation}` in one field after another, the likeliest first. */
+/** One variant of the sample for each field that may take `${operation}`, most likely first. */
 export function spotsIn(sample: Sample, candidate: Candidate): readonly Omit<Spot, "mark">[] {
   const isMarked = `${sample.path}${sample.body}`.includes(OPERATION);
   return isMarked ? [{ sample, isFreeText: true, isAdded: false, isLookup: false }] : spotsOf(sample, candidate);

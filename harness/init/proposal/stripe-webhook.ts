@@ -7,11 +7,11 @@ import type { Given } from "./proposal.ts";
 
 export const WEBHOOK_ROUTES_MAX = 3;
 
-/** The value of the variable that holds it. */
+/** The sender's webhook secret, taken from `start.env`. */
 export function webhookSecretOf({ place }: Given, sender: string): unknown {
   const isOwn = (name: string): boolean => name.includes(sender.toUpperCase());
   const secrets = Object.entries(mapIn(place, ["start", "env"])).filter(
-    // Stripe's other secret is its API key.
+    // For Stripe, only a `whsec_` value counts. Its other secret is the API key.
     ([name, one]) => String(one).startsWith("whsec_") || (sender !== "stripe" && isOwn(name) && /SECRET$/.test(name)),
   );
   const rankOf = (name: string): number =>
@@ -19,7 +19,7 @@ export function webhookSecretOf({ place }: Given, sender: string): unknown {
   return ranked(secrets, ([name]) => rankOf(name))[0]?.[1];
 }
 
-/** `paths`: those in the code, the likeliest first. The right one refuses an event without a signature. */
+/** `paths` are webhook paths from the code, most likely first. The right one refuses an unsigned event. */
 export async function withStripeWebhook(given: Given, paths: readonly string[], traffic: Traffic): Promise<Given> {
   const dependencies = mapIn(given.place, ["dependencies"]);
   const [stripe, secret] = [mapIn(dependencies, ["stripe"]), webhookSecretOf(given, "stripe")];

@@ -1,4 +1,4 @@
-/** Writes a proposal as a target file, with a comment for each line that was seen and not given. */
+/** Writes a proposal as a target file. Each line that `init` observed, and the user did not give, gets a comment. */
 import { hash } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
 import { parse } from "yaml";
@@ -48,8 +48,8 @@ export function targetText(given: Given, proposal: Proposal, own = ""): string {
 }
 
 /**
- * Writes only what the user gave, because a later `init` treats every line as the user's. `key`: null if its place is
- * unknown.
+ * Writes only what the user gave, because a later `init` treats every line as the user's. `key` is null if its location
+ * is unknown.
  */
 export function draftText(
   given: Given,
@@ -66,7 +66,7 @@ export function draftText(
   return `# Draft${own === "" ? ` ${checksum(text)}` : ""} of \`idemproof init\`. Give this file to \`idemproof init\` to complete it.\n${text}`;
 }
 
-/** A file for webhooks. `deliveries`: their lines. */
+/** A target file for webhooks. `deliveries` has the YAML lines of the deliveries. */
 export function deliveriesText(
   given: Given,
   deliveries: readonly string[],
@@ -112,7 +112,7 @@ export function isDraft(text: string): boolean {
   return /^# Draft( \w+)? of `idemproof init`/m.test(text);
 }
 
-/** Such a file holds no work of the user. */
+/** Whether the draft still matches its checksum, and so contains no work of the user. */
 export function isUneditedDraft(text: string): boolean {
   return DRAFT.exec(text)?.[1] === checksum(text.replace(DRAFT, ""));
 }
@@ -158,7 +158,7 @@ function requestLines(given: Given, operations: readonly Operation[], keepsCalle
     ...entries({ name: given.name }),
     ...placeLines(given),
     ...(Object.keys(given.journeys ?? {}).length > 0 ? below("journeys", entries(given.journeys ?? {})) : []),
-    // A draft keeps the line, because credentials are its usual fix.
+    // A draft keeps an empty `callers`, because adding credentials is the usual fix.
     ...(keepsCaller || !isDeepStrictEqual(callers, { caller: {} }) ? below("callers", entries(callers)) : []),
     ...(all.length === 0
       ? []
@@ -196,7 +196,7 @@ function profileOf({ own }: Given): unknown {
   return valueIn(own, ["contract", "extends"]) ?? "neutral";
 }
 
-/** A profile that the user chose has its own promises, and what was seen must not replace them. */
+/** If the user chose a contract profile, keeps its promises and does not replace them with observations. */
 function contractLines(given: Given, { key, contract }: Proposal): readonly string[] {
   const profile = profileOf(given);
   const unseen = key.isOff ? commented("key", { ...key, value: { placement: key.value } }) : null;

@@ -1,4 +1,4 @@
-/** An operation after it was tried at a service. */
+/** The result of trying an operation against a service. */
 
 import type { Client } from "../../detect/client.ts";
 import type { WatchedDatabase } from "../../detect/ground-truth/watched-database.ts";
@@ -11,9 +11,9 @@ import type { KeyForm } from "./draft.ts";
 import type { Given, ProposedOperation } from "./proposal.ts";
 import type { Referenced } from "./reference.ts";
 
-/** A service that runs, and what shows its effects. */
+/** A running service, and the means to observe its effects. */
 export interface Explored {
-  /** Called for an operation of which the service accepts no request, although it lets the caller in. */
+  /** Called if the service authenticates the caller, but accepts no request of an operation. */
   readonly onRefused?: (candidate: Candidate) => void;
   readonly given: Given;
   readonly traffic: Traffic;
@@ -28,11 +28,11 @@ export interface TriedOperation extends ProposedOperation, Referenced {
   readonly key: KeyForm;
   readonly isKeyGuessed?: boolean | undefined;
   readonly observations: readonly Observation[];
-  /** Defects that are about no promise of the contract. */
+  /** Defects that concern no promise of the contract. */
   readonly findings: readonly string[];
-  /** Why it needs no key although it takes one. */
+  /** Why the operation needs no key although it takes one. */
   readonly needless: string | null;
-  /** Null: it failed before that could be tried. */
+  /** Null if the operation failed before this could be tested. */
   readonly isKeyRead: boolean | null;
   readonly isNamed: boolean;
 }

@@ -1,4 +1,4 @@
-/** Tries one operation at the service, and proposes its lines of the target file. */
+/** Tries one operation against the service, and proposes its lines of the target file. */
 import { Failure } from "../../core/fail.ts";
 import { withValue } from "../../core/payload-text.ts";
 import { type Exchange, refusalOf } from "../../detect/client.ts";
@@ -35,14 +35,17 @@ import { USUAL_WRITES_REQUESTS, type UsualWrites, usualWrites } from "./usual-wr
 const KNOWN_BY_PAYLOAD = "it knows a repeat by its payload or its data, and not by a key, so no other payload is sent";
 const NO_BODY =
   "it has no body, in which the other operations have their key. If it takes no key, write it with `once` or `scheduled`";
-/** A request of `setup` is tried this often. */
+/** The maximum number of tries for a `setup` request. */
 const SETUP_TRIES = 4;
-/** Other jobs may take longer than the first one. */
+/** A safety factor for the measured job time, because later jobs may take longer than the first. */
 const JOB_MARGIN = 2;
 /** The number of requests that this file, `second-operation.ts`, and `keysInMemory` send. */
 const OWN_REQUESTS = 5 + 2 * RETRY_REQUESTS;
 
-/** The most requests that are sent for this operation, not counting logins. `further`: sent after its trial. */
+/**
+ * The maximum number of requests for this operation, without logins. `further` counts the requests that are sent after
+ * it was tried.
+ */
 export function requestsAtMost(candidate: Candidate, callers = 1, further = 0): number {
   const { samples, own } = candidate;
   const hasValues = own === undefined && (samples[0].setup ?? samples[0].ownSetup) !== undefined;
@@ -62,13 +65,16 @@ export function requestsAtMost(candidate: Candidate, callers = 1, further = 0): 
   return (1 + steps) * keyed + keylessRequestsAtMost(candidate);
 }
 
-/** A text says why the operation needs no key. Throws a `not-ready` failure if a run could not test it. */
+/**
+ * Returns a string with the reason if the operation needs no key. Throws a `not-ready` failure if a run could not test
+ * it.
+ */
 export async function tryOperation(
   explored: Explored,
   candidate: Candidate,
   earlier?: TriedOperation,
 ): Promise<TriedOperation | string> {
-  // The data of a service that `init` has not started stays, so it gets no more requests than were announced.
+  // An already running service keeps its data, so it gets no more requests than `init` announced.
   const triesMax = candidate.isReplayed || "start" in explored.given.place ? USED_UP_TRIES_MAX : 0;
   let first: Failure | undefined;
   for (let tries = 0, next = candidate; ; tries += 1) {
@@ -91,7 +97,7 @@ async function tryAsItIs(
 ): Promise<TriedOperation | string> {
   const { given, traffic, database, processor } = explored;
   traffic.sporadicErrors.length = 0;
-  // A file has one place for all its keys.
+  // Searches for the key only in the first operation, because a target file has one location for all keys.
   const isKeyAssumed = earlier === undefined && candidate.isKeyAssumed === true;
   if (earlier && "body" in earlier.key.placement && candidate.samples.every(({ body }) => body === ""))
     throw new Failure("not-ready", NO_BODY);
@@ -168,7 +174,8 @@ async function withPromises(
   if (!isKeyRead && !isKnownByPayload && !(refusesRepeats && sample.ownSetup) && candidate.isGuess)
     throw new NoKeySeen();
   if (!isKeyRead && knowsRepeats && candidate.isKeyAssumed && earlier === undefined) {
-    // Whatever a used key gets is about a unique field, and another payload is another request.
+    // Keeps only observations about replays and concurrent duplicates. The response to a used key comes from a unique
+    // field, and a different payload is a new request.
     const keyless = draft.clientFor(sample, invalidKeys);
     const observations = (await observe(keyless)).filter(({ promise }) => /^(replay|inFlight)\./.test(promise));
     const lines = { ...plain.lines, outcome: { value: {}, seen: KNOWN_BY_PAYLOAD }, ...invalid };
@@ -181,7 +188,7 @@ async function withPromises(
   return { ...plain, lines, client, observations, findings: [...findings, ...ofReplicas], needless, isKeyRead };
 }
 
-/** To leave the operation out would hide the defect from every run. */
+/** Keeps a failing operation with a finding. Leaving it out would hide the defect from every run. */
 function failing(plain: TriedOperation, { shown }: Exchange): TriedOperation {
   return {
     ...plain,

@@ -9,7 +9,7 @@ import type { Given } from "./proposal.ts";
 
 const NAMED_MAX = 6;
 
-/** `lines`: such as `POST /orders`, of each operation that the file tests or explains. */
+/** `lines` has the route of each operation that the file tests or explains, such as `POST /orders`. */
 export function unseenRoutes(
   routes: readonly Pick<Route, "path" | "otherPaths">[],
   lines: readonly string[],
@@ -30,7 +30,7 @@ export function untestedNotes(paths: readonly string[]): readonly string[] {
   ];
 }
 
-/** The value of `untested`. It keeps the routes that the user's file has there. A command is no route. */
+/** The value of `untested`. Keeps the routes that the user's file already lists there, and drops commands. */
 export function untestedRoutes(
   { own }: Pick<Given, "own">,
   leftOut: readonly string[],
@@ -43,7 +43,9 @@ export function untestedRoutes(
   return routesBeside(tested, routes);
 }
 
-/** A route that has only parameters would fit the end of any path. */
+/**
+ * A route with only parameters must have as many segments as the path. Otherwise it would match the end of any path.
+ */
 function fits(path: string, route: string): boolean {
   const own = segmentsOf(route);
   if (own.every((part) => part.startsWith("{")) && own.length !== segmentsOf(path).length) return false;

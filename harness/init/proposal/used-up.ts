@@ -6,11 +6,11 @@ import { withValue } from "../../core/payload-text.ts";
 import { type Candidate, type Leaf, leavesIn, nameAt, operationName, type Sample } from "../../detect/sample.ts";
 import type { Draft } from "./draft.ts";
 
-/** A refusal may name one taken value at a time, and each try moves one step. */
+/** Several tries are needed: a refusal may name only one taken value, and each try moves only one setup step. */
 export const USED_UP_TRIES_MAX = 4;
 const NUMBER_TRIES_MAX = 4;
 
-/** Null: the failure of its trial suggests no change. */
+/** Returns null if the failure suggests no change. */
 export function withoutUsedUp(candidate: Candidate, { refusal }: Failure): Candidate | null {
   const changed = (change: (sample: Sample) => Sample): Candidate | null => {
     const [first, ...others] = candidate.samples;
@@ -23,16 +23,22 @@ export function withoutUsedUp(candidate: Candidate, { refusal }: Failure): Candi
   return changed((sample) => withNewValues(sample, conflict)) ?? (mayMove ? changed(withLastStepAsOwn) : null);
 }
 
-/** A numeric id may work only once, whatever status the refusal has. Null: no new number helps. */
+/**
+ * Tries fresh numeric ids, because an id may work only once, whatever the status of the refusal. Returns null if none
+ * helps.
+ */
 export async function withWorkingNumber({ sample, clientFor }: Draft): Promise<Sample | null> {
   const others = sample.body.includes("${number}") ? [] : withNewNumbers(sample);
   const works = async (one: Sample): Promise<boolean> => (await clientFor(one).send()).isSuccess;
-  // An error that comes and goes is not about the id.
+  // Alternates new and old ids, to rule out an intermittent error.
   for (const other of others) if ((await works(other)) && !(await works(sample)) && (await works(other))) return other;
   return null;
 }
 
-/** The request with `${number}` in one of its numeric ids, the last first, and then in all. `mayChange` limits them. */
+/**
+ * Variants with `${number}` in one numeric id, starting with the last id, and then one with it in all ids. `mayChange`
+ * filters the ids.
+ */
 export function withNewNumbers(sample: Sample, mayChange: (id: Leaf) => boolean = () => true): readonly Sample[] {
   const ids = leavesIn(sample.body)
     .filter(({ pointer }) => /(^|-)(id|no|number)$/.test(operationName(nameAt(pointer))))
@@ -44,7 +50,7 @@ export function withNewNumbers(sample: Sample, mayChange: (id: Leaf) => boolean 
   }));
 }
 
-/** A conflict that quotes a value of the body says that this value is taken. */
+/** Replaces each body value that the conflict response quotes, because that value is already taken. */
 function withNewValues(sample: Sample, conflict: string): Sample {
   const wordsOf = (text: string): string => ` ${text.match(/[\p{L}\p{N}_-]+/gu)?.join(" ")} `;
   const quoted = leavesIn(sample.body).filter(
@@ -58,13 +64,16 @@ function withNewValues(sample: Sample, conflict: string): Sample {
   return { ...sample, body: quoted.reduce((body, leaf) => withValue(body, leaf.pointer, markOf(leaf)), sample.body) };
 }
 
-/** The entries of a list must differ, and an e-mail address stays one. */
+/** A unique replacement for a value. List entries get different suffixes, and an e-mail address keeps its format. */
 function markOf({ pointer, value }: Leaf): string {
   const index = Number(stepsOf(pointer).findLast((step) => /^\d+$/.test(step)) ?? 0);
   return `\${operation}${index === 0 ? "" : `-${index + 1}`}${String(value).includes("@") ? "@example.com" : ""}`;
 }
 
-/** A step that gives a session may also make what the operation uses up, such as the basket of a guest. */
+/**
+ * Runs the caller's last setup step for each operation. A step that opens a session may also create what the operation
+ * uses up, such as a guest's basket.
+ */
 function withLastStepAsOwn(sample: Sample): Sample {
   const { setup = {}, ownSetup, ...request } = sample;
   const steps = Object.entries(setup);

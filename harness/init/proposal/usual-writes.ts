@@ -1,6 +1,6 @@
 /**
- * A made-up text in a product code or an e-mail address matches no row, and an update then changes nothing without an
- * error. A run would not see that write at all. So a changed request must write to every table that the user's own does.
+ * Checks that a changed request writes to every table that the user's original request writes to. A generated product
+ * code or e-mail address matches no row, so an update silently changes nothing, and a run would never see that write.
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
@@ -15,7 +15,7 @@ export const USUAL_WRITES_REQUESTS = 2;
 
 interface Sent {
   readonly sent: Exchange;
-  /** A table to which it did not write. */
+  /** A table that the original request writes to, but this one did not. */
   readonly lacks: string | undefined;
   readonly hasInserted: boolean;
 }
@@ -23,9 +23,9 @@ interface Sent {
 export interface UsualWrites {
   /** The request can be sent again as it is, so none of its fields has to be unique. */
   readonly isRepeatable: boolean;
-  /** Sent again as it is, it got this status and no success. */
+  /** The status with which the service refused an unchanged repeat of the request. */
   readonly refusal: number | undefined;
-  /** Sent again as it is, it succeeded and wrote nothing. The service may know it by a unique field. */
+  /** An unchanged repeat succeeded and wrote nothing. The service may detect repeats by a unique field. */
   readonly isIgnored: boolean;
   /** Sends a new operation. */
   send(client: Client): Promise<Sent>;
@@ -45,7 +45,7 @@ export async function usualWrites(draft: Draft, database: WatchedDatabase | null
   const [one, other] = [await watched(client), await watched(client)];
   const identity = new Identity(one.sent, draft.first);
   const isMerged = one.sent.answer.body.text === draft.first.answer.body.text && /"id"/.test(one.sent.answer.body.text);
-  // What only one of them wrote is the work of a background job.
+  // Keeps the tables that both requests wrote. Other writes come from a background job.
   const usual = one.tables.filter((table) => other.tables.includes(table) && one.sent.isSuccess);
   return {
     isRepeatable: one.sent.isError || (one.sent.isSuccess && (identity.isVisible || !isMerged)),

@@ -1,8 +1,8 @@
-/** A client that sends no key to a service that reads none was promised nothing about keys or replays. */
+/** Drops promises about keys and replays when the client sends no key and the service reads none. */
 import type { Observation } from "../../detect/promises/observation.ts";
 import type { TriedOperation } from "./tried-operation.ts";
 
-/** What stays is harm that needs no promise, and another status that a repeat may have. */
+/** Keeps only harm that needs no promise, and the other statuses that a repeat may get. */
 export function withoutKeyPromises(tried: TriedOperation): TriedOperation {
   return { ...tried, observations: tried.observations.filter(needsNoKey) };
 }

@@ -11,14 +11,14 @@ import { readVariables } from "../project/settings/read-variables.ts";
 import { requiredValue } from "../project/settings/required-value.ts";
 import type { Variable } from "../project/settings/variables.ts";
 
-/** A bug in the code, whose message has the name of any property. */
+/** Matches a bug in the code. Its message names a property, and not a missing variable. */
 const OF_CODE = /Cannot (read|destructure) propert|AssertionError/;
 
 const HEADER =
   /\bx-[a-z][\w-]*|\b[a-z]+(?:-[a-z]+)+(?=\W* header)|(?<=header\W+)[a-z]+(?:-[a-z]+)+|\bauthorization\b/gi;
 const LEAST_LENGTH = /(?:at least|min(?:imum)?(?: length)?(?: of)?|longer than or equal to|>=)\W*(\d{2,3})\b/i;
 
-/** `log`: its last lines. `known`: the variables that are set. */
+/** `log` has the service's last lines. `known` lists the variables that are already set. */
 export function askedVariables(log: string, known: readonly string[], { files, stack }: Project): readonly Variable[] {
   const lines = log.split("\n").filter((line) => !/^\s*(at |File ")/.test(line));
   // A validator may put the name on a line of its own.
@@ -34,7 +34,7 @@ export function askedVariables(log: string, known: readonly string[], { files, s
     .filter(({ name, fallback }) => fallback === undefined && endingsOf(name).some((one) => words.includes(one)))
     .map(({ name }) => name);
 
-  // The shell or a default in the code gives such a variable its value.
+  // Skips variables that already get a value, for example from the shell or from a default in the code.
   const hasValue = (name: string) =>
     known.includes(name) ||
     process.env[name] ||
@@ -51,7 +51,7 @@ function endingsOf(name: string): readonly string[] {
   return [1, 2].map((count) => name.split("_").slice(-count).join(""));
 }
 
-/** The variables of `env` with the test secret that the log calls too short, each with a longer one. */
+/** Longer values for the variables whose test secret is too short according to the log. */
 export function longerSecrets(log: string, env: Written): readonly Variable[] {
   const names = Object.keys(env).filter((name) => env[name] === TEST_SECRET);
   return names.flatMap((name) => {

@@ -1,11 +1,11 @@
-/** A change of `init` can fail in a new way. The user still has to see the error that the service had without it. */
+/** Keeps the service's original error visible when a change by `init` fails in a new way. */
 import { escaped } from "../../core/escaped.ts";
 import { Failure } from "../../core/fail.ts";
 import { mainErrorIn, shapeOf } from "../../environment/process/log-errors.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 
 const LINE_CHARACTERS_MAX = 400;
-/** The shell has not found the program, or may not run it. */
+/** The shell's exit codes for a program that is not executable or not found. */
 const CANNOT_RUN = [126, 127];
 
 /** What has failed and its error, on one line. */
@@ -23,14 +23,14 @@ export function isSameError(one: Failure, other: Failure): boolean {
   return first === second;
 }
 
-/** The change has broken a command that ran before. So it has not shown that the earlier error is gone. */
+/** Whether the change broke a command that ran before. The try then does not show that the earlier error is fixed. */
 export function isSetback(earlier: Failure, later: Failure): boolean {
   const cannotRun = ({ exitCode }: Failure) => CANNOT_RUN.includes(exitCode ?? 0);
   const order = ({ step }: Failure) => ["install", "migrate", "prepare", undefined, "seed"].indexOf(step);
   return cannotRun(later) && !cannotRun(earlier) && later.step !== "install" && order(later) <= order(earlier);
 }
 
-/** `changes`: the titles of those that `last` has, and `first` has not. */
+/** `changes` has the titles of the changes made between the failures `first` and `last`. */
 export function afterFirstError(first: Failure, last: Failure, changes: readonly string[]): Failure {
   if (changes.length === 0) return last;
   const before = `the first error: ${errorLine(first)}\n  init then tried ${changes.join("; ")}. After that, `;

@@ -2,7 +2,9 @@
 import { valueIn } from "../../target-file/file-value.ts";
 import type { Given } from "../proposal/proposal.ts";
 
-/** A step may get a command before it, such as the one that enters a copy of the project. */
+/**
+ * A step only has to contain the user's command. `init` may add a prefix, for example to enter a copy of the project.
+ */
 export function keepsGivenValues({ place, chosen }: Given): boolean {
   const { env = {}, steps = {} } = chosen ?? {};
   return (

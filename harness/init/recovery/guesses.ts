@@ -1,4 +1,4 @@
-/** Takes back a guess of `init` that has made a start fail: a variable, a step, or the command. */
+/** Reverts a guess of `init` that made a start fail: a variable, a step, or the command. */
 
 import type { Failure } from "../../core/fail.ts";
 import type { Written } from "../../detect/sample.ts";
@@ -55,7 +55,10 @@ export function retractions(failure: Failure, given: Given, service: Service): r
   return finders.flatMap((find) => find(failure, given, service));
 }
 
-/** The client of a third party may refuse an empty key. Its error, or its stack, then names that party. */
+/**
+ * Fills an empty API key if the error or its stack trace names that third party. Its client library may refuse an empty
+ * key.
+ */
 function withOutsideKeys(failure: Failure, given: Given, { variables }: Service): readonly Retraction[] {
   const start = mapIn(given.place, ["start"]);
   const text = errorsOf(failure);
@@ -83,7 +86,7 @@ function withoutVariables(failure: Failure, given: Given, service: Service): rea
     });
 }
 
-/** An error may quote a value without its name. That shows the variable only if no other one has this value. */
+/** The variables whose value an error quotes without their name. A value counts only if exactly one variable has it. */
 function quotedVariables(log: string, service: Service): readonly Variable[] {
   const { variables, project } = service;
   const errors = log.split("\n").filter((line) => /error|invalid|exception/i.test(line));
@@ -93,14 +96,15 @@ function quotedVariables(log: string, service: Service): readonly Variable[] {
     const [, store] = /^\$\{(redis|amqp|postgres|mysql)\}$/.exec(value) ?? [];
     if (store === undefined)
       return errors.some((line) => line.split(/["'`]/).slice(1, -1).includes(value)) && !isShield(variable, service);
-    // A client that wants HTTP does not fall back to the usual port of the store. A default in the code may name any server.
+    // A store's URL can be dropped if the client wants HTTP, because it will not fall back to the store's default port.
+    // It is kept if the code has a default, which may name any server.
     const wantsHttp = errors.some((line) => line.includes(`${store}://`) && /\bhttps?\b(?!:\/\/\w)/i.test(line));
     const read = wantsHttp ? readVariables(project.files).find((one) => one.name === name) : undefined;
     return read !== undefined && read.fallback === undefined && !isInherited(variable, service);
   });
 }
 
-/** Without this variable, the service would use the developer's value, or a server that is not one of the run. */
+/** Whether this variable keeps the service from using the developer's value, or a server outside the run. */
 function isShield(variable: Variable, service: Service): boolean {
   const { name, value } = variable;
   const hidesServer = value.includes("${") || (value.includes(NO_HOST) && !isShownAddress(upperName(name)));
@@ -111,7 +115,9 @@ function isInherited({ name, replaces }: Variable, { hidden }: Service): boolean
   return replaces !== undefined || name in process.env || hidden.some((one) => upperName(one.name) === upperName(name));
 }
 
-/** Only Prisma's migrations need the engine that it downloads, and the project's files of SQL can replace them. */
+/**
+ * Avoids the download of Prisma's schema engine. Only migrations need it, and the project's SQL files can replace them.
+ */
 function withoutEngine(failure: Failure, given: Given, { steps, project }: Service): readonly Retraction[] {
   const start = mapIn(given.place, ["start"]);
   if (!failure.log?.includes("schema-engine")) return [];
@@ -126,7 +132,7 @@ function withoutEngine(failure: Failure, given: Given, { steps, project }: Servi
   ];
 }
 
-/** An earlier install may have generated the client, or the service may not need it. */
+/** Skips `prisma generate`. An earlier install may have generated the client, or the service may not need it. */
 function withoutGenerate(failure: Failure, given: Given, { steps, project }: Service): readonly Retraction[] {
   const start = mapIn(given.place, ["start"]);
   const install = String(start["install"]).replace(" && npx prisma generate", "");
@@ -139,7 +145,7 @@ function withoutGenerate(failure: Failure, given: Given, { steps, project }: Ser
   return [{ subject: "install", title: "without `prisma generate`", given: noted(given, next, note) }];
 }
 
-/** The compiler ends with 2 if it has found errors and has written its files. */
+/** Accepts exit code 2 from `tsc`, which means that it found type errors but still wrote its output. */
 function withTypeErrors(failure: Failure, given: Given): readonly Retraction[] {
   const start = mapIn(given.place, ["start"]);
   const install = String(start["install"]).replace(COMPILER, (tsc) => `(${tsc} || test $? = 2)`);
@@ -155,7 +161,10 @@ function withTypeErrors(failure: Failure, given: Given): readonly Retraction[] {
   ];
 }
 
-/** A team that always runs its sources does not notice a broken build. The files of an old build must not be tested. */
+/**
+ * If the build fails, runs the sources and never an old build. A team that always runs its sources does not notice a
+ * broken build.
+ */
 function withoutBuild(_: Failure, given: Given, service: Service): readonly Retraction[] {
   const start = mapIn(given.place, ["start"]);
   const [install] = DOWNLOADS.exec(String(start["install"])) ?? [];
@@ -167,7 +176,7 @@ function withoutBuild(_: Failure, given: Given, service: Service): readonly Retr
     .map((one) => ({ ...one, subject: "install" }));
 }
 
-/** The user's own command may need nothing of it. */
+/** Drops a failed `start.install`, because the user's own start command may not need it. */
 function withoutInstall(failure: Failure, given: Given, { plain }: Service): readonly Retraction[] {
   if (plain === undefined) return [];
   const { install, ...start } = mapIn(given.place, ["start"]);
@@ -175,7 +184,7 @@ function withoutInstall(failure: Failure, given: Given, { plain }: Service): rea
   return [{ subject: "install", title: "without start.install", given: noted(given, start, note) }];
 }
 
-/** The user's own command may create the tables too. */
+/** Drops the guessed migration if the user's own start command creates the tables too. */
 function withOwnMigration(failure: Failure, given: Given, { steps, plain }: Service): readonly Retraction[] {
   const isTwice = failure.service?.replica === 0 && /already exists/i.test(outputOf(failure));
   if (plain === undefined || !isTwice || !isProposed(given, ["migrate"], steps["migrate"])) return [];
@@ -188,7 +197,7 @@ function withOwnMigration(failure: Failure, given: Given, { steps, plain }: Serv
   return [{ subject: "migrate", title: "without the migration", given: noted(given, { ...data, ...rest }, note) }];
 }
 
-/** The container of a project's database often creates schemas before any migration runs. */
+/** Creates a missing schema. A project's database container often creates schemas before any migration runs. */
 function withSchemas(failure: Failure, given: Given, { steps, project: { files } }: Service): readonly Retraction[] {
   const [, missing] = /schema "(\w+)" does not exist/.exec(outputOf(failure)) ?? [];
   const start = mapIn(given.place, ["start"]);
@@ -206,7 +215,10 @@ function withSchemas(failure: Failure, given: Given, { steps, project: { files }
   ];
 }
 
-/** The tool of a migration may be missing, and a compose file may be all that runs the project's files of SQL. */
+/**
+ * Uses the project's SQL files as the migration. The migration tool may be missing, or only a compose file may run
+ * these files.
+ */
 function withSqlFiles(failure: Failure, given: Given, service: Service): readonly Retraction[] {
   const { steps, project, title } = service;
   const start = mapIn(given.place, ["start"]);
@@ -232,7 +244,9 @@ function withSqlFiles(failure: Failure, given: Given, service: Service): readonl
   ];
 }
 
-/** A script may be out of use, because the service creates its tables or its data by itself. */
+/**
+ * Drops a guessed step that failed. Its script may be obsolete, because the service creates its tables or data itself.
+ */
 function withoutStep(failure: Failure, given: Given, { steps }: Service): readonly Retraction[] {
   const [subject, title, advice] = STEPS.find(([name]) => name === failure.step) ?? [];
   const isGuessed = (name: string): boolean =>
@@ -276,7 +290,10 @@ function errorIn(failure: Failure): string {
   return line === undefined ? "" : `. Its error: ${line.slice(0, ERROR_CHARACTERS_MAX)}`;
 }
 
-/** A build may lack the file of the command, a file that the compiler does not copy, or a path behind an alias. */
+/**
+ * Tries other start commands if a file is missing. A build may lack the entry file, a file that the compiler does not
+ * copy, or an aliased path.
+ */
 function withOtherCommands(failure: Failure, given: Given, service: Service): readonly Retraction[] {
   const { command = "" } = service.project.stack ?? {};
   const paths = command.split(" ").filter((word) => /\w[./]\w/.test(word));
@@ -307,7 +324,7 @@ export function otherCommands(given: Given, { steps, project }: Service, why: st
   }));
 }
 
-/** `start` still has the value that `init` proposed there, and the user's file has none. */
+/** Whether `start` still has the value that `init` proposed at `path`, and the user's file sets none there. */
 export function isProposed({ place, own }: Given, path: readonly string[], proposed: unknown): boolean {
   const at = ["start", ...path];
   const value = valueIn(place, at);

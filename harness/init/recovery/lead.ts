@@ -1,4 +1,4 @@
-/** What a failed start or request suggests to change. */
+/** A lead is a suspected cause of a failed start or request, with the changes that may fix it. */
 
 import { Failure } from "../../core/fail.ts";
 import type { Written } from "../../detect/sample.ts";
@@ -13,15 +13,15 @@ export interface Change {
   readonly given: Given;
 }
 
-/** Two failures with one `subject` have the same cause. */
+/** Two failures with the same `subject` have the same cause. */
 export interface Lead {
   readonly subject: string;
   readonly changes: readonly Change[];
-  /** Its changes take back a guess, so a later failure may be their result. */
+  /** The changes revert a guess, so they may cause a later failure. */
   readonly isRetraction?: boolean;
-  /** For the terminal. Default: that failed. */
+  /** The reason shown in the terminal. The default is "that failed". */
   readonly why?: string;
-  /** Whether a failure with another subject is the fault of the change. */
+  /** Whether the change is to blame for a later failure that has a different subject. */
   readonly isUnsolved?: (failure: Failure) => boolean;
 }
 
@@ -31,12 +31,15 @@ export function causesOf(error: unknown): readonly Failure[] {
   return error instanceof Failure ? [error, ...causesOf(error.cause)] : [];
 }
 
-/** The service's own words: its response, and its last lines. */
+/** The service's own output: its response and its last log lines. */
 export function outputOf({ refusal, log }: Failure): string {
   return [refusal?.shown, log].filter(Boolean).join("\n");
 }
 
-/** A service that hides its errors cannot name the table. One that logs another error has another cause. */
+/**
+ * Whether the error names a missing table, or is a 500 without a logged error. A service that hides its errors cannot
+ * name the table.
+ */
 export function mayLackTable(failure: Failure): boolean {
   const ofTest = causesOf(failure).find((one) => one instanceof FailedTest)?.log ?? "";
   const isSilent = !(failure.log ?? "").replace(ofTest, "").split("\n").some(isErrorLine);

@@ -1,4 +1,4 @@
-/** Each try of `init` is a start of the service, so it needs a cause that the error names. A warning names none. */
+/** Each try of `init` costs a start of the service, so it needs a cause that the error names. Warnings do not count. */
 
 import type { Failure } from "../../core/fail.ts";
 import { isErrorLine } from "../../environment/process/log-errors.ts";
@@ -12,18 +12,18 @@ import { causesOf, namesMissingTable, outputOf } from "./lead.ts";
 const NOTICE =
   /\b(WARN(ING)?|INFO|DEBUG|NOTICE)\b(?![_=]| (is|must))|\b(warn(ing)?|info|debug)["\]:]|level=(warn|info|debug)|Warning\b|\b([Ss]kipping|[Dd]isabl(ed|ing)|[Oo]ptional|[Ff]alling back)\b/;
 
-/** The response and the log of the service, without the lines after which it has gone on. */
+/** The service's response and log, without warnings and notices. */
 export function errorsOf({ refusal, log = "" }: Failure): string {
   const lines = log.split("\n").filter((line) => isErrorLine(line) || !NOTICE.test(line));
   return [refusal?.shown, ...lines].filter(Boolean).join("\n");
 }
 
-/** Settings often have the name of their variable in small letters, or in camel case. */
+/** Also matches the name in lower case or camel case, as settings often spell it. */
 export function namesVariable(text: string, name: string): boolean {
   return text.split(/\W+/).some((word) => word === name || (name.includes("_") && upperName(word) === name));
 }
 
-/** The failure is that of a step, or names a variable, a file, or a worker, that `given` has and `plain` has not. */
+/** Whether the failure concerns a step, variable, file, or worker that is in `given` but not in `plain`. */
 export function namesAddition(failure: Failure, given: Given, plain: Pick<Given, "place">): boolean {
   const isAdded = (...path: readonly string[]) =>
     valueIn(given.place, ["start", ...path]) !== valueIn(plain.place, ["start", ...path]);

@@ -6,7 +6,7 @@ import type { Service } from "../start/service.ts";
 import { isProposed } from "./guesses.ts";
 import { type Change, type Lead, outputOf, withVariables } from "./lead.ts";
 
-/** A fix names one driver of SQLAlchemy as an example. */
+/** A fix names only one SQLAlchemy driver as an example. These are the alternatives to try. */
 const DRIVERS: Readonly<Record<string, readonly string[]>> = {
   psycopg: ["psycopg2", "pg8000"],
   asyncpg: ["psycopg"],

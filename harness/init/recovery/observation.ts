@@ -29,16 +29,16 @@ import { portMoves, provenMove } from "./port-moves.ts";
 import { secretLeads } from "./secrets.ts";
 import { variableLeads, withheldLeads, withheldText } from "./variable-leads.ts";
 
-/** Each is a start of the service. */
+/** Limits the tries, because each needs a start of the service. */
 const TRIES_MAX = 16;
 const PORT = "port";
 
-/** The usual time for a start. One that makes progress gets more. */
+/** The start timeout after an earlier start timed out. It is extended while a start makes progress. */
 const SHORT_READY_MS = 20_000;
 
 /**
- * `attempt` leaves a draft when it fails. A change stays only if it has removed the failure that suggested it.
- * `recorded`: gives the requests of the user.
+ * `attempt` writes a draft when it fails. A change is kept only if it fixed the failure that suggested it. `recorded`
+ * returns the user's requests.
  */
 export async function withObservation<Result>(
   first: Given,
@@ -147,7 +147,10 @@ async function withChanges<Result>(
   }
 }
 
-/** The service gets further now, and not because `init` has left something out. Its earlier error would then mislead. */
+/**
+ * Whether the service now gets further, and not because `init` left something out. Reporting its earlier error would
+ * then mislead.
+ */
 function isRepaired(lead: Lead | undefined, earlier: Failure, later: Failure): boolean {
   if (lead?.subject === PORT || (unansweredOf(earlier) && !unansweredOf(later))) return true;
   return (
@@ -174,7 +177,7 @@ function leadOf(failure: Failure, given: Given, service: Service, recorded: read
   if (port !== undefined) {
     const moves = portMoves(start, port, project.files);
     const changes = moves.map((one) => changed(given, one.title, one.start, "moves the port"));
-    // A command may end at an argument that it does not know.
+    // The changed command may exit because of an unknown argument.
     const isUnsolved = (next: Failure) => next.service?.replica === 0 || next.step === "install";
     return { subject: PORT, changes, isUnsolved };
   }
@@ -213,7 +216,7 @@ function guessLead(failure: Failure, given: Given, service: Service): Lead | nul
   const changes = retractions(failure, given, service);
   const subject = changes[0]?.subject;
   if (subject === undefined) return null;
-  // The service may need the variable, or may have named it by chance.
+  // A removed variable may be required after all, or the error may have named it by chance.
   const isUnsolved = (next: Failure) =>
     (next.headline === failure.headline && next.log === failure.log) ||
     next.step === subject ||

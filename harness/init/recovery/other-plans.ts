@@ -19,7 +19,10 @@ import { type Change, causesOf, changed, type Lead, mayLackTable, namesMissingTa
 import { errorsOf } from "./named-cause.ts";
 import { namedFixLeads } from "./named-fix.ts";
 
-/** The service wants a store, a database, or a login that is not that of the run, or its address in another form. */
+/**
+ * Matches errors of a service that expects a different store, database, or login than the run has, or a different
+ * address format.
+ */
 const OTHER_STORE = new RegExp(
   [
     /(?:database|role) \\?"[^"\n]+" does not exist|Unknown database|Access denied for user/,
@@ -33,15 +36,15 @@ const STORE_PORT = /(?::|\.PGSQL\.)(?:543\d|330[6-9]|63(?:79|80)|5672)$/;
 const NO_CONFIG =
   /(load|read|open)\w* .*\.env\b|(\.env|config|settings)(?!\w* key).*(no such file|not found|not exist)|(ENOENT|no such file|cannot find module).*(\.env|config|settings)/i;
 const NO_FILE = /cannot find (module|package)|no such file|No module named/i;
-/** The program has not got as far as the code of the service. */
+/** Matches errors that occur before the service's own code runs. */
 const CANNOT_LOAD =
   /\b(SyntaxError|ImportError|TSError|ERR_\w*(MODULE|ESM|EXTENSION|IMPORT)\w*)\b|ES module|(could not|failed to|cannot) (find|import|locate|load)|error loading|(unknown|unrecognized|bad) (option|argument|command|flag)|: (command )?not found$|permission denied/im;
 const USAGE = /^\s*(usage|(available )?commands):/im;
-/** Each is a start of the service. */
+/** These limit the tries, because each needs a start of the service. */
 const SWITCHES_MAX = 3;
 const COMMANDS_MAX = 2;
 
-/** For a failure that shows its cause. These come before any other lead. */
+/** The leads for a failure whose output shows its cause. They are tried before less certain leads. */
 export function evidentLeads(failure: Failure, given: Given, service: Service): readonly Lead[] {
   if (!mayChange(failure, given)) return [];
   const leads = [
@@ -58,11 +61,14 @@ export function evidentLeads(failure: Failure, given: Given, service: Service): 
   return [...namedFixLeads(failure, given, service), ...leads.flatMap((one) => one(failure))];
 }
 
-/** The project's other commands come last. One stays only if the service then responds, and finds its tables. */
+/**
+ * The project's other start commands, which are tried last. A command is kept only if the service then responds and
+ * finds its tables.
+ */
 export function lastLeads(failure: Failure, given: Given, service: Service): readonly Lead[] {
   if (!mayChange(failure, given) || !namesCommand(failure) || wantsOtherStore(failure)) return [];
   const why = `\`${service.project.stack?.command}\` gave no working service`;
-  // The files of an old build must not be tested.
+  // Skips commands that run build output, which may be outdated.
   const changes = otherCommands(given, service, why).filter(({ command }) => !/\b(dist|build|out|lib)\//.test(command));
   const isUnsolved = (next: Failure) =>
     !wantsOtherStore(next) &&
@@ -78,7 +84,10 @@ export function lastLeads(failure: Failure, given: Given, service: Service): rea
   ];
 }
 
-/** A program that crashes may be the service, so only a tool gives way to the next main package. */
+/**
+ * Tries the project's other Go main packages. Used only if the first one was a command-line tool, because a program
+ * that crashes may still be the service.
+ */
 function otherPrograms(given: Given, { steps, project }: Service): readonly Change[] {
   const [first, ...others] = project.stack?.programs ?? [];
   const isOurs = ["install", "command"].every((key) => isProposed(given, [key], steps[key]));
@@ -98,7 +107,10 @@ function otherPrograms(given: Given, { steps, project }: Service): readonly Chan
   });
 }
 
-/** The command does not load the service, ends without serving, or leaves out the code that creates the tables. */
+/**
+ * Whether the start command is the likely cause: it cannot load the service, exits without serving, or skips the code
+ * that creates the tables.
+ */
 function namesCommand(failure: Failure): boolean {
   const isBroken = [CANNOT_LOAD, NO_FILE].some((pattern) => pattern.test(errorsOf(failure))) || isTool(failure);
   return (
@@ -108,7 +120,7 @@ function namesCommand(failure: Failure): boolean {
   );
 }
 
-/** A replica that is late would take as long again. */
+/** A start timeout does not count, because another try would take as long again. */
 function isStopped(failure: Failure): boolean {
   return failure.service?.isLate === false || unseenDatabaseOf(failure)?.isRunning || mayLackTable(failure);
 }
@@ -152,7 +164,7 @@ function inCopy(given: Given, service: Service): readonly Change[] {
     : [changed(given, title, withoutOffer(start, given, service), "for a copy with the run's addresses")];
 }
 
-/** The service has ignored its variables, and has written to an SQLite file in its own folder. */
+/** Runs the service in a scratch copy, after it ignored its variables and wrote to an SQLite file in its own folder. */
 function inScratch(failure: Failure, given: Given, { project, steps }: Service): readonly Change[] {
   const start = mapIn(given.place, ["start"]);
   const copy = unseenDatabaseOf(failure)?.file && scratchCopy(project.files, project.stack?.install);
@@ -172,7 +184,7 @@ function inScratch(failure: Failure, given: Given, { project, steps }: Service):
   ];
 }
 
-/** A copy lacks what is beside the project's folder. */
+/** Goes back to the project's own folder, because a copy lacks the files beside that folder. */
 function inProject(given: Given): readonly Change[] {
   const start = withoutRaisedLimit(mapIn(given.place, ["start"]));
   const note = "the service did not start in a copy with a higher rate limit, so raise that limit for the test";
@@ -187,7 +199,7 @@ function inBuild(given: Given, service: Service): readonly Change[] {
     : [changed(given, title, withoutOffer(start, given, service), "instead of the address in the code")];
 }
 
-/** Without the PostgreSQL that `init` offers in case the service uses one, if the settings now name its true store. */
+/** Removes the `DATABASE_URL` that `init` added as a guess, if the settings now name the service's real store. */
 function withoutOffer(start: Written, { isDatabaseUrlGiven }: Given, { variables }: Service): Written {
   const { DATABASE_URL: _, ...env } = mapIn(start, ["env"]);
   const isRead = variables.some(({ name }) => name === "DATABASE_URL") || isDatabaseUrlGiven;
@@ -195,7 +207,7 @@ function withoutOffer(start: Written, { isDatabaseUrlGiven }: Given, { variables
   return isLed && !isRead ? { ...start, env } : start;
 }
 
-/** The program has printed its commands. */
+/** Tries the subcommands that the program listed in its usage message. */
 function withSubcommands(text: string, given: Given, { steps }: Service): readonly Change[] {
   const start = mapIn(given.place, ["start"]);
   if (!isProposed(given, ["command"], steps["command"])) return [];
@@ -207,7 +219,10 @@ function withSubcommands(text: string, given: Given, { steps }: Service): readon
   }));
 }
 
-/** With a switch from a sample file, the program may only fill its database. That is then its preparation. */
+/**
+ * A flag from a sample env file may make the program only fill its database and exit. This moves such a flag to
+ * `start.prepare`.
+ */
 function withoutSwitches(given: Given, { variables }: Service): readonly Change[] {
   const start = mapIn(given.place, ["start"]);
   const switches = variables.filter(

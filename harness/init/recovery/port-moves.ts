@@ -1,4 +1,7 @@
-/** Changes of `start` that may move a service from the port on which it was seen to listen. Each has to be tried. */
+/**
+ * Changes to `start` that may move a service from the port where it was seen listening to its assigned port. Each must
+ * be tried.
+ */
 
 import { distinct, type Written } from "../../detect/sample.ts";
 import type { ProjectFiles } from "../../detect/source/project-files.ts";
@@ -8,13 +11,13 @@ import { NODE_PORT, PYTHON_PORT } from "../project/settings/hooks.ts";
 import { withPortInBuild } from "../project/stacks/go-overlay.ts";
 
 export interface Move {
-  /** For the user, such as `HTTP_ADDR`. */
+  /** The name shown to the user, such as `HTTP_ADDR`. */
   readonly title: string;
   /** The whole `start`. */
   readonly start: Written;
 }
 
-/** Those of common frameworks, for a service whose code shows none. */
+/** The port variables of common frameworks, for a service whose code shows none. */
 const USUAL = {
   ...Object.fromEntries(["SERVER", "HTTP", "APP", "API", "QUARKUS_HTTP", "ROCKET"].map((one) => [`${one}_PORT`, ""])),
   ...Object.fromEntries(["ADDR", "HTTP_ADDR", "LISTEN_ADDR"].map((one) => [one, "127.0.0.1:"])),
@@ -24,7 +27,7 @@ const VARIABLE = /(?<=["'`{.])[A-Z][A-Z\d_]+\b|^[A-Z][A-Z\d_]+(?==)/g;
 const FLAG = /(?<=["'])--[a-z][\w-]*|(?<=flag\.\w+\((?:&[\w.]+, *)?")[\w-]+/g;
 const FROM_CODE_MAX = 3;
 
-/** The likeliest first. `port`: as a target file writes it. */
+/** The changes to try, most likely first. `port` is written as in a target file. */
 export function portMoves(start: Written, port: string, files: ProjectFiles): readonly Move[] {
   const command = String(start["command"]);
   if (port === "${port}") return [withEnv(start, "HOST", { HOST: "127.0.0.1" }), ...hooked(start, "free", files)];
@@ -50,7 +53,7 @@ export function portMoves(start: Written, port: string, files: ProjectFiles): re
     ...variables.slice(0, FROM_CODE_MAX).map(({ name, value }) => withEnv(start, name, { [name]: value })),
     ...named(FLAG).slice(0, FROM_CODE_MAX).map(withFlag),
     ...hooked(start, port, files),
-    // Each gets a port of its own, so that one start shows which of them the service reads.
+    // Each variable gets a different port, so that one start shows which of them the service reads.
     withEnv(start, "the usual variables", Object.fromEntries(usual.map(([name, at]) => [name, at + probeOf(name)]))),
     ...moveTo("a copy of the config with ${port}", withPortInCopy(start, port, files)),
     ...moveTo("a build with ${port}", withPortInBuild(start, port, files)),
@@ -59,7 +62,7 @@ export function portMoves(start: Written, port: string, files: ProjectFiles): re
   return distinct(moves, ({ title }) => title);
 }
 
-/** The move of the one usual variable that led to this port. */
+/** The change that sets only the variable from `USUAL` whose probe port the service used. */
 export function provenMove(start: Written, port: string): Move | undefined {
   const [name, at] = Object.entries(USUAL).find(([one]) => probeOf(one) === port) ?? [];
   return name === undefined ? undefined : withEnv(start, name, { [name]: `${at}\${port}` });
@@ -77,7 +80,7 @@ function withEnv(start: Written, title: string, env: Written): Move {
   return { title, start: { ...start, env: { ...mapIn(start, ["env"]), ...env } } };
 }
 
-/** The command or a variable holds that port. */
+/** Replaces the port where the command or a variable contains it. */
 function replaced(start: Written, port: string): readonly Move[] {
   const pattern = new RegExp(`(?<![\\w.])${port.replaceAll(/\W/g, "\\$&")}(?![\\w.])`, "g");
   const moved = (text: unknown) =>
@@ -89,7 +92,7 @@ function replaced(start: Written, port: string): readonly Move[] {
   return [withEnv({ ...start, command }, `\${port} instead of ${port}`, changed)];
 }
 
-/** Node.js and Python can load a file before the code of the service. */
+/** Moves the port with a hook that Node.js or Python loads before the service's code. */
 function hooked(start: Written, port: string, files: ProjectFiles): readonly Move[] {
   const [env, own] = [mapIn(start, ["env"]), mapIn(start, ["files"])];
   const command = String(start["command"]);

@@ -5,7 +5,7 @@ import type { ProjectFiles } from "../../detect/source/project-files.ts";
 import { upperName } from "../project/settings/env-values.ts";
 import { readVariables } from "../project/settings/read-variables.ts";
 
-/** For one start of the service. */
+/** Creates the rate-limit state for one start of the service. */
 export function rateLimitOf(files: ProjectFiles): RateLimit {
   return new RateLimit((line) => process.stderr.write(`${line}\n`), rateLimitVariables(files));
 }

@@ -32,7 +32,7 @@ export function secretLeads(failure: Failure, given: Given, project: Project, re
   return changes.length === 0 ? [] : [{ subject: "the user's key", changes, isUnsolved }];
 }
 
-/** A replay sends the test secret instead of a recorded credential. */
+/** The headers that `init` sends. A replay sends the test secret in place of a recorded credential. */
 function sentHeaders(given: Given, recorded: readonly Sample[]): Written {
   const names = recorded.flatMap(({ headers }) => Object.keys(headers));
   const [caller] = Object.values(callersOf(given));

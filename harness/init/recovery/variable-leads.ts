@@ -1,4 +1,7 @@
-/** What a failure says about the variables that `init` has withheld or made up. A change stays only if it gets further. */
+/**
+ * Finds leads about the variables that `init` left unset or generated. A change is kept only if the service gets
+ * further with it.
+ */
 import { escaped } from "../../core/escaped.ts";
 import { type Failure, gotServerError, isUnauthorized } from "../../core/fail.ts";
 import { mainErrorIn } from "../../environment/process/log-errors.ts";
@@ -14,18 +17,19 @@ import { isSameError } from "./first-error.ts";
 import { type Change, causesOf, changed, type Lead, withVariables } from "./lead.ts";
 import { errorsOf, namesVariable } from "./named-cause.ts";
 
-/** Up to this number, each address gets a try of its own, so that the file switches on no other feature. */
+/** With up to this many addresses, each is tried alone, so that the file enables no other feature. */
 const SINGLE_TRIES_MAX = 3;
 const NO_ADDRESS = /\b(UR[LI]|address|endpoint|host|protocol)\b|ERR_INVALID_URL|MissingSchema/i;
 const WRONG_SECRET = /signature|secret|\bCORS\b|\borigin\b/i;
 const SWITCHED_OFF = /disabled|not enabled|(switched|turned) off/i;
 
-/** For the withheld variables that the error names. */
+/** Proposes to set the withheld variables that the error names. */
 export function withheldLeads(failure: Failure, given: Given, service: Service): readonly Lead[] {
   const unset = unsetOf(failure, given, service);
   const named = unset.filter(({ name }) => namesVariable(errorsOf(failure), name));
   if (named.length === 0) return [];
-  // A validator may name one setting at each start. The other values of the sample file are the project's own too.
+  // A validator may report only one missing setting per start. So also add the other values from the project's sample
+  // file.
   const isValidated = failure.service?.at !== "request" && !testOf(failure) && named.some(({ isCopied }) => isCopied);
   const added = unset.filter((one) => named.includes(one) || (isValidated && one.isCopied));
   const isUnsolved = (next: Failure) =>
@@ -35,13 +39,15 @@ export function withheldLeads(failure: Failure, given: Given, service: Service):
   return [{ subject: `withheld ${namesOf(named)}`, changes: adding(given, added), isUnsolved }];
 }
 
-/** For an error that names a kind of cause: a refused credential, a route that is switched off, or a missing address. */
+/**
+ * The leads for an error that names only a kind of cause: a refused credential, a disabled route, or a missing address.
+ */
 export function variableLeads(failure: Failure, given: Given, service: Service): readonly Lead[] {
   const [test, unset] = [testOf(failure), unsetOf(failure, given, service)];
   const error = `${failure.refusal?.shown ?? ""}\n${mainErrorIn(errorsOf(failure)) ?? ""}`;
   const isOfSecret = isUnauthorized(failure) || WRONG_SECRET.test(error);
   const isOff = failure.refusal?.status === 404 || SWITCHED_OFF.test(error);
-  // A job may fail for an address, and the test then sees only that its result is missing.
+  // A background job may fail because an address is missing. The test then sees only that the job's result is missing.
   const lacksAddress = test ? test.requests.length > 0 : gotServerError(failure) || NO_ADDRESS.test(error);
   const changes = [
     ...(test && isOfSecret ? withoutMadeUp(given, service) : []),
@@ -59,7 +65,10 @@ export function variableLeads(failure: Failure, given: Given, service: Service):
     : [{ subject: `${test ? "test" : "start"} without ${namesOf(unset)}`, changes, isUnsolved }];
 }
 
-/** A line for the user, who may know a cause that the error does not name. Another note names the optional features. */
+/**
+ * Lists the unset variables for the user, who may know a cause that the error does not name. Optional features have a
+ * separate note.
+ */
 export function withheldText(failure: Failure, given: Given, service: Service): string {
   const unset = unsetOf(failure, given, service).filter((one) => !service.optional?.includes(one));
   return unset.length === 0
@@ -67,7 +76,7 @@ export function withheldText(failure: Failure, given: Given, service: Service): 
     : `init has not set ${escaped(namesOf(unset))}. If the service needs one of them, add it with --env\n`;
 }
 
-/** The key of a provider comes with its mock. */
+/** Adds mocks for unset addresses, each together with its provider's key. */
 function withMocks(given: Given, unset: readonly Variable[]): readonly Change[] {
   const groups = unset
     .filter(({ value }) => value.includes("${dependency."))

@@ -1,4 +1,7 @@
-/** A migration, or the start of a service, can already write. Where no sandbox stops that, `init` does not begin. */
+/**
+ * Refuses to start a service that could reach the developer's own stores outside a sandbox. Even a migration or a start
+ * can write to them.
+ */
 import { resolve } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import type { ProjectFiles } from "../../detect/source/project-files.ts";
@@ -16,7 +19,7 @@ interface Setting {
   readonly options: InitOptions;
   readonly dialog: Dialog;
   readonly files: ProjectFiles;
-  /** Null: this machine has a sandbox. */
+  /** Why this machine has no sandbox, or null if it has one. */
   readonly noSandbox: string | null;
   /** The partial file and the file to write. */
   readonly targetFiles: readonly string[];
@@ -49,14 +52,16 @@ export async function checkAddresses(given: Given, setting: Setting): Promise<vo
   throw new Failure("usage", [`nothing was started: ${found}`, ...WAYS_ON].join("\n  "), { ways: WAYS_ON });
 }
 
-/** Null: the sandbox covers all code of the project that may use a database. */
+/**
+ * Describes what runs outside the sandbox. Returns null if the sandbox covers all project code that may use a database.
+ */
 function gapOf(install: string, { noSandbox, files }: Setting): string | null {
   if (noSandbox !== null) return "this machine has no sandbox";
   const script = riskyScriptIn(files, install);
   return script === undefined ? null : `start.install runs the script ${script} outside the sandbox`;
 }
 
-/** The sandbox lets the service reach these, with all their databases. */
+/** The database servers that the user gave. The sandbox lets the service reach all databases on them. */
 function givenServers(options: InitOptions): readonly Allowed[] {
   const database = databaseOf(options, true);
   const urls = [database.kind === "url" ? database.url : undefined, process.env["IDEMPROOF_MYSQL_URL"]];

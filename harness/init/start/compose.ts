@@ -1,4 +1,7 @@
-/** `init --compose`: proposes the service, its port, and its stores. It only reads the file, so it needs no engine. */
+/**
+ * `init --compose`: proposes the service, its port, and its stores. It only reads the file, so it needs no container
+ * engine.
+ */
 import { existsSync } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
 import { Failure } from "../../core/fail.ts";
@@ -22,7 +25,7 @@ export interface ComposeProposal {
   readonly start: Written;
   readonly notes: readonly string[];
   readonly workers: readonly string[];
-  /** Those that lead the service to the mocks for Stripe and mail. */
+  /** The variables that point the service to the mocks for Stripe and mail. */
   readonly variables: readonly Variable[];
 }
 
@@ -79,7 +82,7 @@ export async function proposeCompose(
   };
 }
 
-/** `docker compose up` merges this file too. */
+/** Adds the override file, which `docker compose up` also merges. */
 function withOverride(files: readonly string[]): string[] {
   const [only = "", second] = files;
   const [, stem] = /^((?:.*\/)?(?:docker-)?compose)\.ya?ml$/.exec(only) ?? [];
@@ -87,7 +90,7 @@ function withOverride(files: readonly string[]): string[] {
   return [...files, ...overrides.filter((path) => existsSync(path)).slice(0, 1)];
 }
 
-/** The most likely first. */
+/** The compose services that may be the service under test, most likely first. */
 function candidatesIn(project: Project, stores: readonly string[]): readonly string[] {
   const score = (name: string): number => {
     const service = project.services[name] ?? {};

@@ -13,14 +13,14 @@ import { planText } from "./plan.ts";
 import type { Service } from "./service.ts";
 
 const NOT_ALLOWED = "nothing was started, because the answer was not y. Run init again, and answer y";
-/** A shorter word or number also occurs by chance, and its place would give it away. */
+/** Shorter values are not redacted. They also occur by chance in other text, where the redaction would reveal them. */
 const HIDDEN_CHARACTERS_MIN = 6;
-/** A longer path may be a credential, like that of a chat's webhook. */
+/** A longer URL path may be a credential, as in a chat webhook. */
 const PATH_CHARACTERS_MAX = 20;
 const JSON_VALUE = /"((?:[^"\\]|\\.)*)"\s*[,\]}]/g;
 const HOST = /^(localhost|[a-z\d-]+(\.[a-z\d-]+)+)(:\d+)?$/;
 
-/** Throws a failure if the service must not start. `source`: for the draft. */
+/** Throws a failure if the service must not start. `source` is used for the draft. */
 export async function confirmStart(
   given: Given,
   service: Service,
@@ -47,8 +47,9 @@ export async function confirmStart(
 }
 
 /**
- * A service may read its env file by itself, and repeat a value in its log or in a response. A word that the code or the
- * `proposal` holds too, such as `postgres`, is no secret. A host stays readable, because the message about a block names it.
+ * The env-file values to redact, because a service may read that file and repeat a value in its log or a response. A
+ * word that also appears in the code or in `proposal`, such as `postgres`, is not secret. Hosts stay readable, because
+ * messages about blocked connections name them.
  */
 function secretsIn({ hidden, project }: Service, proposal: string): readonly string[] {
   const texts = [proposal, ...project.files.sources.map(({ text }) => text)];

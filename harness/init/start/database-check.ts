@@ -32,7 +32,7 @@ type Started = Parameters<DatabaseCheck>[0];
 const NOT_SEEN = "init sent no request and ran no seed, because the service was not seen to use a database of the run";
 
 const NOT_PREPARED = "init did not run start.prepare, because the migration was not seen to use a database of the run";
-/** Between the looks. A service may respond before its pool has connected. */
+/** The waits between checks. A service may respond before its connection pool has connected. */
 const WAITS_MS = [0, 250, 500, 1_000];
 const FROM_A_VARIABLE =
   'Let it take its database from a variable, and set that in start.env or with --env, such as DATABASE_URL: "${postgres}" or DB_FILE: "${scratch}/app.db".';
@@ -42,7 +42,7 @@ const OR_SKIP =
   "If it has no database, or connects to that of the run only at its first request, add --skip-database-check";
 
 export class UnseenDatabase extends Failure {
-  /** False: only the migration has run. */
+  /** False if only the migration has run. */
   readonly isRunning: boolean;
   /** The SQLite file that was written instead. */
   readonly file: string | undefined;
@@ -72,7 +72,7 @@ export function databaseChecks(
   return (given) => (given.plain ? check : ofPlain);
 }
 
-/** It passes at once after it has passed once. */
+/** Once this check has passed, later calls return immediately. */
 function databaseCheck(given: Given, { files, stack }: Project, options: InitOptions, dialog: Dialog): DatabaseCheck {
   const { isPostgresAssumed = false } = given;
   const hasSqlDriver = sqlKindOf(stack?.libraries ?? "") !== null;
@@ -103,7 +103,7 @@ function databaseCheck(given: Given, { files, stack }: Project, options: InitOpt
     hasPassed ||= isPostgresAssumed && (await isConfined()) && (await usesRedis(started, signal));
     if (hasPassed) return;
     const [file] = await sqliteFilesIn(started.directory ?? files.directory, performance.timeOrigin);
-    // The failure gets the blocks, which say more.
+    // Gives no advice here. The sandbox's blocks are added to the failure later, and explain more.
     if (blockNotes(given).length > 0) throw new UnseenDatabase(isRunning, file);
     const ways = [FROM_A_VARIABLE, ...(migrate === undefined ? [OR_MIGRATE] : []), OR_SKIP];
     const failure = new UnseenDatabase(isRunning, file, ways);
@@ -120,7 +120,8 @@ async function usesStore({ databases, names }: Started, isSqlUnlikely: boolean, 
   for (const { store, url } of isSqlUnlikely || sql.length === 0 ? all : sql)
     if (await store.isInUse(url, signal)) return true;
   const inScratch = names["scratch"] === undefined ? [] : await filesIn(names["scratch"]);
-  // The scratch folder may hold a copy of the project, with the times of its files.
+  // Counts only newly written files. The scratch folder may hold a copy of the project, which keeps the original file
+  // times.
   const isNew = (path: string) => (statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0) >= performance.timeOrigin;
   return inScratch.some(
     ({ path }) =>
@@ -136,7 +137,7 @@ async function usesRedis({ databases }: Started, signal: AbortSignal): Promise<b
   return false;
 }
 
-/** The trial looks for a ready check again, with more hints. */
+/** Ignores `not-ready`, because `init` later searches for a ready check again, with more hints. */
 function notReady(error: unknown): void {
   if (!(error instanceof Failure) || error.code !== "not-ready") throw error;
 }

@@ -1,4 +1,4 @@
-/** Which database `init` looks at. */
+/** Chooses the database that `init` inspects. */
 import { join, resolve } from "node:path";
 import { filledIn } from "../../core/placeholder.ts";
 import { sqliteFilesIn } from "../../detect/ground-truth/sqlite-file.ts";
@@ -26,7 +26,7 @@ interface Context {
   readonly send?: () => Promise<unknown>;
 }
 
-/** Null: there is none, or there are several, of which one would show only a part of the effects. */
+/** Returns null if there is no database, or if there are several, because one would show only part of the effects. */
 export async function lookedDatabase(options: InitOptions, context: Context): Promise<Looked | null> {
   const { given, running, signal } = context;
   const isStarted = "start" in given.place;
@@ -63,7 +63,7 @@ function urlOf(on: string, options: InitOptions, { given, running }: Context): s
   return running.databases[on] ?? String(withEnvironment(on, process.env).value);
 }
 
-/** As a target file names it. */
+/** The path of the service's only SQLite file, as a target file writes it. */
 async function sqliteFile({ given, running, sinceMs }: Context): Promise<string | null> {
   const scratch = running.names["scratch"];
   const directory = String(valueIn(given.place, ["start", "directory"]) ?? ".");

@@ -44,9 +44,10 @@ export function withFoundStart(plain: Service, command: string, options: InitOpt
     Object.fromEntries(
       pairs.flatMap(([name, step]) => (step ? [[name, folder === "" ? step : `cd '${folder}' && { ${step}; }`]] : [])),
     );
-  // It would run outside the sandbox, and the user has not asked for it.
+  // A risky install script is left out. It would run outside the sandbox, and the user has not asked for it.
   const risky = riskyScriptIn(project.files, install ?? "");
-  // The start would wait for a broker that is not installed, or that the service does not use.
+  // Uses only the user's options if the start would wait for a broker that is not installed, or that the service does
+  // not use.
   const hasOwnBroker = found.variables.some(
     ({ name, value }) => value === KAFKA_ADDRESS && env.some((line) => line.startsWith(`${name}=`)),
   );
@@ -74,7 +75,7 @@ export function withFoundStart(plain: Service, command: string, options: InitOpt
   };
 }
 
-/** The project below this folder that the command names, or that of this folder, or the only one below it. */
+/** Chooses the project: a subfolder that the command names, this folder, or the only project below it. */
 function projectOf(command: string): Project | undefined {
   const all = projectsIn(".");
   const words = command.split(/[^\w./@-]+/).map((word) => `${word.replace(/^\.\//, "")}/`);
@@ -89,7 +90,10 @@ function projectOf(command: string): Project | undefined {
   return named ?? all.find(({ files }) => files.directory === "." || (all.length === 1 && isScript));
 }
 
-/** A repository may hold several programs. One that is outside the folder of the program that was found has other needs. */
+/**
+ * Whether the command starts a program outside the folder of the detected one. Such a program needs different steps and
+ * variables.
+ */
 function isOtherProgram(command: string, foundCommand: string, directory: string): boolean {
   const foldersIn = (text: string, base: string) =>
     (text.match(PROGRAM_FILE) ?? []).map((path) =>
@@ -111,7 +115,7 @@ function sqlStoresIn(text: string): readonly string[] {
   return SQL_STORES.filter((store) => named.includes(store));
 }
 
-/** The last one with each name. */
+/** Keeps the last variable of each name. */
 function byName(variables: readonly Variable[]): readonly Variable[] {
   return [...new Map(variables.map((one) => [one.name, one])).values()];
 }

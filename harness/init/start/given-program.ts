@@ -1,4 +1,4 @@
-/** What is left of the build that `init` has found, if `--start` names a built program. */
+/** Adapts the build that `init` detected when `--start` names an already built program. */
 
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -37,7 +37,7 @@ export function buildFor(command: string, install: string | undefined, { files, 
     const rest = install.replace(GO_SERVER, "") || undefined;
     return { install: rest, ...(rest === undefined && { built: binary }), note: unbuiltNote(binary) };
   }
-  // Any further step, such as the download of a broker, has to run.
+  // Sets no `built` if `install` has a further step that must always run, such as downloading a broker.
   if (install?.endsWith(stack?.install ?? "") === false) return { install };
   const [, folder = "."] = /\bcd ([\w./@-]+)/.exec(command) ?? [];
   const built = programIn(command, folder) ?? programIn(scripts, files.directory);

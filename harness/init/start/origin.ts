@@ -9,7 +9,9 @@ import type { Arguments } from "../arguments.ts";
 import type { InitOptions } from "../options.ts";
 import { projectsIn } from "../project/project.ts";
 
-/** The address is on this machine, and nothing listens there. So it is that of a README, and names no running service. */
+/**
+ * Whether the address is local and nothing listens there. It then comes from a README, and names no running service.
+ */
 export async function isVacant({ words, isDocument, partial }: Arguments, options: InitOptions): Promise<boolean> {
   const [first] = words;
   if (first === undefined || isDocument || (options.url ?? partial?.value["urls"]) !== undefined) return false;
@@ -22,7 +24,10 @@ export async function isVacant({ words, isDocument, partial }: Arguments, option
   return !(await Promise.all(hosts.map((one) => accepts(number, one)))).includes(true);
 }
 
-/** Throws for another machine, as the trial would. Beside a project, the message also says how to test that. */
+/**
+ * Throws early for a remote host that is not allowed. If this folder has a project, the message also says how to test
+ * that.
+ */
 export function checkOrigin(name: string, origin: string, line: string, { allowHost = [] }: InitOptions): void {
   try {
     checkHosts({ name, urls: [origin] }, allowHost);
@@ -33,7 +38,10 @@ export function checkOrigin(name: string, origin: string, line: string, { allowH
   }
 }
 
-/** `origin`: that of a curl command. Beside a project, whatever listens there may be another program. */
+/**
+ * Adds advice to a failure at `origin`, the address of a curl command. The program that listens there may not be this
+ * folder's project.
+ */
 export function withOtherProgram(error: unknown, origin: string): unknown {
   const isLocal = isLoopback(new URL(origin).hostname.replaceAll(/[[\]]/g, ""));
   if (error instanceof Failure && isLocal && error.code === "target-lost") {

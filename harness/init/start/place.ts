@@ -1,4 +1,7 @@
-/** Where the service is: `start` or `urls`. Options win over a partial target file, and that wins over what was found. */
+/**
+ * Decides where the service is: `start` or `urls`. Options override a partial target file, which overrides what `init`
+ * detected.
+ */
 import { dirname, relative, resolve } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { Failure } from "../../core/fail.ts";
@@ -17,7 +20,10 @@ import type { Given } from "../proposal/proposal.ts";
 import { allowedIn, openingNote, sandboxOf } from "./sandbox.ts";
 import type { Service } from "./service.ts";
 
-/** Real applications on a busy machine need more than the default. A replica that ends is noticed at once. */
+/**
+ * The start timeout. Real applications on a busy machine need more than the default. A replica that exits is still
+ * noticed at once.
+ */
 export const READY_MS = 120_000;
 const NPM_NOTIFIER = "npm_config_update_notifier";
 const REASONS = {
@@ -48,7 +54,9 @@ export interface Place
   readonly problem?: string | undefined;
 }
 
-/** Null: nothing names a service. `origin`: that of a curl command. `output`: the file to write. */
+/**
+ * Returns null if nothing names a service. `origin` is the address of a curl command. `output` is the file to write.
+ */
 export function placeOf(
   options: InitOptions,
   partial: PartialFile | null,
@@ -147,9 +155,9 @@ function defined(map: Written): Written {
   return Object.fromEntries(Object.entries(map).filter(([, value]) => value !== undefined));
 }
 
-/** The folder in which the user's commands run, as the file to write names it. */
+/** The folder in which the user's commands run, relative to the output file. */
 function directoryOf(partial: PartialFile | null, { steps, title }: Service, output: string): unknown {
-  // The paths of a new proposal start at the target file.
+  // The paths of a new proposal are already relative to the target file.
   if (title !== undefined || "compose" in steps) return undefined;
   const own = partial?.value["start"] === undefined ? null : partial;
   const { directory } = mapIn(own?.value, ["start"]);
@@ -163,7 +171,7 @@ function assumesPostgres(options: InitOptions, partial: PartialFile | null, serv
   const hasFile = JSON.stringify([options.database, partial?.value["effects"], start]).match(
     /sqlite:|\/app\.db|cd \$\{scratch/,
   );
-  // `--env 'DB=${postgres}'` comes with DATABASE_URL too.
+  // A start given only by options still gets DATABASE_URL, even with `--env 'DB=${postgres}'`.
   const isComplete = partial?.value["start"] !== undefined || service.title !== undefined;
   const others = SQL_STORES.filter(({ id }) => id !== "postgres" || isComplete);
   return !("DATABASE_URL" in mapIn(start, ["env"])) && !hasFile && !others.some(({ id }) => named.includes(id));

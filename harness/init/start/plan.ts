@@ -12,7 +12,7 @@ import type { Given } from "../proposal/proposal.ts";
 import { textsIn } from "./project.ts";
 import type { Service } from "./service.ts";
 
-/** Such as `${redis}`, which holds no secret. */
+/** Matches a value that has only placeholders, such as `${redis}`, and so holds no secret. */
 const ONLY_PLACEHOLDERS = /^(\$\{[\w.-]+(:\w+)?\})+$/;
 /** A PEM key, also in Base64, would fill the screen. */
 const PEM = /^(-----BEGIN|LS0tLS1CRUdJT)/;

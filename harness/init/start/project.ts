@@ -1,4 +1,4 @@
-/** What `init` takes from the project's folder: how the service starts, or what keeps it from its env files. */
+/** Reads from the project's folder how the service starts, or which variables must override its env files. */
 
 import { statSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
@@ -33,7 +33,9 @@ import { proposeCompose } from "./compose.ts";
 import { withFoundStart } from "./given-command.ts";
 import type { Service } from "./service.ts";
 
-/** Null: `init` starts no service. `maySearch`: nothing that the user gave names one. `output`: the file to write. */
+/**
+ * Returns null if `init` starts no service. `maySearch` means that the user named none. `output` is the file to write.
+ */
 export async function serviceOf(
   options: InitOptions,
   partial: PartialFile | null,
@@ -79,7 +81,7 @@ function withChosenFeatures(service: Service, { dependency = [], env = [] }: Ini
   const optional = (service.optional ?? []).filter(({ name }) => !env.some((line) => line.startsWith(`${name}=`)));
   const named = dependency.map((line) => line.replace(/=.*/s, ""));
   const mocked = optional.filter(({ value }) => namesIn(value).some((one) => named.includes(one.split(".")[1] ?? "")));
-  // The key of a provider comes with its mock.
+  // A provider that gets a mock also gets its key.
   const parties = [...mocked.map(({ name }) => name), ...env.filter((line) => line.includes("${dependency."))].map(
     partyOf,
   );
@@ -94,7 +96,9 @@ function withChosenFeatures(service: Service, { dependency = [], env = [] }: Ini
   return { ...service, variables, withheld, notes: [...service.notes, note] };
 }
 
-/** A client of Redis waits for its usual server without an end, and says little. */
+/**
+ * Sets the Redis variables in advance. Otherwise a Redis client waits forever for its default server, and logs little.
+ */
 function redisVariables({ files, stack }: Project, guard: ProjectStart, options: InitOptions): readonly Variable[] {
   if (JSON.stringify([options.start, options.env]).includes("${redis")) return [];
   return variablesFor(readVariables(files), [], stack ?? { libraries: "" }, false).filter(

@@ -1,4 +1,4 @@
-/** The sandbox of each start that `init` makes: its line in the file, and what it has blocked. */
+/** Configures the sandbox for each start by `init`, and reports what it blocked. */
 import { Failure, gotServerError, withGuess } from "../../core/fail.ts";
 import { sandboxNotes, withBlocks } from "../../environment/sandbox/blocks.ts";
 import { isLoopback } from "../../environment/sandbox/policy.ts";
@@ -15,7 +15,7 @@ const MOCK_URL = /\b(?:https?|wss?|smtps?|grpc):\/\/(?:[^\s/@]*@)?([\w.-]+:\d+|\
 const WITH_INIT =
   "  init writes that line for --allow <address>. If you allow the service's only database, also add --skip-database-check";
 
-/** The value of `start.sandbox`. `own`: that of a partial file. */
+/** The value of `start.sandbox`. `own` is its value in the user's partial file. */
 export function sandboxOf(options: InitOptions, own: unknown): unknown {
   const { allow = [] } = options;
   const wrong = allow.find((entry) => allowedBy(entry) === null);
@@ -27,7 +27,10 @@ export function sandboxOf(options: InitOptions, own: unknown): unknown {
   return added.length === 0 ? own || true : { ...mapIn(own, []), allow: [...new Set([...allowedIn(own), ...added])] };
 }
 
-/** The addresses on this machine in `--env` and `--start`. An origin is no mock: the developer's own server runs there. */
+/**
+ * The local addresses in `--env` and `--start`. Excludes display-only addresses such as a CORS origin, where the
+ * developer's own server runs.
+ */
 export function namedMocks({ env = [], start = "" }: InitOptions): readonly string[] {
   const called = [...env, ...start.split(/\s+/)].filter(
     (word) => !isShownAddress(upperName(/^([\w-]+)=/.exec(word)?.[1] ?? "")),
@@ -49,13 +52,13 @@ export function allowedIn(sandbox: unknown): readonly string[] {
   return [valueIn(sandbox, ["allow"]) ?? []].flat().map(String);
 }
 
-/** For a service that worked although the sandbox blocked it. */
+/** Notes on what the sandbox blocked, for a service that worked anyway. */
 export function blockNotes(given: Given): readonly string[] {
   const target = startedTarget(given);
   return target === null ? [] : sandboxNotes(target);
 }
 
-/** With the blocks of the service, and without a guess at another cause. */
+/** Adds the sandbox's blocks to the failure, in place of a guess at another cause. */
 export async function withInitBlocks(cause: Failure, given: Given): Promise<Failure> {
   const target = startedTarget(given);
   if (target === null) return cause;
@@ -71,7 +74,7 @@ export async function withInitBlocks(cause: Failure, given: Given): Promise<Fail
   });
 }
 
-/** A service may let its env file win over a variable of the run. */
+/** A hint for a service that may let its env file override a variable of the run. */
 function overrideHint({ blocks }: Failure): readonly string[] {
   const [file] = blocks.flatMap(({ places }) => /^[\w./-]*\.env[\w.-]*/.exec(places[0] ?? "") ?? []);
   if (file === undefined) return [];
@@ -88,7 +91,7 @@ export function startedTarget(given: Given): Target | null {
   try {
     return bareTarget({ ...rest, place, own: {}, caller: {} });
   } catch (error) {
-    // Such a file has started nothing.
+    // An invalid file cannot have started anything.
     if (error instanceof Failure) return null;
     throw error;
   }

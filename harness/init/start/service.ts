@@ -4,7 +4,7 @@ import type { Variable } from "../project/settings/variables.ts";
 
 export interface Service extends ProjectStart {
   readonly project: Project;
-  /** What was found, such as `FastAPI with Alembic`. Undefined: the user said how the service starts. */
+  /** The detected stack, such as `FastAPI with Alembic`. Undefined if the user said how the service starts. */
   readonly title?: string;
   /** The form of `DATABASE_URL` that its driver needs. */
   readonly databaseUrl?: string | undefined;

@@ -15,7 +15,7 @@ interface Session {
   readonly check: DatabaseCheck;
 }
 
-/** Idemproof needs a `ready`. Until one is found, any response to `GET /` will do. */
+/** A target needs `start.ready`. Until `init` finds a ready check, it accepts any response to `GET /`. */
 export function singleStart(given: Given, { options, check }: Session) {
   const ready = valueIn(given.place, ["start", "ready"]);
   const alone = withStart(given, { replicas: 1, ready: ready ?? "GET /" });

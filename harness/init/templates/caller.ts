@@ -33,8 +33,8 @@ interface May {
 }
 
 /**
- * A `login` is renewed when its token expires. If the file cannot say it as one, the token is a value of `setup`.
- * `all`: every request of the file.
+ * Prefers a `login`, which is renewed when its token expires. If a `login` cannot express the recorded steps, the token
+ * comes from `setup`. `all` has every request of the file.
  */
 export function callerOf(first: Linked, all: readonly Linked[], roles: Roles, may: May): RecordedCaller {
   const credentials = Object.entries(first.request.headers).filter(([name]) => isCredentialHeader(name));
@@ -59,7 +59,10 @@ export function callerOf(first: Linked, all: readonly Linked[], roles: Roles, ma
   };
 }
 
-/** A second user lets a run check that callers do not share keys. Null: the steps of the file belong to the first. */
+/**
+ * Creates a second user, so that a run can check that callers do not share keys. Returns null if the file's steps work
+ * only for the first user.
+ */
 export async function secondUserOf(
   { written, seed, login, headers }: RecordedCaller,
   all: readonly Linked[],
@@ -84,7 +87,7 @@ export async function secondUserOf(
   return { written: { login: { ...mapOf(written["login"]), request: writtenRequest(logIn) } }, seed: seedOf(signUps) };
 }
 
-/** Each caller can fill its own wallet. */
+/** Whether the step can run only once in total. A deposit can run for each caller, because each has its own wallet. */
 function isOnlyOnce(role: Role | undefined): boolean {
   return role?.isShared === true && (role.funded === undefined || role.unique.length > 0);
 }
@@ -100,7 +103,10 @@ function seedOf(requests: readonly Sample[]): string {
   return commands.join(" &&\n");
 }
 
-/** The keys of a `login` that say where its token is, and where it goes. Null: one token is not enough. */
+/**
+ * The settings of a `login` that say where its token comes from and where it goes. Returns null if one token is not
+ * enough.
+ */
 function tokenOf(headers: readonly (readonly [string, string])[], links: readonly Link[]): Written | null {
   const cookieOf = ({ source }: Link): string | undefined =>
     source.header === "set-cookie" ? /\)(.*)=\(/.exec(source.value ?? "")?.[1]?.replaceAll("\\", "") : undefined;

@@ -1,6 +1,6 @@
 /**
  * Finds the steps that an operation needs: those that give it a value, and those without which it is refused, such as a
- * deposit before a transfer. Each try has new users and things, so that no earlier request helps it.
+ * deposit before a transfer. Each try uses new users and objects, so that earlier requests do not affect it.
  */
 import { ranked } from "../../detect/sample.ts";
 import { hasWorked, type Player } from "../../recordings/linking/player.ts";
@@ -13,14 +13,14 @@ import { parentsOf, type Roles } from "./roles.ts";
 export interface Chain {
   /** In the order of the replay. */
   readonly steps: readonly Step[];
-  /** It has a step that gives no value, or one that gives funds. */
+  /** The chain has a step that gives no value, or a step that adds funds. */
   readonly isPrepared: boolean;
 }
 
 /** The earlier writes that are considered for one operation. Each costs two tries of the chain at most. */
 const PREPARING_MAX = 12;
 
-/** `deposits`: for each step that spends shared funds, the one that gives them. */
+/** `deposits` maps each step that spends shared funds to the step that adds them. */
 export async function chainOf(
   operation: Step,
   roles: Roles,
@@ -77,7 +77,7 @@ async function works(steps: readonly Step[], roles: Roles, player: Player): Prom
   for (const step of steps) {
     const reply = await player.send({ request: withTexts(step.request, texts), links: step.links }, replies, marker);
     if (hasWorked(step.request, reply, step.reply)) replies.set(step, reply);
-    // What exists only once is still there from the replay.
+    // A shared step may be refused, because its object still exists from the replay.
     else if (!roles.get(step)?.isShared || step === steps.at(-1)) return false;
   }
   return true;

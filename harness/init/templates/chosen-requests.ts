@@ -14,7 +14,10 @@ const PER_LINE_MAX = 6;
 const REPLAYED_MAX = 300;
 const REMOVES = "init does not send it, because later requests may need what it ends or removes";
 
-/** A request that failed when it was recorded is a test of a refusal, unless its route has no other. */
+/**
+ * Chooses the requests to replay. Skips one that failed in the recording, because it tests a refusal, unless its route
+ * has no other.
+ */
 export function worthSending(all: readonly Recorded[]): readonly Recorded[] {
   const hasFailed = ({ reply }: Recorded): boolean => (reply?.status ?? 0) >= 400;
   const working = new Set(all.filter((one) => !hasFailed(one)).map(({ request }) => lineOf(request)));
@@ -28,7 +31,8 @@ export function worthSending(all: readonly Recorded[]): readonly Recorded[] {
     return (counts.get(line) ?? 0) <= PER_LINE_MAX;
   });
   const kept = new Set(ranked(sent, ({ request }) => Number(!isWrite(request))).slice(0, REPLAYED_MAX));
-  // Only traffic that really happened shows that later requests survive a cancellation.
+  // Destructive requests from a written collection go last. Only real traffic shows that later requests still work
+  // after a cancellation.
   const isHarmful = (one: Recorded): boolean =>
     one.captures !== undefined && isWrite(one.request) && isDestructive(described(one.request));
   return ranked(
@@ -37,7 +41,7 @@ export function worthSending(all: readonly Recorded[]): readonly Recorded[] {
   );
 }
 
-/** One request for each line: the first that worked, and best one with a key. */
+/** One request per route: the first that worked, preferably with a key. */
 export function operationsIn(all: readonly Recorded[], replay: Replay): readonly (Step | Refused)[] {
   const unsent = all
     .filter((one) => !replay.refused.has(one))
@@ -62,7 +66,7 @@ export function operationsIn(all: readonly Recorded[], replay: Replay): readonly
   return each.filter((one) => firsts.get(lineOf(one.recorded.request)) === one && isWrite(one.request));
 }
 
-/** As an operation of a document. */
+/** Converts a request to the shape of an OpenAPI operation. */
 export function described(request: Sample): Parameters<typeof isDestructive>[0] {
   return { method: request.method, ownPath: lineOf(request).replace(/^\w+ /, ""), operation: {} };
 }

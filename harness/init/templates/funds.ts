@@ -1,6 +1,7 @@
 /**
- * Gives a wallet that all operations share enough funds for a run. In the replay it still has those of the recording,
- * so a transfer seems to need no deposit. Spending them shows that it does, and which recorded write fills the wallet.
+ * Gives a wallet that all operations share enough funds for a run. During the replay the wallet still has the recorded
+ * funds, so a transfer seems to need no deposit. Spending all funds shows that it needs one, and which recorded write
+ * fills the wallet.
  */
 import { ranked, type Sample } from "../../detect/sample.ts";
 import { AMOUNT } from "../../recordings/linking/keyed.ts";
@@ -13,16 +14,22 @@ import { neededBy } from "./chain.ts";
 import type { Role, Roles } from "./roles.ts";
 
 export interface Funding {
-  /** With the deposits, as steps of the caller. */
+  /** The roles of all steps, including the deposits as setup steps of the caller. */
   readonly roles: Roles;
   /** For each step that spends shared funds: the deposit that gives them. */
   readonly deposits: ReadonlyMap<Step, Step>;
 }
 
 const FUNDS = /balance|stock|inventory|^(available|initial|opening)/i;
-/** The service may limit one deposit. The largest fits a column of ten digits with two decimals. */
+/**
+ * The amounts to try, because the service may limit a deposit. The largest fits a column of ten digits with two
+ * decimals.
+ */
 const PLENTY = [10_000_000, 1_000_000, 100_000, 10_000];
-/** The replay has sent each deposit a few times. A request that is accepted for more than that spends no funds. */
+/**
+ * The replay has sent each deposit a few times. A request that can spend more than this multiple of the deposits does
+ * not use funds at all.
+ */
 const SPENT_TIMES_MAX = 16;
 const SPENDING_REQUESTS_MAX = 40;
 const DEPOSITS_MAX = 4;
@@ -37,7 +44,7 @@ export async function fundingOf(operations: readonly Step[], known: Roles, playe
     const funded = isOpened ? await withPlenty(step, FUNDS, role, player) : undefined;
     if (funded !== undefined) roles.set(step, { ...role, funded });
   }
-  // All of these come before the large deposits, which no request could spend.
+  // Finds all sources before making the large deposits, which no request could use up.
   for (const step of steps.filter((one) => amountIn(one, AMOUNT) > 0)) {
     const isFunded = neededBy([step], roles).some((one) => roles.get(one)?.funded);
     const source = isFunded ? undefined : await sourceOf(step, known, player);
@@ -45,11 +52,11 @@ export async function fundingOf(operations: readonly Step[], known: Roles, playe
   }
   for (const [source, role] of [...known].filter(([one]) => [...sources.values()].includes(one))) {
     const funded = await withPlenty(source, AMOUNT, role, player);
-    // Each operation then needs a deposit of its own.
+    // If the service accepts no large deposit, each operation needs its own.
     if (funded === undefined && amountIn(source, AMOUNT) < Math.min(...PLENTY)) continue;
     const isMarked = role.marks.size > 0;
     const request = withTexts(funded ?? source.request, marksOf(source.request, isMarked ? role.unique : [], "${key}"));
-    // The deposit may also be an operation, or make what another one acts on.
+    // Uses a copy of the step. The original deposit may also be an operation, or create the object of another one.
     const copy = { ...source, request, given: new Map() };
     copies.set(source, copy);
     roles.set(copy, { unique: isMarked ? [] : role.unique, marks: new Map(), isShared: true, funded: request });
@@ -59,7 +66,7 @@ export async function fundingOf(operations: readonly Step[], known: Roles, playe
   return { roles: new Map(ranked([...roles], ([one]) => order.indexOf(one))), deposits };
 }
 
-/** The earlier write after which the step works again, once it has spent all funds. */
+/** Spends all funds, and then finds the earlier write that makes the step work again. */
 async function sourceOf(step: Step, roles: Roles, player: Player): Promise<Step | undefined> {
   const all = [...roles.keys()];
   const needed = neededBy([step], roles);
@@ -88,7 +95,7 @@ async function isSpent(spends: (amount: number) => Promise<boolean>, least: numb
   return false;
 }
 
-/** Undefined: the service accepts no larger amount. */
+/** The request with the largest accepted amount. Returns undefined if the service accepts no larger amount. */
 async function withPlenty(step: Step, name: RegExp, role: Role, player: Player): Promise<Sample | undefined> {
   for (const amount of PLENTY.filter((one) => one > amountIn(step, name))) {
     const request = withAmount(step, name, amount);
@@ -101,7 +108,7 @@ async function isAccepted({ links }: Step, request: Sample, role: Role | undefin
   return hasWorked(request, await player.send({ request: withTexts(request, variantsOf(role?.unique ?? [])), links }));
 }
 
-/** 0: it has none. */
+/** Returns 0 if the request has no such amount. */
 function amountIn({ request }: Step, name: RegExp): number {
   return Number(slotsOf(request).find((slot) => isAmount(slot, name))?.value ?? 0);
 }

@@ -31,7 +31,7 @@ export interface Wishes {
   /** The headers that the user gave for the caller. They replace the recorded ones. */
   readonly headers: Headers;
   readonly key: KeyPlace | null;
-  /** The lines that the user chose. Empty: `init` chooses. */
+  /** The routes that the user chose. If empty, `init` chooses. */
   readonly requests: readonly Pick<Sample, "method" | "path">[];
   readonly maySeed: boolean;
   readonly hasLimits: boolean;
@@ -45,7 +45,7 @@ export interface Learned {
   readonly caller: RecordedCaller | null;
   readonly second: Awaited<ReturnType<typeof secondUserOf>>;
   readonly unfinished: readonly (Candidate & { readonly reason: string; readonly refusal: Refusal | undefined })[];
-  /** The lines of the writes that need no key. */
+  /** The routes of the writes that need no key. */
   readonly needless: readonly string[];
   readonly variables: readonly Moved[];
 }
@@ -77,7 +77,7 @@ export async function learnTraffic(
     (one) => 1000 * Number(!hasKey(one)) + 100 * Number("reason" in one) + rankOf(described(one.recorded.request)),
   );
   const likely = offered.filter((one) => !("reason" in one) || one.lacks === "data");
-  // A variable without a value has got a made-up id, for which a seed can create the row.
+  // In these requests, a variable without a value got a generated id. A seed can create the row for that id.
   const unfilled = offered.filter((one) => hasKey(one) && replay.refused.get(one.recorded)?.lacks === "value");
   const open = likely.some(hasKey) ? likely : [...unfilled, ...likely];
   const place = open[0] && placeInWords(plainOf(open[0]).key);
@@ -114,7 +114,8 @@ export async function learnTraffic(
         ? withNewValues(writtenOf(one), one, { role, mayBeKey: !chosen.some(hasKey), isSetup }, player)
         : writtenOf(one);
     let candidate = await renewed(users.length > 0);
-    // Operations without a key could pass, and would hide that the key was never tested.
+    // Keeps the operation with a key, and drops the keyless ones that depend on it. They could pass and hide that the
+    // key was never tested.
     if (candidate === null && hasKey(one) && !users.some(hasKey)) {
       for (const user of users)
         whyDropped.set(user, `it needs ${lineOf(one.recorded.request)}, which worked only once`);
@@ -193,7 +194,7 @@ function isWanted({ recorded }: Linked, { requests }: Wishes): boolean {
   return lines.length === 0 || lines.includes(lineOf({ ...recorded.request, body: "" }));
 }
 
-/** The user's headers replace the recorded ones, and the user's place of the key gets a new key each time. */
+/** The user's headers replace the recorded ones, and the key location that the user gave gets a fresh key each time. */
 function withWishes(recorded: Recorded, { headers: given, key }: Wishes): Recorded {
   const { request } = recorded;
   const own = Object.entries(request.headers).filter(([name]) => !(name in given));

@@ -13,10 +13,10 @@ import { lineOf, nameOf } from "../../recordings/routes.ts";
 import { hasIssuedKey, placeBesideIssuedKey } from "../proposal/issued-key.ts";
 import { isRepeatable, type Role } from "./roles.ts";
 
-/** A service may have a minimum. */
+/** The amounts to try. There are several, because a service may have a minimum. */
 const SMALL_AMOUNTS = [1, 100, 1000];
 
-/** `recorded`: the request as it was recorded, which names the operation. `place`: what the user says. */
+/** `recorded` is the original request, which names the operation. `place` is the key location that the user gave. */
 export function candidateOf(recorded: Sample, written: Sample, place: KeyPlace | null): Candidate {
   const ids = Object.keys(written.headers).flatMap((name) =>
     isRequestId(name) ? [[name, randomUUID()] as const] : [],
@@ -47,9 +47,11 @@ export function candidateOf(recorded: Sample, written: Sample, place: KeyPlace |
 }
 
 /**
- * An id that the client chooses, and that the service accepts once, may be the key. Other such values get the marker.
- * `mayBeKey`: no other operation has a key, for which a file has one place. `isSetup`: the caller's `setup` sends it
- * too, and needs the recorded values. Null: it works with no others.
+ * Makes unique values fresh for each operation. A client-chosen id that the service accepts only once may be the key.
+ * Other unique values get `${operation}`.
+ * - `mayBeKey`: no other operation has a key. This matters because a file has one key location.
+ * - `isSetup`: the caller's `setup` also sends this request, and needs the recorded values. The result is then null if
+ *   no other values work.
  */
 export async function withNewValues(
   candidate: Candidate,
@@ -75,7 +77,10 @@ export async function withNewValues(
   return field === undefined ? candidate : { ...candidate, samples: [marked, sample] };
 }
 
-/** A lack of funds would refuse a duplicate, and so hide it. A run also sends hundreds of requests. */
+/**
+ * Tries small amounts first, because a run sends hundreds of requests. Without funds the service would refuse a
+ * duplicate, and so hide it.
+ */
 export function withSmallAmounts(candidate: Candidate): Candidate {
   const [sample] = candidate.samples;
   const withAmount = (amount: number): Sample =>

@@ -1,6 +1,6 @@
 /**
- * Sends the recorded requests to a service with a fresh database, in their order. One that is refused is sent in other
- * ways, and again after the others, because a collection may list a login last.
+ * Sends the recorded requests in order to a service with a fresh database. A refused request is retried in other
+ * variants, and again after the others, because a collection may list its login last.
  */
 
 import type { Refusal } from "../../core/fail.ts";
@@ -23,9 +23,9 @@ import { switchesIn } from "./switches.ts";
 
 export interface Refused extends Linked {
   readonly reason: string;
-  /** The response that did not let the user in. */
+  /** The response that refused the user's credentials. */
   readonly refusal?: Refusal;
-  /** `data`: rows that `init` can seed may help. `isolation`: it works, but spoils other requests. */
+  /** `data` means that seeded rows may help. `isolation` means that the request works, but breaks other requests. */
   readonly lacks: "credentials" | "value" | "data" | "isolation";
 }
 
@@ -66,7 +66,10 @@ export class Replay implements Known {
     await this.#playAll([...this.refused.keys()], true);
   }
 
-  /** `isChosen`: the user has asked for that operation, so it stays. */
+  /**
+   * Drops writes that disable what other requests need. `isChosen` tells whether the user asked for an operation, which
+   * then stays.
+   */
   async dropSwitches(isChosen: (step: Step) => boolean): Promise<void> {
     const blocked = [...this.refused.values()].filter(({ lacks }) => lacks === "data");
     const switches = await switchesIn(this.steps, blocked, isChosen, this.#player);
@@ -114,7 +117,10 @@ export class Replay implements Known {
     if (best !== undefined) this.refused.set(recorded, best);
   }
 
-  /** A collection often makes one wallet, and then transfers between two. */
+  /**
+   * Links the request, and first creates a second object if it needs one. A collection often creates one wallet, and
+   * then transfers between two.
+   */
   async #linked(recorded: Recorded, way: Way): Promise<Linking> {
     const linking = new Linking(recorded, this, way);
     const model = linking.lacksAnother;
@@ -135,7 +141,7 @@ export class Replay implements Known {
 
   #waysAfter(reply: Reply, { request, isMultipart }: Recorded, isLast: boolean): readonly Way[] {
     const tokens = refusesCaller(reply) && !isLogin(request) ? tokenLinks(this.steps).slice(0, TOKENS_MAX) : [];
-    // Once a write has worked, a 404 is about the thing, and not about the route.
+    // Once a write has worked, a 404 means a missing object and not a wrong path.
     const isLost = [404, 405].includes(reply.status) && !this.steps.some((step) => isWrite(step.request));
     return [
       ...(isLost ? basesFor(request.path, this.#routes) : []).map((base) => ({ base })),
@@ -161,7 +167,7 @@ export class Replay implements Known {
   }
 
   #reasonOf({ request, open, recorded }: Linking, reply: Reply | null): Pick<Refused, "reason" | "lacks" | "refusal"> {
-    // A validator may repeat what it was sent.
+    // Redacts secrets, because a validation error may echo the request.
     const body = this.secrets
       .movedIn(request)
       .reduce((text, { value }) => text.replaceAll(value, "[redacted]"), withoutEnvironment(reply?.body ?? ""));

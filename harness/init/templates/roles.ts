@@ -25,12 +25,12 @@ import { isAboutAccount, isLogin, isWrite, nameOf } from "../../recordings/route
 import { withNewNumbers } from "../proposal/used-up.ts";
 
 export interface Role {
-  /** The values that the service accepts only once. Later requests may name the thing by them. */
+  /** The values that the service accepts only once. Later requests may refer to the object by them. */
   readonly unique: readonly string[];
-  /** What makes them new in a `setup` of an operation. */
+  /** The replacements that make those values fresh in an operation's `setup`. */
   readonly marks: Texts;
   readonly isShared: boolean;
-  /** It opens or fills a shared wallet. This is its request with enough funds for a run. */
+  /** Set if the step opens or fills a shared wallet: its request, with enough funds for a run. */
   readonly funded?: Sample;
 }
 
@@ -42,7 +42,8 @@ const NO_MARKS: Texts = new Map();
 export async function rolesOf(steps: readonly Step[], player: Player): Promise<Roles> {
   const credentials = steps.flatMap(credentialSteps);
   const roles = await rolesWith(steps, credentials, player);
-  // The session of a guest is no credential of the caller if a later request uses it up, as a payment does with a basket.
+  // A guest's session does not count as the caller's credential if a later request uses it up, as a payment uses up a
+  // basket.
   const usedUp = steps
     .filter((one) => isWrite(one.request) && !isAboutAccount(one.request) && !credentials.includes(one))
     .filter((one) => roles.get(one)?.isShared && roles.get(one)?.unique.length === 0)
@@ -67,7 +68,7 @@ async function rolesWith(steps: readonly Step[], credentials: readonly Step[], p
   return roles;
 }
 
-/** The earlier steps that give it a value, or make what it names. */
+/** The earlier steps that give this step a value, or create an object that it refers to. */
 export function parentsOf(step: Linked, roles: Roles): readonly Step[] {
   const values = valuesOf(step.request);
   const all = [...roles.keys()];
@@ -76,12 +77,12 @@ export function parentsOf(step: Linked, roles: Roles): readonly Step[] {
   return [...step.links.map((link) => link.step), ...makers];
 }
 
-/** Does the service take it as a new request, with these texts? */
+/** Whether the service treats the step as a new request after these replacements. */
 export async function isRepeatable(step: Step, texts: Texts, player: Player): Promise<boolean> {
   return (await repeated(step, texts, player)) === "new";
 }
 
-/** `odd`: it worked, but the response may be that to a duplicate. */
+/** `odd` means that the request worked, but the service may have treated it as a duplicate. */
 async function repeated(step: Step, texts: Texts, player: Player): Promise<"new" | "odd" | "unfunded" | "refused"> {
   const reply = await player.send({ request: withTexts(step.request, texts), links: step.links });
   if (!hasWorked(step.request, reply, step.reply))
@@ -107,10 +108,11 @@ async function roleOf(step: Step, later: readonly Step[], hasOwnParent: boolean,
   let unique = await uniqueIn(step, likely, player);
   if (unique.length === 0 && again === "refused" && !hasOwnParent) {
     if (await takesNumber(step, later, player)) return { ...plain, isShared: false };
-    // Later requests name the thing by the number that the client chose for it.
+    // Later requests refer to the object by the number that the client chose for it.
     for (const id of shortIdsOf(request))
       if (await isRepeatable(step, variantsOf([id]), player)) return { ...plain, unique: [id] };
-    // The other texts of a wallet or an account are its kind or its currency, on which later requests rely.
+    // Does not vary the other fields of a wallet or an account. They hold its kind or currency, on which later requests
+    // rely.
     if (!isLastingThing) unique = await uniqueIn(step, textsByField(request), player);
   }
   if (unique.length === 0) return { ...plain, isShared: plain.isShared && again === "refused" };
@@ -141,7 +143,10 @@ async function takesNumber(step: Step, later: readonly Step[], player: Player): 
   return false;
 }
 
-/** The first of the groups that makes the request a new one when it gets new values, or all of them together. */
+/**
+ * Finds the first group of values that must change for the request to count as new. If no single group is enough, tries
+ * all together.
+ */
 async function uniqueIn(
   step: Step,
   groups: readonly (readonly string[])[],
@@ -159,7 +164,7 @@ function credentialSteps({ request, links }: Step): readonly Step[] {
   return links.filter(({ name }) => texts.some(({ value }) => value.includes(`\${${name}}`))).map(({ step }) => step);
 }
 
-/** With the user of a `Basic` header. */
+/** The values in a request. For a `Basic` header, the value is its user name. */
 function valuesOf(request: Sample): readonly string[] {
   return slotsOf(request).map(({ value }) =>
     /^basic /i.test(value) ? Buffer.from(value.slice(6), "base64").toString().replace(/:.*/s, "") : value,

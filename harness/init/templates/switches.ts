@@ -1,6 +1,6 @@
 /**
- * Finds a recorded write that switches off what others need, such as one that disables the only wallet of a user. An
- * earlier write must switch it on again: that shows the cause of a refusal, and lets the replay go on.
+ * Finds a recorded write that disables what other requests need, such as a user's only wallet. An earlier write must
+ * enable it again. That proves the cause of the refusal, and lets the replay continue.
  */
 import { AMOUNT, hasKey } from "../../recordings/linking/keyed.ts";
 import { hasWorked, type Player } from "../../recordings/linking/player.ts";
@@ -11,14 +11,16 @@ import { isAboutAccount, isWrite, lineOf, pathOf } from "../../recordings/routes
 
 export interface Switch {
   readonly off: Step;
-  /** It is refused after `off`. */
+  /** The request that is refused after `off`. */
   readonly victim: Linked;
 }
 
-/** Each costs five requests at most. */
+/** Each try costs at most five requests. */
 const TRIES_MAX = 6;
 
-/** `refused`: the requests that did not work in the replay. What a switch has switched off is on again afterwards. */
+/**
+ * `refused` lists the requests that failed in the replay. Whatever a found switch disabled is enabled again afterwards.
+ */
 export async function switchesIn(
   steps: readonly Step[],
   refused: readonly Linked[],
@@ -42,11 +44,12 @@ export async function switchesIn(
   const found: Switch[] = [];
   for (const { on, off, victim } of tries.slice(0, TRIES_MAX)) {
     if (found.some((one) => one.off === off)) continue;
-    // An id that the client has chosen may work only once, and one that names a thing must stay.
+    // Varies client-chosen ids, which may work only once, but keeps ids that other requests also use.
     const named = steps.filter((one) => one !== victim).flatMap(({ request }) => slotsOf(request));
     const own = uniqueValuesOf(victim.request).filter((value) => !named.some((slot) => slot.value === value));
     await works(on);
-    // A checkout closes a cart too, but it is refused for an empty one.
+    // `off` must work right after `on`. This excludes a checkout, which also closes a cart but is refused for an empty
+    // one.
     if (!(await works(off)) || (await works(victim, own))) continue;
     await works(on);
     if (await works(victim, own)) found.push({ off, victim });
@@ -54,7 +57,10 @@ export async function switchesIn(
   return found;
 }
 
-/** Two methods of one path, or two actions on one thing. Neither makes a new thing by a name. */
+/**
+ * Whether the steps may undo each other: two methods on one path, or two actions on one object, with no new named
+ * object.
+ */
 function mayUndo({ request: on }: Step, { request: off }: Step): boolean {
   const [one, other] = [pathOf(on), pathOf(off)];
   const parentOf = (path: string): string => path.replace(/\/[^/]*\/?$/, "");

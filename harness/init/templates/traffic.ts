@@ -46,7 +46,7 @@ interface Session {
   readonly own: readonly Candidate[];
 }
 
-/** The replay has a start of its own, because it needs a fresh database. */
+/** Starts the service separately for the replay, which needs a fresh database. */
 export async function trafficSource(given: Given, traffic: GivenTraffic, session: Session): Promise<InitSource> {
   const { options, choices, files } = session;
   const { alone, environment } = singleStart({ ...given, caller: { headers: choices.headers } }, session);
@@ -93,13 +93,13 @@ export async function trafficSource(given: Given, traffic: GivenTraffic, session
   return sourceOf({ ...learned, candidates: [...session.own, ...added] }, choices);
 }
 
-/** Routes are often put together from parts, so the last word of the path is enough. */
+/** Searches only for the last word of the path, because code often builds routes from parts. */
 export function isInCode(path: string, files: ProjectFiles): boolean {
   const word = path.split("/").findLast((one) => /^[a-z][a-z_-]{2,}$/i.test(one));
   return word !== undefined && files.find(new RegExp(`["'\`](/?[\\w:{}<>/-]*/)?${word}/?["'\`]`)) !== undefined;
 }
 
-/** Those of `--header`, and of the first caller of a partial file, after its login. */
+/** The headers from `--header`, and those of the partial file's first caller after its login. */
 async function callerHeadersOf(target: Target, url: URL | undefined, signal: AbortSignal): Promise<Headers> {
   const sessions = new CallerSessions({
     target,

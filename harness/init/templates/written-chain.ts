@@ -11,7 +11,10 @@ import type { Roles } from "./roles.ts";
 export class ChainWriter {
   readonly #roles: Roles;
   readonly #caller: RecordedCaller;
-  /** All operations write a shared step in the same way, with every value that one of them takes from it. */
+  /**
+   * The links of all operations. Each operation must write a shared step identically, with every value that any of them
+   * takes from it.
+   */
   readonly #used: readonly Link[];
   readonly #names = new Map<Step, string>();
 
@@ -47,7 +50,7 @@ export class ChainWriter {
     const name = first?.name ?? this.#names.get(step) ?? step.names.unique(nameOf(request));
     if (first === undefined) this.#names.set(step, name);
     const more = Object.fromEntries(others.map((link) => [link.name, link.source]));
-    // The replay has followed no redirect either.
+    // Does not follow a redirect, because the replay did not either.
     const follow = step.reply.status >= 300 && first?.source.header === undefined && { follow: false };
     return [
       name,

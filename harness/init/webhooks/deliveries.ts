@@ -93,7 +93,7 @@ export async function initDeliveries(
   };
 }
 
-/** For a service in which `init` has found only routes for webhooks. */
+/** Writes the target file for a service in which `init` found only webhook routes. */
 export async function initFoundWebhooks(given: Given, source: InitSource, session: Session): Promise<Summary> {
   const { webhooks = [], leftOut = [] } = source;
   const { output } = session;

@@ -1,4 +1,4 @@
-/** Writes the groups in which a webhook meets the operations that act on its object. */
+/** Writes the `related` groups that test a webhook together with the operations on its object. */
 import { completedText } from "../proposal/partial-text.ts";
 import { below, commented, entries } from "../proposal/yaml-lines.ts";
 import type { Link } from "./links.ts";
@@ -6,7 +6,7 @@ import type { WebhookObjects } from "./objects.ts";
 import type { Payload } from "./payload.ts";
 
 export interface WebhookGroups {
-  /** The lines below these keys of the file. */
+  /** The YAML lines below `operations` and `related` in the target file. */
   readonly operations: readonly string[];
   readonly related: readonly string[];
   /** Deliveries that only a group sends. */
@@ -14,7 +14,7 @@ export interface WebhookGroups {
   readonly notes: readonly string[];
 }
 
-/** `line`: the route of the webhook. `name`: that of its delivery. */
+/** `line` is the webhook's route. `name` is the name of its delivery. */
 export function webhookGroups(line: string, name: string, objects: WebhookObjects): readonly WebhookGroups[] {
   const { ownCall, redeliveries, lookup } = objects;
   const late = redeliveries.map(({ action, group }, index): WebhookGroups => {

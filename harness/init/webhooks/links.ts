@@ -12,7 +12,7 @@ import { withOtherValues } from "../proposal/setup-values.ts";
 import type { Payload } from "./payload.ts";
 import { doesMore, type Receiver, type Sent, sentOnce } from "./trials.ts";
 
-/** A payload that names what its `setup` has made. */
+/** A payload that refers to the object that its `setup` created. */
 export interface Link {
   readonly payload: Payload & { readonly setup: Written };
   readonly maker: Maker;
@@ -26,16 +26,16 @@ export interface Link {
 export interface Links {
   /** What the payload does with an invented id. */
   readonly plain: Sent;
-  /** With it, the webhook writes where it does not with an invented id. */
+  /** A link with which the webhook makes a write that it does not make with an invented id. */
   readonly needed?: Link | undefined;
-  /** The webhook and this operation both book an object whose id is from the provider. */
+  /** A link whose operation and the webhook both record the same object, with an id from the provider. */
   readonly ownCall?: Link | undefined;
 }
 
-/** For a sender whose messages have only the id of their object. */
+/** The location of the message id, for a sender whose messages contain only the id of their object. */
 const ID_HEADER = { header: "x-event-id" };
 const MAKERS_MAX = 4;
-/** Each takes about half a second. */
+/** Each try takes about half a second. */
 const TRIES_MAX = 24;
 const NAMES_AN_OBJECT = /(^|-)(id|uuid|sid|reference|ref|token|number|code)$/;
 const NO_VALUE = "/idemproof-none";
@@ -48,7 +48,7 @@ export async function linksOf(receiver: Receiver, payload: Payload, makers: read
   for (const maker of makers.slice(0, MAKERS_MAX))
     for (const pointer of await pointersOf(receiver, maker))
       all.push(...fieldsOf(payload).map((field) => linked(payload, field, maker, pointer)));
-  // The id of the message is the id of the object only if no other field is.
+  // Tries the message id as the object's id only after all other fields.
   const rankOf = (link: Link): number => (hasOneName(link) ? 0 : link.field === payload.id ? 2 : 1);
   let ownCall: Link | undefined;
   for (const link of ranked(all, rankOf).slice(0, TRIES_MAX)) {
@@ -81,7 +81,7 @@ function linked(payload: Payload, field: Leaf, maker: Maker, pointer: string): L
   const step = taken.includes(name) ? `made_${name}` : name;
   const setup = stepsOf(maker, step, { value: pointer });
   const request = mapIn(setup, [step, "request"]);
-  // A receiver may compare the amount and the reference with those of the object.
+  // Copies the amount and the reference from the setup request, because a receiver may compare them with the object's.
   const shared = leavesIn(JSON.stringify(request["body"] ?? request["form"] ?? {})).filter(
     ({ value }) => typeof value === "number" || value === "${operation}",
   );
@@ -96,7 +96,10 @@ function linked(payload: Payload, field: Leaf, maker: Maker, pointer: string): L
   return { payload: { ...payload, id, body: JSON.parse(text), setup }, maker, step, pointer, field: field.pointer };
 }
 
-/** Such as `refund_id` in both. A bare `id` says nothing about the kind of object. */
+/**
+ * Whether the payload and the response use the same field name, such as `refund_id`. A bare `id` says nothing about the
+ * kind of object.
+ */
 function hasOneName({ field, pointer }: Link): boolean {
   return wordsOf(field) === wordsOf(pointer) && wordsOf(field) !== "id";
 }

@@ -26,13 +26,13 @@ import { type Redelivery, redeliveriesOf } from "./redelivery.ts";
 import type { Receiver } from "./trials.ts";
 import { deliveryLines } from "./webhook.ts";
 
-/** What `init` has listed, and what it found out about that. */
+/** The candidate operations, and the results of trying them. */
 export interface Operations extends Pick<Proposal, "key" | "operations" | "keyless"> {
   readonly candidates: readonly Candidate[];
 }
 
 export interface WebhookObjects extends Omit<Links, "plain"> {
-  /** With the response to `lookup`, if the webhook needs one. */
+  /** Includes the mock's response to `lookup`, if the webhook needs one. */
   readonly given: Given;
   readonly lookup?: SeenCall | undefined;
   readonly redeliveries: readonly Redelivery[];
@@ -84,7 +84,7 @@ async function searched(given: Given, search: Search): Promise<WebhookObjects> {
     },
   ).catch((error: unknown) => {
     interrupted.throwIfAborted();
-    // The short run of the plain delivery meets the same failure, and reports it.
+    // Ignores the failure here. It occurs again in the short run of the plain delivery, and is reported then.
     if (error instanceof Failure) return nothing;
     throw error;
   });

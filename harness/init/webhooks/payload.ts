@@ -13,10 +13,10 @@ import { idHeaderOf, schemeIn } from "../guessing/webhook-sender.ts";
 
 export interface Payload {
   readonly name: string;
-  /** Where the message's id stands: a JSON pointer, or a header. */
+  /** The location of the message id: a JSON pointer, or a header. */
   readonly id: string | { readonly header: string };
   readonly body: Written;
-  /** Null: neither the payload nor the code shows its sender. */
+  /** Null if neither the payload nor the code shows the sender. */
   readonly scheme: Scheme | null;
   readonly setup?: Written;
   readonly headers?: Headers;
@@ -46,7 +46,9 @@ const FORM = /^\s*[\w%.[\]-]+=/;
 /** Fields in which a receiver expects the shop's own reference. */
 const REFERENCE = /\/(reference|description)$/;
 
-/** A file without `openapi` that shows its sender, or has the id and the type of an event. */
+/**
+ * Whether the text is a webhook payload: JSON without `openapi` that shows its sender, or has an event's id and type.
+ */
 export function isPayload(text: string): boolean {
   const value = parseJson(text);
   return (
@@ -56,7 +58,7 @@ export function isPayload(text: string): boolean {
   );
 }
 
-/** A route with a `url` in its body manages the webhooks that the service itself sends. */
+/** Excludes a route with a `url` in its body, because it manages the webhooks that the service itself sends. */
 export function isWebhookRoute({ method, path, body }: Pick<Sample, "method" | "path" | "body">): boolean {
   const isReceiver = /(\b|web)hooks?(\/[\w-]+)?\/?$/i.test(path) && !path.includes("{");
   return method === "POST" && isReceiver && !/"\w*ur[li]":/i.test(body);
@@ -102,7 +104,7 @@ export function payloadIn(file: string, text: string, files: ProjectFiles, route
     if (isMap(one)) return Object.fromEntries(Object.entries(one).map(([key, item]) => [key, changed(item, key)]));
     if (name === "livemode") return false;
     if (typeof one === "number" && one === objectId) return "${operation}";
-    // A target file refuses such a number.
+    // A target file refuses integers beyond the safe range, so write them as strings.
     if (Number.isInteger(one) && !Number.isSafeInteger(one)) return String(one);
     if (typeof one !== "string") return one;
     if (one === messageId) return "${message}";
@@ -113,7 +115,10 @@ export function payloadIn(file: string, text: string, files: ProjectFiles, route
   return { name: operationName(type.replaceAll("/", ".")), id, body: changed(value) as Written, scheme };
 }
 
-/** `body`: from a document, a README, or the code. Its message id becomes a text that no other field has. `isReal`: it is from a curl line. */
+/**
+ * `body` comes from an OpenAPI document, a README, or the code. Its message id gets a value that no other field has.
+ * `isReal` means that it comes from a curl line.
+ */
 export function guessedPayload(body: string, files: ProjectFiles, route: string, isReal = false): Payload {
   const text = isMap(parseJson(body)) ? body : "{}";
   const named = MESSAGE_IDS.find((pointer) => valueAt(parseJson(text), pointer) !== undefined);
@@ -122,7 +127,7 @@ export function guessedPayload(body: string, files: ProjectFiles, route: string,
   return payloadIn(route, id === undefined ? text : withValue(text, id, "evt_idemproof"), files, route);
 }
 
-/** The only text such as `refund_id`, or the one that the route names. */
+/** The body's only id field such as `refund_id`, or the one whose name appears in the route. */
 function ownId(body: string, route: string): string | undefined {
   const ids = leavesIn(body).filter(
     ({ pointer, value }) => /^\/\w+(_id|Id)$/.test(pointer) && typeof value === "string",

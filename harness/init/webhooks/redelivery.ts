@@ -1,8 +1,8 @@
 /**
- * A group that delivers a message again after another action on its object, such as `paid` after a refund.
+ * Builds a group that delivers a message again after another action on its object, such as `paid` after a refund.
  *
- * The first delivery is a step of the group's `setup`. As a member it would also come after the action for the first time,
- * and a correct service may well let a late payment revive a cancelled order.
+ * The first delivery is a `setup` step, and not a group member. As a member it could arrive for the first time after
+ * the action, and a correct service may let a late payment revive a cancelled order.
  */
 import { randomUUID } from "node:crypto";
 import type { KeyPlace } from "../../detect/key-place.ts";
@@ -17,13 +17,13 @@ export interface Action {
   readonly name: string;
   readonly line: string;
   readonly sample: Sample;
-  /** Undefined: it takes no key. */
+  /** Undefined if the operation takes no key. */
   readonly key?: KeyPlace;
 }
 
 export interface Redelivery {
   readonly action: Action;
-  /** Undefined: the service refused one of the steps, or the action then did nothing. */
+  /** Undefined if the service refused one of the steps, or the action had no effect after them. */
   readonly group?: { readonly setup: Written; readonly request: Written } | undefined;
 }
 
@@ -31,7 +31,10 @@ export interface Redelivery {
 const ACTIONS_MAX = 2;
 const FIRST_DELIVERY = "first_delivery";
 
-/** `plain`: what the webhook does with an invented id. One for each action whose `setup` makes the object of the link. */
+/**
+ * Returns one redelivery for each action whose `setup` creates the linked object. `plain` is what the webhook does with
+ * an invented id.
+ */
 export async function redeliveriesOf(
   receiver: Receiver,
   path: string,

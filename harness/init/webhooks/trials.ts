@@ -27,7 +27,7 @@ export interface Sent {
 
 const REFUSED: Sent = { isAccepted: false, places: [], placesOfSetup: [], issued: [] };
 
-/** A `setup` that fails counts as a refusal. `plan`: without it, the request has no key. */
+/** A failed `setup` counts as a refusal. The request has no key unless `plan` gives one. */
 export async function sentOnce(
   receiver: Receiver,
   open: () => Promise<Client>,
@@ -56,7 +56,7 @@ export async function sentOnce(
   }
 }
 
-/** Did it do what `other` did not? Without a change log, only its response can show that. */
+/** Whether `one` had an effect that `other` did not. Without a change log, only the responses can show that. */
 export function doesMore({ database }: Receiver, one: Sent, other: Sent = REFUSED): boolean {
   if (!one.isAccepted) return false;
   return one.places.some((place) => !other.places.includes(place)) || (!database?.hasLog && !other.isAccepted);

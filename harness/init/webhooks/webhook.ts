@@ -8,7 +8,7 @@ import type { Given } from "../proposal/proposal.ts";
 import { below, entries } from "../proposal/yaml-lines.ts";
 import { type Payload, payloadIn } from "./payload.ts";
 
-/** Shopify's library refuses a webhook without them, and a saved body does not show them. */
+/** Shopify's library refuses a webhook without these headers, and a saved body does not include them. */
 const SHOPIFY_HEADERS = {
   "x-shopify-topic": "orders/paid",
   "x-shopify-shop-domain": "example.myshopify.com",
@@ -17,7 +17,7 @@ const SHOPIFY_HEADERS = {
 
 const FORM_HEADER = { "content-type": "application/x-www-form-urlencoded" };
 
-/** `code`: that of the service. `route`: the path that the user gave. */
+/** `code` has the service's source files. `route` is the path that the user gave. */
 export function payloadAt(path: string, code: ProjectFiles, route?: string): Payload {
   const files = new ProjectFiles(path.startsWith("/") ? "/" : ".");
   if (!files.has(path)) throw new Failure("usage", `--webhook: found no file ${path}`);

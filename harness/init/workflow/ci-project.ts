@@ -7,11 +7,11 @@ import { valueIn } from "../../target-file/file-value.ts";
 import { YamlSource } from "../../target-file/text/yaml-source.ts";
 
 export class CiProject {
-  /** Outside a repository: the working directory. */
+  /** The root of the repository, or the working directory if there is no repository. */
   readonly root: string;
-  /** The working directory, from the root. Empty for the root. */
+  /** The working directory, relative to the root. Empty for the root itself. */
   readonly folder: string;
-  /** The target file, from the working directory. */
+  /** The target file, relative to the working directory. */
   readonly file: string;
   readonly text: string;
   readonly target: unknown;
@@ -19,10 +19,10 @@ export class CiProject {
   readonly values: string;
   /** The folder in which the commands of `start` run. */
   readonly serviceFolder: string;
-  /** That folder, and then those around it and around the working directory. */
+  /** The folders to search: the service's folder and its parents, then the working directory and its parents. */
   readonly #folders: readonly string[];
 
-  /** `text`: that of the target file. */
+  /** `text` is the content of the target file. */
   constructor(directory: string, file: string, text: string) {
     const around = foldersFrom(resolve(directory));
     this.root = around.find((one) => existsSync(join(one, ".git"))) ?? resolve(directory);
@@ -39,13 +39,13 @@ export class CiProject {
     return valueIn(this.target, ["start", "compose"]) !== undefined;
   }
 
-  /** A text of `start`. Empty if it has none. */
+  /** A string setting of `start`, or an empty string if it is not set. */
   start(key: string): string {
     const value = valueIn(this.target, ["start", key]);
     return typeof value === "string" ? value : "";
   }
 
-  /** The nearest file with one of these names, from the root. */
+  /** The nearest file with one of these names, relative to the root. */
   find(...names: readonly string[]): string | undefined {
     const paths = this.#folders.flatMap((folder) => names.map((name) => join(folder, name)));
     const found = paths.find(existsSync);

@@ -5,7 +5,7 @@ import { type Step, verbatim } from "./step.ts";
 
 const USUAL_NODE = 24;
 const USUAL_JAVA = "21";
-/** As `engines` in package.json. */
+/** The same limit as `engines` in Idemproof's package.json. */
 const OLDEST_NODE = { major: 20, minor: 19 };
 
 const NODE_VERSIONS = [
@@ -30,7 +30,7 @@ export function nodeSteps(project: CiProject): readonly Step[] {
   const own = project.firstMatch(NODE_VERSIONS) ?? "";
   const [major = 0, minor = Infinity] = own.split(".").map(Number);
   const isUsable = major > OLDEST_NODE.major || (major === OLDEST_NODE.major && minor >= OLDEST_NODE.minor);
-  // The cache would need pnpm before it is installed.
+  // Disables the cache, because it would need pnpm before pnpm is installed.
   const settings = { "node-version": isUsable ? own : USUAL_NODE, "package-manager-cache": false };
   return [{ uses: "actions/setup-node@v5", with: settings }];
 }
@@ -43,7 +43,7 @@ export function goSteps(project: CiProject): readonly Step[] {
   return [{ uses: "actions/setup-go@v6", with: settings }];
 }
 
-/** The runners have Maven and Gradle. */
+/** Sets up only Java, because GitHub's runners already have Maven and Gradle. */
 export function javaSteps(project: CiProject): readonly Step[] {
   const build = project.find("pom.xml", "build.gradle", "build.gradle.kts");
   if (build === undefined) return [];

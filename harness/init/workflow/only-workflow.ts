@@ -12,7 +12,7 @@ const USUAL_FILES = ["target.yaml", "target.yml"];
 /** Any other option asks for work on the target file. */
 const OWN_OPTIONS = ["ci", "yes", "json", "output", "verbose"];
 
-/** Null: the command has to write or complete a target file first. */
+/** Returns null if `init` must first write or complete a target file. */
 export async function finishedFileOf(words: readonly string[], options: InitOptions): Promise<PartialFile | null> {
   if (!options.ci || words.length > 1 || Object.keys(options).some((name) => !OWN_OPTIONS.includes(name))) return null;
   const [named] = words;
@@ -23,14 +23,14 @@ export async function finishedFileOf(words: readonly string[], options: InitOpti
   return named === undefined || isWhole(file) ? file : null;
 }
 
-/** `init <file>` completes a partial file, and writes these keys. */
+/** Whether the file has the keys that `init <file>` writes when it completes a partial file. */
 function isWhole({ value }: PartialFile): boolean {
   const has = (...keys: readonly string[]): boolean => keys.some((key) => value[key] !== undefined);
   const isStarted = valueIn(value, ["start", "ready"]) !== undefined;
   return isStarted && has("operations", "journeys", "deliveries") && has("tables", "contract");
 }
 
-/** Resolves to notes. */
+/** Resolves to notes for the user. */
 export async function addWorkflow({ path, text, value }: PartialFile): Promise<readonly string[]> {
   if (value["start"] === undefined)
     throw new Failure("usage", `${path}: found no \`start\`, expected it for --ci, because CI must start the service`);

@@ -18,17 +18,17 @@ import { valueIn } from "../../target-file/file-value.ts";
 import type { CiProject } from "./ci-project.ts";
 
 export type PackageSource =
-  /** The project's package.json has it. `isLocal`: by a path outside the repository. */
+  /** The project's package.json lists Idemproof. `isLocal` means that it does so by a path outside the repository. */
   | { readonly kind: "dependency"; readonly isLocal: boolean }
   | { readonly kind: "url"; readonly url: string }
   | { readonly kind: "tarball" };
 
-/** From the root of the repository. */
+/** Relative to the root of the repository. */
 export const TARBALL = ".github/idemproof.tgz";
 
-/** Without a user, a password, or a query, which may be secrets. */
+/** Matches only URLs without a user, a password, or a query, which may be secrets. */
 const PUBLIC_URL = /^(git\+)?https:\/\/(?!localhost|127\.)[^@?\s]+$/;
-/** Runs of the examples leave these in an installed package. */
+/** Folders that runs of the examples leave in an installed package. */
 const LEFT_OUT = ["node_modules", ".venv", "__pycache__"];
 
 const run = promisify(execFile);
@@ -80,7 +80,10 @@ export async function packOwnPackage(file: string): Promise<void> {
   }
 }
 
-/** npm 10 runs `prepare` even with `--ignore-scripts`, and only a clone has the sources for that. */
+/**
+ * Uses `npm pack` only in a clone. npm 10 runs `prepare` even with `--ignore-scripts`, and only a clone has the sources
+ * for that.
+ */
 function packInto(folder: string): Promise<unknown> {
   if (existsSync(join(packageRoot, "tsconfig.json")))
     return run("npm", ["pack", "--silent", "--ignore-scripts", "--pack-destination", folder], {

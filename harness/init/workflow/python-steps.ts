@@ -1,4 +1,4 @@
-/** The steps that set up Python, and install the packages that `start.install` leaves to the developer's machine. */
+/** The steps that set up Python, and install the packages that `start.install` assumes are already there. */
 import { join, relative } from "node:path";
 import { shellWord } from "../../core/shell-word.ts";
 import type { CiProject } from "./ci-project.ts";
@@ -8,7 +8,9 @@ import { type Step, verbatim } from "./step.ts";
 const USUAL_PYTHON = "3.12";
 const MARKS = ["requirements.txt", "pyproject.toml", "Pipfile", "setup.py", "manage.py", ".python-version"];
 
-/** The developer's environment comes before a range, whose newest version may lack packages. */
+/**
+ * The version of the developer's virtual environment is preferred to a range, whose newest version may lack packages.
+ */
 const VERSIONS = [
   [".python-version", /^(3\.\d+)/m],
   [".tool-versions", /^python +(3\.\d+)/m],
@@ -59,7 +61,8 @@ function testCommands(project: CiProject): readonly string[] {
     const ofTest = [...lists.map((list) => `-r ${shellWord(pathOf(list, project))}`), ...packages];
     if (venv === undefined || venv !== serviceVenv(project) || !installsItself(project))
       return [...creationOf(venv), ...pipCommands(venv, [...requirementsOf(project), ...ofTest])];
-    // The run would make the environment too late for the packages of the test. An environment of uv has no pip.
+    // Runs `start.install` now, because the run would create the environment too late for the test's packages. A uv
+    // environment has no pip.
     const own = project.start("install");
     return ofTest.length === 0 || /\buv\b/.test(own) ? [] : [own, ...pipCommands(venv, ofTest)];
   });

@@ -6,9 +6,9 @@ import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import type { CiProject } from "./ci-project.ts";
 
 export interface PythonTest {
-  /** The virtual environment that its command names. Undefined: it uses the Python on `PATH`. */
+  /** The virtual environment that the test's command names. Undefined if it uses the Python on `PATH`. */
   readonly venv: string | undefined;
-  /** The files of requirements for tests, and those beside the test, from the root of the repository. */
+  /** The requirements files for tests and those beside the test, relative to the repository root. */
   readonly lists: readonly string[];
   /** Runners and HTTP clients that it uses. A project often lists neither. */
   readonly packages: readonly string[];
@@ -21,10 +21,13 @@ const LISTS = ["test", "dev"].flatMap((use) => [
   `${use}-requirements.txt`,
   `requirements/${use}.txt`,
 ]);
-/** The name of any other module may belong to a stranger's package in the registry. */
+/**
+ * Only these well-known imports are installed. Any other module name may belong to an untrusted package in the
+ * registry.
+ */
 const KNOWN_IMPORT = /(?<=^\s*(?:from |import (?:[\w.]+, *)*))(requests|httpx|aiohttp|urllib3|pytest)\b/gm;
 
-/** uv, Poetry, and Pipenv install the packages of the tests that they run. */
+/** Skips tests that run with uv, Poetry, or Pipenv, because these tools install the packages themselves. */
 export function pythonTestsOf(project: CiProject): readonly PythonTest[] {
   return Object.values(mapIn(project.target, ["journeys"])).flatMap((journey) => {
     const command = String(valueIn(journey, ["command"]) ?? valueIn(journey, ["suite"]) ?? "");

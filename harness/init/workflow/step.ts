@@ -10,7 +10,7 @@ export interface Step {
   readonly env?: Readonly<Record<string, string>>;
 }
 
-/** A text of the user. GitHub would evaluate `${{` in it, even inside the quotes of a shell. */
+/** Escapes text from the user. GitHub would evaluate `${{` in it, even inside shell quotes. */
 export function verbatim(text: string): string {
   return text.replaceAll("${{", () => "${{ '${{' }}");
 }

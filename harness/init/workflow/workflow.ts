@@ -12,7 +12,7 @@ import { listedSpecOf, npmPermissionFor, type PackageSource, TARBALL } from "./o
 import { pythonPackageSteps, pythonSteps } from "./python-steps.ts";
 import { type Step, verbatim } from "./step.ts";
 
-/** From the root of the repository. */
+/** Relative to the root of the repository. */
 export const WORKFLOW = ".github/workflows/idemproof.yml";
 
 const TOOLS = { uv: "pipx install", poetry: "pipx install", pipenv: "pipx install" };
@@ -47,18 +47,24 @@ export function workflowText(project: CiProject, source: PackageSource): string 
     ...(folder !== "" && { defaults: { run: { "working-directory": verbatim(folder) } } }),
     steps,
   };
-  // A pull request can read only its own cache and that of its base branch.
+  // Also runs on the main branch, because a pull request can read only its own cache and its base branch's cache.
   const on = { pull_request: null, push: { branches: mainBranches(project) } };
   const workflow = { name: "Idemproof", on, permissions: { contents: "read" }, jobs: { idemproof: job } };
   return stringify(workflow, { lineWidth: 0, nullStr: "", aliasDuplicateObjects: false });
 }
 
-/** A migration may store them, and the workflow of any pull request can read a cache. */
+/**
+ * Whether `start` gets secrets. A cached migration may contain them, and the workflow of any pull request can read the
+ * cache.
+ */
 export function startsWithSecrets({ target }: CiProject): boolean {
   return unsetVariables(JSON.stringify(valueIn(target, ["start"]) ?? ""), {}).length > 0;
 }
 
-/** An entry never changes, so each run saves a new one. Idemproof decides whether a result in it is still valid. */
+/**
+ * GitHub's cache entries are immutable, so each run saves a new one. Idemproof decides whether a cached result is still
+ * valid.
+ */
 function cacheOf(project: CiProject) {
   const folders = ["toxiproxy-*", "postgres", ...(startsWithSecrets(project) ? [] : ["migrations"])];
   return {

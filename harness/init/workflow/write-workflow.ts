@@ -11,12 +11,12 @@ import type { CiProject } from "./ci-project.ts";
 import { type PackageSource, packageSourceOf, packOwnPackage, TARBALL } from "./own-package.ts";
 import { startsWithSecrets, WORKFLOW, workflowText } from "./workflow.ts";
 
-/** From the working directory. */
+/** The workflow's path, relative to the working directory. */
 export function workflowPath({ root }: CiProject): string {
   return relative(".", join(root, WORKFLOW));
 }
 
-/** Resolves to notes. Throws if the workflow exists. */
+/** Resolves to notes for the user. Throws if the workflow exists. */
 export async function writeWorkflow(project: CiProject): Promise<readonly string[]> {
   const [path, source] = [workflowPath(project), packageSourceOf(project)];
   const ofSource = await provide(source, project);

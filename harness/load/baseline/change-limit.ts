@@ -8,7 +8,7 @@ import { scopeOf } from "../thresholds.ts";
 export interface ChangeLimit {
   readonly text: string;
   readonly figure: ComparedFigure;
-  /** It limits only this operation of a mix. */
+  /** If set, the limit applies only to this operation of a mix. */
   readonly operation?: string;
   readonly isInclusive: boolean;
   /** The limit is the figure of the baseline times `factor`, plus `addend`. */
@@ -23,7 +23,7 @@ export function isChangeLimit(text: string): boolean {
   return /[<>].*baseline/i.test(text);
 }
 
-/** Throws a `usage` failure that shows the form. */
+/** Throws a `usage` failure that shows the expected syntax. */
 export function changeLimitOf(text: string): ChangeLimit {
   const { operation, rest } = scopeOf(text);
   const [, name, sign = "", direction, digits, unit = ""] = PATTERN.exec(rest) ?? [];
@@ -50,7 +50,7 @@ export function changeLimitOf(text: string): ChangeLimit {
 }
 
 export function keepsLimit({ figure, isInclusive, factor, addend }: ChangeLimit, before: number, now: number): boolean {
-  // 100 * 1.1 is not 110 in floating point.
+  // Rounds both sides, because 100 * 1.1 is not 110 in floating point.
   const [limit = 0, value = 0] = [before * factor + addend, now].map((one) => Number(one.toPrecision(12)));
   return value === limit ? isInclusive : value > limit === (figure === "rate");
 }

@@ -5,14 +5,17 @@ import type { ComparedLoad } from "../report/load-baseline.ts";
 import type { LoadFigures, LoadReport } from "../report/load-report.ts";
 import { percentText, rateText } from "../report/load-words.ts";
 
-/** With other traffic, the same service has other figures. Other conditions may leave them as they are. */
+/**
+ * The conditions that define the traffic. If they differ, the same service gives different figures. Other conditions
+ * may have no effect.
+ */
 const TRAFFIC: ReadonlySet<string> = new Set(["kind of load", "operation"]);
-/** Offered rates that differ by less count as equal. */
+/** Offered rates that differ by less than this share count as equal. */
 const RATE_SHARE = 0.05;
 
 export interface Difference {
   readonly text: string;
-  /** Figures that look good then prove nothing. */
+  /** The difference is so large that meeting a limit proves nothing. */
   readonly isDecisive: boolean;
 }
 
@@ -48,7 +51,7 @@ function valuesOf({ latencyMicros, achievedRate, errors, shed, requests }: LoadF
   return latencyMicros && { rate: achievedRate, ...latencyMicros, errors: errors / requests, shed: shed / requests };
 }
 
-/** Of one operation, or of the whole load. Null: it sent no such request. */
+/** The figures of one operation, or of the whole load. Null if the load sent no such request. */
 export function valuesIn(
   { values, byOperation, conditions }: ComparedLoad,
   operation?: string,

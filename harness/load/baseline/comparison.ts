@@ -37,7 +37,7 @@ export function withComparison(
   };
 }
 
-/** `decisive`: why the loads are so different that a kept limit proves nothing. */
+/** `decisive` says why the loads differ so much that meeting the limit proves nothing. */
 function judgeLimit(limit: ChangeLimit, comparison: Comparison | undefined, decisive: string | undefined): Judged {
   const { text, figure, operation } = limit;
   const unknown = (reason: string): Judged => ({ text, result: "unknown", reason });

@@ -1,4 +1,4 @@
-/** Counts each operation and request of a load: in its step, over time, and for the live line. */
+/** Counts each operation and request of a load: per step, over time, and for the progress line. */
 import type { Micros } from "../../model/target/operation.ts";
 import type { LoadFigures, LoadStep } from "../report/load-report.ts";
 import type { RecoveryWatch } from "./recovery-watch.ts";
@@ -6,7 +6,7 @@ import { StepTally } from "./step-tally.ts";
 import { type RequestEnding, Tally } from "./tally.ts";
 import { Timeline } from "./timeline.ts";
 
-/** A connection that fails with one of these says nothing about the target. */
+/** Errors of the load generator's own machine. They say nothing about the target. */
 const OWN_ERRORS: Readonly<Record<string, string>> = {
   EMFILE: "it had too many open files: raise `ulimit -n`",
   ENFILE: "the machine had too many open files",
@@ -25,7 +25,7 @@ export class Meter {
   uncertain = 0;
   recovery: RecoveryWatch | null = null;
   generatorFailure: string | null = null;
-  /** Why the first setup failed that did, or null. */
+  /** The reason for the first failed setup, or null. */
   setupFailure: string | null = null;
   readonly #isMix: boolean;
   #live = new Tally(2);

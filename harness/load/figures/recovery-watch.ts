@@ -1,8 +1,11 @@
-/** Finds the moment from which the first requests of new operations succeed in time again. */
+/**
+ * Finds the moment of recovery: from then on, the first requests of new operations succeed within the latency limit
+ * again.
+ */
 import type { Micros } from "../../model/target/operation.ts";
 
 const SLOT_MICROS = 100_000;
-/** The service is healthy when it was so for a second, and for at least a few requests. */
+/** The service counts as recovered after it has been healthy for a second, and for at least a few requests. */
 const SLOTS_MIN = 10;
 const REQUESTS_MIN = 5;
 const FAILED_SHARE_MAX = 0.01;
@@ -17,7 +20,7 @@ export class RecoveryWatch {
   readonly #from: Micros;
   readonly #latencyMax: Micros;
   readonly #slots: Slot[] = [];
-  /** The service was not healthy from any earlier slot on. */
+  /** The earliest slot at which the recovery may have begun. */
   #first = 0;
   #foundMs: number | null = null;
 
@@ -26,7 +29,7 @@ export class RecoveryWatch {
     this.#latencyMax = latencyMax;
   }
 
-  /** Call it when a request is sent, and what it returns when that request has ended. */
+  /** Call this when a request is sent. Call the returned function when that request has ended. */
   probe(at: Micros): ((isServed: boolean, latency: Micros) => void) | undefined {
     if (this.#foundMs !== null) return undefined;
     const index = Math.max(0, Math.floor((at - this.#from) / SLOT_MICROS));
@@ -40,7 +43,7 @@ export class RecoveryWatch {
     };
   }
 
-  /** How long after the start of the watch the service was healthy. Null: not yet. */
+  /** The time from the start of the watch until the service was healthy, or null if it is not healthy yet. */
   recoveredAfterMs(now: Micros): number | null {
     const elapsed = Math.floor((now - this.#from) / SLOT_MICROS);
     while (this.#foundMs === null) {
@@ -52,7 +55,7 @@ export class RecoveryWatch {
     return this.#foundMs;
   }
 
-  /** Null: it is too early to say. */
+  /** Returns null if it is too early to decide. */
   #isHealthyFrom(first: number, elapsed: number): boolean | null {
     if ((this.#slots[first]?.failed ?? 0) > 0) return false;
     let sent = 0;

@@ -17,7 +17,7 @@ export class StepTally extends Tally {
   readonly from: Micros;
   until: Micros;
   readonly #lateness = newHistogram(2);
-  /** The smallest backlog in each fifth of the step. After a short pause of the service it is small again. */
+  /** The smallest backlog in each fifth of the step. Using the minimum ignores short pauses of the service. */
   readonly #backlogs = Array.from({ length: FIFTHS }, () => Infinity);
   readonly #starts = Array.from({ length: FIFTHS }, () => 0);
 
@@ -50,7 +50,7 @@ export class StepTally extends Tally {
     };
   }
 
-  /** The first two fifths let the service reach a steady state. */
+  /** Ignores the first two fifths, in which the service reaches a steady state. */
   #keepsUp(): boolean {
     const [, , middle = Infinity, , end = Infinity] = this.#backlogs;
     if (middle === Infinity || end === Infinity) return true;

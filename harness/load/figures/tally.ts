@@ -1,4 +1,4 @@
-/** The counts and latencies of a span of time. Tallies add up exactly, also those of several shards. */
+/** The counts and latencies of a time span. Tallies add up exactly, even across shards. */
 
 import { decodeFromCompressedBase64, encodeIntoCompressedBase64, type Histogram } from "hdr-histogram-js";
 import type { Micros } from "../../model/target/operation.ts";
@@ -26,7 +26,7 @@ export class Tally {
   /** Fast refusals lower the median of all requests, so the two kinds are also kept apart. */
   readonly #successes: Histogram;
   readonly #refusals: Histogram;
-  /** By operation, in a mix. */
+  /** The tally of each operation in a mix. */
   #parts: Map<string, Tally> | null = null;
 
   constructor(digits: Digits = 3) {
@@ -45,7 +45,7 @@ export class Tally {
     return tally;
   }
 
-  /** The tally of one operation of a mix. Its counts do not reach this one by themselves. */
+  /** The tally of one operation in a mix. Its counts are not added to this tally automatically. */
   partOf(name: string): Tally {
     this.#parts ??= new Map();
     let part = this.#parts.get(name);
@@ -75,12 +75,12 @@ export class Tally {
     return this.#latencies.getValueAtPercentile(percent);
   }
 
-  /** Of a mix: the operations that it has counted so far. */
+  /** For a mix: the tallies of the operations counted so far. */
   get parts(): ReadonlyMap<string, Tally> | null {
     return this.#parts;
   }
 
-  /** Only to be read. */
+  /** Callers must not change this histogram. */
   get latencies(): Histogram {
     return this.#latencies;
   }

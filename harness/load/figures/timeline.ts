@@ -1,4 +1,7 @@
-/** The tallies of a load over time. When there are too many, neighbours merge, so that a soak needs no more memory. */
+/**
+ * The tallies of a load over time. When there are too many, neighbouring ones merge, so memory stays bounded in a soak
+ * test.
+ */
 import type { LoadPoint } from "../report/load-report.ts";
 import { Tally } from "./tally.ts";
 
@@ -9,7 +12,7 @@ export class Timeline {
   #intervalMs = 1_000;
   #points: Tally[] = [];
 
-  /** The tally of this time since the start of the load. */
+  /** The tally for the moment `ms` after the start of the load. */
   at(ms: number): Tally {
     while (ms >= POINTS_MAX * this.#intervalMs) this.#halve();
     const index = Math.max(0, Math.floor(ms / this.#intervalMs));
@@ -24,7 +27,7 @@ export class Timeline {
   points(durationMs: number, violations: Iterable<readonly [ms: number, count: number]>): LoadPoint[] {
     this.at(durationMs);
     const intervalMs = this.#intervalMs;
-    // A last point of a few milliseconds would show a wild rate.
+    // Drops a very short last point, whose rate would be misleading.
     const length = Math.max(1, Math.round(durationMs / intervalMs));
     const points = this.#points.slice(0, length).map((tally, index) => {
       const atMs = index * intervalMs;

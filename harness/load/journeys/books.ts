@@ -1,4 +1,7 @@
-/** How far the users have come, and so what each sum must be. Its size does not grow with the load. */
+/**
+ * Counts how far the simulated users got, and derives the expected value of each sum. Memory does not grow with the
+ * load.
+ */
 import { isRead, type Journey, type JourneyStep } from "./journey.ts";
 
 export interface StepCounts {
@@ -6,9 +9,9 @@ export interface StepCounts {
   done: number;
   /** Users who stopped here. Their request may have taken effect, in whole or in part. */
   open: number;
-  /** Users who stopped before it. */
+  /** Users who stopped without sending this step. */
   unsent: number;
-  /** Requests beyond the first of a user. */
+  /** Repeated requests, beyond each user's first. */
   repeats: number;
   /** Requests that got a server error or no response. */
   failed: number;
@@ -39,12 +42,15 @@ export class Books {
     return this.sum("open") + this.sum("unsent");
   }
 
-  /** The users who have come to the end. */
+  /** The number of users who completed the journey. */
   finished({ steps }: Journey): number {
     return this.sum("done", steps.slice(-1));
   }
 
-  /** `isLate`: it is unknown which step a change there belongs to, so a user who stopped may have made any of them. */
+  /**
+   * The expected range of the sum at `site`. With `isLate`, changes there cannot be assigned to a step, so a user who
+   * stopped may have made any of them.
+   */
   dueAt(site: string, journeys: readonly Journey[], isLate: boolean): Due {
     let [least, most] = [0, 0];
     const add = (sure: number, unsure: number, unit = 0): void => {

@@ -1,6 +1,6 @@
 /**
- * The plays before a load. They find the constants that each user needs anew, measure what one user adds, prove that
- * two users add twice as much, and learn what a repeat gets.
+ * The baseline runs before a load. They find the constants that must be unique per user, measure what one user adds to
+ * each sum (the unit), check that two users add twice as much, and learn the response to a repeat.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { meantStatus } from "../../model/target/inner-error.ts";
@@ -13,22 +13,28 @@ import { answerText, statusOf, User } from "./user.ts";
 
 /** Limit for the plays that try other constants for one step. */
 const TRIES_MAX = 16;
-/** After a write. What changes during this time is late work. */
+/** The pause after a write. Changes during it count as background work. */
 const PAUSE_MS = 30;
-/** A job that polls each second gets its turn. The longer silence is for plays that disagree. */
+/**
+ * How long the stores must stay unchanged. `short` covers a job that polls every second. `long` is used if the baseline
+ * runs disagree.
+ */
 export const QUIET_MS = { short: 1_200, long: 4_000 };
 const SETTLE_MS = 15_000;
 
 export interface Stop {
   readonly step: JourneyStep;
   readonly why: string;
-  /** It got its response, and wrote nothing. */
+  /** The request got its recorded response, but wrote nothing. */
   readonly isIdle?: true;
   readonly lacksValue?: boolean;
 }
 
 export class CleanPlays {
-  /** The sites that a job changes, or the request of another user. Only a whole journey has a unit there. */
+  /**
+   * The sites that a background job or another user's request changes. Their growth is known only per journey, and not
+   * per step.
+   */
   readonly late = new Set<string>();
   /** The sites at which two users did not add twice as much as one. */
   readonly uneven = new Set<string>();
@@ -38,21 +44,24 @@ export class CleanPlays {
   readonly #counts: (site: string) => boolean;
   readonly #idle = new Set<JourneyStep>();
 
-  /** `counts`: is this site judged? */
+  /** `counts` tells whether a site is judged. */
   constructor(reader: SumReader, transport: Transport, counts: (site: string) => boolean) {
     this.#reader = reader;
     this.#transport = transport;
     this.#counts = counts;
   }
 
-  /** Resolves to the steps that work for no new user. The journey loses those that are refused. */
+  /**
+   * Finds the constants that must be unique per user. Resolves to the steps that work for no new user, and removes the
+   * refused ones from the journey.
+   */
   async makeFresh(journey: Journey): Promise<readonly Stop[]> {
     const left: Stop[] = [];
     const reach = (stop?: Stop): number => (stop ? journey.steps.indexOf(stop.step) : Infinity);
     const play = async () => (await this.#play(journey, 2)).stop;
     for (let stop = await play(); stop !== undefined; ) {
       let next: Stop | undefined = stop;
-      // Each play uses up seed data.
+      // Skips tries that cannot work, because each play uses up seed data.
       const isHopeless = (stop.lacksValue && left.length > 0) || lacksSecret(stop.step);
       for (const constants of isHopeless ? [] : changesAt(journey.steps.slice(0, reach(stop) + 1))) {
         for (const one of constants) one.isFresh = !one.isFresh;
@@ -71,11 +80,14 @@ export class CleanPlays {
     return left;
   }
 
-  /** A step that promises nothing gets duplicates too, if its repeat is refused. */
+  /**
+   * Learns how each step responds to a repeat. If the service refuses the repeat, the load sends duplicates even though
+   * the step promises nothing.
+   */
   async learnRepeats({ steps }: Journey): Promise<void> {
     const isOpen = (step: JourneyStep): boolean =>
       !step.repeat && (step.isOnce || (!isRead(step) && !step.answer && meantStatus(step.response) < 400));
-    // A repeat that runs again may spoil the rest of its play.
+    // Uses more users if needed, because a repeat that takes effect again may break the rest of its play.
     for (let open = Infinity; steps.some(isOpen) && steps.filter(isOpen).length < open; ) {
       open = steps.filter(isOpen).length;
       const user = new User(0);
@@ -92,7 +104,7 @@ export class CleanPlays {
     }
   }
 
-  /** Gives the journey and its steps their units. Resolves to the step at which a user stopped, if any. */
+  /** Measures what the journey and each step add to the sums. Resolves to the step at which a user stopped, if any. */
   async measure(journey: Journey): Promise<Stop | undefined> {
     const before = await this.settled();
     const one = await this.#play(journey, 1, PAUSE_MS);
@@ -119,7 +131,10 @@ export class CleanPlays {
     return undefined;
   }
 
-  /** The sites at which new users no longer add their unit. One user may only have met a rare defect, so it takes two. */
+  /**
+   * The sites at which new users no longer add the measured amount. Two users must show it, because one may have hit a
+   * rare defect.
+   */
   async control(journey: Journey): Promise<readonly string[]> {
     const first = await this.#otherThanUnit(journey);
     return first.length === 0 ? [] : (await this.#otherThanUnit(journey)).filter((site) => first.includes(site));
@@ -135,7 +150,7 @@ export class CleanPlays {
     return (await this.#reader.settled(this.quietMs, SETTLE_MS, this.#counts)).sums;
   }
 
-  /** The users take each step in turn. So they meet in whatever they share, but in no race. Each request has a unit. */
+  /** The users take each step one after another, so they share data but never race. Returns what each request added. */
   async #play({ steps }: Journey, count: number, pauseMs = 0): Promise<{ units: readonly Sums[]; stop?: Stop }> {
     const users = Array.from({ length: count }, (_, home) => new User(home));
     const units: Sums[] = [];
@@ -146,9 +161,9 @@ export class CleanPlays {
         if (answer.is !== "recorded")
           return { units, stop: { step, why: answerText(step, answer), lacksValue: answer.is === "unsent" } };
         const after = await this.#reader.read();
-        // What changes during a read is the late work of an earlier request.
+        // Changes during a read come from the background work of an earlier request.
         const unit = isRead(step) ? new Map() : growth(before, after);
-        // A scheduled run of the first user leaves nothing for that of the second.
+        // Checks only the first user, whose scheduled run leaves no work for the second user's.
         if (user === users[0] && this.#isIdle(step, unit))
           return { units, stop: { step, why: "no longer adds its rows", isIdle: true } };
         units.push(unit);
@@ -158,7 +173,7 @@ export class CleanPlays {
     return { units };
   }
 
-  /** The service may take the request for a repeat of the recorded one. */
+  /** Whether the step no longer adds its rows. The service may treat the request as a repeat of the recorded one. */
   #isIdle(step: JourneyStep, unit: Sums): boolean {
     const tables = step.script.method === "GET" || this.#idle.has(step) ? [] : step.inserts.filter(this.#counts);
     return (
@@ -168,7 +183,9 @@ export class CleanPlays {
   }
 }
 
-/** What may make the last step work: one of its constants, all of them, or one of an earlier step. */
+/**
+ * The sets of constants to vary so that the last step may work: one of its own, all of them, or one of an earlier step.
+ */
 function changesAt(steps: readonly JourneyStep[]): readonly (readonly Chosen[])[] {
   const [own = [], ...earlier] = steps.map(({ script }) => script.constants).reverse();
   const together = [true, false].map((isFresh) => own.filter((one) => one.isFresh === isFresh));

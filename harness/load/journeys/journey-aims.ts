@@ -15,7 +15,7 @@ export function journeyAims(ready: ReadyJourneys): readonly Aim[] {
   const late = calls.filter(({ site }) => plays.late.has(site));
   const writes = stage.running.controls.database ? writesOf(steps, ready) : [];
   return [
-    // Three times, because a user who stops halfway may hide one duplicate.
+    // Each call is hit three times, because a user who stops halfway may hide one duplicate.
     ...(awaited.length > 0 ? [{ id: "call-reply-lost", calls: [...awaited, ...awaited, ...awaited] } as const] : []),
     ...(late.length > 0 ? [{ id: "job-call-failed", calls: late } as const] : []),
     ...[...awaited.toReversed(), ...late].map(({ site }): Aim => ({ id: "kill-worker", site, position: "after" })),

@@ -1,4 +1,7 @@
-/** A load whose operations are whole journeys. It has the shapes, faults, and figures of any load, and is judged by sums. */
+/**
+ * A load whose operations are whole journeys. It has the same shapes, faults, and figures as any load. It is judged by
+ * sums, such as row counts and balances.
+ */
 
 import { counted } from "../../core/counted.ts";
 import { Failure, messageOf } from "../../core/fail.ts";
@@ -33,12 +36,12 @@ import { type ReadyJourneys, ranOutText, readyJourneys } from "./ready-journeys.
 import { Users } from "./users.ts";
 import { type Counts, type Ended, surplusSoFar, type Verdict, verdictOf } from "./verdict.ts";
 
-/** The sums are read after the traffic, so no harm is known before. */
+/** A judge that reports nothing during the traffic, because the sums are read only afterwards. */
 const JUDGE = { progress: { duplicated: 0, hasViolations: false } };
-/** For the last reading, and for a clean play after it. */
+/** The share of the judging time reserved for the last reading, and for a control run after it. */
 const RESERVED_SHARE = 0.2;
 
-/** `weights`: by the names of the journeys to play. */
+/** `weights` maps the name of each journey to play to its weight. */
 export function runJourneyLoad(target: Target, weights: Weights, options: LoadOptions): Promise<LoadReport> {
   const chosen = Object.entries(target.file.journeys ?? {}).filter(([name]) => weights.get(name));
   const base = unmeasuredLoad(
@@ -87,7 +90,7 @@ async function measure(
   let earlier: Ended["earlier"];
   const beforeOverload = async (): Promise<void> => {
     await clients.finish(load.patientTransport);
-    // The last reading reports a store that cannot be read.
+    // Ignores an unreadable store here, because the last reading reports it.
     earlier = await surplusSoFar(ready, counts).catch(() => undefined);
   };
   const traffic = { stop, judge: JUDGE, usualMs: idle.latencyMs, progress };
@@ -104,7 +107,7 @@ async function measure(
     ...(gap === null ? [] : [gap]),
     ...findings.gaps,
     ...faultGaps(load, end),
-    // A search overloads the service on purpose.
+    // Stopped users are expected in a search, which overloads the service on purpose.
     ...(plan.shape.mode !== "search" && clients.books.stopped > operations / 2 && operations > 0
       ? ["most users stopped halfway, so the sums say little: lower the rate, or run the faults for longer"]
       : []),
@@ -176,7 +179,7 @@ async function lastVerdict(
   return verdict === TIME_IS_OVER ? unread(deadline.when) : verdict;
 }
 
-/** Of all steps, by route. */
+/** Each route's share of all steps. */
 function sharesOf(journeys: readonly Journey[], weights: Weights): Record<string, number> {
   const all = journeys.flatMap(({ name, steps }) =>
     steps.map(({ route }) => ({ route, weight: weights.get(name) ?? 0 })),

@@ -1,4 +1,4 @@
-/** A journey as a load plays it, with what the recordings and the clean plays have shown. */
+/** A journey as a load plays it, with the facts learned from its recordings and baseline runs. */
 
 import type { RouteAnswer } from "../../model/target/journeys.ts";
 import type { Responded } from "../../model/target/operation.ts";
@@ -13,33 +13,35 @@ export interface JourneyStep {
   readonly answer: RouteAnswer | undefined;
   /** The headers that hold its key. */
   readonly keyHeaders: readonly string[];
-  /** As it was recorded. */
+  /** The idempotency key in the recording. */
   readonly key?: string | undefined;
-  /** It has a key or an event id, so a copy that comes after later requests must change nothing either. */
+  /**
+   * The request has a key or an event id, so even a duplicate that arrives after later requests must change nothing.
+   */
   readonly hasKey: boolean;
   readonly isSigned: boolean;
   /** The tables that it changed in both recordings. */
   readonly places: readonly string[];
-  /** Those of them that got a row. */
+  /** The tables among `places` that got a new row. */
   readonly inserts: readonly string[];
-  /** The test has waited for this long before it. */
+  /** How long the recorded test waited before this request. */
   readonly waitMs: number;
   /** For a read: the fields that show that a job has ended, each with its value then. */
   readonly awaited: readonly (readonly [pointer: string, value: string])[];
-  /** Left out for a read. */
+  /** Absent for a read. */
   evidence?: StepEvidence | undefined;
-  /** It gets duplicates and retries. */
+  /** The request must take effect only once, so the load sends duplicates and retries of it. */
   isOnce: boolean;
-  /** What a repeat gets in a clean play, and what it adds. */
+  /** The status of a repeat in a baseline run, and what it adds to the sums. */
   repeat?: { readonly status: number; readonly adds: Sums };
-  /** What one request adds before its response. */
+  /** What one request adds to the sums before its response. */
   unit: Sums;
 }
 
 export interface Journey {
   readonly name: string;
   steps: readonly JourneyStep[];
-  /** What one user adds, with all late work. */
+  /** What one user adds to the sums, including background work. */
   unit: Sums;
 }
 

@@ -21,9 +21,9 @@ export class PostgresGroups implements AsyncDisposable {
     this.#signal = signal;
   }
 
-  /** By table, all from one moment. */
+  /** Reads the row groups of each table from one consistent snapshot. */
   read(): Promise<Groups> {
-    // A fault may have ended the session.
+    // Reconnects once, because a fault may have ended the session.
     return this.#read().catch(() => this[Symbol.asyncDispose]().then(() => this.#read()));
   }
 

@@ -1,4 +1,6 @@
-/** Starts a target, and makes its journeys fit for many users. Nothing stands between the service and its stores. */
+/**
+ * Starts a target, and prepares its journeys for many users. The service reaches its stores without the store proxy.
+ */
 import { devNull } from "node:os";
 import { join } from "node:path";
 import { Failure } from "../../core/fail.ts";
@@ -39,13 +41,13 @@ export interface ReadyJourneys extends AsyncDisposable {
   readonly journeys: readonly Journey[];
   readonly reader: SumReader;
   readonly plays: CleanPlays;
-  /** With a long timeout, and past Toxiproxy. */
+  /** Has a long timeout, and bypasses Toxiproxy. */
   readonly transport: Transport;
   /** What the recordings wrote. */
   readonly changes: readonly StateChange[];
   readonly keyRecords: readonly string[];
   readonly roles: SumRoles;
-  /** Each makes the result inconclusive. */
+  /** Reasons that each make the result inconclusive. */
   readonly gaps: readonly string[];
   readonly notes: readonly string[];
 }
@@ -55,7 +57,7 @@ export async function readyJourneys(target: Target, options: Options): Promise<R
   const logs = join(options.directory, "logs");
   await makeLogs(logs);
   const secrets = secretsOf(target.file, serversIn(backends).flatMap(urlOf));
-  // After Ctrl-C the target must still run, so that its effects can be read.
+  // Ctrl-C aborts only the start. Later the target must keep running, so that its effects can be read.
   const starting = new AbortController();
   const abort = (): void => starting.abort(signal.reason);
   signal.throwIfAborted();
@@ -98,7 +100,7 @@ export async function readyJourneys(target: Target, options: Options): Promise<R
   }
 }
 
-/** In microseconds. The targets of one bench share it. */
+/** The clock in microseconds. All targets of one bench share it. */
 export function now(): number {
   return Math.round(performance.now() * 1000);
 }
@@ -138,7 +140,7 @@ async function learn(
     const stop = await plays.measure(journey);
     if (stop) throw failure([`journeys.${journey.name}: ${ranOutText(stop)}`, ...gaps]);
   }
-  // A record of keys gets its role only when the calls beside it are known.
+  // Filters again, because a table is recognised as a key record only once the calls beside it are known.
   for (const site of plays.uneven) if (!roles.counts(site)) plays.uneven.delete(site);
   const keyRecords = recorded.flatMap((one) => one.keyRecords);
   return { journeys, plays, changes, keyRecords, roles, gaps: [...gaps], notes: [...notes] };

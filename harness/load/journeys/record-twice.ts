@@ -19,9 +19,9 @@ import type { Stage } from "../../runner/stage.ts";
 import { isRead, type Journey, type JourneyStep } from "./journey.ts";
 import { evidenceOf, toolsOf } from "./step-evidence.ts";
 
-/** Each counter jumps by another multiple of this, so that an id shows which table it is from. */
+/** Each id counter skips a different multiple of this, so that an id shows which table it is from. */
 const SKIPPED_IDS = 1_000n;
-/** A shorter gap is the test's own work. */
+/** A shorter gap between requests is the test's own processing, and not a wait. */
 const WAIT_MS_MIN = 100;
 const LITERAL = /(?<=["'`=])[^\s"'`]{4,200}(?=["'`]|$)/gm;
 
@@ -33,7 +33,7 @@ export interface RecordedJourney {
   readonly notes: readonly string[];
 }
 
-/** A request, and the first of the equal reads that it ends. */
+/** A request. If it ends a series of identical polls, `first` is the first of them. */
 type Polled = JourneyRequest & { readonly first: JourneyRequest; readonly waitMs: number };
 
 export async function recordTwice(
@@ -56,7 +56,8 @@ export async function recordTwice(
   const start = await target.checkpoint();
   const others = grouped(await record(), ({ route }) => route);
   await target.restore(withSkippedIds(start));
-  // The test may count on its ids, or the service keeps state in its memory.
+  // If the test fails, retries with the original ids and a restart. It may rely on its ids, or the service may keep
+  // state in memory.
   const requests = await record().catch(async (error: unknown) => {
     if (!(error instanceof TestFailure)) throw error;
     await target.restore(start, { restarts: true });
@@ -119,7 +120,7 @@ function stepOf(one: Polled, other: Polled, script: JourneyStep["script"], { sav
     key,
     hasKey: onceBy !== undefined && key !== undefined,
     isSigned,
-    // What changes while a test polls is the work of a job.
+    // A polled read gets no tables, because changes during polling come from a background job.
     places: one.first.request === request && other.first.request === other.request ? [...new Set(places)] : [],
     inserts: places.filter((place) => one.changes.every((it) => it.place !== place || it.kind === "insert")),
     waitMs: waitMs < WAIT_MS_MIN ? 0 : waitMs,
@@ -129,7 +130,10 @@ function stepOf(one: Polled, other: Polled, script: JourneyStep["script"], { sav
   };
 }
 
-/** A test that found the job done at its first look would have waited too. So a state counts even then. */
+/**
+ * The response fields that a user must wait for. A state field counts even if the job was done at the first poll,
+ * because the test would have waited for it.
+ */
 function awaitedIn(one: Polled, other: Polled): JourneyStep["awaited"] {
   const has = ({ response }: JourneyRequest, pointer: string, value: string) =>
     fieldText(response.body.text, pointer) === value;
@@ -141,11 +145,14 @@ function awaitedIn(one: Polled, other: Polled): JourneyStep["awaited"] {
     });
 }
 
-/** The values of the service's variables, and the quoted texts in the files that the command names. */
+/**
+ * Candidates for a signing secret: the values of the service's variables, and the string literals in the files that the
+ * command names.
+ */
 async function textsOf({ target, running }: Stage, { command }: JourneyFile): Promise<readonly string[]> {
   const folder = running.folder?.path ?? target.directory;
   const names = command.split(/[\s"']+/).filter((word) => /\.\w+$/.test(word));
-  // Not every such word is a file.
+  // Ignores words that only look like file names.
   const files = await Promise.all(names.map((name) => readFile(resolve(folder, name), "utf8").catch(() => "")));
   const literals = [command.replaceAll(" ", "\n"), ...files].flatMap((text) => text.match(LITERAL) ?? []);
   return [...new Set([...Object.values(target.file.start?.env ?? {}).map(String), ...literals])].filter(Boolean);

@@ -1,4 +1,4 @@
-/** Makes the experiments of a run on a recording, so that a load gives each table the same role. */
+/** Runs the same experiments on a recording as `run` does, so that a load gives each table the same role. */
 
 import { sequenceTrial } from "../../journeys/plans/route-plans.ts";
 import { CleanPlays } from "../../journeys/play/clean/clean-plays.ts";
@@ -16,22 +16,22 @@ import type { TrialTools } from "../../runner/trials/trial.ts";
 import { isSame, movedBy } from "./sums.ts";
 
 const SCENARIO = "roles";
-/** A log is often written after the response. */
+/** The wait after a repeat, because a log is often written after the response. */
 const LATE_MS = 40;
 
 export interface StepEvidence {
   readonly facts: RouteFacts;
-  /** Of the request and its jobs, up to the next request that writes. */
+  /** The changes of the request and its jobs, up to the next writing request. */
   readonly changes: readonly StateChange[];
   readonly ofRepeat: readonly StateChange[];
-  /** The numbers of existing rows that the request itself changes in both recordings, as `table.column`. */
+  /** The numeric columns of existing rows that the request changes in both recordings, as `table.column`. */
   readonly moved: readonly string[];
 }
 
 /** A request that writes, and the same one in the other recording. */
 type Writer = JourneyRequest & { readonly other: JourneyRequest };
 
-/** One for each writer. Afterwards the stores are as before. */
+/** Returns the evidence for each of `writers`, and restores the stores afterwards. */
 export async function evidenceOf(
   tools: TrialTools,
   target: RestorableTarget,
@@ -60,7 +60,8 @@ export async function evidenceOf(
     found.push({ facts, changes, ofRepeat, moved: movedIn(one).filter((site) => movedIn(one.other).includes(site)) });
   }
   await target.restore(end);
-  // The first users get the same automatic ids as these plays, and may make the keys of their calls from them.
+  // Clears the mocks' keys. The first users get the same generated ids as these plays, and the service may derive
+  // provider keys from them.
   stage.running.dependencies?.forgetBefore(performance.now());
   return found;
 }
@@ -72,7 +73,9 @@ async function repeat(plays: CleanPlays): Promise<readonly StateChange[]> {
   return play.look();
 }
 
-/** The numbers that the request does not move equally far in both recordings, such as a duration or an id. */
+/**
+ * The numeric columns that the request changes by different amounts in the two recordings, such as a duration or an id.
+ */
 function unsteadyNumbers(changes: readonly StateChange[], one: Writer): Varying {
   const [own, other] = [movedBy(one.changes), movedBy(one.other.changes)];
   const sites = [...movedBy(changes).keys()].filter(

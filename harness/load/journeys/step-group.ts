@@ -8,7 +8,10 @@ import type { Site } from "./sums.ts";
 
 export type WritingStep = JourneyStep & { readonly evidence: StepEvidence };
 
-/** Its clean trials are the request and its repeat. The recording has no calls, so they come from its unit. */
+/**
+ * The group's baseline trials are the request and its repeat. The recording has no calls, so they come from
+ * `step.unit`.
+ */
 export function groupOf(step: WritingStep, sites: ReadonlyMap<string, Site>, rules: RouteGroup["rules"]): RouteGroup {
   const { route: name, evidence, repeat, isOnce } = step;
   const calls = [...step.unit.keys()].filter((site) => sites.get(site)?.kind === "calls");
@@ -37,7 +40,9 @@ export function groupOf(step: WritingStep, sites: ReadonlyMap<string, Site>, rul
   };
 }
 
-/** What the policy says about a retry that ends with this one difference. `isDisturbed`: its first try met a fault. */
+/**
+ * How the policy rates a retry that ends with this one difference. `isDisturbed` means that a fault hit the first try.
+ */
 export function weightOfRetry(group: RouteGroup, difference: StateDifference, isDisturbed: boolean): Weight {
   const { name } = group;
   const [clean = trialOf([name], [])] = group.trials;

@@ -1,4 +1,4 @@
-/** Compares each sum with what the users were told. `harmsOf` decides. */
+/** Compares each sum with the responses that the users got. `harmsOf` decides whether a difference is harm. */
 
 import { harmsOf } from "../../judge/ledger/harm.ts";
 import { routeAt } from "../../model/run/outbound.ts";
@@ -14,7 +14,7 @@ export interface Counted {
   readonly journeys: readonly Journey[];
   readonly roles: SumRoles;
   readonly books: Books;
-  /** Those that are judged. */
+  /** The sites that are judged. */
   readonly sites: readonly Site[];
   readonly late: ReadonlySet<string>;
   readonly hasFaults: boolean;
@@ -22,27 +22,29 @@ export interface Counted {
 
 export interface SumFinding {
   readonly site: Site;
-  /** Undefined: requests move the sum in both directions, so its side does not tell a duplicate from a loss. */
+  /** Undefined if requests move the sum in both directions, so that a duplicate cannot be told from a loss. */
   readonly harm: Harm | undefined;
-  /** At least so many requests. */
+  /** The minimum number of affected requests. */
   readonly count: number;
-  /** How far the sum is outside of what is due. Negative: below it. */
+  /** How far the sum is outside its expected range. Negative if it is below. */
   readonly excess: number;
   readonly expected: string;
   readonly actual: string;
-  /** Those that move the sum. */
+  /** The steps that change the sum. */
   readonly steps: readonly JourneyStep[];
-  /** Why it is no failure. A note does not change the result either. */
+  /** Why this finding is not a failure. A `note` does not affect the result at all. */
   readonly excuse?: { readonly level: "note" | "gap"; readonly text: string } | undefined;
 }
 
-/** `grown`: since before the first user. */
+/** `grown` is the change of each sum since before the first user. */
 export function sumFindings(counted: Counted, grown: Sums): readonly SumFinding[] {
   const all = counted.sites.flatMap((site) => findingAt(site, counted, grown.get(site.name) ?? 0) ?? []);
   return all.map((one) => ({ ...one, excuse: excuseOf(one, all, counted, grown) }));
 }
 
-/** Does a later sum still have room for an earlier surplus? Otherwise the service has taken it back. */
+/**
+ * Whether the expected range of a later sum could still hide an earlier surplus. If not, the service has reversed it.
+ */
 export function mayStillHide({ site, excess }: SumFinding, { journeys, books, late }: Counted, grown: Sums): boolean {
   const { least, most } = books.dueAt(site.name, journeys, late.has(site.name));
   const rest = (grown.get(site.name) ?? 0) - excess;
@@ -59,7 +61,7 @@ function findingAt(site: Site, { journeys, books, late }: Counted, found: number
   const source = site.kind === "calls" ? "call" : "total";
   const tally = { source, site: site.name, least: moved, most: moved, isProof: true, isMain: true } as const;
   const [harm] = harmsOf({ told: "success", must, may, accepted: 0, tallies: [tally] });
-  // A request that was stopped halfway may leave any state, and its row is counted anyway.
+  // Ignores too many rows in one state. An interrupted request may leave any state, and its row is counted anyway.
   if (harm === undefined || (site.kind === "state" && harm === "twice")) return undefined;
   const isOneWay = falls || units.every((unit) => unit > 0);
   const size =
@@ -106,7 +108,7 @@ function excuseOf(
   const { level, because } = roles.weightOf(site, { isLost: harm === "lost", isDisturbed, isSuspect });
   if (level === "note") return note(`That is no harm: ${because}`);
   if (level === "question") {
-    // The other rows of that table are effects, so it must not be ignored.
+    // Does not suggest `tables.ignore` for rows of failed tries, because the table's other rows are effects.
     const accept = site.states ? "If so, write `tables.undecided: warn`" : ignore;
     const text = `That may be no harm: ${because}. ${accept}, or else name ${site.place} in \`tables.count\``;
     return file.tables?.undecided === "warn" ? note(text) : gap(text);

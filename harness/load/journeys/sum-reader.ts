@@ -12,20 +12,22 @@ import { addTable, growth, type KindOfColumn, type RowGroup, type Site, type Sum
 /** The mocks keep their responses and objects for this long, so that the memory stays flat. */
 const REMEMBERED_MS = 120_000;
 const FORGET_EVERY_MS = 5_000;
-/** The keys alone are kept for longer. */
+/** This many call keys are remembered here, even after the mocks have forgotten them. */
 const KEYS_MAX = 20_000;
 const LOOK_MS = 100;
 
-/** A mock that can be restored keeps every call, and a restorable broker every message. */
+/**
+ * Hides the mocks and the broker from checkpoints. To be restorable, they would have to keep every call and message.
+ */
 export function withoutStandIns(stage: Stage): Stage {
   const { dependencies: _, ...running } = stage.running;
   return { ...stage, running: { ...running, processor: null, broker: null } };
 }
 
 export class SumReader implements AsyncDisposable {
-  /** All that any reading has had. */
+  /** Every site that has appeared in a reading. */
   readonly sites = new Map<string, Site>();
-  /** Also the empty ones. */
+  /** All tables that were read, including empty ones. */
   readonly tables = new Set<string>();
   /** The sites of calls that were executed without a key. */
   readonly keyless = new Set<string>();
@@ -61,7 +63,7 @@ export class SumReader implements AsyncDisposable {
     this.#timer = setInterval(forget, FORGET_EVERY_MS).unref();
   }
 
-  /** The calls that no mock has served, in sentences. */
+  /** Messages about the calls that no mock has served. */
   get refusals(): readonly string[] {
     return [...this.#refusals];
   }
@@ -112,7 +114,10 @@ export class SumReader implements AsyncDisposable {
     await Promise.allSettled(all.map((one) => one[Symbol.asyncDispose]()));
   }
 
-  /** A mock executes a call again if it has forgotten the key, or if the target file does not declare it. */
+  /**
+   * Counts each key once. A mock executes a call again if it has forgotten the key, or if the target file does not
+   * declare it.
+   */
   #count(call: SeenCall): void {
     const [name, key] = [siteOf(call), call.key ?? call.undeclaredKey];
     if (call.result === "undeclared") this.#refusals.add(`the mock refused ${name}: add \`${routeLine(call)}\``);

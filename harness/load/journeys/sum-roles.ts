@@ -28,9 +28,9 @@ interface Write {
 
 export interface Course {
   readonly isLost?: boolean;
-  /** A fault or an error has met a request. */
+  /** A request was hit by a fault or got an error. */
   readonly isDisturbed?: boolean;
-  /** False: the step got no repeat and no error, so it explains no wrong sum. */
+  /** Returns false for a step that had no repeat and no error, and so cannot explain a wrong sum. */
   readonly isSuspect?: (step: JourneyStep) => boolean;
 }
 
@@ -39,7 +39,7 @@ export class SumRoles {
   readonly #sites: ReadonlyMap<string, Site>;
   readonly #rules: RouteGroup["rules"];
 
-  /** The clean plays go on to change the steps and to add sites. */
+  /** Keeps the arguments by reference, because the baseline runs still change the steps and add sites. */
   constructor(journeys: readonly Journey[], sites: ReadonlyMap<string, Site>, rules: RouteGroup["rules"]) {
     this.#journeys = journeys;
     this.#sites = sites;
@@ -51,7 +51,7 @@ export class SumRoles {
     return site !== undefined && this.whyNotCounted(site) === undefined;
   };
 
-  /** A second write there would be a failure, and no question. */
+  /** Whether a second write at this site would be a failure, and not only a question. */
   readonly isEffect = (name: string): boolean => {
     const site = this.#sites.get(name);
     return site !== undefined && this.counts(name) && this.#writesAt(site).some(failsTwice);
@@ -68,13 +68,16 @@ export class SumRoles {
     return this.#writesAt(site).some(({ write }) => write.change.expires);
   }
 
-  /** A sum cannot tell its routes apart, so it is a question if their weights differ. */
+  /**
+   * A sum does not show which route changed it. So if the policy rates its routes differently, the result is a
+   * question.
+   */
   weightOf(site: Site, { isLost, isDisturbed = false, isSuspect = () => true }: Course): Weight {
     const all = site.kind === "calls" ? [] : this.#writesAt(site);
     const suspects = all.filter(({ step }) => isSuspect(step));
     const weights = (suspects.length > 0 ? suspects : all).map(({ step, group, write }) => {
       const difference = isLost && write.side === "extra" ? ({ ...write, side: "missing" } as const) : write;
-      // No fault excuses what a plain repeat adds too.
+      // A fault is no excuse if a repeat without a fault adds the same.
       return weightOfRetry(group, difference, isDisturbed && !(step.isOnce && step.repeat?.adds.has(site.name)));
     });
     const mild = weights.find(({ level }) => level !== "failure");
@@ -82,7 +85,10 @@ export class SumRoles {
     return weights.every(({ level }) => level === "note") ? mild : { ...mild, level: "question" };
   }
 
-  /** A job may write after the recording has ended. Any step may have begun that work. */
+  /**
+   * The writes that change this sum. If none was recorded, a job wrote after the recording, and any step may have
+   * started that job.
+   */
   #writesAt(site: Site): readonly Write[] {
     const steps = this.#journeys.flatMap(({ steps: own }) => own.filter((one): one is WritingStep => !!one.evidence));
     const among = (changesOf: (step: WritingStep) => readonly StateChange[]) =>
@@ -115,7 +121,10 @@ function failsTwice({ group, write }: Write): boolean {
   return weightOfRetry(group, write, false).level === "failure";
 }
 
-/** Another number of a new row may be a time or a position, and the row itself is counted. */
+/**
+ * Whether the column is an amount worth summing. Other numbers in a new row may be times or positions, and the row
+ * itself is counted anyway.
+ */
 function addsUp({ name, column = "" }: Site, { group, write }: Write): boolean {
   const { varying, evidence } = group.facts;
   if (evidence?.numbers[name]?.type === "id") return false;
@@ -132,7 +141,7 @@ function writesIn(changes: readonly StateChange[], { place, column, states }: Si
   });
 }
 
-/** A new row with what one user adds to the amounts of its table. */
+/** A synthetic insert, with the amounts that one user adds to this table. */
 function unrecordedChange({ place }: Site, journeys: readonly Journey[], step: JourneyStep): StateChange {
   const unit = journeys.find(({ steps }) => steps.includes(step))?.unit ?? [];
   const cells = [...unit].flatMap(([name, amount]) => {

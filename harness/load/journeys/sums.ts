@@ -5,7 +5,7 @@ import { isNumeric, type StateChange } from "../../model/run/state-changes.ts";
 import type { Row } from "../../model/run/store-state.ts";
 import { isListed } from "../../model/run/writes.ts";
 
-/** By the name of a site. One that is left out is 0. */
+/** The sums by site name. A missing site counts as 0. */
 export type Sums = ReadonlyMap<string, number>;
 
 export interface Site {
@@ -15,7 +15,7 @@ export interface Site {
   readonly place: string;
   readonly column?: string;
   readonly dependency?: string;
-  /** Only for rows that may record failed tries: the cells that say so. */
+  /** Only for rows that may record failed tries: the cells that show the failure. */
   readonly states?: Row;
 }
 
@@ -35,13 +35,13 @@ export function isSame(one = 0, other = 0): boolean {
   return Math.abs(one - other) <= TOLERANCE + Math.abs(other) * 1e-10;
 }
 
-/** Without the sites that have not changed. */
+/** The change of each sum. Omits sites that have not changed. */
 export function growth(from: Sums, to: Sums): Sums {
   const all = [...new Map([...from, ...to]).keys()].map((at) => [at, (to.get(at) ?? 0) - (from.get(at) ?? 0)] as const);
   return new Map(all.filter(([, amount]) => !isSame(amount)));
 }
 
-/** By `table.column`: how far these changes move the sum of each number. */
+/** How much these changes alter the sum of each numeric column, by `table.column`. */
 export function movedBy(changes: readonly StateChange[]): Sums {
   const sums = new Map<string, number>();
   for (const { place, cells, was } of changes)
@@ -56,7 +56,10 @@ export function isNamedIn(names: readonly string[] | undefined, { place, column 
   return isListed(names ?? [], { table: place, ...(column !== undefined && { column }) });
 }
 
-/** Rows with a state such as `failed` get a sum of their own. The policy weighs it, and they hide no lost row. */
+/**
+ * Adds a table to the sums. Rows with a state such as `failed` get a separate sum, which the policy rates, so that they
+ * cannot hide a lost row.
+ */
 export function addTable(
   place: string,
   groups: Iterable<RowGroup>,

@@ -1,4 +1,4 @@
-/** One virtual user: the values that are its own, and what each response means for it. */
+/** One virtual user: holds its own values, and classifies its responses. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { fieldText } from "../../core/field.ts";
 import { readingOf } from "../../journeys/play/responses/readings.ts";
@@ -10,13 +10,17 @@ import { keepSecretsOfOutcome } from "../../runner/sending/recorded-secrets.ts";
 import type { Transport } from "../traffic/transport.ts";
 import type { JourneyStep } from "./journey.ts";
 
-/** A user waits for a job for this long. Its pauses grow. */
+/** How long a user polls for a job's result, and the limits of its growing pauses. */
 const POLL = { withinMs: 10_000, firstMs: 50, mostMs: 1_000 };
 const SHOWN_CHARACTERS = 160;
 
 export interface Answer {
   readonly outcome: Outcome;
-  /** `recorded`: of the recorded kind. `early`: a read before the end of its job. `unsent`: it lacks a value. */
+  /**
+   * - `recorded`: the response is of the recorded kind.
+   * - `early`: a read came before its job ended.
+   * - `unsent`: the request lacks a value.
+   */
   readonly is: "recorded" | "early" | "refused" | "unknown" | "unsent";
 }
 
@@ -26,12 +30,12 @@ export class User {
   readonly #values: UserValues = new Map();
   readonly #home: number;
 
-  /** It stays at one replica, as a browser with a connection does. */
+  /** The user stays on the replica `home`, like a browser with an open connection. */
   constructor(home: number) {
     this.#home = home;
   }
 
-  /** `away`: so many replicas from its own. */
+  /** `away` is the offset from the user's own replica. */
   async send(
     step: JourneyStep,
     transport: Transport,
@@ -46,7 +50,7 @@ export class User {
     return { outcome, is };
   }
 
-  /** A text of the recording, with the values that this user has chosen in its place. */
+  /** Replaces the recorded values in a text with this user's values. */
   own(recorded: string): string {
     let text = recorded;
     for (const [variable, value] of this.#values)
@@ -54,7 +58,7 @@ export class User {
     return text;
   }
 
-  /** Without duplicates and retries. */
+  /** Plays a step without duplicates and retries. */
   async play(step: JourneyStep, transport: Transport): Promise<Answer> {
     if (step.waitMs > 0) await sleep(step.waitMs);
     return polled(() => this.send(step, transport));
@@ -84,7 +88,7 @@ export function statusOf({ outcome }: Answer): number {
   return outcome.kind === "responded" ? meantStatus(outcome) : 0;
 }
 
-/** The caller redacts it. */
+/** Describes an unexpected response. The caller must redact the text. */
 export function answerText({ response }: JourneyStep, { is, outcome }: Answer): string {
   if (is === "unsent") return "needs a value that no earlier response has given";
   if (is === "early") return `did not show its recorded state within ${POLL.withinMs / 1000} s`;

@@ -16,11 +16,11 @@ import type { Stop } from "./clean-plays.ts";
 import { isRead, type Journey, type JourneyStep } from "./journey.ts";
 import { type Answer, answerText, polled, statusOf, User } from "./user.ts";
 
-/** Their waits outlast a fault. Each user who gives up makes the sums less exact. */
+/** Enough tries for their waits to outlast a fault. Each user who gives up makes the sums less exact. */
 const TRIES = 6;
-/** Such a refusal of a key may only mean that its first request is still at work. */
+/** Statuses that may only mean that the key's first request is still in progress. */
 const BUSY = [409, 423, 425];
-/** A service may have forgotten an older key. */
+/** Limits for the final retries. They skip older keys, which the service may have forgotten. */
 const LAST_RETRIES = { count: 1_000, ageMicros: 180_000_000, withinMicros: 15_000_000 };
 
 interface Parts {
@@ -35,17 +35,17 @@ interface Parts {
 interface Visit {
   readonly user: User;
   readonly transport: Transport;
-  /** Null: it gets no duplicates and no retries, and counts in no figure. */
+  /** Null for a user who sends no duplicates or retries, and counts in no figure. */
   readonly tally: StepTally | null;
-  /** Of its first request. */
+  /** The scheduled time of the user's first request. */
   dueAt?: Micros | undefined;
-  /** How many requests it has sent for the present step. */
+  /** How many requests the user has sent for the current step. */
   sent: number;
-  /** One of them got no response, and may still run. */
+  /** A request of the current step got no response, and may still be running. */
   hasStray: boolean;
-  /** One of them may have taken effect. */
+  /** A request of the current step may have taken effect. */
   hasReached: boolean;
-  /** One of them got the recorded response. */
+  /** A request of the current step got the recorded response. */
   isDone: boolean;
 }
 
@@ -104,7 +104,7 @@ export class Users implements LoadClients {
       const counts = this.books.of(step);
       counts.repeats += 1;
       if ((await user.send(step, transport)).is !== "recorded") continue;
-      // The others stay for the next call.
+      // Removes only resolved keys. The others stay for the next call of `finish`.
       this.#unresolved.splice(this.#unresolved.indexOf(one), 1);
       counts.open -= 1;
       counts.done += 1;
@@ -128,7 +128,8 @@ export class Users implements LoadClients {
         const answer = await this.#take(step, visit);
         const [isDone, next] = [answer.is === "recorded", steps[at + 1]];
         this.books.of(step)[isDone ? "done" : visit.hasReached ? "open" : "unsent"] += 1;
-        // A stray request without a key may rightly run again after the next one.
+        // Stops after an unanswered request without a key. If it arrived after the next step, a correct service could
+        // run it again.
         const mayGoOn = !stop.signal.aborted && (!visit.hasStray || step.hasKey || isRead(step));
         if (isDone && next && mayGoOn) continue;
         if (isDone && next) this.books.of(next).unsent += 1;
@@ -167,7 +168,10 @@ export class Users implements LoadClients {
     return answer;
   }
 
-  /** Each step gets one of each kind at once, so that no luck decides a short load. */
+  /**
+   * The first two users of each step always send a duplicate and a retry, so that a short load does not depend on
+   * chance.
+   */
   #extraFor(step: JourneyStep): Extra {
     const { mix, random } = this.#parts;
     const turn = this.#turns.get(step) ?? 0;

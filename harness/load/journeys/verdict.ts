@@ -14,9 +14,9 @@ import type { ReadyJourneys } from "./ready-journeys.ts";
 import { findingText, mayStillHide, type SumFinding, sumFindings } from "./sum-findings.ts";
 import { growth, type Site, type Sums } from "./sums.ts";
 
-/** A job that a fault has met may wait for its lease. */
+/** The default wait for late work after faults. A job that a fault hit may wait for its lease to expire. */
 const AFTER_FAULT_MS = 65_000;
-/** A search waits this long for its sums to rest before its overload. */
+/** Before its overload step, a search waits at most this long for the sums to stop changing. */
 const BEFORE_OVERLOAD_MS = 10_000;
 const SHOWN_MAX = 4;
 
@@ -28,7 +28,7 @@ export interface Counts {
 
 export interface Ended extends Counts {
   readonly leftMs: () => number;
-  /** The sums that were too high before the overload of a search. Undefined: they were not read then. */
+  /** The sums that were too high before the overload step of a search. Undefined if they were not read then. */
   readonly earlier?: readonly SumFinding[] | undefined;
 }
 
@@ -38,8 +38,8 @@ export interface Verdict {
 }
 
 /**
- * Call it while no user is at work. It leaves out the sums of jobs, whose queue may take long. Undefined: the others did not
- * come to rest.
+ * Call this while no user is active. It skips the sums of background jobs, whose queue may be long. Returns undefined
+ * if the other sums kept changing.
  */
 export async function surplusSoFar(ready: ReadyJourneys, counts: Counts): Promise<readonly SumFinding[] | undefined> {
   const { late, quietMs } = ready.plays;
@@ -76,7 +76,7 @@ export async function verdictOf(ready: ReadyJourneys, ended: Ended): Promise<Ver
   while (mayCome() && performance.now() < patienceEnd) end = await look(plays.quietMs);
   const isEarly = mayCome() && isCut;
   if (end.found.length > 0) end = await look(QUIET_MS.long);
-  // A service may rightly do something else for its later users, such as put them on a waiting list.
+  // Runs a control. A correct service may treat later users differently, for example by putting them on a waiting list.
   const changed = new Set<string>();
   for (const journey of end.isQuiet && end.found.some(({ excuse }) => !excuse) ? journeys : [])
     for (const site of await plays.control(journey)) changed.add(site);
@@ -120,7 +120,10 @@ export async function verdictOf(ready: ReadyJourneys, ended: Ended): Promise<Ver
   return { findings, notes: excused("note") };
 }
 
-/** The length of a queue, or the count of a passing state, says nothing about effects. */
+/**
+ * Excludes temporary counts, such as a queue's length or the rows in an intermediate state. They say nothing about
+ * effects.
+ */
 function judgedSites({ reader, plays, journeys, roles }: ReadyJourneys): readonly Site[] {
   return [...reader.sites.values()].filter(({ name, kind, states }) => {
     const units = journeys.flatMap(({ steps }) => steps.flatMap(({ unit }) => unit.get(name) ?? []));
@@ -132,7 +135,7 @@ function judgedSites({ reader, plays, journeys, roles }: ReadyJourneys): readonl
   });
 }
 
-/** Two clean repeats of a request that gets duplicates have each added a row to this table. */
+/** Whether both fault-free repeats of a request that must count once added a row to this table. */
 function isOfRepeat(table: string, journeys: ReadyJourneys["journeys"]): boolean {
   return journeys
     .flatMap(({ steps }) => steps.filter(({ isOnce }) => isOnce))
@@ -150,7 +153,7 @@ function limitsOf({ changes, reader, roles, plays, journeys, stage }: ReadyJourn
   const isCounted = ({ unit }: JourneyStep): boolean => sites.some(({ name }) => unit.has(name));
   const without = (has: (step: JourneyStep) => boolean, among: readonly JourneyStep[]) =>
     routesOf(among).filter((route) => !steps.some((one) => one.route === route && has(one)));
-  // A running total differs for each user, but its rows are counted.
+  // Separates the uneven sums whose rows are still counted, such as a running total, which differs for each user.
   const uneven = grouped(plays.uneven, (name) => sites.some((one) => one.name === reader.sites.get(name)?.place));
   const list = (text: string, names: readonly string[] = []) =>
     names.length === 0 ? [] : [`${text}: ${[...new Set(names)].join(", ")}`];
@@ -206,7 +209,7 @@ function limitsOf({ changes, reader, roles, plays, journeys, stage }: ReadyJourn
   };
 }
 
-/** One for each harm. A sum without a direction joins the worst one. */
+/** One violation per kind of harm. A sum that could be either kind joins the worst one. */
 function violationsOf(
   found: readonly SumFinding[],
   ready: ReadyJourneys,
@@ -236,7 +239,7 @@ function violationsOf(
   });
 }
 
-/** Empty: these sums were not read before an overload. */
+/** Says whether the harm began before the overload. Empty if these sums were not read before it. */
 function beginningText(found: readonly SumFinding[], { plays }: ReadyJourneys, earlier: Ended["earlier"]): string {
   const names = found.flatMap(({ site: { name } }) => (plays.late.has(name) ? [] : name));
   if (earlier === undefined || names.length === 0) return "";
@@ -244,7 +247,9 @@ function beginningText(found: readonly SumFinding[], { plays }: ReadyJourneys, e
   return hasBegun ? "It began before the overload. " : "It showed only after the overload. ";
 }
 
-/** A sum names no request. The routes that move the most of the wrong sums are the suspects. */
+/**
+ * Names the likely cause. A sum identifies no request, so this suspects the routes that change most of the wrong sums.
+ */
 function causeOf(found: readonly SumFinding[], { reader }: ReadyJourneys): string {
   const again = found.flatMap(({ steps, site }) =>
     steps.filter((one) => one.isOnce && one.repeat?.adds.has(site.name)),
@@ -261,7 +266,8 @@ function causeOf(found: readonly SumFinding[], { reader }: ReadyJourneys): strin
     again.length > 0
       ? `A repeat of ${routes.join(" and of ")} runs again`
       : `That is the work of ${routes.join(" or ") || "a job"}`;
-  // A mock executes a key once, and a request that ran again would have left rows too.
+  // Extra calls alone mean new provider keys: a mock executes each key once, and a request that ran again would have
+  // added rows too.
   const hasNewKeys = found.every(
     ({ site, harm }) => site.kind === "calls" && harm === "twice" && !reader.keyless.has(site.name),
   );

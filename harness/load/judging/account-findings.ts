@@ -1,6 +1,6 @@
 /**
- * Turns accounts that span the windows of a load into findings. `harmsOf` decides: with the proofs it gives a violation,
- * and with all tallies a question.
+ * Turns expected and observed counts that span a load's windows into findings. `harmsOf` decides: harm in tallies that
+ * are proof is a violation, and harm in other tallies is a question.
  */
 import { acknowledgedEffectExists } from "../../judge/invariants/acknowledged-effect-exists.ts";
 import { atMostOneEffect } from "../../judge/invariants/at-most-one-effect.ts";
@@ -14,18 +14,18 @@ import { type Findings, NO_FINDINGS } from "./findings.ts";
 
 export interface LoadAccount extends Account {
   readonly tallies: readonly [Tally];
-  /** For the report, if it shows harm. `count`: in how many operations. */
+  /** What the report shows if the account has harm. `count` is the number of affected operations. */
   readonly evidence: Pick<LoadViolation, "message" | "expected" | "actual" | "count" | "atMs">;
 }
 
 export interface Decision {
   readonly account: LoadAccount;
   readonly harm: Harm;
-  /** False: it only raises a question. */
+  /** If false, the account only raises a question. */
   readonly isProved: boolean;
 }
 
-/** The first account that proves harm, or else the first that raises a question. Undefined: all add up. */
+/** The first account that proves harm, or else the first that raises a question. Undefined if all counts match. */
 export function decisionOn(accounts: readonly LoadAccount[]): Decision | undefined {
   const found = accounts.flatMap((account) => {
     const [harm] = harmsOf({ ...account, tallies: account.tallies.map((one) => ({ ...one, isProof: true })) });
@@ -60,7 +60,7 @@ const VIOLATED = {
   },
 } as const;
 
-/** `markers`: the operations of retired windows for which `effects` now has at least two rows. */
+/** `markers` are operations from windows that already passed, for which `effects` now returns at least two rows. */
 export function retiredFindings(markers: readonly string[], atMs: number): Findings {
   const { length: count } = markers;
   const message = `${markers[0]} took effect again, long after its last request. With --keep-history, its requests stay in the folder windows`;

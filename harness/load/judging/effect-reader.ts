@@ -12,7 +12,7 @@ import { runPrefix, windowOf, windowPrefix } from "../traffic/markers.ts";
 import { narrowed, orNamedBy, type Queries, startsWithAny } from "./narrowed-query.ts";
 import { namingValues, setupsOfWindow } from "./window-setups.ts";
 
-/** Only plain data: it goes to another thread. */
+/** Holds only plain data, because it is sent to another thread. */
 export interface EffectSources {
   readonly runId: string;
   readonly file: Queries;
@@ -20,28 +20,28 @@ export interface EffectSources {
   readonly directory: string;
   readonly databases: Readonly<Record<string, string>>;
   readonly names: Readonly<Record<string, string>>;
-  /** Null: the operation does not call the processor. */
+  /** Null if the operation does not call the processor. */
   readonly processorUrl: string | null;
   readonly secrets: readonly string[];
-  /** The effects are in a list, which the generator reads after the traffic. */
+  /** The effects come from an HTTP list, which the generator reads after the traffic. */
   readonly isListed?: boolean;
   /** How the queries show the operations that have a setup, and the folder of the reports with their windows. */
   readonly setups: { readonly rules: RowRules; readonly directory: string };
 }
 
-/** So many windows are read at once, if the database selects them. More take more memory. */
+/** How many windows are read at once if the database can filter by window. More windows take more memory. */
 const WINDOWS_AT_ONCE = { least: 4, most: 32 };
 /** A slower query probably scans the whole table, which takes as long for many windows as for a few. */
 const SLOW_READING_MS = 500;
 
 export class EffectReader {
-  /** The one reading of such a list. */
+  /** The single reading of the HTTP list, if the effects come from one. */
   listed: GroundTruthReading | undefined;
   readonly #sources: EffectSources;
   readonly #signal: AbortSignal;
   #canSelect = false;
   #windowsAtOnce = WINDOWS_AT_ONCE.least;
-  /** Those of the first window, which has the first plain operation. They outlive its file. */
+  /** The setups of the first window, which has the first plain operation. They are kept after its file is deleted. */
   #firstSetups: readonly FinishedSetup[] = [];
 
   constructor(sources: EffectSources, signal: AbortSignal) {
@@ -55,7 +55,9 @@ export class EffectReader {
     return processorUrl === null && (this.#canSelect || !hasQuery) ? this.#windowsAtOnce : Infinity;
   }
 
-  /** Tries whether the queries work inside another one. `marker`: of an operation that the service has acknowledged. */
+  /**
+   * Tests whether the queries work as subqueries. `marker` belongs to an operation that the service has acknowledged.
+   */
   async learn(marker: string): Promise<void> {
     const { effects, totals } = this.#sources.file;
     if (![effects, totals].every((source) => source === undefined || "sql" in source)) return;
@@ -63,7 +65,7 @@ export class EffectReader {
     this.#canSelect = (await this.shows(marker)) !== null;
   }
 
-  /** Null: the ground truth cannot be read, or the target file names no query for it. */
+  /** Whether the effects include this marker. Null if they cannot be read, or the target file has no query for them. */
   async shows(marker: string): Promise<boolean | null> {
     const all = [...this.#firstSetups, ...(await this.#setupsOf([windowOf(this.#sources.runId, marker)]))];
     const setups = all.filter(({ reference }) => reference === marker).slice(0, 1);
@@ -81,7 +83,7 @@ export class EffectReader {
     if (wanted.has(1)) this.#firstSetups = setups.filter(({ reference }) => windowOf(runId, reference) === 1);
     const from = performance.now();
     const whole = await this.#read(startsWithAny(prefixes), setups, (marker) => wanted.has(windowOf(runId, marker)));
-    // The values of setups make the query longer with each window.
+    // Reads few windows at once if there are setups, because their values make the query longer with each window.
     if (whole.failure !== null || setups.length > 0) this.#windowsAtOnce = WINDOWS_AT_ONCE.least;
     else if (performance.now() - from > SLOW_READING_MS)
       this.#windowsAtOnce = Math.min(WINDOWS_AT_ONCE.most, 2 * this.#windowsAtOnce);
@@ -106,12 +108,14 @@ export class EffectReader {
     return new Map(windows.map((window) => [window, partOf(window)]));
   }
 
-  /** The markers of these windows that have several effects. A text says why they cannot be read. */
+  /**
+   * The markers in these windows that have several effects. Returns a string with the reason if they cannot be read.
+   */
   async duplicatesIn(isWanted: (window: number) => boolean): Promise<readonly string[] | string> {
     const { runId, file, setups } = this.#sources;
     if (file.effects === undefined) return [];
     const prefix = runPrefix(runId);
-    // The setups of these windows are no longer known, so every marker may have the rows of one.
+    // The setups of these windows are no longer known, so every marker is allowed the rows of one setup.
     const most =
       1 +
       Math.max(

@@ -4,7 +4,7 @@ import { HARM_IDS } from "../../model/target/harm.ts";
 import type { JudgedLoad, LoadReport, LoadViolation } from "../report/load-report.ts";
 import { joinedWarnings, joinedWatched, NOTHING_WATCHED, type Warning, type Watched } from "../report/load-watched.ts";
 
-/** Further ones say nothing new to the reader. */
+/** The most gaps to report. More would tell the reader nothing new. */
 const GAPS_MAX = 3;
 
 export interface Findings extends Omit<JudgedLoad, "hasGroundTruth"> {
@@ -14,7 +14,10 @@ export interface Findings extends Omit<JudgedLoad, "hasGroundTruth"> {
   readonly violatedAtMs: readonly number[];
   /** Harm that the target file documents as a limit. */
   readonly limited: number;
-  /** Without a ground truth: do the responses tell a replay from a second execution? Null: nothing shows it. */
+  /**
+   * For a load without a ground truth: whether the responses distinguish a replay from a second execution. Null if
+   * there is no evidence.
+   */
   readonly tellsReplays: boolean | null;
   readonly watched: Watched;
   readonly weakEvidence: readonly Warning[];
@@ -22,9 +25,9 @@ export interface Findings extends Omit<JudgedLoad, "hasGroundTruth"> {
   readonly blindSpots: readonly string[];
   /** The places for which `watched.omitted` says that repeats may be hidden, by their ids. */
   readonly inexact?: readonly string[];
-  /** Only for a whole load that watched. */
+  /** Set only in the findings of a whole load that watched tables or calls. */
   readonly watching?: LoadReport["watching"];
-  /** Only for a whole load without a violation. */
+  /** Set only in the findings of a whole load without a violation. */
   readonly proof?: LoadReport["proof"];
 }
 
@@ -63,13 +66,16 @@ export function rankOf({ harm }: { readonly harm?: LoadViolation["harm"] }): num
   return harm === undefined ? HARM_IDS.length : HARM_IDS.indexOf(harm);
 }
 
-/** One for each invariant and each rule of the owner, with the earliest as its example. The worst harm comes first. */
+/**
+ * One violation per invariant and per rule of the target file, with the earliest as its example. The worst harm comes
+ * first.
+ */
 export function combinedViolations(all: readonly LoadViolation[]): LoadViolation[] {
   const byInvariant = new Map<string, LoadViolation>();
   for (const one of all.toSorted((a, b) => rankOf(a) - rankOf(b) || a.atMs - b.atMs)) {
     const name = `${one.invariant} ${one.rule}`;
     const first = byInvariant.get(name) ?? { ...one, count: 0 };
-    // Shards that share a database each find all rows of a rule.
+    // A rule's counts are not added up, because shards that share a database each find all its rows.
     byInvariant.set(name, {
       ...first,
       count: one.rule === undefined ? first.count + one.count : Math.max(first.count, one.count),
@@ -87,7 +93,7 @@ export function omission(sentence: string): Findings {
   return { ...NO_FINDINGS, watched: { ...NOTHING_WATCHED, omitted: [sentence] } };
 }
 
-/** For a load in which a missing effect proves nothing. `gap` says why. */
+/** Drops lost effects, for a load in which a missing effect proves nothing. `gap` says why. */
 export function withoutLosses(findings: Findings, gap: string): Findings {
   const violations = findings.violations.filter(({ harm }) => harm !== "lost");
   return {
@@ -98,7 +104,7 @@ export function withoutLosses(findings: Findings, gap: string): Findings {
   };
 }
 
-/** For a load that ended before a missing effect was proved lost. `gap` says why. */
+/** Turns lost effects into a gap, for a load that ended before they were proved lost. `gap` says why. */
 export function withoutOpenLosses(findings: Findings, gap: string): Findings {
   const counts = findings.violations.flatMap(({ harm, count }) => (harm === "lost" ? count : []));
   if (counts.length === 0) return { ...findings, gaps: [gap, ...findings.gaps] };

@@ -1,7 +1,7 @@
 /**
- * Most operations of a load are plain: one attempt, a success of its own, and one effect that agrees with it. No invariant
- * can accuse such an operation, so it is only counted. The judge gets the others, and the plain ones that it compares
- * them with. ../README.md lists how each check is covered.
+ * Speeds up judging by folding plain operations: they are only counted. A plain operation has one attempt, a success
+ * that is no replay, and one matching effect, so it cannot violate an invariant. Most operations of a load are plain.
+ * The judge gets the others, and a few plain ones to compare them with. ../README.md lists how each check is covered.
  */
 import { grouped } from "../../core/grouped.ts";
 import { effectsByReference } from "../../history/ground-truth.ts";
@@ -15,16 +15,16 @@ import { type Outcome, type Responded, sameBody } from "../../model/target/opera
 import { runPrefix } from "../traffic/markers.ts";
 import { type OutlinedOperation, outlineOf, type WindowOutline } from "./window-outline.ts";
 
-/** Of each operation of the target file. A check that compares keys needs two. */
+/** How many plain samples to keep per operation of the target file. A check that compares keys needs two. */
 const SAMPLES = 2;
 
 export interface FoldedWindow {
-  /** Without the folded operations. */
+  /** The history without the folded operations. */
   readonly rest: RunHistory;
   readonly folded: number;
 }
 
-/** Null: nothing can be folded, or a verdict may depend on any operation of the window. */
+/** Returns null if nothing can be folded, or if a verdict may depend on any operation of the window. */
 export function foldedWindow(path: string): FoldedWindow | null {
   const outline = outlineOf(path);
   if (outline === null || !isFoldable(outline)) return null;
@@ -36,7 +36,10 @@ export function foldedWindow(path: string): FoldedWindow | null {
   return { rest: builder.build(), folded };
 }
 
-/** The judge explains a failure, and the marker of another operation in a response, by the operations around it. */
+/**
+ * A window with a failed operation, or with another operation's marker in a response, is not folded. The judge needs
+ * the surrounding operations to explain these.
+ */
 function isFoldable({ run, operations }: WindowOutline): boolean {
   const isWithKeys = Object.values(run.endpoints).every(
     ({ deliveryContract, keylessContract, pending }) => !(deliveryContract ?? keylessContract ?? pending),
@@ -65,7 +68,7 @@ function keptOperations(outline: WindowOutline): ReadonlySet<OutlinedOperation> 
   const plain: OutlinedOperation[] = [];
   const others: OutlinedOperation[] = [];
   for (const operation of operations) (isPlain(run, operation, effects) ? plain : others).push(operation);
-  // Without an effect to count, the first keys show which field of a response names a result.
+  // Without effects to count, the judge needs the first keys to learn which response field identifies a result.
   const needsIds = effects === null && others.some(hasSeveralBodies);
   const first = needsIds ? firstKeys(operations) : [];
   return new Set([...others, ...first, ...[...grouped(plain, ({ endpoint }) => endpoint).values()].flatMap(samplesOf)]);
@@ -77,7 +80,7 @@ function firstKeys(operations: readonly OutlinedOperation[]): readonly OutlinedO
   return keyed.filter(({ from }) => from <= until);
 }
 
-/** For an operation with a plain success. `effects`: null if the load reads none. */
+/** The operation must have a plain success. `effects` is null if the load reads none. */
 function isPlain(
   { contract, endpoints }: RunFacts,
   { outcomes: [outcome, retry], reference, endpoint }: OutlinedOperation,
@@ -100,7 +103,10 @@ function hasSeveralBodies({ outcomes }: OutlinedOperation): boolean {
   return first !== undefined && later.some((body) => !sameBody(body, first));
 }
 
-/** The first ones, and one whose response differs from theirs. It shows that responses can reveal a second execution. */
+/**
+ * The first operations, plus one whose response differs from theirs. That one shows that responses can reveal a second
+ * execution.
+ */
 function samplesOf(plain: readonly [OutlinedOperation, ...OutlinedOperation[]]): readonly OutlinedOperation[] {
   const usual = bodyWithoutNames(plain[0]);
   const other = plain.find((one) => bodyWithoutNames(one) !== usual);

@@ -1,4 +1,7 @@
-/** V8 lets a heap grow to several times its live size. A soak would need more memory than a short load for that alone. */
+/**
+ * Forces garbage collection. V8 lets a heap grow to several times its live size, so a soak test would otherwise need
+ * more memory than a short load.
+ */
 import { getHeapStatistics, setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 

@@ -16,7 +16,7 @@ export type ToJudge =
   | { readonly type: "begin"; readonly firstMarker: string }
   | { readonly type: "closed"; readonly window: number }
   | { readonly type: "token"; readonly token: string }
-  /** The traffic has ended. Ctrl-C sends it again. */
+  /** The traffic has ended. Ctrl-C sends this message again. */
   | ({ readonly type: "ending" } & JudgeEnding)
   | { readonly type: "finish"; readonly lastMarker: string | null; readonly listed: GroundTruthReading | undefined }
   /** Close the change streams, and end. */
@@ -27,7 +27,7 @@ export type FromJudge =
   | { readonly type: "doing"; readonly activity: Activity }
   /** All findings so far. `windows`: those that got their first verdict since the last message. */
   | { readonly type: "judged"; readonly findings: Findings; readonly windows: readonly number[] }
-  /** After `finish`: did the last look at all windows find the service still at work? */
+  /** Sent after `finish`: whether the last check of all windows found the service still writing. */
   | { readonly type: "looked"; readonly isChanging: boolean }
   | { readonly type: "overwhelmed"; readonly reason: string }
   | { readonly type: "finished"; readonly findings: Findings };

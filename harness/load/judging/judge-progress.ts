@@ -1,4 +1,7 @@
-/** What the judge has found so far, and what it has not judged. A load that cannot wait for the judge ends with this. */
+/**
+ * Tracks what the judge has found so far, and what it has not judged. A load that cannot wait for the judge reports
+ * this state.
+ */
 import type { Deadline } from "../deadline.ts";
 import { joinedSpan, NO_OPERATIONS, type OperationSpan, spanSubject, type Traffic } from "../operation-span.ts";
 import { type Findings, NO_FINDINGS, withoutOpenLosses } from "./findings.ts";
@@ -6,7 +9,7 @@ import type { Activity, FromJudge } from "./judge-messages.ts";
 
 const LOWER_RATE = "Lower the rate, or give Idemproof a machine of its own";
 
-/** What was still going on, and what helps. */
+/** For each activity: what the judge was still doing, and advice for the user. */
 const DELAYS: Readonly<Record<Activity, readonly [string, string]>> = {
   changes: ["the judge was still reading table changes and calls", "Lower the rate, or add --no-watch"],
   effects: ["the judge was still reading `effects`", "Make that query faster, or lower the rate"],
@@ -30,7 +33,7 @@ export class JudgeProgress {
     return this.#findings.duplicated;
   }
 
-  /** A missing effect may still come. */
+  /** Ignores lost effects, because a missing effect may still arrive. */
   get hasViolations(): boolean {
     return this.#findings.violations.some(({ harm }) => harm !== "lost");
   }
@@ -43,7 +46,7 @@ export class JudgeProgress {
     this.#waiting.set(window, span);
   }
 
-  /** Only the time after the traffic tells why the judge is late. */
+  /** Starts timing the judge's activities. Only the time after the traffic explains why it is late. */
   measureFromNow(): void {
     this.#switchTo(this.#activity);
     this.#isMeasuring = true;
@@ -81,7 +84,7 @@ export class JudgeProgress {
     return withoutOpenLosses(this.#findings, parts.length === 0 ? why : `${parts.join(", and ")}: ${why}`);
   }
 
-  /** If the effects could not be read, some windows have no verdict even at the end. */
+  /** Adds a gap for windows that still have no verdict at the end, because their effects could not be read. */
   completed(findings: Findings, traffic: Traffic): Findings {
     const { unjudged } = this;
     if (unjudged.operations === 0) return findings;

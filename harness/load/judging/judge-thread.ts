@@ -11,7 +11,10 @@ import type { FromJudge, JudgeEnding, ToJudge } from "./judge-messages.ts";
 import { JudgeProgress } from "./judge-progress.ts";
 import type { JudgeSettings } from "./window-judge.ts";
 
-/** Most objects of a window die in it. A limit keeps the memory of a short load and of a soak alike. */
+/**
+ * Limits V8's young generation, where most objects of a window are collected. A soak test then needs as much memory as
+ * a short load.
+ */
 const YOUNG_GENERATION_MIB = 48;
 
 export class JudgeThread implements AsyncDisposable {
@@ -21,10 +24,10 @@ export class JudgeThread implements AsyncDisposable {
   readonly #worker: Worker;
   readonly #deadline: Deadline;
   readonly #exited: Promise<unknown>;
-  /** A text says why the judge has failed. */
+  /** Resolves to a string with the reason if the judge has failed. */
   readonly #result: Promise<Findings | string>;
 
-  /** `onStop`: the load must end, for this reason. */
+  /** `onStop` is called with a reason when the load must end. */
   constructor(settings: JudgeSettings, deadline: Deadline, onStop: (reason: string) => void) {
     const worker = new Worker(new URL("./judge-worker.js", import.meta.url), {
       workerData: settings,
@@ -34,7 +37,8 @@ export class JudgeThread implements AsyncDisposable {
     this.#worker = worker;
     this.#deadline = deadline;
     this.#exited = new Promise((resolve) => worker.once("exit", resolve));
-    // The ground truth may repeat a token, and the thread writes it into the histories.
+    // Tells the thread which tokens to redact. The effects may contain one, and the thread writes them into the
+    // histories.
     for (const token of knownTokens()) this.#tell({ type: "token", token });
     worker.once(
       "exit",
@@ -49,7 +53,8 @@ export class JudgeThread implements AsyncDisposable {
       worker.on("error", (error) => {
         const reason = `the judge failed: ${messageOf(error)}`;
         onStop(reason);
-        // An error from another thread keeps its name, but not its class. A full disk is no bug either.
+        // A `Failure` or a system error such as a full disk is not a bug. Checks the name, because an error from
+        // another thread loses its class.
         if (error.name === "Failure" || "syscall" in error) resolve(reason);
         else reject(error);
       });
@@ -57,7 +62,10 @@ export class JudgeThread implements AsyncDisposable {
     this.watching = this.#message("watching");
   }
 
-  /** Resolves when the thread has tried its queries. `firstMarker`: of a plain operation that the service has acknowledged. */
+  /**
+   * Resolves when the thread has tried its queries. `firstMarker` belongs to a plain operation that the service has
+   * acknowledged.
+   */
   begin(firstMarker: string): Promise<unknown> {
     this.#tell({ type: "begin", firstMarker });
     return this.#message("ready");
@@ -68,13 +76,18 @@ export class JudgeThread implements AsyncDisposable {
     this.#tell({ type: "closed", window });
   }
 
-  /** The traffic has ended, so the judge need not spare the machine. Call it again if the deadline moves. */
+  /**
+   * Tells the judge that the traffic has ended, so it may use the whole machine. Call this again if the deadline moves.
+   */
   announceEnd(ending: JudgeEnding): void {
     this.progress.measureFromNow();
     this.#tell({ type: "ending", ...ending });
   }
 
-  /** Call it after the last `add`. Rejects after a bug. `listed`: the effects, if the thread does not read them. */
+  /**
+   * Call this after the last `add`. Rejects on an internal error. `listed` has the effects, if the thread does not read
+   * them itself.
+   */
   async finish(lastMarker: string | null, traffic: Traffic, listed?: GroundTruthReading): Promise<Findings> {
     this.#tell({ type: "finish", lastMarker, listed });
     const result = await this.#deadline.within("judge", this.#result);

@@ -15,7 +15,7 @@ const PAUSE_MS = { least: 10_000, most: 30_000, afterTraffic: 1_000 };
 const NICENESS = 5;
 const SPARE = { lookMs: 500, cores: 0.2 };
 
-// On Linux a priority belongs to one thread. Elsewhere it would slow the generator down too.
+// Lowers the priority only on Linux, where it applies to one thread. Elsewhere it would slow down the generator too.
 const usualPriority = getPriority();
 const isNice = process.platform === "linux" && usualPriority < NICENESS;
 if (isNice) setPriority(NICENESS);
@@ -37,7 +37,7 @@ try {
 } finally {
   await judge[Symbol.asyncDispose]();
 }
-// A query that was given up may still be open.
+// Exits explicitly, because an abandoned query may still be open.
 process.exit();
 
 function receive(message: ToJudge): void {
@@ -71,7 +71,10 @@ async function work(): Promise<void> {
   }
 }
 
-/** What is judged on a spare core during the traffic need not be judged after it. */
+/**
+ * Pauses the judge. If it reads nothing from the service, the pause ends once CPU is idle, which leaves less to judge
+ * after the traffic.
+ */
 async function giveWay(ms: number): Promise<void> {
   if (!judge.readsNothing) return pause(ms);
   const idleMs = (): number => cpus().reduce((sum, { times }) => sum + times.idle, 0);
@@ -82,7 +85,7 @@ async function giveWay(ms: number): Promise<void> {
   }
 }
 
-/** A message ends it early. */
+/** A message from the generator can end the pause early. */
 async function pause(ms: number): Promise<void> {
   stop.signal.throwIfAborted();
   tell({ type: "doing", activity: "waiting" });

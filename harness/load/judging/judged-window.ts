@@ -22,17 +22,20 @@ export class JudgedWindow {
   readonly number: number;
   readonly path: string;
   readonly closedAt: Micros;
-  /** Of its requests, without the reading. */
+  /** The size of the file's requests, without the reading. */
   readonly bytes: number;
   verdict: WindowVerdict | null = null;
-  /** Its changes and calls are in its file, and the watch has forgotten them. */
+  /** The window's changes and calls are in its file, and the watcher has dropped them from memory. */
   isFinal = false;
   /** How many effects and totals its latest reading had. */
   rows = 0;
   #digest = "";
-  /** Of the events with its tables and calls, which follow its requests. */
+  /** The size of the events about tables and calls, which follow the requests in the file. */
   #watchedBytes = 0;
-  /** The first reading with duplicates, cut down to them. Its time shows that they came within the retention. */
+  /**
+   * The duplicates from the first reading that had any. That reading's time shows that they occurred within the key
+   * retention.
+   */
   #duplicates: readonly Event[] = [];
 
   constructor(directory: string, number: number, closedAt: Micros) {
@@ -47,8 +50,8 @@ export class JudgedWindow {
   }
 
   /**
-   * Ends the history with these readings, and judges it. Null keeps the reading before. False: `observed` shows nothing new.
-   * `watched`: the events with its tables and calls.
+   * Appends these readings to the history, and judges it. `watched` has the events about tables and calls. A null
+   * argument keeps the previous reading. Returns false if `observed` shows nothing new.
    */
   async judgeBy(observed: Observed | null, watched: readonly Event[] | null): Promise<boolean> {
     const digest = observed === null ? this.#digest : digestOf(observed.reading);
@@ -57,7 +60,7 @@ export class JudgedWindow {
     const end = observed === null ? await this.#storedEnd() : linesOf(this.#endBy(observed));
     const middle = linesOf(watched ?? []);
     if (watched !== null) this.#watchedBytes = Buffer.byteLength(middle);
-    // The thread may be ended at any `await`, and the file must not lose its reading.
+    // Writes synchronously. The thread may be terminated at any `await`, and the file must not lose its reading.
     truncateSync(this.path, this.bytes + (watched === null ? this.#watchedBytes : 0));
     appendFileSync(this.path, middle + end);
     this.verdict = await verdictOfWindow(this.path, historyOfWindow(this.number));
@@ -99,7 +102,10 @@ export function rowsIn({ effects, totals }: GroundTruthReading): number {
   return (effects?.length ?? 0) + (totals?.length ?? 0);
 }
 
-/** Equal for the same rows in any order. Other columns of an effect may go on changing, such as its status. */
+/**
+ * A digest that is equal for the same rows in any order. It ignores an effect's other columns, such as a status that
+ * keeps changing.
+ */
 function digestOf({ effects, totals = [], account }: GroundTruthReading): string {
   const texts = [
     ...(effects ?? []).map(({ operation }) => operation),

@@ -1,23 +1,25 @@
-/** The windows that the judge holds, and what stays of those that it has retired. */
+/**
+ * The windows (parts of a load's history) that the judge still checks, and the findings of those that it has retired.
+ */
 import { type Findings, NO_FINDINGS, together } from "./findings.ts";
 import type { JudgedWindow } from "./judged-window.ts";
 
 const MIB = 1024 * 1024;
-/** The latest windows stay on disk up to this size, also if they passed. */
+/** The latest windows stay on disk up to this size, even if they passed. */
 const KEPT_BYTES = 64 * MIB;
-/** The load ends when windows that did not pass take this much, or windows that wait for the judge. */
+/** The load ends when failed windows, or unjudged windows, take more disk space than these limits. */
 const EVIDENCE_BYTES_MAX = 256 * MIB;
 const UNJUDGED_BYTES_MAX = 2_048 * MIB;
 
 export class KeptWindows {
   readonly #keepsAll: boolean;
-  /** Those whose verdict can still change, in the order in which they were closed. */
+  /** The windows whose verdict can still change, in the order in which they were closed. */
   readonly #live = new Map<number, JudgedWindow>();
-  /** Those that stay on disk, because they did not pass. */
+  /** The windows that stay on disk because they did not pass. */
   readonly #evidence: JudgedWindow[] = [];
-  /** Those that passed, with harm that the target file documents. */
+  /** The windows that passed, but had harm that the target file documents. */
   readonly #limited = new Set<number>();
-  /** Of the windows that passed and are retired. */
+  /** The findings of the windows that passed and are retired. */
   #settled = NO_FINDINGS;
 
   constructor(keepsAll: boolean) {
@@ -41,12 +43,12 @@ export class KeptWindows {
     return this.#settled.operations > 0;
   }
 
-  /** It passed, and no longer gets a reading of its own. */
+  /** Whether the window passed, and its effects are no longer read separately. */
   isRetired(window: number): boolean {
     return !this.#live.has(window) && !this.#limited.has(window);
   }
 
-  /** What takes too much of the disk, or null. */
+  /** Describes which disk limit is exceeded, or returns null. */
   get excess(): string | null {
     if (this.#keepsAll) return null;
     if (bytesOf(this.#evidence) > EVIDENCE_BYTES_MAX)
@@ -55,7 +57,7 @@ export class KeptWindows {
     return `${UNJUDGED_BYTES_MAX / MIB} MiB of recorded requests are still not checked`;
   }
 
-  /** The oldest windows, beyond what stays on disk. */
+  /** The oldest windows, which exceed the disk budget. */
   get beyondBudget(): readonly JudgedWindow[] {
     let bytes = bytesOf(this.live);
     return this.live.filter((window) => {
@@ -65,7 +67,7 @@ export class KeptWindows {
     });
   }
 
-  /** An effect that was missing may have come since. */
+  /** Lets failed windows be judged again, because a missing effect may have arrived since. */
   reopenEvidence(): void {
     for (const window of this.#evidence.splice(0)) this.add(window);
   }

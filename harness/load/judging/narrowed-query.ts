@@ -1,4 +1,4 @@
-/** Makes the database select some rows of a query in the target file. The whole result can have millions. */
+/** Filters a query of the target file in the database. Its whole result can have millions of rows. */
 import type { TargetFile } from "../../model/target/target.ts";
 
 export type Queries = Pick<TargetFile, "effects" | "totals">;
@@ -8,7 +8,10 @@ export function startsWithAny(prefixes: readonly string[]): string {
   return `where substr(operation, 1, ${prefixes[0]?.length}) in ('${prefixes.join("', '")}')`;
 }
 
-/** Adds the rows that values of setups name. These come from responses, so an unusual one selects all rows instead. */
+/**
+ * Also selects the rows that setup values identify. These values come from responses, so if one has unusual characters,
+ * the filter is dropped.
+ */
 export function orNamedBy(condition: string, values: readonly string[]): string {
   if (values.length === 0) return condition;
   return values.every((value) => /^[\w.:/=+@-]+$/.test(value))

@@ -1,6 +1,6 @@
 /**
- * Judges the windows of a load while it runs. An effect can come late, so a verdict is not final at once: a window is
- * judged again if its ground truth has changed. It gets a last look before its file is removed, or at the end.
+ * Judges the windows (parts of the history) of a load while it runs. Effects can arrive late, so a window is judged
+ * again when its effects change. It is checked a last time before its file is removed, or at the end.
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
@@ -33,9 +33,9 @@ import { KeptWindows } from "./kept-windows.ts";
 
 const BETWEEN_READINGS_MS = 1_000;
 const FAILURES_MAX = 3;
-/** The calls and changes that wait for the watch take memory and disk. */
+/** How far the watcher may fall behind. Unprocessed calls and changes take memory and disk. */
 const BEHIND_MICROS_MAX = 300_000_000;
-/** The wait for a missing call ends this long before the deadline, and two looks. */
+/** The wait for a missing call ends early enough to leave two more checks plus this time before the deadline. */
 const CONCLUDE_MS = 3_000;
 
 const PARTIAL_EFFECTS =
@@ -50,14 +50,14 @@ export interface JudgeSettings {
   readonly keepsAll: boolean;
   readonly shard: Shard;
   readonly run: LoadOutcome["run"];
-  /** Null: the load watches neither tables nor calls. */
+  /** Null if the load watches neither tables nor calls. */
   readonly watch: WatchSettings | null;
   /** When the clock of the histories began, in milliseconds since 1970. */
   readonly origin: number;
 }
 
 interface Quiet {
-  /** The pause in the service's work that ended the load. Null: the ground truth cannot be read. */
+  /** How long the service was quiet before the load ended. Null if the effects cannot be read. */
   readonly quietMs: number | null;
   /** Why a missing effect may still come, or null. */
   readonly doubt: string | null;
@@ -78,7 +78,10 @@ export class WindowJudge implements AsyncDisposable {
   #firstMarker = "";
   #lastClosedAt: Micros = 0;
 
-  /** It tells each new finding at once, because the load may end without it. After `signal` it changes no file. */
+  /**
+   * Reports each new finding through `tell` at once, because the load may end before the judge. Changes no file after
+   * `signal` aborts.
+   */
   constructor(settings: JudgeSettings, tell: (message: FromJudge) => void, signal: AbortSignal) {
     this.#settings = settings;
     this.#tell = tell;
@@ -93,7 +96,7 @@ export class WindowJudge implements AsyncDisposable {
     this.#watch = watch && (await LoadWatch.open(watch, { ...sources, ...context, now: () => this.now() }));
   }
 
-  /** `firstMarker`: of a plain operation that the service has acknowledged. */
+  /** `firstMarker` belongs to a plain operation that the service has acknowledged. */
   begin(firstMarker: string): Promise<void> {
     this.#firstMarker = firstMarker;
     return this.#reader.learn(firstMarker);
@@ -104,7 +107,9 @@ export class WindowJudge implements AsyncDisposable {
     this.#windows.add(new JudgedWindow(this.#settings.directory, number, closedAt));
   }
 
-  /** It has only the responses. So no effect can come late, and judging costs the service nothing. */
+  /**
+   * Whether the judge has only the responses. Then no effect can arrive late, and judging puts no load on the service.
+   */
   get readsNothing(): boolean {
     const { sources } = this.#settings;
     return (
@@ -138,11 +143,15 @@ export class WindowJudge implements AsyncDisposable {
     if ((await this.#judge(due)) !== "unreadable") await this.#windows.retire(old);
   }
 
-  /** Books the changes and calls up to now, in steps, and frees the windows that are final. False: it must wait. */
+  /**
+   * Records the changes and calls up to now, in steps, and frees the windows that are final. Returns false if
+   * unreadable effects stop it.
+   */
   async #follow(isOver: boolean): Promise<boolean> {
     const watch = this.#watch;
     const time = this.now();
-    // Windows that cannot be judged would stay in memory.
+    // After a failed reading, continues only once the waiting windows are judged. Otherwise they would pile up in
+    // memory.
     if (!isOver && this.#failure !== null) await this.#judge(this.#booked().filter(({ verdict }) => verdict === null));
     if (!isOver && this.#failure !== null && this.#booked().some(({ verdict }) => verdict === null)) return false;
     while (watch !== null) {
@@ -162,12 +171,12 @@ export class WindowJudge implements AsyncDisposable {
     return true;
   }
 
-  /** The windows whose changes and calls are booked, apart from late ones. */
+  /** The windows whose changes and calls are recorded, except for late ones. */
   #booked(): readonly JudgedWindow[] {
     return this.#windows.live.filter(({ closedAt }) => closedAt <= (this.#watch?.bookedUntil ?? Infinity));
   }
 
-  /** Call it when the service is idle. `lastMarker`: of a plain operation after the load. */
+  /** Call this when the service is idle. `lastMarker` belongs to a plain operation sent after the load. */
   async finish(lastMarker: string | null, listed?: GroundTruthReading): Promise<Findings> {
     this.#reader.listed = listed;
     const windows = this.#windows;
@@ -209,9 +218,9 @@ export class WindowJudge implements AsyncDisposable {
     });
   }
 
-  /** Only the deadline ends it while the service works on. A missing effect is waited for also in a hurry. */
+  /** Judges until the service stops writing, or the deadline ends it. Waits for a missing effect even after Ctrl-C. */
   async #judgeUntilQuiet(): Promise<Quiet> {
-    // A watch that is behind takes its time, which is not the service's delay.
+    // Lets the watcher catch up first, so that its delay is not counted as the service's.
     await this.#follow(true);
     const began = performance.now();
     const lateMs = this.#watch?.tables?.sampled.lateMs ?? 0;
@@ -219,12 +228,12 @@ export class WindowJudge implements AsyncDisposable {
     const hasFaults = (this.#watch?.parts.sent.faultsAfter(0).length ?? 0) > 0;
     const patienceMs = Math.max(calls?.patienceMs ?? 0, hasFaults && comesBackMs ? comesBackMs + EFFECT_WITHIN_MS : 0);
     const countsCalls = this.#watch?.calls?.hasUnnamedLateCalls ?? false;
-    // The quiet began with the last response, so the time of judging counts for it.
+    // The quiet period began with the last response, so the time spent judging counts towards it.
     let changedAt = began - (this.now() - this.#lastClosedAt) / 1000;
     for (let looks = 1, failures = 0; ; looks += 1) {
       const from = performance.now();
       await this.#follow(true);
-      // A first verdict tells more than a second one, if the time is not enough for both.
+      // Unjudged windows come first, in case there is not enough time for all.
       const result = await this.#judge(
         this.#windows.live.toSorted((a, b) => Number(!!a.verdict) - Number(!!b.verdict)),
       );
@@ -241,7 +250,7 @@ export class WindowJudge implements AsyncDisposable {
       const stableMs = mayLack || !isHurried ? Math.max(EFFECT_WITHIN_MS, mayLack && hasTime ? patienceMs : 0) : 0;
       const quietMs = stableMs && Math.max(stableMs, Math.min(LATE_QUIET_FACTOR * lateMs, LATE_QUIET_MS_MAX));
       const idleMs = this.#watch?.idleMs(countsCalls || from - began < RESTLESS_MS) ?? Infinity;
-      // One look cannot show that the service is still at work.
+      // Needs two checks, because one cannot show whether the service is still writing.
       const isQuiet = looks > 1 && from - changedAt >= stableMs && idleMs >= quietMs;
       if (result !== "unreadable" && (stableMs === 0 || isQuiet)) {
         const doubt = `late work may take ${Math.round(patienceMs / 1000)} s, and the load had to end before that`;
@@ -269,7 +278,7 @@ export class WindowJudge implements AsyncDisposable {
         const reading = readings.get(window.number);
         this.#failure = reading?.failure ?? null;
         if (reading === undefined || reading.failure !== null) return "unreadable";
-        // A query may return the latest effects only. Then an effect that was there once is not lost.
+        // A query may return only the latest effects. An effect that was seen earlier is then not lost.
         const isShorter = rowsIn(reading) < window.rows;
         if (isShorter) isSliding ??= (await this.#reader.shows(this.#firstMarker)) === false;
         const hadVerdict = window.verdict !== null;

@@ -1,4 +1,4 @@
-/** Reads of a window only what shows whether its operations are plain. It does not build their requests. */
+/** Reads only enough of a window to see which operations are plain. It does not rebuild their requests. */
 import { parseJson } from "../../core/json.ts";
 import { AttemptTemplates } from "../../history/attempt-templates.ts";
 import { linesOf, textOf } from "../../history/lines.ts";
@@ -20,12 +20,13 @@ export interface WindowOutline {
   readonly run: RunFacts;
   readonly reading: GroundTruthReading;
   readonly operations: readonly OutlinedOperation[];
-  /** All, in order. An owner of null: the event is about the whole window. */
+  /** All events in order. `owner` is null for an event about the whole window. */
   readonly events: readonly { readonly event: Event; readonly owner: OutlinedOperation | null }[];
 }
 
 /**
- * Null: it has more than ended requests and a reading, such as a fault, a job, a retry after the load, or a damaged line.
+ * Returns null if the window has anything besides finished requests and a reading: a fault, a job, a retry after the
+ * load, or a damaged line.
  */
 export function outlineOf(path: string): WindowOutline | null {
   const outline = new OutlineBuilder();
@@ -40,14 +41,14 @@ class OutlineBuilder {
   #run: RunFacts | null = null;
   #reading: GroundTruthReading | null = null;
   readonly #templates = new AttemptTemplates();
-  /** By template: its first attempt. Null: it has none yet. */
+  /** The first attempt of each template, or null if it has none yet. */
   readonly #firsts = new Map<number, Attempt | null>();
   readonly #operations = new Map<string, OutlinedOperation>();
-  /** By the ids of their attempts. */
+  /** The operations with an open attempt, by attempt id. */
   readonly #inFlight = new Map<string, OutlinedOperation>();
   readonly #events: WindowOutline["events"][number][] = [];
 
-  /** False: a window with this event has no outline. */
+  /** Returns false if a window with this event cannot be outlined. */
   add(event: Event): boolean {
     const owner = this.#ownerOf(event);
     if (owner !== undefined) this.#events.push({ event, owner });

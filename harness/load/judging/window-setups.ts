@@ -6,7 +6,7 @@ import type { FinishedSetup } from "../../runner/sending/operation-setups.ts";
 import { ROW_SOURCES, type RowRules } from "../../runner/sending/setup-rows.ts";
 import { historyOfWindow } from "../traffic/windows.ts";
 
-/** Empty if the window was removed. `directory`: of the reports. */
+/** Returns an empty list if the window was removed. `directory` is the report folder. */
 export async function setupsOfWindow(directory: string, window: number): Promise<readonly FinishedSetup[]> {
   const text = await readFile(join(directory, historyOfWindow(window)), "utf8").catch(
     (error: NodeJS.ErrnoException) => {

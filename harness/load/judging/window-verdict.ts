@@ -28,7 +28,10 @@ export async function verdictOfWindow(path: string, history: string): Promise<Wi
   return foldedVerdict(path, history) ?? verdictOf(judge(await readHistory(path), invariants), history);
 }
 
-/** It can only acquit. Null: the window needs the full judge, so every finding comes from a whole history. */
+/**
+ * The fast path, which can only pass a window. Returns null if the full judge is needed, so every finding comes from a
+ * whole history.
+ */
 function foldedVerdict(path: string, history: string): WindowVerdict | null {
   const { rest, folded = 0 } = foldedWindow(path) ?? {};
   if (rest === undefined) return null;
@@ -48,7 +51,8 @@ export function verdictOf(judgement: Judgement, history: string): WindowVerdict 
   const doubled = failed.flatMap(({ verdict }) =>
     verdict.result === "fail" ? verdict.violations.filter(({ harm }) => harm === "twice").map(subjectOf) : [],
   );
-  // One window may have nothing to compare, or no replay. Only the whole load must have both.
+  // Ignores reasons such as a missing replay or nothing to compare. These apply to the whole load, and not to one
+  // window.
   const isDoubtful = scenario.result === "fail" && judgement.result !== "fail";
   const reasons = isDoubtful || judgement.history.damage.length > 0 ? judgement.reasons : [];
   const { watched = NOTHING_WATCHED, weakEvidence = [] } = watchedIn(judgement);
@@ -67,14 +71,14 @@ export function verdictOf(judgement: Judgement, history: string): WindowVerdict 
     tellsReplays: scenario.tellsReplays,
     limited: scenario.findings.reduce((sum, { limited }) => sum + limited.length, 0),
     watched,
-    // A warning counts and quotes only what this window has.
+    // Names the window, because the warning's counts and quotes cover only this one.
     weakEvidence: weakEvidence.map((one) => ({ ...one, message: `${one.message} (in ${history})` })),
     blindSpots,
     shares: sharesIn(judgement.history),
   };
 }
 
-/** `window`: with its footprints. */
+/** `window` must include its footprints (expected writes). */
 export function sharesIn(window: RunHistory): readonly Share[] {
   return [...(window.watchedTables?.shares ?? []), ...window.scenarios.flatMap(callShares)];
 }

@@ -7,11 +7,11 @@ export const BOUNDS_SECONDS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.2
 interface Buckets {
   readonly count: number;
   readonly seconds: number;
-  /** For each bound, the requests that took at most so long. */
+  /** For each bound, the number of requests that took at most that long. */
   readonly upTo: readonly number[];
 }
 
-/** A long ramp has thousands of steps, and only the latest still change. */
+/** Caches the buckets. A long ramp has thousands of steps, and only the latest still change. */
 const known = new WeakMap<Tally, Buckets>();
 
 export function bucketsOf(tally: Tally): Buckets {

@@ -48,7 +48,10 @@ export function registryOf({ meter, operations, judge }: Measures): Registry {
   return registry;
 }
 
-/** The Histogram of prom-client takes only single observations. Its registry also takes finished series. */
+/**
+ * Builds the series by hand. The Histogram of prom-client takes only single observations, but its registry also takes
+ * finished series.
+ */
 function latencies(all: Tallies): Metric {
   const name = `${PREFIX}request_duration_seconds`;
   const values = all.flatMap(([operation, tallies]) => {

@@ -33,7 +33,7 @@ export class MetricsServer implements AsyncDisposable {
         cause,
       });
     }
-    // Such as too many open files. A scrape that fails must not end the load.
+    // Ignores errors such as too many open files. A failed scrape must not end the load.
     metrics.#server.on("error", () => undefined);
     return metrics;
   }

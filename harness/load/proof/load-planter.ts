@@ -1,6 +1,6 @@
 /**
- * Plants defects into what a load judges: the history of a window, and the balance of the changes that name no operation.
- * A write that is missing in a window is due in the balance, so both judge it.
+ * The self-check of a load: adds artificial defects to a window's history, and to the totals of changes that identify
+ * no operation. A write that is missing from a window is expected in those totals, so both are judged.
  */
 import { withFootprints } from "../../judge/footprints/footprints.ts";
 import { invariants } from "../../judge/invariants/list.ts";
@@ -22,7 +22,7 @@ export interface Balances {
   findingsAt(conservation: Conservation, id: string): Findings;
 }
 
-/** What the changes of one execution become. */
+/** For each defect: the kind of change that one execution makes, and how many times. */
 const PLANTED: Readonly<Record<Defect, readonly [StepKind, number]>> = {
   second: ["usual", 2],
   missing: ["usual", 0],
@@ -48,7 +48,7 @@ export class LoadPlanter {
       .reduce((places, share) => withUnnamed(places, share, window), this.#planter.places);
   }
 
-  /** Null: the defect does not fit the place. */
+  /** Returns null if the defect does not apply to the place. */
   outcomeOf(place: Place, defect: Defect, victims: readonly Victim[]): Outcome | null {
     const shares = this.#shares.filter(({ name }) => name === place.name);
     const planted = place.plant(defect, victims);
@@ -75,7 +75,7 @@ export class LoadPlanter {
     return this.#withOperations({ ...share, must: due, may: due, mayLack }, kind, times * due);
   }
 
-  /** Ends a copy of the load with further operations that had a retry, and that made so many changes. */
+  /** Judges a copy of the totals with extra retried operations that made `steps` changes. */
   #withOperations(share: Share, kind: StepKind, steps: number): Outcome {
     const { conservation, endedAt, findingsAt } = this.#balances;
     const [copy, span] = [conservation.copy(), { from: endedAt, until: endedAt }];
@@ -95,7 +95,10 @@ function hasUnnamed({ id, must, isTied }: Share, { conservation }: Balances): bo
   return must > 0 || (!isTied && conservation.total("usual", [id]) > 0);
 }
 
-/** A window lacks the changes that name no operation, so its finders see no victim there, or not even the route. */
+/**
+ * Adds placeholder victims for changes that identify no operation. A window lacks these changes, so the planter finds
+ * no victim there, or not even the route.
+ */
 function withUnnamed(places: readonly Place[], share: Share, { scenarios }: RunHistory): readonly Place[] {
   const { name, must, unit } = share;
   const victim = { scenario: 0, reference: "", isRetried: true, isDisturbed: false };

@@ -1,4 +1,7 @@
-/** A load shows the proof of a run: a second and a missing write at each place, planted into one window. */
+/**
+ * Runs the same self-check as `run`: adds a duplicate and a missing write at each place of one window, and checks that
+ * they are detected.
+ */
 import { proofBy } from "../../judge/proof/proof.ts";
 import { type Findings, NO_FINDINGS, omission, together } from "../judging/findings.ts";
 import type { JudgedWindow } from "../judging/judged-window.ts";
@@ -6,13 +9,13 @@ import { slackText } from "../watching/place-findings.ts";
 import { type Balances, LoadPlanter } from "./load-planter.ts";
 import { EXCERPT_KEYS_MAX, excerptOf } from "./window-excerpt.ts";
 
-/** `windows`: those that are still on disk, oldest first. */
+/** `windows` are the windows that are still on disk, oldest first. */
 export async function withLoadProof(
   findings: Findings,
   windows: readonly JudgedWindow[],
   balances: Balances,
 ): Promise<Findings> {
-  // An early window has seen the least overload.
+  // Picks the earliest window that is large enough, because it has seen the least overload.
   const sizeOf = ({ verdict }: JudgedWindow): number => Math.min(verdict?.operations ?? 0, 2 * EXCERPT_KEYS_MAX);
   const [window] = windows.filter(sizeOf).toSorted((one, other) => sizeOf(other) - sizeOf(one));
   if (window === undefined) return findings;
@@ -29,7 +32,7 @@ export async function withLoadProof(
       const { harms, choices } = question;
       return { ...NO_FINDINGS, weakEvidence: [{ ...question, harms: [...harms], choices: [...choices] }] };
     }
-    // No line of the target file helps here.
+    // Asks no question, because no setting in the target file would help.
     const isSaid = findings.inexact?.includes(share.id);
     return isSaid ? NO_FINDINGS : omission(`${question.message}, because ${slackText(share)}`);
   });

@@ -1,14 +1,17 @@
-/** A short history from the file of a window. Each planted defect judges it again, and a whole window would take too long. */
+/**
+ * Reads a short excerpt of a window. The self-check judges it once per planted defect, and a whole window would take
+ * too long.
+ */
 import { readFile } from "node:fs/promises";
 import { AttemptTemplates } from "../../history/attempt-templates.ts";
 import { HistoryBuilder } from "../../history/history-builder.ts";
 import type { Event } from "../../model/run/event.ts";
 import type { RunHistory } from "../../model/run/history.ts";
 
-/** For each operation of the target file. With the default mix, some of them have a retry. */
+/** The most keys per operation of the target file. With the default mix, some of them have a retry. */
 export const EXCERPT_KEYS_MAX = 50;
 
-/** It has the first keys with all their attempts, and every other event. */
+/** The excerpt has the first keys with all their attempts, and all events that are not attempts. */
 export async function excerptOf(path: string): Promise<RunHistory> {
   const builder = new HistoryBuilder();
   const [keys, attempts, counts] = [new Set<string>(), new Set<string>(), new Map<string, number>()];

@@ -1,6 +1,6 @@
 /**
- * The requests of a load or a bench at a service with `--url` or `--rate-limit`. They have a sender of their own, so they
- * are counted here. The meter has the first requests and the pages of a list, and both share one bound.
+ * Counts the requests of a load or a bench with `--url` or `--rate-limit`, which use their own sender. The `Meter`
+ * counts the initial requests and the pages of a list. Both counts share one bound.
  */
 
 import { onceFor } from "../../core/once-for.ts";
@@ -17,7 +17,9 @@ import type { Ticket } from "../../runner/remote/pace.ts";
 import { IDS_MAX } from "../report/spent-words.ts";
 import { TrafficLimit } from "./traffic-limit.ts";
 
-/** Without `Retry-After`, the pause doubles until a request is served. A limit of one minute ends within the longest. */
+/**
+ * Without `Retry-After`, the pause doubles until a request is served. The longest pause covers a one-minute rate limit.
+ */
 const PAUSE_MS = { least: 1_000, most: 65_000 };
 
 export class Allowance {
@@ -46,22 +48,25 @@ export class Allowance {
     return this.#meter.writesLeft - this.#writes;
   }
 
-  /** Counts a request that ignores the rate limit. False: it may not be sent, because only `kept` requests are left. */
+  /**
+   * Counts a request that ignores the rate limit. Returns false if it must not be sent, because only `kept` requests
+   * are left.
+   */
   take(kept = 0): boolean {
     if (this.left <= kept) return false;
     this.#writes += 1;
     return true;
   }
 
-  /** Waits until the rate limit has room for a request. Null: it may not be sent. */
+  /** Waits until the rate limit has room for a request. Returns null if the request must not be sent. */
   async turn(signal: AbortSignal): Promise<Ticket | null> {
     if (this.isBlocked || this.left <= 0) return null;
-    // Only the signal ends that wait with an error.
+    // This wait rejects only if the signal aborts.
     const [ticket] = await this.#meter.pace.take(1, signal).catch(() => []);
     return ticket && !this.isBlocked && this.take() ? ticket : null;
   }
 
-  /** A 429 holds back all that wait for their turn. */
+  /** Records an outcome. A 429 delays all requests that wait in `turn`. */
   land(outcome: Outcome, ticket?: Ticket): void {
     const isRefused = isThrottled(outcome) || this.#meter.limits.has(outcome);
     this.#isUncertain ||= !isRefused && mayHideObject(outcome);
@@ -73,12 +78,12 @@ export class Allowance {
     }
   }
 
-  /** The rows of the list have no marker, so only the responses tie them to operations. */
+  /** Whether responses must be kept. If the listed rows have no marker, only the responses link them to operations. */
   get keepsResponses(): boolean {
     return listedOf(this.#meter).traffic !== undefined;
   }
 
-  /** Keeps a request that has just ended, if the list needs it. A text is the attempt in JSON. */
+  /** Keeps a finished request if the list needs it. `attempt` may be a JSON string. */
   keep(attempt: Attempt | string, outcome: Outcome, tookMicros: number): void {
     const endedAt = performance.now();
     listedOf(this.#meter).traffic?.push({
@@ -116,7 +121,7 @@ export class Allowance {
     if (id) this.#ids.add(id);
   }
 
-  /** A first request and a later one show where a success has its id. */
+  /** Finds the id field of a successful response by comparing an initial response with a later one. */
   #idReader(later: Outcome) {
     if (this.#idOf !== undefined || !isAccepted(later)) return this.#idOf;
     const first = this.#meter.writes.find(({ outcome }) => outcome !== later && isAccepted(outcome));

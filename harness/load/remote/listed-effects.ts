@@ -10,7 +10,10 @@ import { TIME_IS_OVER } from "../deadline.ts";
 import type { PacedLoad } from "../shapes/running-load.ts";
 import { allowanceOf } from "./allowance.ts";
 
-/** Only the judge's thread knows the setups of a load, and it must not fall behind the changes of tables. */
+/**
+ * Whether the effects are read once from an HTTP list. Not with setups, which only the judge's thread knows, and not if
+ * that thread must keep up with table changes.
+ */
 export function isListed({ groundTruth, setupRows, target }: Stage): boolean {
   const { tables, dependencies } = target.file;
   return groundTruth.list !== undefined && setupRows.rules.size === 0 && !tables?.on && !dependencies;
@@ -29,7 +32,10 @@ export async function listedEffects({ stage, deadline }: PacedLoad, progress: Pr
   };
 }
 
-/** A shard knows only its own responses, so it could take the rows of another shard for duplicates. */
+/**
+ * Throws if shards would share a list without markers. A shard knows only its own responses, so it could mistake
+ * another shard's rows for duplicates.
+ */
 export function checkListWithShards({ target }: Stage, shards: number): void {
   if (shards > 1 && allowanceOf(target)?.keepsResponses)
     throw new Failure(

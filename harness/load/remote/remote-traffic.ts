@@ -1,4 +1,4 @@
-/** Keeps the traffic of a load within its allowance, and says what a rate limit or the cap has done to it. */
+/** Keeps a load within its allowed number of requests, and reports how a rate limit or `--max-objects` affected it. */
 import { counted } from "../../core/counted.ts";
 import { sameSteadyBody } from "../../model/run/response-values.ts";
 import type { Outcome, Responded } from "../../model/target/operation.ts";
@@ -51,12 +51,14 @@ export class RemoteTraffic {
     return !this.over.aborted;
   }
 
-  /** For a request of the traffic. Null: it may not be sent. */
+  /** Admits a request of the traffic. Returns null if it must not be sent. */
   admit(): null | undefined {
     return this.allowance.take(this.#kept) ? undefined : null;
   }
 
-  /** For a request before or after the traffic, which keeps to the rate limit. Null: it may not be sent. */
+  /**
+   * Admits a request before or after the traffic, which obeys the rate limit. Resolves to null if it must not be sent.
+   */
   turn(): Promise<Ticket | null> {
     return this.allowance.turn(this.#signal);
   }
@@ -74,7 +76,7 @@ export class RemoteTraffic {
     this.#hasMetLimit ||= isAlone;
   }
 
-  /** A request and its duplicate have ended. */
+  /** Call this when a request and its duplicate have ended. */
   noteRace({ throttled }: KeyLog): void {
     this.#hasRaced ||= throttled === 0 || (throttled === 1 && !this.#hasMetLimit);
   }

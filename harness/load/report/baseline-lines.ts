@@ -28,7 +28,10 @@ export function baselineTitle({ file, before }: Comparison): string {
   return `Change from the load of ${before.startedAt.slice(0, 16).replace("T", " ")} UTC (${file})`;
 }
 
-/** With its head, and the change of each operation that both loads sent. Empty if one of the loads sent nothing. */
+/**
+ * The comparison table with its header row, and a row for each operation that both loads sent. Empty if either load
+ * sent nothing.
+ */
 export function changeTable({ before, now }: Comparison): readonly string[][] {
   if (before.values === null || now.values === null) return [];
   const valueRow = (name: string, values: Values): string[] => [

@@ -3,25 +3,28 @@ import { z } from "zod";
 
 export const COMPARED = ["rate", "p50", "p90", "p99", "p99.9", "max", "errors", "shed"] as const;
 
-/** Operations per second, microseconds, and shares of the requests. Null: no request was sent. */
+/**
+ * The rate in operations per second, latencies in microseconds, and errors as shares of the requests. Null if no
+ * request was sent.
+ */
 const values = z.record(z.enum(COMPARED), z.number()).nullable();
 
 /** What a comparison needs of a load. */
 const side = z.strictObject({
   startedAt: z.string(),
   values,
-  /** Of a mix. */
+  /** The values of each operation in a mix. */
   byOperation: z.record(z.string(), values).optional(),
   /** What decides the figures besides the service, in words, such as the number of connections. */
   conditions: z.record(z.string(), z.string()),
-  /** Of the whole load. Null: the service decided it, as in a search or a closed loop. */
+  /** The offered traffic of the whole load. Null if the service's speed decided it, as in a search or a closed loop. */
   offered: z.strictObject({ rate: z.number(), operations: z.int() }).nullable(),
   /** Why its figures cannot be trusted, or null. */
   doubt: z.string().nullable(),
 });
 
 export const baselineSchema = z.strictObject({
-  /** As it was given. */
+  /** The baseline's path, as the user gave it. */
   file: z.string(),
   before: side,
   now: side,

@@ -4,7 +4,7 @@ import type { Disruption, LoadFigures, LoadReport, LoadStep } from "./load-repor
 import { isDuring, latenciesApart } from "./load-steps.ts";
 import { countText, percentText, rateText, timeText } from "./load-words.ts";
 
-/** A longer table shows only the steps that decide. */
+/** With more steps than this, the table shows only a selection. */
 const STEPS_MAX = 12;
 const FIGURES_HEAD = ["offered/s", "achieved/s", "requests/s", "p50", "p99", "errors", "shed"];
 
@@ -26,7 +26,7 @@ export function stepTable(report: LoadReport): readonly (readonly string[])[] {
     if (step.isHeld) return "held";
     if (!step.keepsUp) return "did not keep up";
     if (step.missed === undefined) return "not held";
-    // Only a threshold can be missed.
+    // Says "missed" only for a threshold, and not for a default limit.
     const isThreshold = thresholds.some(({ text }) => text === step.missed);
     return isThreshold ? `missed ${step.missed}` : `not held (default limit: ${step.missed})`;
   };
@@ -37,7 +37,7 @@ export function stepTable(report: LoadReport): readonly (readonly string[])[] {
   ];
 }
 
-/** For a mix, the figures that the thresholds apply to. Otherwise it has no rows. */
+/** The figures of each operation in a mix, to which the thresholds apply. Empty if the load is not a mix. */
 export function operationTable({ figures, load }: LoadReport): readonly (readonly string[])[] {
   const rows = Object.keys(load.shares ?? {}).flatMap((name) => {
     const own = figures.byOperation?.[name];

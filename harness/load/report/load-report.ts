@@ -31,7 +31,7 @@ const counts = z.strictObject({
   notStarted: z.int(),
   /** Operations that got their first success within this span. */
   completed: z.int(),
-  /** With duplicates and retries. */
+  /** Includes duplicates and retries. */
   requests: z.int(),
   /** Requests that got 429 or 503, or timed out. */
   shed: z.int(),
@@ -42,7 +42,10 @@ const counts = z.strictObject({
   /** `completed` per second. */
   achievedRate: z.number(),
   requestRate: z.number(),
-  /** Of all requests, failed ones included, from when each was due. Null: there was none. */
+  /**
+   * The latency of all requests, including failed ones, measured from their scheduled start. Null if there was no
+   * request.
+   */
   latencyMicros: percentiles.nullable(),
   /** HdrHistogram, V2, compressed, base64; microseconds. */
   histogram: z.string(),
@@ -50,13 +53,13 @@ const counts = z.strictObject({
   successes: latencies.optional(),
   /** The same for all others: shed requests, timeouts, errors, conflicts, and refused mismatches. */
   refusals: latencies.optional(),
-  /** Operations that sent no request, because their setup failed. Left out: none. */
+  /** Operations that sent no request because their setup failed. Absent if there were none. */
   failedSetups: z.int().optional(),
 });
 
 /** What happened in a span of time. */
 const figures = counts.extend({
-  /** Of a mix: the same figures for each operation. Their `notStarted` is 0. */
+  /** For a mix: the same figures for each operation. Their `notStarted` is 0. */
   byOperation: z.record(z.string(), counts).optional(),
 });
 
@@ -80,17 +83,19 @@ const step = figures.extend({
   kind: z.enum(STEP_KINDS),
   /** The number of operations that wait for their success did not grow. */
   keepsUp: z.boolean(),
-  /** It kept up, and kept the limits for latency and errors. */
+  /** The service kept up, and met the limits for latency and errors. */
   isHeld: z.boolean(),
-  /** The first limit that it missed, such as `p99 < 1s`. Left out if it missed none, and by older releases. */
+  /**
+   * The first limit that the step missed, such as `p99 < 1s`. Absent if it missed none, and in files of older releases.
+   */
   missed: z.string().optional(),
   /** How late the generator started operations, at p99. */
   lateMicros: z.number(),
 });
 
-/** Its requests are those that ended in it. */
+/** One interval of the timeline. It counts the requests that ended in it. */
 const point = counts.extend({
-  /** Violations whose first request was sent in it. */
+  /** Violations whose first request was sent in this interval. */
   violations: z.int(),
 });
 
@@ -112,7 +117,7 @@ const disruption = z.strictObject({
 const violation = z.strictObject({
   invariant: z.string(),
   statement: z.string(),
-  /** Of the example. Left out by older releases. */
+  /** The kind of the example violation. Absent in files of older releases. */
   kind: z.enum(VIOLATION_KINDS).optional(),
   harm: z.enum(HARM_IDS).optional(),
   /** The rule of the target file that was broken. `count` is then the number of its rows. */
@@ -132,7 +137,10 @@ const violation = z.strictObject({
       outcome: z.string(),
     }),
   ),
-  /** The history with the evidence, relative to this report. Null: only the whole load shows it, or its history was removed. */
+  /**
+   * The history with the evidence, relative to this report. Null if only the totals of the whole load show the
+   * violation, or if its history was removed.
+   */
   history: z.string().nullable(),
   /** The report.html of that history, relative to this report, or null. */
   page: z.string().nullable(),
@@ -143,9 +151,9 @@ const judged = z.strictObject({
   operations: z.int(),
   /** Operations that took effect more than once. */
   duplicated: z.int(),
-  /** `duplicated` is estimated from a surplus of changes that name no operation. That there are duplicates is certain. */
+  /** Duplicates certainly occurred, but `duplicated` is estimated from extra changes that identify no operation. */
   isEstimate: z.literal(true).optional(),
-  /** False: no effect was watched, so only the responses were checked. */
+  /** False if no effect was watched, so that only the responses were checked. */
   hasGroundTruth: z.boolean(),
   /** Why some operations could not be judged. Each reason makes the load inconclusive. */
   gaps: z.array(z.string()),
@@ -164,7 +172,7 @@ export const loadSchema = z.strictObject({
   /** What was not checked, and other facts that do not change the result. */
   notes: z.array(z.string()),
   target: z.string(),
-  /** Of a mix: all names, with commas. */
+  /** The operation's name. For a mix, all names separated by commas. */
   operation: z.string(),
   contract: z.string(),
   version: z.string(),
@@ -181,36 +189,39 @@ export const loadSchema = z.strictObject({
     timeoutMs: z.number(),
     /** In percent of all operations. */
     mix: z.strictObject({ duplicates: z.number(), retries: z.number(), mismatches: z.number() }),
-    /** Of a mix: the share of each operation, from 0 to 1. */
+    /** For a mix: the share of each operation, from 0 to 1. */
     shares: z.record(z.string(), z.number()).optional(),
     /** An operation is a whole journey of one user. `shares` and `byOperation` are then by route. */
     isOfJourneys: z.literal(true).optional(),
     /** The limit for `lateMicros`. Beyond it the figures are inconclusive. */
     lateMicrosMax: z.number(),
   }),
-  /** The index in `steps` of the highest rate that the service held. Null: it held none. */
+  /** The index in `steps` of the highest rate that the service held, or null if it held none. */
   held: z.int().nullable(),
   /** What the thresholds apply to: the held step of a search, the step with keys of a closed loop, or `total`. */
   figures,
   total: figures,
-  /** Of a closed loop whose target has a baseline: completed operations per second. */
+  /** Completed operations per second, for a closed loop whose target has a baseline without keys. */
   peak: z.strictObject({ withKeys: z.number(), withoutKeys: z.number() }).nullable(),
   steps: z.array(step),
   /** At most 512 points of equal length, from the start of the load. The last one may be shorter. */
   timeline: z.array(point),
   disruptions: z.array(disruption),
-  /** Why the service did not serve a plain request after the load. Null: it did, or it was not asked. */
+  /** Why the service did not serve a plain request after the load. Null if it served it, or none was sent. */
   stillDown: z.string().nullable(),
-  /** Why the generator itself failed requests, such as too many open files. Null: it failed none. */
+  /** Why the generator itself could not send requests, such as too many open files. Null if it had no such error. */
   generatorFailure: z.string().nullable(),
   judged,
-  /** Where it looked for effects. Left out by older releases. */
+  /** Where the load looked for effects. Absent in files of older releases. */
   watched: watchedSchema.optional(),
   /** Findings that do not change the result until the target file settles them. */
   weakEvidence: z.array(warningSchema).optional(),
   /** What watching cost the database: how many changed rows were read, and how long a session took for that. */
   watching: z.strictObject({ changes: z.int(), readMs: z.number() }).optional(),
-  /** What a planted defect would do to this load. Left out after a violation, and by older releases. */
+  /**
+   * The self-check: whether this load would detect an artificial defect. Absent after a violation, and in files of
+   * older releases.
+   */
   proof: proofSchema.optional(),
   /** Only with `--url` or `--rate-limit`. */
   spent: spendingSchema.optional(),
@@ -221,9 +232,9 @@ export const loadSchema = z.strictObject({
   ),
   /** With `--baseline`. */
   baseline: baselineSchema.optional(),
-  /** Of one shard. */
+  /** Only in the report of one shard. */
   shard: shardStartSchema.optional(),
-  /** Of a merged report: its shards. */
+  /** Only in a merged report. */
   shards: z
     .array(
       z.strictObject({ index: z.int(), result: z.enum(["pass", "fail", "inconclusive", "missed"]), total: figures }),

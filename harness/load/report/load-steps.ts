@@ -1,4 +1,4 @@
-/** What the result, the terminal, and the page of a load all ask about its steps. */
+/** Questions about a load's steps that its verdict, terminal output, and HTML page share. */
 import type { LoadFigures, LoadReport, LoadStep, LoadViolation } from "./load-report.ts";
 
 /** The generator fell behind in this step. */
@@ -11,7 +11,10 @@ export function isDuring({ atMs, durationMs }: LoadStep, ms: number): boolean {
   return atMs <= ms + 1 && ms < atMs + durationMs;
 }
 
-/** The sums of a journey are read after the traffic, so they show no time and no request. */
+/**
+ * Whether the violation was found in a journey's sums. These are read after the traffic, so it has no time and no
+ * request.
+ */
 export function isOfSums({ rule }: LoadViolation, { load }: Pick<LoadReport, "load">): boolean {
   return load.isOfJourneys === true && rule === undefined;
 }

@@ -24,7 +24,7 @@ const STATES = {
   unknown: "inconclusive",
 } as const;
 const NO_SCORECARD = "a load has no scorecard: `idemproof run` tests each route in each situation";
-/** The page lists all. */
+/** The most disruptions to print. The HTML page lists all. */
 const DISRUPTIONS_MAX = 12;
 
 /** `pathOf`: how to show a file of the report's folder. `waitedMs`: how long the command took. */
@@ -81,7 +81,7 @@ function lastLine(report: LoadReport, colors: Colors, waitedMs: number | undefin
 
 function baselineLines({ baseline }: LoadReport, colors: Colors): string[] {
   if (baseline === undefined) return [];
-  // The last column of a table is for words.
+  // Adds an empty last column, because `aligned` left-aligns that column as text.
   const rows = changeTable(baseline).map((row) => [...row, ""]);
   const warnings = warningLines(baseline).map((line) => colors.yellow(`warning: ${line}`));
   return [`${baselineTitle(baseline)}:`, ...aligned(rows), ...warnings];

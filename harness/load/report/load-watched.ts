@@ -12,7 +12,7 @@ export type Warning = NonNullable<LoadReport["weakEvidence"]>[number];
 
 export const NOTHING_WATCHED: Watched = { tables: [], dependencies: [], queries: [], omitted: [] };
 
-/** For two windows, or two shards. */
+/** Combines what two windows or two shards watched. */
 export function joinedWatched(one: Watched, other: Watched): Watched {
   const union = (list: "tables" | "dependencies" | "queries" | "omitted"): string[] => [
     ...new Set([...one[list], ...other[list]]),
@@ -32,7 +32,10 @@ export function joinedWatched(one: Watched, other: Watched): Watched {
   };
 }
 
-/** The first of each kind. A question about a loss does not hide one about a duplicate at the same place. */
+/**
+ * Keeps the first warning of each kind. Questions about a loss and about a duplicate at the same place are different
+ * kinds.
+ */
 export function joinedWarnings(all: readonly Warning[]): Warning[] {
   return distinct(
     all.flatMap((one) => one.joins ?? one),

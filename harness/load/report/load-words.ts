@@ -21,7 +21,7 @@ export function percentText(share: number): string {
   return `${Number(percent.toFixed(percent >= 10 ? 0 : percent >= 1 ? 1 : 2))} %`;
 }
 
-/** Reasons of a load that a view also shows in another place. */
+/** Texts in a load's `reasons` that a report also shows elsewhere. */
 export const LOAD_INTERRUPTED = "the load was interrupted";
 
 export function thresholdText({ text, reason }: { readonly text: string; readonly reason: string }): string {

@@ -13,7 +13,7 @@ export class ConnectionPool implements ConnectionOwner, Disposable {
   readonly #defaults: readonly (readonly [string, string])[];
   readonly #sockets: Sockets;
   readonly #open = new Set<Connection>();
-  /** The connection used last is used next: a few stay warm, and the others may go cold. */
+  /** Used as a stack, so that a few connections stay busy and the others may expire. */
   readonly #free: Connection[] = [];
   /** A connection of this target has responded to a second request. */
   #hasReusedConnection = false;
@@ -57,8 +57,8 @@ export class ConnectionPool implements ConnectionOwner, Disposable {
   }
 
   /**
-   * Some servers close after every response and do not announce it. Reusing their connections would lose requests, so
-   * that after the first such close each request gets a connection of its own.
+   * Some servers close after every response without announcing it. Reusing their connections would lose requests, so
+   * after the first such close each request gets a new connection.
    */
   onClosedByTarget(answers: number): void {
     this.#closesAfterResponse ||= answers === 1 && !this.#hasReusedConnection;

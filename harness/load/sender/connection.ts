@@ -14,14 +14,20 @@ import type { Sockets } from "./sockets.ts";
 
 /** How long a connection may be idle if the target names no limit: half of the shortest limit of common servers. */
 const IDLE_MS = 1_000;
-/** Share of the limit that the target names. Later, the target may close while the next request is on its way. */
+/**
+ * The share of the target's Keep-Alive timeout for which a connection is reused. After that, the target may close it
+ * while a request is on its way.
+ */
 const IDLE_SHARE = 0.5;
 
 export interface ConnectionOwner {
-  /** The connection can send another request. `answers`: how many it has read so far. */
+  /** The connection can send another request. `answers` is the number of responses that it has read. */
   onFree(connection: Connection, answers: number): void;
   onClosed(connection: Connection): void;
-  /** The target closed the connection, which had not been idle for long. `answers`: how many it has read. */
+  /**
+   * The target closed a connection that had not been idle for long. `answers` is the number of responses that it has
+   * read.
+   */
   onClosedByTarget(answers: number): void;
   /** The connection closed before this request was written: another connection may send it. */
   onUnsent(pending: PendingRequest): void;
@@ -36,7 +42,7 @@ export class Connection {
   #isOpen = false;
   #isClosed = false;
   #responses = 0;
-  /** After its first response, until it is known whether the target closes the connection. */
+  /** True after the first response, until it is known whether the target closes the connection. */
   #awaitsClose = false;
   #idleSince = 0;
   /** The target's last Keep-Alive header, and the limit that follows from it. */
@@ -99,7 +105,7 @@ export class Connection {
     this.#sockets.write(this.#socket, pending.text);
   }
 
-  /** Returns true to read on. */
+  /** Returns true to continue reading. */
   #read(bytes: number, buffer: Buffer): boolean {
     // No request asked for these bytes.
     if (this.#pending?.isWritten !== true) this.#fail(new Error("closed"));
@@ -132,8 +138,8 @@ export class Connection {
       this.#idleMs = seconds === undefined ? IDLE_MS : Number(seconds) * 1000 * IDLE_SHARE;
     }
     if (this.#responses === 1) {
-      // Some servers close after a response without a "Connection: close". The close arrives within one turn of the
-      // event loop, so that the second request waits for two.
+      // Some servers close after a response without "Connection: close". That close arrives within one turn of the
+      // event loop, so the second request waits for two turns.
       this.#awaitsClose = true;
       setImmediate(() => setImmediate(() => this.#endWaitForClose()));
     }

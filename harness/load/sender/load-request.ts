@@ -5,7 +5,9 @@ import type { Headers, HttpRequest } from "../../model/target/operation.ts";
 /** Headers may be a flat list (name, value, name, value): building an object takes longer than writing the request. */
 export type LoadRequest = Omit<HttpRequest, "headers"> & { readonly headers: Headers | readonly string[] };
 
-/** The names and values of the last request. Most are the same in the next one. */
+/**
+ * The header names and values of the last request. Most are the same in the next one, and need no second validation.
+ */
 let validFields: readonly string[] = [];
 
 /** `defaults`: headers that the request may replace. Throws if the request cannot be written, such as one with a line break in a header. */

@@ -2,7 +2,7 @@
 import { connectTimeoutOf } from "../../model/run/shed-load.ts";
 import type { Outcome } from "../../model/target/operation.ts";
 
-/** The part of a connection that a request needs when its time is over. */
+/** The part of a connection that a request needs when it times out. */
 interface Closable {
   /** Closes the connection, and gives its request this outcome. */
   closeWith(outcome: Outcome): void;
@@ -34,12 +34,14 @@ export class PendingRequest {
     this.#resolve(outcome);
   }
 
-  /** If this process was busy until the limit, the response may have arrived in time: it is read first. */
+  /** Gives up only after pending I/O is read. If this process was busy, the response may have arrived in time. */
   static #onTimeout(pending: PendingRequest, timeoutMs: number): void {
     setImmediate(PendingRequest.#giveUp, pending, timeoutMs);
   }
 
-  /** A request that is not written yet is proved not executed: closing its connection keeps it from being written. */
+  /**
+   * A request that was not written yet certainly did not execute, because closing its connection prevents the write.
+   */
   static #giveUp(pending: PendingRequest, timeoutMs: number): void {
     const { isWritten, connection } = pending;
     if (pending.#isSettled) return;

@@ -45,11 +45,14 @@ let chunkText: string | null = null;
 
 /** Where the last piece of a header ended in `chunk`. */
 let textUntil = 0;
-/** The last head that arrived in one piece. Most responses repeat it byte for byte, and then share its headers. */
+/**
+ * The last header block that arrived in one piece. Most responses repeat it byte for byte, and then share its parsed
+ * headers.
+ */
 let lastHead: { readonly bytes: Buffer; readonly headers: Record<string, string> } | null = null;
-/** Its headers, while llhttp reads the same head again. */
+/** The headers of `lastHead`, while llhttp reads an identical header block. */
 let repeated: Record<string, string> | null = null;
-/** The head that llhttp reads began with `chunk`. */
+/** The header block that llhttp is reading began at the start of `chunk`. */
 let isAtStart = false;
 
 function repeatedIn(buffer: Buffer, bytes: number): typeof repeated {
@@ -68,7 +71,7 @@ function textAt(at: number, bytes: number): string {
   return chunkText.slice(at - input, at - input + bytes);
 }
 
-/** Responses repeat their header names. V8 finds a property faster by a text that it has used as a name before. */
+/** Caches lower-case header names. V8 looks up a property faster with a string that it has used as a key before. */
 const lowerCases = new Map<string, string>();
 const NAMES_MAX = 256;
 
@@ -97,7 +100,7 @@ export class ResponseParser implements Disposable {
   #isInValue = false;
   #headerBytes = 0;
 
-  /** Must be called before each request. `method`: that of the request. */
+  /** Must be called before each request, with that request's method. */
   start(method: string): void {
     this.#isForHead = method === "HEAD";
     this.#hasRead = false;

@@ -6,7 +6,7 @@ import { READ_BYTES } from "./response-parser.ts";
 export interface Sockets {
   /** `read` gets the first `bytes` of a buffer, at most `READ_BYTES`. It returns false when it has closed the socket. */
   open(base: URL, read: (bytes: number, buffer: Buffer) => boolean): Socket;
-  /** A text is in latin1. */
+  /** A string is written as latin1. */
   write(socket: Socket, request: string | Buffer): void;
 }
 

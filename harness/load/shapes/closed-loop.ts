@@ -15,7 +15,7 @@ import { isTrafficOver, type PacedLoad } from "./running-load.ts";
 const BETWEEN_STEPS_MS_MAX = 10_000;
 
 interface ClosedLoop {
-  /** Of all shards together. */
+  /** The total over all shards. */
   readonly connections: number;
   readonly durationMs: number;
 }
@@ -27,14 +27,15 @@ export async function runClosedLoop(
 ): Promise<void> {
   const { index, count } = load.plan.shard;
   const own = Math.floor(connections / count) + Number(index <= connections % count);
-  // A warm-up could use up the cap.
+  // Skips the warm-up under `--max-objects`, because it could use up that limit.
   const isCapped = load.remote?.allowance.remote.objectsMax !== undefined;
   const steps = closedSteps(durationMs, load.measured.baseline !== null).filter(
     ({ kind }) => !isCapped || kind !== "warm-up",
   );
   let at = from;
   for (const [position, { kind, durationMs: ms }] of steps.entries()) {
-    // Requests of the last step must not take time from this one. Shards cannot wait, since they must stay in step.
+    // Waits for the previous step's requests, so that they do not slow down this step. Shards cannot wait, because they
+    // must stay synchronised.
     if (count === 1) await Promise.race([load.clients.settled(), sleep(BETWEEN_STEPS_MS_MAX, null, { ref: false })]);
     if (!isTrafficOver(load)) await sleepUntil(load, at);
     if (isTrafficOver(load)) return;

@@ -1,6 +1,6 @@
 /**
- * Waits until the service has worked off its queues. A request whose client has given up can still take effect, and it
- * would slow down the next step.
+ * Waits until the service has emptied its queues. A request whose client has given up can still take effect, and would
+ * slow down the next step.
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
@@ -9,18 +9,18 @@ import { describe } from "../../model/target/operation.ts";
 import { latencyLimitOf } from "../thresholds.ts";
 import type { PacedLoad } from "./running-load.ts";
 
-/** A rate limit often counts by the minute. */
+/** Longer than a minute, because a rate limit often counts by the minute. */
 export const IDLE_WITHIN_MS = 90_000;
 const PAUSE_MS = 250;
 
 export type Idle =
-  /** `marker`: of the last plain operation, whose effect the ground truth must show. */
+  /** `marker` belongs to the last plain operation, whose effect must appear in the ground truth. */
   | { readonly marker: string; readonly latencyMs: number; readonly down: null }
   | { readonly marker: null; readonly latencyMs: number; readonly down: string };
 
 /**
- * Resolves when each replica has served a new operation in time. `usualMs`: how long one took before the load.
- * `onDown` gets each result that was not good enough.
+ * Resolves when each replica has served a new operation within the latency limit. `usualMs` is the latency before the
+ * load. `onDown` is called for each failed or slow try.
  */
 export async function untilIdle(load: PacedLoad, usualMs = Infinity, onDown?: (down: string) => void): Promise<Idle> {
   const { clients, stage, plan, signal } = load;

@@ -1,6 +1,7 @@
 /**
- * Starts every request at its time, whether or not earlier ones have their responses. This way a target that stalls is
- * charged for every request that it delays. If the generator itself is late, it starts the overdue requests at once.
+ * Starts every request at its scheduled time, whether or not earlier ones have a response. So a stall of the target
+ * counts in the latency of every request that it delays. If the generator itself is late, it starts the overdue
+ * requests at once.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Micros } from "../../model/target/operation.ts";
@@ -9,16 +10,16 @@ export interface LoopClock {
   now(): Micros;
   /** Returns at most one tick of the clock late. */
   sleepMs(ms: number): Promise<void>;
-  /** Keeps the event loop turning until this time, and for at least one turn, so that responses are read. */
+  /** Spins the event loop until this time, and at least once, so that responses are read. */
   turnUntil(time: Micros): Promise<void>;
 }
 
 /** After this many overdue starts in a row, responses are read. */
 const STARTS_AT_ONCE_MAX = 16;
-/** A timer may fire this late, so that the end of a wait is spent turning the event loop. */
+/** A timer may fire this late, so the last part of a wait spins the event loop instead. */
 const TIMER_MICROS = 1_200;
 
-/** `start` gets the index of the time, and by how much it is late. It returns false to end the loop. */
+/** `start` gets the index of the scheduled time, and how late it is. It returns false to end the loop. */
 export async function openLoop(
   times: Iterable<Micros>,
   clock: LoopClock,
@@ -41,12 +42,14 @@ export async function openLoop(
   }
 }
 
-/** An empty loop of about ten microseconds: the longest that it delays the reading of a response. */
+/**
+ * The iterations of an empty loop of about ten microseconds. It delays the reading of a response by at most that time.
+ */
 const PAUSE_STEPS = 30_000;
 
 /**
- * At a high rate the event loop turns all the time. Each turn leaves garbage, and collecting it would show in
- * somebody's latency. This pause makes fewer turns. It counts steps because reading a clock leaves garbage, too.
+ * Slows down the spinning event loop. Each turn creates garbage, whose collection would add to the measured latencies.
+ * This counts iterations, because reading a clock creates garbage too.
  */
 function pause(): void {
   for (let step = 0; step < PAUSE_STEPS; step += 1);

@@ -12,9 +12,9 @@ import { StartClock, tickMsOf } from "./start-clock.ts";
 const IN_FLIGHT_MAX = 15_000;
 /** An operation that is later than this, and than `--lateness`, is left out, so that an overloaded generator ends on time. */
 const LATE_MICROS_MAX = 1_000_000;
-/** Timers are only this exact. A start that is later than its tick and this counts as latency. */
+/** The precision of timers. If a start is later than its tick plus this, the delay counts as latency. */
 const TIMER_MICROS = 1_000;
-/** At a very low rate, the loop still looks this often whether it must end. */
+/** At a very low rate, the loop still checks this often whether it must end. */
 const SLEEP_MS_MAX = 200;
 
 export interface OpenStep {
@@ -61,7 +61,7 @@ export async function runOpenStep(load: PacedLoad, planned: OpenStep): Promise<S
   return step;
 }
 
-/** The times of this shard. With a constant pace, the shards take turns. */
+/** The scheduled start times of this shard. With a constant pace, the shards take turns. */
 function* dueTimes(
   { plan, random }: PacedLoad,
   { from, durationMs, rates: [first, last] }: OpenStep,

@@ -2,7 +2,9 @@
 import { RATE_MAX } from "../load-plan.ts";
 
 const FIRST_RATE = 25;
-/** A journey with pauses is slow at any rate, and a lower start would take minutes. */
+/**
+ * The lowest first rate. A journey with pauses is slow at any rate, and a search from a lower one would take minutes.
+ */
 const FIRST_RATE_MIN = 3;
 const RATE_MIN = 0.5;
 /** The search ends when a rate that failed is at most this much above one that held. */
@@ -15,9 +17,11 @@ const CONFIRMATIONS_MAX = 8;
 export type Trial = (rate: number, kind: "rough" | "fine" | "confirm") => Promise<"held" | "failed" | "unknown">;
 
 /**
- * Null: no rate held. A service with a burst allowance holds more in short trials than in the long ones at the end.
- * `journeyMs`: how long one user takes. The search then begins with one user after another, because each user whom a first
- * overload stops makes the sums less exact.
+ * Returns null if no rate held. Confirms the rate with long trials, because a service that allows bursts holds more in
+ * short ones.
+ *
+ * `journeyMs` is how long one user takes. The search then begins with one user at a time, because each user that an
+ * early overload stops makes the sums less exact.
  */
 export async function highestRate(trial: Trial, journeyMs = 0): Promise<number | null> {
   let rate = await candidateOf(trial, rounded(Math.max(FIRST_RATE_MIN, Math.min(FIRST_RATE, 1000 / journeyMs))));

@@ -14,14 +14,14 @@ import type { Sent, TrafficParts } from "../traffic/operation.ts";
 import type { Replicas, Transport } from "../traffic/transport.ts";
 
 export interface LoadClients extends Pick<Clients, "start" | "settled" | "finish" | "unfinished" | "abandonedAt"> {
-  /** `latencyMs`: of one request, if it has sent several. */
+  /** If the operation has several requests, `latencyMs` is the latency of one. */
   sendPlain(
     transport: Transport,
     replica: number,
   ): Promise<Sent & { readonly marker: string; readonly latencyMs?: number }>;
-  /** For operations with several requests: how long one takes at the idle service. */
+  /** For operations with several requests: how long one operation takes on the idle service. */
   readonly usualMs?: number;
-  /** For operations with several requests: as `start`, but it resolves after the last one. */
+  /** For operations with several requests: like `start`, but resolves after the last request. */
   play?(step: StepTally, transport: Transport): Promise<void>;
 }
 
@@ -33,33 +33,33 @@ export interface PacedLoad extends Pick<TrafficParts, "stage" | "meter" | "remot
   readonly plan: LoadPlan;
   readonly clients: LoadClients;
   readonly measured: Pick<TrafficParts["measured"], "target" | "baseline">;
-  /** Left out if it writes no history. */
+  /** Absent if the load writes no history. */
   readonly windows?: TrafficParts["windows"];
   /** Undefined without dependencies. */
   readonly cuts: (Pick<CallCuts, "arm"> & { release(): unknown }) | undefined;
   readonly random: Random;
-  /** Through Toxiproxy, if faults need that. */
+  /** The replicas' addresses. They go through Toxiproxy if the faults need it. */
   readonly replicas: Replicas;
-  /** Those that take requests without a key. */
+  /** The replicas that get the requests without a key. */
   readonly baselineReplicas: Replicas;
   readonly sender: Sender;
   readonly transport: Transport;
-  /** Goes past Toxiproxy, and has a long timeout. */
+  /** Bypasses Toxiproxy, and has a long timeout. */
   readonly patientTransport: Transport;
   readonly faults: readonly FaultId[];
   readonly disruptions: Disruption[];
-  /** The faults whose turn has come, also those that had no effect. */
+  /** The faults that were tried, including those that had no effect. */
   readonly triedFaults: Set<FaultId>;
-  /** The turns of those among `faults` that are aimed. */
+  /** The scheduled entries of the faults that wait for a specific write or call. */
   readonly aims: readonly Aim[];
-  /** Each target is the id of a fault and what it has hit. `failure`: why no write could be refused. */
+  /** Each entry of `targets` is a fault id followed by what it hit. `failure` says why no write could be refused. */
   readonly hits: { readonly targets: Set<string>; failure: string | null };
   readonly deadline: Deadline;
   /** Starts the deadline. Call it when the last operation has begun, before any wait. */
   endTraffic(): void;
-  /** A search calls it when the service is idle. */
+  /** A search calls this before its overload step, while the service is idle. */
   beforeOverload?(): Promise<void>;
-  /** The load is to end. */
+  /** Aborted when the load must end. */
   readonly signal: AbortSignal;
 }
 

@@ -8,7 +8,7 @@ import { highestRate, type Trial } from "./rate-search.ts";
 import { isTrafficOver, type PacedLoad } from "./running-load.ts";
 
 const TRIAL_MS = { rough: 2_000, fine: 4_000 };
-/** A trial lasts for so many operations, and for so many times the latency of one. */
+/** A trial lasts for at least this many operations, and this many times the latency of one. */
 const OPERATIONS_MIN = 40;
 const LATENCIES_MIN = 6;
 const TRIAL_MS_MAX = 20_000;

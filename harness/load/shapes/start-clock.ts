@@ -6,7 +6,7 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import type { Micros } from "../../model/target/operation.ts";
 import type { LoopClock } from "./open-loop.ts";
 
-/** A tick starts at most this share of the requests in flight. So it lasts at most this share of their latency. */
+/** One tick starts at most this share of the requests in flight, so it lasts at most this share of their latency. */
 const SHARE_MAX = 0.1;
 const TICK_MS_MAX = 10;
 
@@ -15,13 +15,13 @@ export function tickMsOf(inFlight: number, perSecond: number, lateMicrosMax: Mic
   const ms = Math.floor(
     Math.min((inFlight * SHARE_MAX * 1000) / perSecond, TICK_MS_MAX, (lateMicrosMax * SHARE_MAX) / 1000),
   );
-  // A tick that starts fewer than two saves nothing.
+  // A longer tick saves nothing unless it starts at least two requests.
   return ms * perSecond >= 2_000 ? ms : 1;
 }
 
 export class StartClock implements LoopClock {
   readonly now: () => Micros;
-  /** Of the latest wait. A start can be this late on purpose. */
+  /** The tick length of the latest wait. A start can be this late on purpose. */
   tickMs = 1;
   readonly #nextTickMs: () => number;
 

@@ -1,4 +1,4 @@
-/** Follows the jobs that a load starts, as their clients would. The polls count in no figure. */
+/** Polls the jobs that a load starts, as their clients would. The polls are not included in any figure. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { LOAD_SCENARIO } from "../../model/run/scenario.ts";
 import { hasEnded } from "../../model/target/job.ts";
@@ -20,13 +20,13 @@ export class AcceptedJobs {
   readonly #movedAt = new Map<string, number>();
   #busyUntil = 0;
 
-  /** `signal`: the load is to end. */
+  /** `signal` aborts when the load must end. */
   constructor(stage: Stage, signal: AbortSignal) {
     this.#stage = stage;
     this.#signal = signal;
   }
 
-  /** Adds the job that the response names to `jobs`, which are those of one operation. */
+  /** Adds the job that the response names to `jobs`, the list of one operation. */
   note(own: OwnRequests, jobs: Followed[], attempt: Attempt, outcome: Outcome): void {
     const { pending } = own.target.file.operations[attempt.endpoint] ?? {};
     if (pending === undefined) return;
@@ -45,7 +45,7 @@ export class AcceptedJobs {
     }
   }
 
-  /** A request whose response was lost, or a duplicate, may have started a job that no response named. */
+  /** Waits for jobs that no response named. A duplicate, or a request whose response was lost, may have started one. */
   untilUnnamedEnded(): Promise<void> {
     return this.#pause(this.#busyUntil - performance.now());
   }
@@ -55,16 +55,17 @@ export class AcceptedJobs {
     for (let round = 0, waitMs = 0; job.path !== null && !hasEnded(job.sight); round += 1) {
       await this.#pause(Math.min(PAUSE_MS.most, Math.max(waitMs, PAUSE_MS.first * 2 ** round)));
       if (this.#signal.aborted) {
-        // A job that is still open would count as stuck.
+        // Marks the job as unknown, because an open job would count as stuck.
         job.sight = { ...job.sight, ending: "unknown" };
         return;
       }
       const from = performance.now();
       ({ sight: job.sight, waitMs } = await lookAt(stage, job, attempt.replica + round));
       if (hasEnded(job.sight)) this.#movedAt.set(attempt.endpoint, performance.now());
-      // A queue may remove its finished jobs. At the first poll, a replica may not know a new job yet.
+      // Stops if the job is gone, because a queue may remove finished jobs. Not at the first poll, when a replica may
+      // not know a new job yet.
       if (job.sight.ending === "gone" && round > 0) return;
-      // The end of another job shows only at its next poll.
+      // Allows one extra pause, because the end of another job is seen only at its next poll.
       const movedAt = Math.max(acceptedAt, this.#movedAt.get(attempt.endpoint) ?? 0);
       if (from >= movedAt + pending.withinMs + PAUSE_MS.most) return;
     }
@@ -76,7 +77,7 @@ export class AcceptedJobs {
   }
 
   async #pause(ms: number): Promise<void> {
-    // A listener for each waiting job would slow the signal down.
+    // Polls the signal, because a listener for each waiting job would be slow.
     for (const end = performance.now() + ms; !this.#signal.aborted && performance.now() < end; )
       await sleep(Math.min(PAUSE_MS.first, end - performance.now()));
   }

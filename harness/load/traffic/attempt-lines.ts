@@ -1,10 +1,10 @@
 /** The lines of an attempt and of its outcome, as `JSON.stringify` writes their events, but faster. */
 import type { Body, Headers, Micros, Outcome } from "../../model/target/operation.ts";
 
-/** Responses with the same head share one object. */
+/** Caches the JSON of the last headers. Responses with identical headers share one object. */
 let last: { readonly headers: Headers; readonly json: string } | null = null;
 
-/** `attempt`: in JSON. */
+/** `attempt` is already JSON. */
 export function invokedLine(at: Micros, attempt: string): string {
   return `{"type":"invoked","at":${at},"attempt":${attempt}}`;
 }

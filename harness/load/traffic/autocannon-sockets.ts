@@ -1,8 +1,7 @@
 /**
- * Lets a client of autocannon write requests, and keeps it from reading the responses. Its own reading turns each packet
- * into text, ignores `Connection: close`, keeps its parser across connections, and has no limit.
- * autocannon has no option for this. So package.json pins its version, and senders.integration.test.ts shows whether
- * another one fits.
+ * Lets an autocannon client write requests, but not read the responses. Its own reader turns each packet into text,
+ * ignores `Connection: close`, keeps its parser across connections, and has no size limit. autocannon has no option for
+ * this, so package.json pins its version. senders.integration.test.ts shows whether another version works.
  */
 import { Socket } from "node:net";
 import type autocannon from "autocannon";
@@ -21,10 +20,13 @@ interface Internals {
 
 const skip = (): void => undefined;
 
-/** Call it in `setupClient`. The client has one connection at a time. `onStart`: it is ready for its first request. */
+/**
+ * Call this in `setupClient`. The client has one connection at a time. `onStart` is called when it is ready for its
+ * first request.
+ */
 export function socketsOf(given: autocannon.Client, onStart: () => void): Sockets {
   const client = given as unknown as Internals;
-  // autocannon closes it at the end, also if it has sent nothing.
+  // A placeholder socket, because autocannon closes `conn` at the end even if it has sent nothing.
   client.conn = new Socket();
   client._connect = () => {
     // The sender builds, times, and counts the requests.

@@ -17,7 +17,10 @@ export interface AutocannonOptions {
   readonly durationMs: number;
   readonly timeoutMs: number;
   readonly signal: AbortSignal;
-  /** Gives the transport the first request of a new operation before it returns, or the connection rests. */
+  /**
+   * Must pass the first request of a new operation to the transport before it returns. Otherwise the connection stays
+   * idle.
+   */
   readonly startOperation: (transport: Transport) => void;
   /** Takes the requests that come when autocannon has ended. */
   readonly afterwards: Transport;
@@ -29,9 +32,9 @@ interface Waiting {
   readonly settle: (outcome: Outcome | Promise<Outcome>) => void;
 }
 
-/** autocannon ends at its next sample. */
+/** A short interval, because autocannon stops only at its next sample. */
 const SAMPLE_MS = 20;
-/** The sender has the timeout of a request. That of autocannon must never fire. */
+/** autocannon's own timeout, which must never fire. The sender handles request timeouts. */
 const NEVER_SECONDS = 7 * 24 * 3600;
 
 export async function runAutocannon(options: AutocannonOptions): Promise<void> {
@@ -82,7 +85,7 @@ function keepBusy(client: autocannon.Client, replica: Replicas[number], queue: R
       } catch (error) {
         waiting.settle(Promise.reject(error));
       }
-      // A request can fail without any I/O. Timers must still run.
+      // Yields to the event loop after a failure. A request can fail without any I/O, and timers must still run.
       await (outcome?.kind === "responded" ? queue.batches.join() : nextTurn());
     }
   }

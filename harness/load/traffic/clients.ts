@@ -20,9 +20,12 @@ import { UnresolvedKeys } from "./unresolved-keys.ts";
 
 /** One request and two retries, as in Stripe's libraries. */
 export const TRIES = 3;
-/** A late retry or a mismatch follows the success after a time up to this. */
+/** The longest delay between a success and the late retry or mismatch that follows it. */
 const LATE_MS_MAX = 1_000;
-/** The mock may forget a Checkout Session after two minutes. A later success could not be paid, and would look lost. */
+/**
+ * Retries stop after this time, because Stripe's mock may forget a Checkout Session after two minutes. A later success
+ * could not be paid, and would look lost.
+ */
 const PAYABLE_MICROS = 100_000_000;
 
 export class Clients {
@@ -54,7 +57,7 @@ export class Clients {
     this.#run(step, transport, dueAt).catch(this.#fail);
   }
 
-  /** One request of a new operation, outside of the figures. */
+  /** Sends one request of a new operation. The request does not count in the statistics. */
   async sendPlain(transport: Transport, replica: number): Promise<Sent & { readonly marker: string }> {
     const { target, operations } = this.#parts.measured;
     const mixed = operations.find(({ name }) => target.file.operations[name]?.setup === undefined) ?? operations[0];
@@ -80,7 +83,7 @@ export class Clients {
     while (this.#active.size > 0) await sleep(20);
   }
 
-  /** When the first operation began whose client gave up for good. Infinity: none did. */
+  /** The start time of the first operation whose client gave up permanently. Infinity if no client did. */
   get abandonedAt(): Micros {
     return this.#unresolved.abandonedAt;
   }
@@ -111,7 +114,7 @@ export class Clients {
     await operation.end().finally(() => this.#active.delete(operation));
   }
 
-  /** For example, the history cannot be written any more. */
+  /** Stops the load after an error in a client, for example when the history can no longer be written. */
   readonly #fail = (error: unknown): void => this.#stop.abort(error);
 
   async #sendAfterSetup(operation: Operation, step: StepTally, transport: Transport): Promise<void> {
@@ -127,7 +130,8 @@ export class Clients {
     const extra = extraAt(this.#kinds.next() * 100, this.#plan.mix);
     const first = this.#untilFinal(operation, transport, dueAt);
     const { followUps } = operation;
-    // Only an operation that is sent twice gets its follow-ups twice. The judge takes any other one as a clean sample.
+    // Only a duplicated operation gets its follow-ups twice, because the judge treats every other operation as a clean
+    // sample.
     if (extra === "duplicate") {
       await Promise.all([first, this.#untilFinal(operation, transport, dueAt), followUps?.race()]);
       this.#parts.remote?.noteRace(operation.log);
@@ -144,7 +148,7 @@ export class Clients {
     if (kind === "plain") await followUps?.sendAgain();
   }
 
-  /** A closed loop waits for its clients after each step, so their last requests come within the step. */
+  /** Keeps late requests within the step, because a closed-loop load waits for its clients after each step. */
   #lateMsMax({ step }: Operation): number {
     if (step?.kind !== "warm-up" && step?.kind !== "with-keys") return LATE_MS_MAX;
     return Math.max(0, Math.min(LATE_MS_MAX, (step.until - this.#parts.stage.now()) / 1000));
@@ -164,21 +168,24 @@ export class Clients {
     }
   }
 
-  /** False: the client must not send another request. */
+  /** Waits for `ms`. Returns false if the client must not send another request. */
   async #wait(operation: Operation, ms: number): Promise<boolean> {
     if (this.#stop.signal.aborted || !this.#isRemembered(operation, ms)) return false;
     await sleep(ms);
     return !this.#stop.signal.aborted && this.#isRemembered(operation, 0);
   }
 
-  /** Will the target still know the key when a request that is sent in `ms` times out? Later, it may execute it again. */
+  /**
+   * Whether the target will still know the key when a request that is sent in `ms` times out. After the key has
+   * expired, the target may execute the operation again.
+   */
   #isRemembered({ begunAt, mixed }: Operation, ms: number): boolean {
     const { target, now } = this.#parts.stage;
     if (webhooksOf(target.file).length > 0 && now() - begunAt > PAYABLE_MICROS) return false;
     const contract = contractOf(target, mixed.name);
     const { retentionMs } = contract;
     if (retentionMs === "undocumented") return true;
-    // With a very short retention, a long timeout would forbid every retry.
+    // The margin is at most half the retention time. Otherwise a long timeout would forbid every retry.
     const marginMs = Math.min(this.#plan.timeoutMs + UNANSWERED_WORK_MS, retentionMs / 2);
     return isRetryInTime(contract, begunAt, now() + (ms + marginMs) * 1000);
   }

@@ -4,16 +4,16 @@ import { describe, type HttpRequest, type Outcome } from "../../model/target/ope
 import { type CallerSessions, refusesToken } from "../../runner/sending/caller-sessions.ts";
 import { type FollowUp, type FollowUps, isAcknowledged, isRefusal } from "./follow-up.ts";
 
-/** Stripe tries for days. These pauses outlast a short lease on an event. */
+/** Stripe retries for days. These pauses only need to last longer than a short lease on an event. */
 export const SAMPLE_PAUSES_MS = [100, 400, 1_500];
-/** These outlast a fault and the recovery from it. */
+/** Together, these pauses last longer than a fault and the recovery from it. */
 export const LOAD_PAUSES_MS = [200, 400, 800, 1_600, 3_000, 3_000, 3_000, 6_000, 6_000, 8_000, 8_000];
 
 export interface Channel {
   send(followUp: FollowUp, request: HttpRequest, isResent: boolean): Promise<Outcome>;
-  /** Before each further try. */
+  /** The pause before each retry. */
   readonly pausesMs: readonly number[];
-  /** After it, nothing is sent again. */
+  /** Stops the retries when it is aborted. */
   readonly signal: AbortSignal;
 }
 
@@ -22,13 +22,16 @@ export type Timing = "events-first" | "return-first" | "racing";
 
 export class FollowUpSender {
   readonly counts = { sent: 0, twice: 0, resent: 0, unacknowledged: 0 };
-  /** The last message that was never acknowledged, and what it got. */
+  /** The last message that was never acknowledged, and the outcome of its last try. */
   lastRefusal: string | null = null;
   readonly #sessions: Pick<CallerSessions, "loginOf" | "renew" | "version">;
   readonly #accepted = new Set<string>();
-  /** By name: what the last try got. */
+  /** The outcome of each refused message's last try, by message name. */
   readonly #refused = new Map<string, string>();
-  /** The name and the status of each refusal that a clean request got. Any other may be a failure, so it is sent again. */
+  /**
+   * The message name and status of each refusal during calibration. Any other refusal may be a failure, so its message
+   * is sent again.
+   */
   readonly #usualRefusals = new Set<string>();
   #isLearning = true;
 
@@ -36,7 +39,10 @@ export class FollowUpSender {
     this.#sessions = sessions;
   }
 
-  /** By name: the messages that the target has refused in each sample. They are sent once, and nothing is expected of them. */
+  /**
+   * The messages that the target refused in every sample, by name. They are not retried, and no effect is expected of
+   * them.
+   */
   get unwanted(): ReadonlyMap<string, string> {
     return new Map([...this.#refused].filter(([name]) => !this.#accepted.has(name)));
   }
@@ -45,12 +51,12 @@ export class FollowUpSender {
     return this.#accepted;
   }
 
-  /** Ends the calibration. From now on it counts. */
+  /** Ends the calibration and starts counting messages. */
   stopLearning(): void {
     this.#isLearning = false;
   }
 
-  /** False: some message was never acknowledged. */
+  /** Returns false if a message was never acknowledged. */
   async sendAll({ ordered, returns }: FollowUps, timing: Timing, channel: Channel): Promise<boolean> {
     if (timing === "racing") {
       const results = await Promise.all([ordered, returns].map((list) => this.#sendList(list, 2, channel)));
@@ -59,7 +65,7 @@ export class FollowUpSender {
     return this.#sendList(timing === "return-first" ? [...returns, ...ordered] : [...ordered, ...returns], 1, channel);
   }
 
-  /** A message waits for the one before it, because only their clean order has samples. */
+  /** Sends the messages one after another, because the calibration has samples only for this order. */
   async #sendList(list: readonly FollowUp[], copies: number, channel: Channel): Promise<boolean> {
     for (const followUp of list) {
       const refusal = await this.#untilAcknowledged(followUp, copies, channel);
@@ -71,7 +77,7 @@ export class FollowUpSender {
     return true;
   }
 
-  /** Resolves to what its last try got, or to null if it was acknowledged. */
+  /** Returns a description of the last try's outcome, or null if the message was acknowledged. */
   async #untilAcknowledged(followUp: FollowUp, copies: number, channel: Channel): Promise<string | null> {
     const { name } = followUp;
     if (copies > 1) this.counts.twice += 1;

@@ -4,10 +4,10 @@ import { meantStatus } from "../../model/target/inner-error.ts";
 import type { HttpRequest, Outcome, Responded } from "../../model/target/operation.ts";
 
 export interface FollowUp {
-  /** The type of the event, or the name of the member. */
+  /** The type of the Stripe event, or the name of the group member. */
   readonly name: string;
   readonly ids: readonly string[];
-  /** Whose token it carries. Null: it is a webhook. */
+  /** The caller whose token the message carries. Null for a webhook. */
   readonly caller: string | null;
   /** Called right before each send, so that each delivery is signed anew. */
   request(): HttpRequest;
@@ -26,7 +26,9 @@ export function isAcknowledged({ caller }: FollowUp, outcome: Outcome): boolean 
   return outcome.kind === "responded" && outcome.status < (caller === null ? 300 : 400);
 }
 
-/** A request may rightly be refused, for example because the order is paid already. */
+/**
+ * Whether the service has refused a client's request. That can be correct, for example if the order is already paid.
+ */
 export function isRefusal({ caller }: FollowUp, outcome: Outcome): outcome is Responded {
   return caller !== null && outcome.kind === "responded" && meantStatus(outcome) < 500 && meantStatus(outcome) !== 429;
 }

@@ -1,6 +1,6 @@
 /**
- * Makes the operations with `once` ordinary operations of a load, under a contract that sends no key. Their attempts keep
- * the id that a key would have had, by which the judge knows the requests about one object.
+ * Turns the operations with `once` into ordinary operations of a load, under a contract that sends no key. Their
+ * attempts still record an id in place of the key, so that the judge can group the requests about one object.
  */
 import { neutral } from "../../contracts/neutral.ts";
 import type { Contract } from "../../model/target/contract.ts";
@@ -9,10 +9,10 @@ import { isRedirect } from "../../runner/trials/known-responses.ts";
 
 const REDIRECTS = [301, 302, 303, 307, 308];
 
-/** By name, each with the setup of its object. */
+/** The operations by name. Each includes the setup that creates its object. */
 export type KeylessOperations = Readonly<Record<string, TargetOperation>>;
 
-/** Null: a load can send it. */
+/** Why a load cannot send the operation. Returns null if it can. */
 export function whyNotSent({ file }: Target, { request, caller }: TargetOperation): string | null {
   if (JSON.stringify(request).includes("${key}")) return "a load cannot give each click a new ${key}";
   const [first] = Object.keys(file.callers);
@@ -21,7 +21,10 @@ export function whyNotSent({ file }: Target, { request, caller }: TargetOperatio
     : "it has a `caller`, and a load sends a request as the caller of its setup";
 }
 
-/** Adds them to the part of the clients, which is the first. A file without that part gets one from `related`. */
+/**
+ * Adds the keyless operations to the first part of the target file, which holds the client requests. If that part is
+ * missing, it is built from `related`.
+ */
 export function withKeyless(parts: readonly Target[], related: Target, keyless: KeylessOperations): readonly Target[] {
   const entries = Object.entries(keyless);
   if (entries.length === 0) return parts;
@@ -39,7 +42,7 @@ export function withKeyless(parts: readonly Target[], related: Target, keyless: 
   return [extended, ...parts.filter((part) => part !== clients)];
 }
 
-/** The place is in the path, and no such request has it there. */
+/** A contract that sends no key: it places the key in the path, and no keyless request has `${key}` there. */
 function keylessContract({ replay }: Contract): Contract {
   return {
     ...neutral,

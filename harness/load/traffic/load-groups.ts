@@ -23,22 +23,24 @@ const SAME_NAME = "an operation or a delivery has the same name";
 export interface LoadGroup {
   readonly name: string;
   readonly kind: GroupKind;
-  /** In the declared order, with the leading one. */
+  /** The members in the declared order, including the leader. */
   readonly members: readonly string[];
   readonly leader: string;
-  /** The other members may come before the leading one, which must succeed all the same. */
+  /** True if the other members may arrive before the leader. The leader must still succeed. */
   readonly hasAnyOrder: boolean;
   /** The part of the target file that has all members. */
   readonly target: Target;
 }
 
 export interface LoadGroups {
-  /** Each has an operation for every group that it leads, with the name of the group. */
+  /**
+   * The parts of the target file. Each group becomes an operation of the same name, in the part that holds its leader.
+   */
   readonly parts: readonly Target[];
   readonly groups: readonly LoadGroup[];
   /** The names of the operations with `once`. They are operations of the first part. */
   readonly keyless: readonly string[];
-  /** By group: why a load cannot send it, in a sentence. */
+  /** For each group that a load cannot send, a sentence with the reason. */
   readonly unsendable: ReadonlyMap<string, string>;
 }
 
@@ -63,7 +65,7 @@ export function loadGroupsOf(all: readonly Target[]): LoadGroups {
   return { parts: withKeyless(parts, related, keyless), groups, keyless: Object.keys(keyless), unsendable };
 }
 
-/** The only member of this group, with its setup. A text says why a load cannot send it. */
+/** Returns the only member of this group with its setup, or a string that says why a load cannot send it. */
 function operationOf(name: string, target: Target): TargetOperation | string {
   const { related, operations } = target.file;
   const { same, setup = {} } = related?.[name] ?? {};
@@ -72,7 +74,7 @@ function operationOf(name: string, target: Target): TargetOperation | string {
   return whyNotSent(target, operation) ?? { ...operation, ...(Object.keys(setup).length > 0 && { setup }) };
 }
 
-/** A text says why a load cannot send it. */
+/** Returns the group, or a string that says why a load cannot send it. */
 function groupOf(name: string, target: Target, parts: readonly Target[]): LoadGroup | string {
   const { related, operations, deliveries = {} } = target.file;
   const { same, inOrder = [] } = related?.[name] ?? {};

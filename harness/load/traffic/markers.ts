@@ -9,7 +9,7 @@ import { SPREAD_DIGITS, spreadDigits } from "./spread-digits.ts";
 
 const WINDOW_DIGITS = 8;
 
-/** `w` is no hexadecimal digit, so the markers of the first plain requests never look like these. */
+/** `w` is not a hexadecimal digit, so this prefix never matches the markers of the requests before the load. */
 export function runPrefix(runId: string): string {
   return `${runId}-w`;
 }

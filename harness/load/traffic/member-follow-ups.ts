@@ -1,4 +1,4 @@
-/** The members of a group that go with its leading one, for one object. */
+/** Builds the follow-ups for one object of a group: all members except the leader. */
 import type { Headers } from "../../model/target/operation.ts";
 import type { Values } from "../../model/target/payload-format.ts";
 import { lowerCased } from "../../runner/sending/attempt-headers.ts";
@@ -9,7 +9,7 @@ import type { LoadGroup } from "./load-groups.ts";
 
 export interface GroupObject {
   readonly marker: string;
-  /** Of its setup. */
+  /** The values from the object's setup. */
   readonly values: Values;
   readonly caller: string;
   callerHeaders(): Headers;
@@ -17,7 +17,7 @@ export interface GroupObject {
 
 /** Call it before the leading member is sent. Stripe's mock then knows the object that this member announces. */
 export function memberFollowUps(stage: Stage, group: LoadGroup, object: GroupObject): readonly FollowUp[] {
-  // The members remember each object, so every operation gets members of its own.
+  // Creates new members for every operation, because members keep state for each object that they have seen.
   const members = membersOf({ ...stage, target: group.target }, group.members, group.kind);
   members.find(({ name }) => name === group.leader)?.message(object, "plain");
   return members.flatMap((member): FollowUp | [] => {

@@ -1,4 +1,7 @@
-/** The follow-ups of one operation of a load. It records each in the operation's window. They count in no figure. */
+/**
+ * Sends the follow-ups of one operation of a load, and records them in the operation's window. They do not count in the
+ * statistics.
+ */
 import { LOAD_SCENARIO } from "../../model/run/scenario.ts";
 import type { Values } from "../../model/target/payload-format.ts";
 import type { Stage } from "../../runner/stage.ts";
@@ -13,7 +16,7 @@ import type { Window } from "./windows.ts";
 
 export interface FollowUpParts {
   readonly sender: FollowUpSender;
-  /** It has a long timeout, as Stripe does. */
+  /** Uses a long timeout, as Stripe does. */
   readonly transport: Transport;
   readonly signal: AbortSignal;
 }
@@ -22,7 +25,7 @@ export interface FollowedOperation extends Pick<Success, "caller" | "callerHeade
   readonly marker: string;
   readonly window: Window;
   readonly group: LoadGroup | undefined;
-  /** Among all operations of the load. */
+  /** The operation's number among all operations of the load. */
   readonly number: number;
 }
 
@@ -35,7 +38,7 @@ export class OperationFollowUps {
   readonly #operation: FollowedOperation;
   readonly #channel: Channel;
   #members: readonly FollowUp[] = [];
-  /** The members were sent beside the request. */
+  /** True if the members were sent concurrently with the request. */
   #hasRaced = false;
   #success: Success | null = null;
   #all: FollowUps | null = null;
@@ -50,7 +53,7 @@ export class OperationFollowUps {
     this.#channel = { send: this.#send, pausesMs: LOAD_PAUSES_MS, signal: parts.signal };
   }
 
-  /** For a step of the setup. False: the target has not acknowledged all that follows it. */
+  /** Sends the follow-ups of a setup step. Returns false if the target has not acknowledged all of them. */
   async afterStep(step: Omit<Response, "key">): Promise<boolean> {
     const all = await stripeFollowUps(this.#stage, { ...this.#operation, ...step, key: null, atMs: Date.now() });
     return this.#parts.sender.sendAll(all, "events-first", this.#channel);
@@ -73,7 +76,7 @@ export class OperationFollowUps {
     this.#success ??= { ...this.#operation, ...response, atMs: Date.now() };
   }
 
-  /** Sends nothing before the first success, and nothing a second time. */
+  /** Sends the follow-ups once. Does nothing until the operation has succeeded. */
   async send(isRacing = false): Promise<void> {
     if (this.#success === null || this.#all !== null) return;
     const { ordered, returns } = await stripeFollowUps(this.#stage, this.#success);
@@ -82,7 +85,7 @@ export class OperationFollowUps {
     await this.#parts.sender.sendAll(due, isRacing ? "racing" : this.#timing, this.#channel);
   }
 
-  /** As a sender does that has missed the acknowledgements. */
+  /** Repeats the follow-ups, like a sender that has missed the acknowledgements. */
   async sendAgain(): Promise<void> {
     if (this.#all !== null) await this.#parts.sender.sendAll(this.#all, "events-first", this.#channel);
   }

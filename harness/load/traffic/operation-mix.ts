@@ -9,30 +9,33 @@ import { baselineOf, unknownOperation, whyNoMismatchOf } from "./operation-varia
 
 export interface MixedOperation {
   readonly name: string;
-  /** Of all operations of the load, above 0 and up to 1. */
+  /** The operation's share of the load: above 0 and at most 1. */
   readonly share: number;
-  /** The field that differs in a mismatch. Null: it gets no mismatch. */
+  /** The field that a mismatch request changes. Null if no mismatch is sent for this operation. */
   readonly changedField: string | null;
   readonly whyNoMismatch: string | null;
-  /** Set if it stands for a group of `related`. */
+  /** Set if the operation represents a group of `related`. */
   readonly group?: LoadGroup;
 }
 
 export interface OperationMix {
-  /** Its file has only the operations of the mix, and the baseline. */
+  /** The target, reduced to the operations of the mix and the baseline. */
   readonly target: Target;
   readonly operations: readonly [MixedOperation, ...MixedOperation[]];
   readonly caller: string;
-  /** The only operation without its key layer. Null: there are several, or the target file has no such request. */
+  /**
+   * The name of the baseline: the load's only operation without its idempotency layer. Null if the load has several
+   * operations, or the target file has no baseline.
+   */
   readonly baseline: string | null;
   /** Which groups the load leaves out, and how it judges the others. */
   readonly notes: readonly string[];
 }
 
-/** By the names of operations and deliveries. Only their ratios count. */
+/** Weights by the name of an operation or delivery. Only their ratios matter. */
 export type Weights = ReadonlyMap<string, number>;
 
-/** `order`, `order,capture`, or `order=70,capture=30`. Throws a `usage` failure. */
+/** Parses `order`, `order,capture`, or `order=70,capture=30`. Throws a `usage` failure for invalid text. */
 export function weightsOf(text: string): Weights {
   const weights = new Map<string, number>();
   const parts = text.split(",").map((part) => /^\s*([^\s=:]+)\s*(?:[=:]\s*(\d+(?:\.\d+)?)\s*%?\s*)?$/.exec(part));
@@ -50,8 +53,9 @@ export function weightsOf(text: string): Weights {
 }
 
 /**
- * `all`: the parts of a target file. Without `given`, the load sends the first operation, those with `once`, and the groups.
- * `whyNoGroups`: why it sends a group only if `given` names it.
+ * Chooses what the load sends from `all`, the parts of a target file. Without `given`, it sends the first operation,
+ * the operations with `once`, and the groups. If `whyNoGroups` gives a reason, a group is sent only if `given` names
+ * it.
  */
 export function operationMixOf(
   all: readonly [Target, ...Target[]],
@@ -71,7 +75,7 @@ export function operationMixOf(
   const { effects, totals } = main.file;
   const whyLeftOut = whyNoGroups ?? ((effects ?? totals) && "`effects` and `totals` describe single operations");
   const keyed = names.filter((name) => !keyless.includes(name)).slice(0, 1);
-  // Beside an operation with a key, those without one are sent when the groups are.
+  // If the file has an operation with a key, the keyless operations are sent under the same conditions as the groups.
   const added = [...groups.map(({ name }) => name), ...(keyed.length > 0 ? keyless : [])];
   const usual = [...(keyed.length > 0 ? keyed : keyless), ...(whyLeftOut ? [] : added)];
   const weights = given ?? new Map(usual.map((name) => [name, 1]));

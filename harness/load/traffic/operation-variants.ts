@@ -5,7 +5,9 @@ import { changeableFields } from "../../model/target/payload.ts";
 import { withRequest } from "../../model/target/request-variant.ts";
 import type { Target, TargetOperation } from "../../model/target/target.ts";
 
-/** The operation without its key layer, under a name of its own. Empty: the target file has no such request. */
+/**
+ * Returns the operation without its idempotency layer, under a separate name. Empty if the target file has no baseline.
+ */
 export function baselineOf({ operations, start }: Target["file"], name: string): Record<string, TargetOperation> {
   const operation = operations[name];
   if (operation === undefined || (operation.baseline ?? start?.baseline) === undefined) return {};
@@ -17,7 +19,7 @@ export function unknownOperation(name: string, names: readonly string[]): Failur
   return new Failure("usage", `--operation: found ${name}, expected ${expected}`);
 }
 
-/** Null: the operation can be sent with another payload under its key. */
+/** Why the operation cannot be sent with the same key and another payload. Returns null if it can. */
 export function whyNoMismatchOf(
   contract: Target["contract"],
   operation: TargetOperation,

@@ -35,11 +35,11 @@ export interface TrafficParts {
   readonly windows: Windows;
   readonly meter: Meter;
   readonly followUps: FollowUpParts;
-  /** Only with `--url` or `--rate-limit`. */
+  /** Set only with `--url` or `--rate-limit`. */
   readonly remote?: RemoteTraffic | undefined;
 }
 
-/** What the clients of a load add. */
+/** `TrafficParts` and the fields that `Clients` adds. */
 export interface OperationParts extends TrafficParts {
   readonly jobs: AcceptedJobs;
   readonly timeoutMs: number;
@@ -48,11 +48,14 @@ export interface OperationParts extends TrafficParts {
 export interface Sent {
   readonly outcome: Outcome;
   readonly result: RequestResult;
-  /** Only if it has waited for the rate limit first. */
+  /** Set only if the request first waited for the rate limit. */
   readonly latencyMs?: number;
 }
 
-/** The time of a commit is known to a millisecond. It must show whether the setup or the operation made it. */
+/**
+ * A pause after the setup. Commit times are accurate to one millisecond, and must show whether the setup or the
+ * operation made a commit.
+ */
 const AFTER_SETUP_MS = 3;
 
 const NOT_SENT: Sent = { outcome: { kind: "refused", reason: "no request was left" }, result: "aborted" };
@@ -62,11 +65,11 @@ export class Operation {
   readonly names: OperationNames;
   readonly window: Window;
   readonly hasSetup: boolean;
-  /** Null: nothing follows its request. */
+  /** Null if the operation has no follow-ups. */
   readonly followUps: OperationFollowUps | null = null;
-  /** After its setup. */
+  /** When the operation began, not counting its setup. */
   begunAt: Micros;
-  /** Null: its requests count in no figure. */
+  /** The step of the load that counts the operation's requests. Null if they are not counted. */
   step: StepTally | null;
   hasSucceeded = false;
   /** Filled only with `remote`. */
@@ -75,7 +78,7 @@ export class Operation {
   readonly #own: OwnRequests | null;
   readonly #messages: PublishedMessages | null = null;
   #jobs: Followed[] | null = null;
-  /** Its requests go to one replica after another. */
+  /** Selects the replica of the next request, in round-robin order. */
   #turn: number;
   #sent = 0;
 
@@ -90,7 +93,7 @@ export class Operation {
     this.names = namesOf(this.window.prefix, requests.key, number);
     this.#own = requests.ownOf(turn, this.names);
     const row = this.#own?.row ?? null;
-    // A row goes to another replica in each round.
+    // Sends each data row to a different replica in each pass through the data file.
     this.#turn = replica ?? (row === null ? turn.count : row.position + row.round);
     this.hasSetup = this.#own !== null && operations[turn.mixed.name]?.setup !== undefined;
     if (this.#own !== null && deliveries?.[turn.mixed.name]?.queue !== undefined)
@@ -113,7 +116,10 @@ export class Operation {
     return changedField !== null && (this.#own?.differsWith(changedField) ?? true);
   }
 
-  /** Runs its `setup`, outside of the figures. Resolves to why that failed, or to null. */
+  /**
+   * Runs the operation's `setup`, which does not count in the statistics. Returns the reason if it failed, otherwise
+   * null.
+   */
   async setUp(transport: Transport): Promise<string | null> {
     const { now, secrets } = this.#parts.stage;
     const from = now();
@@ -127,13 +133,13 @@ export class Operation {
     this.window.journal.record({ type: "setup", at: now(), scenario: LOAD_SCENARIO, setup });
     if (found instanceof Failure) return found.message;
     this.followUps?.begin(found ?? {});
-    // A timer counts from the start of the event loop's turn, so it can fire early.
+    // Sleeps in a loop, because a timer counts from the start of the event loop's turn and can fire early.
     for (const end = now() + AFTER_SETUP_MS * 1000; now() < end; ) await sleep(AFTER_SETUP_MS);
     this.begunAt = now();
     return null;
   }
 
-  /** `dueAt`: its latency counts from then. Default: from when it is sent. */
+  /** The latency is measured from `dueAt`. By default it is measured from when the request is sent. */
   async send(transport: Transport, kind: RequestKind, dueAt?: Micros): Promise<Sent> {
     const { measured, stage, requests, meter, timeoutMs, remote } = this.#parts;
     const ticket = remote && this.step === null ? await remote.turn() : remote?.admit();
@@ -215,7 +221,10 @@ export class Operation {
     return ticket ? { outcome, result, latencyMs: latency / 1000 } : { outcome, result };
   }
 
-  /** Sends the follow-ups that are due, and follows the jobs of its requests. Then it no longer holds its window. */
+  /**
+   * Sends the follow-ups that are due, waits for the jobs that the requests started, and releases the operation's
+   * window.
+   */
   async end(): Promise<void> {
     if (this.followUps !== null) await this.followUps.send();
     if (this.#own !== null && this.#jobs !== null)

@@ -1,6 +1,7 @@
 /**
- * The requests of one operation that fits no template, because it has a setup, a job, a queue, a row, or follow-ups. The
- * code of `run` builds them. All that it remembers is here, and goes with the operation, so a soak needs no more memory.
+ * Builds the requests of one operation that cannot use a template, because it has a setup, a job, a queue, a data row,
+ * or follow-ups. It uses the same builder as `run`. All state is freed with the operation, so memory does not grow
+ * during a soak test.
  */
 import { Failure } from "../../core/fail.ts";
 import { fieldIn } from "../../core/field.ts";
@@ -21,7 +22,7 @@ import type { Transport } from "./transport.ts";
 
 export interface OwnParts {
   readonly stage: Stage;
-  /** With the values of the operation's row. */
+  /** The target, filled with the values of the operation's data row. */
   readonly target: Target;
   readonly endpoint: string;
   readonly caller: string;
@@ -35,7 +36,7 @@ export class OwnRequests {
   readonly target: Target;
   readonly caller: string;
   readonly row: TakenRow | null;
-  /** Those that its setup has set. */
+  /** The cookies that the operation's setup has set. */
   readonly cookies = new Map<string, string>();
   readonly #builder: AttemptBuilder;
   readonly #parts: OwnParts;
@@ -66,7 +67,10 @@ export class OwnRequests {
     return this.#builder.build({ ...plan, payload }, isPersistent);
   }
 
-  /** False: the other value of this field is the row's own, so the request would be a retry. */
+  /**
+   * Returns false if the changed value of this field equals the row's value. The request would then be a retry, not a
+   * mismatch.
+   */
   differsWith(field: string): boolean {
     const operation = this.target.file.operations[this.#parts.endpoint];
     if (operation === undefined || !changeableFields(operation).includes(field)) return false;
@@ -77,7 +81,10 @@ export class OwnRequests {
     return own !== other && Number(own) !== Number(other) && other !== undefined;
   }
 
-  /** Sends each step once, since retries would add to an overload. Throws a `Failure` that says what a step got. */
+  /**
+   * Sends each setup step once, because retries would add to an overload. If a step fails, throws a `Failure` with its
+   * outcome.
+   */
   async setUp(transport: Transport, turn: number, followUps: OperationFollowUps | null): Promise<Values> {
     const { stage, target, endpoint, caller, names } = this.#parts;
     const { secrets, timeoutMs, signal, running } = stage;

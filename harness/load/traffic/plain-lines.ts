@@ -41,15 +41,18 @@ export class PlainLines {
     this.#journal.recordText(completedLine(at, held.attempt.id, outcome));
   }
 
-  /** Call it before the window closes. A request in flight may still take effect. */
+  /**
+   * Records the attempts that are still in flight, because they may yet take effect. Call it before the window closes.
+   */
   writeOpen(): void {
-    // A journal that cannot be written has already ended the load, which must still write its reports.
+    // Skips a broken journal without throwing. Its error has already ended the load, and the reports must still be
+    // written.
     if (this.#journal.isWritable)
       for (const { from, attempt } of this.#open) this.#journal.recordText(invokedLine(from, attempt.text));
     this.#open.clear();
   }
 
-  /** Names need no escapes. */
+  /** Builds the JSON by hand. The names contain nothing that needs escaping. */
   #writeShort({ attempt, names, from }: HeldAttempt, at: Micros, { status, headers, body }: Responded): void {
     let known = this.#templates.get(attempt.template);
     if (known === undefined) {

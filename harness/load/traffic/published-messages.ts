@@ -12,7 +12,7 @@ export class PublishedMessages {
   readonly #nextId: () => string;
   readonly #published: HttpRequest[] = [];
   readonly #window: Window;
-  /** The window may be closed then. */
+  /** While this is true, nothing is recorded, because the window may be closed. */
   #isOver = true;
 
   constructor(stage: Stage, window: Window, nextId: () => string) {

@@ -1,7 +1,7 @@
 /**
  * The requests of a load differ only in their names: operation, reference, key, and id. So one request of each kind is
- * built as a scenario builds it, and cut into pieces at its names. All others are filled in, because building a request
- * takes longer than sending it.
+ * built in the usual way and becomes a template, with placeholders for the names. All other requests are filled in from
+ * it, because building a request takes longer than sending it.
  */
 import { GAPS } from "../../model/run/plain-attempt.ts";
 import { filledPath } from "../../model/target/payload-format.ts";
@@ -13,14 +13,14 @@ import type { LoadRequest } from "../sender/load-request.ts";
 export interface LoadAttempt {
   readonly id: string;
   readonly replica: number;
-  /** Null: sent without a key. */
+  /** Null if the request has no key. */
   readonly key: string | null;
   readonly request: LoadRequest;
   /** The attempt as the history records it, in JSON. */
   readonly text: string;
-  /** The same with gaps for its names, as `TemplateEvent.attempt`. */
+  /** `text` with placeholders for the names, as in `TemplateEvent.attempt`. */
   readonly template: string;
-  /** Null: it holds no `${number}`. */
+  /** The value of `${number}`. Null if the request does not use it. */
   readonly number: string | null;
 }
 
@@ -33,10 +33,10 @@ export class RequestTemplate {
   readonly #body: TextTemplate;
   readonly #text: TextTemplate;
   readonly #withGaps: string;
-  /** `${number}` is a hash, which most requests can spare. */
+  /** Whether the request uses `${number}`. Most do not, which saves computing a hash. */
   readonly #hasNumber: boolean;
 
-  /** `names`: those of `built`. */
+  /** `names` are the names that `built` contains. */
   constructor(built: BuiltAttempt, names: OperationNames) {
     const { attempt, request } = built;
     this.#hasNumber = JSON.stringify(request).includes(numberOf(names));
@@ -59,7 +59,7 @@ export class RequestTemplate {
     for (const { index, value } of this.#namedHeaders) headers[index] = value.fill(texts);
     const key = attempt.key === null ? null : names.uuid;
     const body = this.#body.fill(texts);
-    // A signature covers the names and the time, so the template's is of no use.
+    // Signs each request again, because a signature covers the names and the time.
     if (sign !== undefined)
       for (const [name, value] of Object.entries(sign(key ?? "", body)))
         headers[headers.findIndex((text, index) => index % 2 === 0 && text === name) + 1] = value;
@@ -75,7 +75,10 @@ export class RequestTemplate {
   }
 }
 
-/** Ids and operations are short and may be part of another text, so that they are looked for with their quotes. */
+/**
+ * The texts to replace. The id and the operation include their quotes, because they are short and could match inside
+ * other text.
+ */
 function textsOf(id: string, names: OperationNames, hasNumber: boolean): readonly string[] {
   const texts = [`"${id}"`, `"${names.operation}"`, names.reference, names.uuid];
   return hasNumber ? [...texts, numberOf(names)] : texts;
@@ -85,7 +88,7 @@ function numberOf({ reference }: OperationNames): string {
   return filledPath("${number}", { operation: reference });
 }
 
-/** A text with gaps where names belong. */
+/** A text with placeholders for names. */
 class TextTemplate {
   readonly #first: string;
   readonly #rest: readonly string[];

@@ -1,4 +1,7 @@
-/** Writes the requests of a load from templates. It remembers nothing about an operation, so a soak needs no more memory. */
+/**
+ * Builds the requests of a load from templates. It keeps no state for single operations, so memory does not grow during
+ * a soak test.
+ */
 
 import { type AttemptPlan, LOAD_SCENARIO } from "../../model/run/scenario.ts";
 import type { Shard } from "../../model/run/shard.ts";
@@ -11,7 +14,7 @@ import { type LoadAttempt, RequestTemplate } from "./request-template.ts";
 import { RowTurns } from "./row-turns.ts";
 import type { Turn } from "./turns.ts";
 
-/** `patient`: a retry after the load, which goes on until its key resolves. */
+/** `patient` is a retry after the load. It is repeated until its key gets a final response. */
 export type RequestKind = "plain" | "patient" | "mismatch" | "baseline";
 
 const TEMPLATE = "template";
@@ -47,7 +50,7 @@ export class Requests {
 
   readonly nextId = (): string => this.builder.nextId();
 
-  /** Null: `write` serves this operation. */
+  /** Returns null if the operation can use a template, through `write`. */
   ownOf({ mixed, count }: Turn, names: OperationNames): OwnRequests | null {
     const row = this.#rows.get(mixed)?.take(count) ?? null;
     if (row === null && !this.#withoutTemplate.has(mixed)) return null;

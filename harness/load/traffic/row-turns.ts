@@ -9,25 +9,25 @@ import type { OperationMix } from "./operation-mix.ts";
 import { baselineOf } from "./operation-variants.ts";
 
 export interface TakenRow {
-  /** With the values of the row. */
+  /** The target, filled with the values of the row. */
   readonly target: Target;
   readonly caller: string;
   readonly amounts: RowAmounts;
-  /** Among the rows of this shard, from 0. */
+  /** The row's index among the rows of this shard, from 0. */
   readonly position: number;
   /** How often this shard has gone through all its rows before. */
   readonly round: number;
 }
 
-/** The rows as one operation of the target file uses them. */
+/** Provides the data rows for one operation of the target file. */
 export class RowTurns {
   readonly #mix: OperationMix;
   readonly #name: string;
   readonly #rows: Rows;
   readonly #shard: Shard;
-  /** So many rows belong to this shard. */
+  /** The number of rows that belong to this shard. */
   readonly #own: number;
-  /** The values of its columns with numbers. */
+  /** The values of the numeric columns that the operation uses. */
   readonly #numbers: readonly (readonly unknown[])[];
 
   private constructor(mix: OperationMix, name: string, rows: Rows, shard: Shard) {
@@ -39,13 +39,13 @@ export class RowTurns {
     this.#numbers = numbersOf(rows, mix.target.file.redact ?? []);
   }
 
-  /** Null: the operation sends the same for every row. */
+  /** Returns null if the operation's request is the same for every row. */
   static of(mix: OperationMix, name: string, shard: Shard): RowTurns | null {
     const rows = rowsOfOperation(mix.target, name);
     return rows && new RowTurns(mix, name, rows, shard);
   }
 
-  /** `count`: which of the operations with this name it is, from 1. After the last row comes the first. */
+  /** `count` numbers the operations with this name, from 1. After the last row, the rows start again from the first. */
   take(count: number): TakenRow {
     const { target, caller, baseline } = this.#mix;
     const taken = Math.max(0, count - 1);
@@ -64,7 +64,7 @@ export class RowTurns {
   }
 }
 
-/** With the slots of this operation alone. Null: it sends the same for every row. */
+/** The rows, with only the slots that this operation uses. Returns null if its request is the same for every row. */
 function rowsOfOperation({ rows, file, deliveryContract }: Target, name: string): Rows | null {
   if (rows === undefined) return null;
   const hasCaller = deliveryContract === undefined || file.deliveries?.[name] === undefined;
@@ -73,7 +73,7 @@ function rowsOfOperation({ rows, file, deliveryContract }: Target, name: string)
   return slots.length === 0 && callers === null ? null : { ...rows, slots, callers };
 }
 
-/** The history gets them, so secrets and personal data stay out. */
+/** The values of the numeric columns. They are written to the history, so secrets and personal data are excluded. */
 function numbersOf({ slots, columns }: Rows, redact: readonly string[]): readonly (readonly unknown[])[] {
   const isPersonal = ({ path, place }: Slot): boolean =>
     place === "body" ? redact.length > 0 : redact.some((pointer) => `/${path.join("/")}/`.includes(`${pointer}/`));

@@ -1,6 +1,6 @@
 /**
- * Sends the follow-ups of the requests before a load, so that its samples show what the handlers write too. Their order
- * alternates. A write that depends on the order is then not expected of every operation.
+ * Sends the follow-ups of the calibration requests before a load, so that the samples include what the handlers write.
+ * The order of the follow-ups alternates, so a write that depends on the order is not expected of every operation.
  */
 import { sendOnce } from "../../burst/send-once.ts";
 import type { Outcome } from "../../model/target/operation.ts";
@@ -18,7 +18,7 @@ export class SampleFollower implements Follower {
   readonly #stage: Stage;
   readonly #mix: OperationMix;
   readonly #sender: FollowUpSender;
-  /** By operation. A retry gets them again, which shows what each delivery writes. */
+  /** The follow-ups that were sent, by operation. A retry sends them again, which shows what every delivery writes. */
   readonly #sent = new Map<string, FollowUps>();
   readonly #members = new Map<string, readonly FollowUp[]>();
   readonly #ids = new Map<string, string>();

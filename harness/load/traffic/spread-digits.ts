@@ -5,7 +5,7 @@ export const SPREAD = 0x9e3779b1;
 
 export const SPREAD_DIGITS = 8;
 
-/** By byte. `toString(16)` is slow for large numbers. */
+/** A lookup table for each byte, because `toString(16)` is slow for large numbers. */
 const HEX = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, "0"));
 
 /** The part of a key and of a marker that tells the operations of a load apart. */

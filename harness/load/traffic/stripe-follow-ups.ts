@@ -18,13 +18,13 @@ export interface Success {
   readonly marker: string | null;
   readonly key: string | null;
   readonly caller: string;
-  /** They change with the caller's token. */
+  /** A function, because the headers change when the caller's token is renewed. */
   callerHeaders(): Headers;
-  /** Of its setup. */
+  /** The cookies from the operation's setup. */
   readonly cookies: Cookies;
   readonly request: { readonly headers: Headers };
   readonly response: Responded;
-  /** By `Date.now()`. */
+  /** The time of the success, from `Date.now()`. */
   readonly atMs: number;
 }
 

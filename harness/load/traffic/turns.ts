@@ -1,9 +1,9 @@
-/** Decides which operation of the mix comes next. Every short stretch of the load has the shares of the whole. */
+/** Decides which operation of the mix comes next. Even a short period of the load has the configured shares. */
 import type { MixedOperation } from "./operation-mix.ts";
 
 export interface Turn<Mixed = MixedOperation> {
   readonly mixed: Mixed;
-  /** Among the operations with its name, from 1. */
+  /** The operation's number among those with the same name, from 1. */
   readonly count: number;
 }
 

@@ -11,7 +11,7 @@ import type { Operation, TrafficParts } from "./operation.ts";
 import type { RequestResult } from "./request-result.ts";
 import type { Transport } from "./transport.ts";
 
-/** For each kind of last response. Each keeps its window open. */
+/** The sample size for each kind of last response. Each sampled operation keeps its window open. */
 const SAMPLE_MAX = 8;
 /** How long a client retries if the lease is long, or not documented. */
 const RETRY_MS_MAX = 6_000;
@@ -23,7 +23,7 @@ export class UnresolvedKeys {
   readonly #isRemembered: IsRemembered;
   readonly #samples = new Map<RequestResult, Set<Operation>>();
 
-  /** When the first operation began that stays without a success. */
+  /** The start time of the first operation that never succeeded. */
   abandonedAt = Infinity;
 
   constructor(parts: TrafficParts, isRemembered: IsRemembered) {
@@ -31,7 +31,7 @@ export class UnresolvedKeys {
     this.#isRemembered = isRemembered;
   }
 
-  /** Keeps the latest ones. */
+  /** Adds the operation to the sample. A full sample drops its oldest operation. */
   add(operation: Operation, last: RequestResult): void {
     const sample = this.#samples.get(last) ?? new Set();
     this.#samples.set(last, sample);
@@ -45,7 +45,7 @@ export class UnresolvedKeys {
     this.#parts.windows.release(oldest.window);
   }
 
-  /** Those whose retry has not ended. */
+  /** The sampled operations whose retry has not ended. */
   get operations(): ReadonlySet<Operation> {
     return new Set([...this.#samples.values()].flatMap((sample) => [...sample]));
   }
@@ -83,7 +83,7 @@ export class UnresolvedKeys {
         if (operation.hasSucceeded || !this.#isRemembered(operation)) return null;
         const { outcome, result } = await operation.send(transport, "patient");
         if (result === "aborted") return null;
-        // The contract lets the service keep this error as the response to the key.
+        // Stops retrying if the contract lets the service store this error as the response for the key.
         return result === "failed" && mayStoreErrors(contract) ? null : { outcome, completedAt: now() };
       },
     });

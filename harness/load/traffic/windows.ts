@@ -13,11 +13,11 @@ import { joinedSpan, NO_OPERATIONS, type OperationSpan } from "../operation-span
 import { windowPrefix } from "./markers.ts";
 import { PlainLines } from "./plain-lines.ts";
 
-/** The judge holds one window in memory. */
+/** Limits the size of a window, because the judge holds a whole window in memory. */
 const OPERATIONS_MAX = 2_000;
-/** Harm shows while the load runs, also at a low rate. */
+/** Limits the duration of a window, so that violations are reported during the load even at a low rate. */
 const OPEN_MICROS_MAX = 5_000_000;
-/** A new window learns of the latest faults, because their consequences last. */
+/** This many recent fault events are copied into a new window, because their consequences can last. */
 const FAULT_EVENTS_MAX = 16;
 
 export const WINDOWS_FOLDER = "windows";
@@ -26,7 +26,7 @@ export interface Window {
   readonly number: number;
   readonly prefix: string;
   readonly journal: Journal;
-  /** Null: each attempt gets its full lines. */
+  /** Writes the short history lines. Null if every attempt is recorded in full. */
   readonly plain: PlainLines | null;
   readonly openedAt: Micros;
   /** When its last operation began. */
@@ -36,7 +36,7 @@ export interface Window {
   holders: number;
 }
 
-/** Relative to the folder of the reports. */
+/** The path of a window's history, relative to the report folder. */
 export function historyOfWindow(number: number): string {
   return join(WINDOWS_FOLDER, String(number).padStart(6, "0"), "history.ndjson");
 }

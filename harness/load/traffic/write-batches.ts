@@ -3,7 +3,7 @@
  * wakes the target, which costs more than the write itself. No connection waits for a response that has not arrived.
  */
 
-/** In a larger batch, the target would have nothing to do while the responses are read. */
+/** A larger batch would leave the target idle while the responses are read. */
 const SIZE_MAX = 16;
 
 export class WriteBatches {

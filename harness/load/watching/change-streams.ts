@@ -6,12 +6,12 @@ import { EmptiedAtStart, truncatedIn } from "../../probes/tables/emptied-tables.
 import { type Logs, openLogs } from "../../runner/tables/open-logs.ts";
 import type { TableSettings } from "./watch-settings.ts";
 
-/** Asking for dropped tables costs a query. */
+/** How often to check for dropped tables. Each check costs a query. */
 const DROPS_EVERY_MS = 1_000;
 
 interface Stream {
   readonly log: ChangeLog;
-  /** Read, but not yet taken. */
+  /** The commits that were read, but not yet returned by `take`. */
   readonly waiting: Commit[];
   batches: AsyncIterator<readonly Commit[]> | null;
   /** When the reading of `batches` began. */
@@ -35,7 +35,7 @@ export class ChangeStreams implements AsyncDisposable {
   private constructor(found: Logs, opened: readonly ChangeLog[], { calibration, rules }: TableSettings) {
     const samples = typeof calibration === "object" ? (calibration?.samples ?? []) : [];
     const names = new Set(samples.flatMap(({ changes }) => changes.map(({ change }) => change.table.name)));
-    // An operation may itself truncate a table.
+    // Excludes the tables that an operation itself truncates.
     const own = samples.flatMap(({ changes }) => truncatedIn(changes.map(({ commit }) => commit)));
     this.#written = [...names].filter(
       (table) => !isPattern(table) && !isListed(rules.ignore, { table }) && !own.includes(table),
@@ -58,7 +58,7 @@ export class ChangeStreams implements AsyncDisposable {
     return this.failure === null ? Math.min(...this.#streams.map((one) => one.readUntilMs)) : Infinity;
   }
 
-  /** As `ChangeLog.lost`. */
+  /** `ChangeLog.lost` of all logs. */
   get lost(): readonly string[] {
     return this.found.logs.flatMap((log) => log.lost ?? []);
   }
@@ -89,7 +89,7 @@ export class ChangeStreams implements AsyncDisposable {
   async #checkWiped(): Promise<void> {
     if (this.failure !== null || Date.now() - this.#dropsAskedMs >= DROPS_EVERY_MS) {
       this.#dropsAskedMs = Date.now();
-      // A fault may have stopped the database. The next answer has these tables too.
+      // Ignores errors, because a fault may have stopped the database. The next check also returns these tables.
       const dropped = await Promise.all(this.found.logs.map((log) => log.dropped?.().catch(() => []) ?? []));
       for (const table of dropped.flat()) this.#wiped.add(table);
     }

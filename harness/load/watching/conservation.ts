@@ -1,7 +1,8 @@
 /**
- * Adds up, over a whole load, the changes and calls that name no operation. At each place, they may never outnumber what
- * the operations begun so far may make, and in the end they must cover what the acknowledged ones must make. This needs
- * no pause in the traffic. It keeps a few numbers for each second and each window.
+ * Counts the changes and calls of a whole load that cannot be matched to an operation. For each place (a table, column,
+ * or route), the count must never exceed what the operations started so far may cause. At the end, it must reach what
+ * the acknowledged operations must cause. This check needs no pause in the traffic, and keeps only a few numbers per
+ * second and window.
  */
 import type { Share } from "../../model/run/footprint.ts";
 import type { Span } from "../../model/run/writes.ts";
@@ -10,15 +11,19 @@ import type { Micros } from "../../model/target/operation.ts";
 const SECOND_MICROS = 1_000_000;
 
 /**
- * `usual`: it is like that of an operation. `odd`: its amount or its state is another. `unknown`: the log does not show
- * what it changed. `undone`: it takes one back. `late`: it names an operation whose window was final already.
+ * The kinds of change:
+ * - `usual`: like the change of an operation.
+ * - `odd`: has a different amount or state.
+ * - `unknown`: the log does not show what changed.
+ * - `undone`: reverts an earlier change.
+ * - `late`: names an operation whose window was already final.
  */
 export type StepKind = "usual" | "odd" | "unknown" | "undone" | "late";
 
-/** The operations that may have made a surplus: those with a retry, a failure, or a fault. */
+/** The operations that may have caused surplus changes, because they had a retry, a failure, or a fault. */
 export interface Suspects {
   readonly operations: number;
-  /** How many further executions they explain. */
+  /** How many extra executions these operations can explain. */
   readonly executions: number;
   /** Their attempts after the first. */
   readonly retries: number;
@@ -28,42 +33,45 @@ export interface WindowShares {
   readonly openedAt: Micros;
   readonly shares: readonly Share[];
   readonly suspects: Suspects;
-  /** Those among them that had a timeout or a server error. */
+  /** The suspects that had a timeout or a server error. */
   readonly interrupted: Suspects;
 }
 
 export interface Balance {
-  /** With the sums of all windows. */
+  /** The expected changes, summed over all windows. */
   readonly share: Share;
   /** The changes that were counted. */
   readonly steps: number;
-  /** How many stood, and how many the operations could have made, when the changes were furthest ahead. */
+  /** The moment of the largest surplus: how many changes existed, and how many the operations could have made. */
   readonly peak: { readonly steps: number; readonly may: number };
-  /** The changes that may be those of operations, and how many of them are odd. */
+  /** `seen` counts the changes that may belong to operations. `odd` counts those with an unusual amount or state. */
   readonly seen: number;
   readonly odd: number;
-  /** How many operations of unknown outcome did not use their share. Each can hide one surplus. */
+  /** How many operations with an unknown outcome made no change. Each of them can hide one duplicate. */
   readonly unused: number;
   /** When the first surplus came. */
   readonly at: Micros;
   /** About how many operations made the surplus. */
   readonly operations: number;
-  /** False: operations with a retry or a fault do not explain the surplus, so something else writes there too. */
+  /**
+   * False if the operations with a retry or a fault cannot explain the surplus. Something else then writes to this
+   * place too.
+   */
   readonly isExplained: boolean;
 }
 
 export interface Counting {
   readonly takesOdd: boolean;
-  /** So many shards make the changes, each about as many as this one. */
+  /** The number of shards. Each makes about as many changes as this one. */
   readonly shards: number;
 }
 
 type Second = Record<StepKind, number> & { from: Micros; until: Micros; hasSuspect: boolean };
 
 export class Conservation {
-  /** From then on, the service may work on a request whose client has left. */
+  /** From this time on, the service may still be processing a request whose client has given up. */
   interruptedAt = Infinity;
-  /** By place, and by the number of the second. */
+  /** The counts, by place and then by second of the load. */
   readonly #places = new Map<string, Map<number, Second>>();
   readonly #windows = new Map<number, WindowShares>();
 
@@ -87,7 +95,10 @@ export class Conservation {
     second.until = Math.max(second.until, until);
   }
 
-  /** Replaces what the window said before. `flights`: when its suspects were in flight. Their changes must be counted. */
+  /**
+   * Replaces the earlier entry of the window. `flights` are the periods in which its suspects were in flight. Call it
+   * after their changes have been counted.
+   */
   setWindow(number: number, window: WindowShares, flights: readonly Span[]): void {
     this.#windows.set(number, window);
     for (const { from, until } of flights) {
@@ -96,7 +107,7 @@ export class Conservation {
     }
   }
 
-  /** For planting defects. */
+  /** A copy in which a defect can be planted. */
   copy(): Conservation {
     const copy = new Conservation();
     copy.interruptedAt = this.interruptedAt;
@@ -105,17 +116,17 @@ export class Conservation {
     return copy;
   }
 
-  /** How many changes of this kind all places have. */
+  /** The number of changes of this kind in the given places. */
   total(kind: StepKind, places: readonly string[]): number {
     return sum(places, (place) => sum([...(this.#places.get(place)?.values() ?? [])], (one) => one[kind]));
   }
 
-  /** The places by which some window was judged. */
+  /** The places that were judged in at least one window. */
   get places(): readonly string[] {
     return [...new Set([...this.#windows.values()].flatMap(({ shares }) => shares.map(({ id }) => id)))];
   }
 
-  /** With the sums of all windows. `place`: one of `places`. */
+  /** The expected changes at `place`, summed over all windows. `place` must be one of `places`. */
   shareAt(place: string): Share {
     return joined([...this.#windows.values()].flatMap(({ shares }) => shares.filter(({ id }) => id === place)));
   }
@@ -145,7 +156,8 @@ export class Conservation {
       executions: shards * sum(windows, (one) => one[which].executions),
       retries: shards * sum(windows, (one) => one[which].retries),
     })) as [Suspects, Suspects];
-    // Where operations need such changes, any of them may be the surplus. Elsewhere, each needs a suspect of its own.
+    // If operations normally make unmatched changes here, any change may be the surplus. Otherwise each change must
+    // coincide with a suspect in flight.
     const needsSuspects = share.isNamed && shards === 1;
     const isStray = (second: Second): boolean =>
       stepsIn(second) > second.late &&
@@ -174,8 +186,8 @@ export class Conservation {
 }
 
 /**
- * About how many operations make these further executions. It is midway between two models: each retry executes again by
- * chance, or, as in a long queue, all retries of an operation do.
+ * Estimates how many operations caused these extra executions. It averages two models: each retry executes again
+ * independently, or all retries of an operation do, as with a long queue.
  */
 function likelyOperations(executions: number, { operations, retries }: Suspects): number {
   if (executions >= retries || retries <= operations) return Math.min(executions, operations);
@@ -184,7 +196,7 @@ function likelyOperations(executions: number, { operations, retries }: Suspects)
 }
 
 function markSuspect(seconds: ReadonlyMap<number, Second>, { from, until }: Span): void {
-  // The bounds of a change may end in the second after its request.
+  // Includes the next second, because a change's time range may end after its request.
   for (let number = Math.floor(from / SECOND_MICROS); number <= until / SECOND_MICROS + 1; number += 1) {
     const second = seconds.get(number);
     if (second !== undefined && second.from <= until && from <= second.until) second.hasSuspect = true;

@@ -1,6 +1,6 @@
 /**
- * The owner's rules during a load. The readings under traffic say when a row turned up. It counts if it is still there
- * when the service is idle, and the judge has waited for late work.
+ * Checks the `rules` of the target file during a load. Queries during the traffic show when a violating row appeared.
+ * The row counts only if it still exists when the service is idle and the judge has waited for late work.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { counted } from "../../core/counted.ts";
@@ -15,7 +15,7 @@ import type { LoadViolation } from "../report/load-report.ts";
 import { NOTHING_WATCHED } from "../report/load-watched.ts";
 import type { PacedLoad } from "../shapes/running-load.ts";
 
-/** A rule may read whole tables, so the pause grows until the readings take this share of the time. */
+/** A rule may read whole tables, so the pause grows until the queries take at most `TIME_SHARE` of the time. */
 const PAUSE_MS_MIN = 2_000;
 const TIME_SHARE = 0.02;
 
@@ -24,15 +24,17 @@ export interface RuleFindings {
   readonly notes: readonly string[];
 }
 
-/** What may still change the rows. */
+/** Reasons why the rows may still change. */
 export interface Unsettled {
-  /** The load was not followed to its end. */
+  /** True if the load ended before the service had finished its work. */
   readonly isCut: boolean;
-  /** When the first operation began that a fault may have stopped halfway, and that no retry has finished. */
+  /** The start time of the first operation that a fault may have interrupted and that no retry has completed. */
   readonly abandonedAt: Micros;
 }
 
-/** Reads until the load stops. A fault may make a reading fail, so only the last one must succeed. */
+/**
+ * Checks the rules repeatedly until the load stops. A fault can make a check fail, so only the last one must succeed.
+ */
 export async function watchRules({ stage, signal }: PacedLoad): Promise<void> {
   const { rules } = stage.state;
   try {
@@ -46,7 +48,7 @@ export async function watchRules({ stage, signal }: PacedLoad): Promise<void> {
   }
 }
 
-/** Null: the target file has no rules. */
+/** The final check of the rules. Returns null if the target file has none. */
 export async function lastRules(load: PacedLoad, isCut: boolean): Promise<RuleFindings | null> {
   const { stage, deadline, faults, clients } = load;
   const { rules } = stage.state;
@@ -59,7 +61,7 @@ export async function lastRules(load: PacedLoad, isCut: boolean): Promise<RuleFi
   return ruleFindings(Object.keys(stage.target.file.rules ?? {}), reading, { isCut, abandonedAt });
 }
 
-/** A load with a violation has no proof. */
+/** Adds the findings of the rules. If a rule is violated, `proof` is dropped. */
 export function withRules(findings: Findings, rules: RuleFindings | null): Findings {
   if (rules === null) return findings;
   const { proof, ...others } = findings;

@@ -1,6 +1,7 @@
 /**
- * Watches the tables and the calls of a load, in the judge's thread. It books them a few seconds after they happened, when
- * the histories have the names of their operations. A window gets readings like those of a run, until it is final.
+ * Watches the tables and calls of a load, in the judge's thread. It assigns ("books") each change and call to its
+ * operation a few seconds later, when the histories contain that operation's names. Until a window is final, it gets
+ * the same kind of readings as a run.
  */
 
 import type { Event, StageName } from "../../model/run/event.ts";
@@ -18,7 +19,7 @@ import { StreamedTables } from "./streamed-tables.ts";
 import type { WatchParts } from "./watch-parts.ts";
 import type { WatchSettings } from "./watch-settings.ts";
 
-/** One step books at most this much, so that a watch that is behind needs no more memory. */
+/** One step processes at most this much time, so that memory stays bounded when the watcher falls behind. */
 const STEP_MICROS = 15_000_000;
 
 export interface WatchContext {
@@ -31,15 +32,15 @@ export interface WatchContext {
 }
 
 export class LoadWatch implements AsyncDisposable {
-  /** Everything up to this time is booked. */
+  /** All changes and calls up to this time have been processed. */
   bookedUntil: Micros = 0;
   readonly settings: WatchSettings;
   readonly parts: WatchParts;
   readonly streams: ChangeStreams;
-  /** Null: there is nothing of this kind to watch. */
+  /** `tables` and `calls` are null if there is nothing of that kind to watch. */
   readonly tables: StreamedTables | null;
   readonly calls: StreamedCalls | null;
-  /** When the service last worked for an operation, by the places of `WatchParts.noteWork`. */
+  /** When the service last did work for an operation, by the `place` of `WatchParts.noteWork`. */
   readonly #workedAt = new Map<string, Micros>();
   readonly #context: WatchContext;
   /** When the load began, by `Date.now()`. */
@@ -81,8 +82,8 @@ export class LoadWatch implements AsyncDisposable {
   }
 
   /**
-   * Books the next few seconds before `time`. False: there is nothing more to book now. `isOver`: all windows are closed,
-   * so no name will follow.
+   * Processes the next few seconds, up to `time`. Returns false if there is nothing to process yet. `isOver` means that
+   * all windows are closed, so no new operation will appear.
    */
   async advance(time: Micros, isOver: boolean): Promise<boolean> {
     const { sent } = this.parts;
@@ -91,11 +92,12 @@ export class LoadWatch implements AsyncDisposable {
       this.bookedUntil = time;
       return isLater;
     }
-    // A pause between the two clocks would make every commit look later, and a setup's write like the operation's.
+    // Takes the best of three readings. A delay between reading the two clocks would make every commit look later, so a
+    // setup's write could count as the operation's.
     this.#startMs = Math.max(...[1, 2, 3].map(() => Date.now() - this.#context.now() / 1000));
     const wanted = Math.min(this.bookedUntil + STEP_MICROS, isOver ? time : time - BOOKING_LAG_MICROS);
     sent.readUntil(wanted + BOOKING_LAG_MICROS);
-    // A generator that has stalled has not written its latest requests.
+    // Stays behind the latest recorded event, because a stalled generator has not yet written its latest requests.
     const until = isOver || sent.latestAt > wanted ? wanted : sent.latestAt - BOOKING_LAG_MICROS;
     if (until <= this.bookedUntil) return false;
     const msOf = (at: Micros): number => this.#startMs + at / 1000;
@@ -157,14 +159,17 @@ export class LoadWatch implements AsyncDisposable {
     conservation.setWindow(window, { openedAt, shares, suspects: suspectsAmong(suspects), interrupted }, suspects);
   }
 
-  /** For how long the service has done no work for an operation. `withUntied`: also none that names no operation. */
+  /**
+   * How long the service has done no work for an operation. With `withUntied`, work that matches no operation counts
+   * too.
+   */
   idleMs(withUntied: boolean): number {
     return Math.min(
       ...["tied", ...(withUntied ? this.parts.conservation.places : [])].map((one) => this.idleMsAt(one)),
     );
   }
 
-  /** `place`: as for `WatchParts.noteWork`. */
+  /** `place` has the same meaning as in `WatchParts.noteWork`. */
   idleMsAt(place: string): number {
     return (this.bookedUntil - (this.#workedAt.get(place) ?? -Infinity)) / 1000;
   }
@@ -173,7 +178,7 @@ export class LoadWatch implements AsyncDisposable {
     return [...this.parts.sent.operationsOf(window).values()].some((one) => one.isInterrupted);
   }
 
-  /** These windows are final. What still comes for them counts for the whole load. */
+  /** Frees these final windows. Later changes and calls for them count only in the totals of the whole load. */
   forget(windows: readonly number[]): void {
     if (windows.length === 0) return;
     for (const window of windows) this.parts.sent.forget(window);
@@ -181,7 +186,10 @@ export class LoadWatch implements AsyncDisposable {
     this.calls?.forget();
   }
 
-  /** There is no stream, no mock, and no job that comes back after a fault. So the windows need not be read. */
+  /**
+   * True if there is no change stream, no mock, and no job that is retried after a fault. The windows then need not be
+   * read.
+   */
   get #isBlind(): boolean {
     return this.calls === null && this.streams.found.logs.length === 0 && this.settings.comesBackMs === null;
   }

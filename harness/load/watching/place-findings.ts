@@ -1,4 +1,7 @@
-/** Keeps the accounts of a table, a column, or a route for a whole load, and words what the ledger makes of them. */
+/**
+ * Compares the expected and the counted changes of a table, column, or route over a whole load, and turns the ledger's
+ * decision into findings.
+ */
 import { counted } from "../../core/counted.ts";
 import { HOW_TO_TIE } from "../../judge/ledger/call-questions.ts";
 import type { RunFacts } from "../../model/run/event.ts";
@@ -12,7 +15,7 @@ import { type Findings, gapOf, NO_FINDINGS, omission } from "../judging/findings
 import { countText } from "../report/load-words.ts";
 import type { Balance, Conservation } from "./conservation.ts";
 
-/** What the watch knows of a place, beside its numbers. */
+/** What the watcher knows about a place, apart from its counts. */
 export interface PlaceFacts {
   readonly run: Pick<RunFacts, "contract" | "books">;
   readonly rules: TableRules;
@@ -20,9 +23,9 @@ export interface PlaceFacts {
   readonly endedAt: Micros;
   /** The requests have varying values. */
   readonly isVaried: boolean;
-  /** Setups or jobs write there too. */
+  /** Setups or jobs also write to this place. */
   readonly isCrowded: boolean;
-  /** Its changes had not stopped when the load ended. */
+  /** The place was still changing when the load ended. */
   readonly isBusy: boolean;
   /** The load has waited for late work. */
   readonly hasWaited: boolean;
@@ -34,12 +37,13 @@ export function placeFindings(conservation: Conservation, id: string, facts: Pla
   const { isVaried, shard, run } = facts;
   const balanceOf = (takesOdd: boolean): Balance => conservation.balanceAt(id, { takesOdd, shards: shard.count });
   const [strict, loose] = [balanceOf(false), balanceOf(true)];
-  // An odd row may record a failure. An odd amount is that of another request.
+  // Odd changes count only for sums with varying requests, where an unusual amount belongs to another request. An
+  // unusual row may only record a failure.
   const balance = isVaried && strict.share.site?.kind === "sum" ? loose : strict;
   const { share, seen, odd, steps, unused, at } = balance;
   const isAlone = balance.isExplained && !facts.isCrowded && !facts.isBusy;
   const mayCome = share.isLate === true && (facts.isBusy || !facts.hasWaited);
-  // A request with other values may have nothing to write there.
+  // With varying values, a missing change alone proves no loss, because some requests may have nothing to write here.
   const provesLoss = share.proves.lost && !mayCome && (share.isCounted || !isVaried);
   const decision = decisionOn([
     ceilingOf(balance, facts, share.proves.twice && isAlone),
@@ -73,7 +77,7 @@ export function slackText({ isOptional }: Share): string {
   return isOptional ? "only some operations make one" : "the outcome of some requests is unknown";
 }
 
-/** The changes may never outnumber what the operations begun so far may make. */
+/** The upper bound: the changes must never exceed what the operations started so far may make. */
 function ceilingOf(balance: Balance, facts: PlaceFacts, isProof: boolean): LoadAccount {
   const { share, peak, operations, at } = balance;
   const { index, count: shards } = facts.shard;
@@ -85,14 +89,14 @@ function ceilingOf(balance: Balance, facts: PlaceFacts, isProof: boolean): LoadA
       message: surplusText(balance) + (isProof ? estimate : ""),
       expected: `at most ${changesTo(share, peak.may)}`,
       actual: changesTo(share, peak.steps),
-      // Each shard sees all of them, and reports its part.
+      // Each shard sees all surplus changes, so it reports only its share.
       count: Math.floor((operations + shards - index) / shards),
       atMs: at / 1000,
     },
   };
 }
 
-/** In the end, the changes must cover what the acknowledged operations must make. */
+/** The lower bound: at the end, all changes that the acknowledged operations must make have to exist. */
 function floorOf(share: Share, seen: number, facts: PlaceFacts, isProof: boolean, how = ""): LoadAccount {
   const must = share.must - (share.mayLack ?? 0);
   return {
@@ -124,7 +128,7 @@ function questionOf({ account, harm }: Decision, share: Share, rules: TableRules
   const message = isUncountable
     ? `each request ${nounOf(share)}s ${name}, and so does something else, so ${changesTo(share)} could not be counted`
     : account.evidence.message;
-  // The target file has given its answer already.
+  // Asks no question, because `tables.count` in the target file has already answered it.
   if (isCounted) return gapOf(`tables.count: ${message}`);
   const question =
     site === null

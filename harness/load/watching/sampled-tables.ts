@@ -11,7 +11,10 @@ import { type SeenSample, samplesOf } from "../../probes/tables/samples.ts";
 import { addChangedColumns } from "../../probes/tables/summed-writes.ts";
 import { publicWrites, stateColumnsOf, type TableCalibration } from "../../probes/tables/table-probe.ts";
 
-/** For some commits of the load. Their states and sums can be compared only with those of these samples. */
+/**
+ * Compares one set of the load's commits with the samples. Its states and sums are comparable only with its own
+ * `samples`.
+ */
 export interface Comparison {
   readonly samples: readonly Sample[];
   writesOf(changes: readonly OwnedChange[]): readonly Write[];
@@ -22,16 +25,19 @@ import { timerTest } from "../../probes/tables/timers.ts";
 export class SampledTables {
   /** The tables that samples wrote. */
   readonly written: ReadonlySet<string>;
-  /** Those to which each sample of some operation added a row. */
+  /** The tables into which every sample of some operation inserted a row. */
   readonly ownRows: ReadonlySet<string>;
-  /** Those whose changes have the marker in their transaction, and those that have the marker or the key. */
+  /**
+   * `marked`: the tables whose changes have the marker in their transaction. `traced`: those with the marker or the
+   * key.
+   */
   readonly marked: readonly string[];
   readonly traced: readonly string[];
-  /** Those that setups or jobs write too. */
+  /** The tables that setups or jobs also write. */
   readonly crowded: ReadonlySet<string>;
-  /** As `kindOfWork` gives them, without deletes. */
+  /** The `kindOfWork` of each change in the samples, except deletes. */
   readonly kinds: ReadonlySet<string>;
-  /** How long after its response a sample still wrote. */
+  /** The longest delay between a sample's response and its last write. */
   readonly lateMs: number;
   readonly #calibration: TableCalibration;
   readonly #names: OperationNames;
@@ -68,7 +74,7 @@ export class SampledTables {
     return this.#calibration.samples.every((sample) => {
       const { reference, endpoint, request } = sample.attempt;
       const ids = [...idsIn(`${request.path} ${request.body}`), ...(request.path.match(/(?<=\/)\d+(?=[/?]|$)/g) ?? [])];
-      // The samples and setups of other shards may have written meanwhile.
+      // Ignores unmatched changes, because the samples and setups of other shards may have made them.
       const own = { ...sample, changes: sample.changes.filter(({ isUntied }) => !isUntied) };
       return (
         sample.kind !== "once" ||
@@ -77,7 +83,10 @@ export class SampledTables {
     });
   }
 
-  /** Does the operation make changes like all of these? Then they are not those of its setup. */
+  /**
+   * Whether the operation's samples contain changes like all of these. If so, they are not taken for changes of its
+   * setup.
+   */
   isLike(endpoint: string, changes: readonly RowChange[]): boolean {
     const own = this.#calibration.samples.flatMap((one) => (one.attempt.endpoint === endpoint ? one.changes : []));
     return changes.every(({ table, kind }) =>
@@ -100,8 +109,8 @@ export class SampledTables {
 }
 
 /**
- * Other shards send their samples at the same time. Where our changes name their sample, one that does not is theirs: it
- * has a key that this shard does not know.
+ * Removes the changes of other shards, which send their samples at the same time. If this shard's changes to a table
+ * match its samples, an unmatched change there has another shard's key.
  */
 export function withoutOtherShards(calibration: TableCalibration): TableCalibration {
   const all = calibration.samples.flatMap(({ changes }) => changes);
@@ -113,7 +122,7 @@ export function withoutOtherShards(calibration: TableCalibration): TableCalibrat
   return { ...calibration, samples };
 }
 
-/** By place: the measure of each operation that writes there. */
+/** For each place, the measure of each operation that writes to it. */
 export function measuresByPlace(samples: readonly Sample[]): ReadonlyMap<string, readonly Measure[]> {
   const operations = [...grouped(samples, ({ endpoint }) => endpoint).values()].filter(hasEnoughSamples);
   return grouped(
@@ -129,7 +138,7 @@ function insertedByAll(samples: readonly SeenSample[]): readonly string[] {
   return (inserted[0] ?? []).filter((table) => inserted.every((own) => own.includes(table)));
 }
 
-/** Later updates of a row that the sample inserted are tied by that row. */
+/** If the sample inserted rows, only the inserts need a name. Later updates are matched through the row. */
 function isNamedIn(table: string, { changes }: SeenSample, names: readonly string[]): boolean {
   const hasName = ({ after }: RowChange): boolean =>
     Object.values(after ?? {}).some((text) => names.some((name) => text?.includes(name)));

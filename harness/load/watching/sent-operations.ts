@@ -1,6 +1,6 @@
 /**
- * Learns the operations of a load from the files of its windows, while they grow. So the generator does no work for the
- * watch, and any kind of traffic that is recorded is watched.
+ * Reads the operations of a load from the history files of its windows while they grow. The generator therefore does no
+ * work for the watcher, and all recorded traffic is watched.
  */
 import { closeSync, existsSync, openSync, readSync } from "node:fs";
 import { join } from "node:path";
@@ -12,16 +12,16 @@ import { historyOfWindow } from "../traffic/windows.ts";
 
 const CHUNK_BYTES = 256 * 1024;
 const NEWLINE = 0x0a;
-/** Such as markers, keys, and the ids of a setup. */
+/** Matches values that differ for each operation, such as markers, keys, and the ids from a setup. */
 const LONG_WORD = /[\w-]{12,}/g;
-/** More than come while a window waits for its late calls. */
+/** More fault events than can occur while a window waits for its late calls. */
 const FAULT_EVENTS_MAX = 256;
 
 export interface SentOperation {
   readonly endpoint: string;
-  /** When its first request was sent. What names it before that is its setup. */
+  /** When the first request was sent. Earlier changes that name the operation belong to its setup. */
   readonly from: Micros;
-  /** When its last request ended. Infinity: the service may still work on one. */
+  /** When the last request ended. Infinity if the service may still be processing a request. */
   until: Micros;
   attempts: number;
   open: number;
@@ -30,10 +30,10 @@ export interface SentOperation {
 }
 
 export interface AttemptListener {
-  /** For the first attempt of an operation, and for each outcome. */
+  /** Called for the first attempt of an operation, and for each outcome. */
   note(attempt: Attempt, outcome: Outcome | null): void;
   noteSetup(reference: string, values: Readonly<Record<string, string>>): void;
-  /** For the ids of its follow-ups. */
+  /** Called with the ids of an operation's follow-ups. */
   noteIds(reference: string, ids: string): void;
 }
 
@@ -44,7 +44,7 @@ interface Tail {
   offset: number;
   /** Undefined until its first line is written. */
   openedAt?: Micros;
-  /** The time of its last fault event. -1: it has none. */
+  /** The time of the window's last fault event, or -1 if it has none. */
   faultAt: Micros;
   isComplete: boolean;
 }
@@ -54,9 +54,9 @@ export class SentOperations {
   latestAt: Micros = 0;
   /** The operations of the target file whose requests have varying values. */
   readonly varied = new Set<string>();
-  /** Some amounts are positive and others negative, so a sum that falls may show an execution as well. */
+  /** True if the requests have both positive and negative amounts. A falling sum may then also be an execution. */
   hasBothSigns = false;
-  /** The latest ones, in order. */
+  /** The latest fault events, in order. */
   #faults: readonly Event[] = [];
   readonly #directory: string;
   readonly #runId: string;
@@ -71,7 +71,7 @@ export class SentOperations {
     this.#listeners = listeners;
   }
 
-  /** Null: it is not a marker of this load. */
+  /** The window of this marker. Returns null if the marker is not from this load. */
   windowOf(marker: string): number | null {
     const window = marker.startsWith(this.#runId) ? windowOf(this.#runId, marker) : Number.NaN;
     return marker[this.#runId.length + 1] === "w" && window > 0 ? window : null;
@@ -194,7 +194,7 @@ export class SentOperations {
 
   #follow({ reference, ids, status, isResent }: SentFollowUp, at: Micros, { operations }: Tail): void {
     for (const listener of this.#listeners) listener.noteIds(reference, ids.join(" "));
-    // It may belong to the setup, which comes before the operation.
+    // The operation may be unknown so far, because the follow-up can belong to its setup.
     const operation = operations.get(reference);
     if (operation === undefined) return;
     if (isResent) operation.attempts += 1;

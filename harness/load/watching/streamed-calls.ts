@@ -1,4 +1,6 @@
-/** Gives each call of a load to the window of its operation, or else to the conservation of the whole load. */
+/**
+ * Assigns each outbound call of a load to the window of its operation. Unmatched calls are counted in `Conservation`.
+ */
 
 import { receiveMessageOnPort } from "node:worker_threads";
 import { RecentMap } from "../../core/recent-map.ts";
@@ -16,22 +18,22 @@ import type { AttemptListener } from "./sent-operations.ts";
 import type { WatchParts } from "./watch-parts.ts";
 import type { CallSettings } from "./watch-settings.ts";
 
-/** An id that many calls share comes again within this many names. */
+/** How many recent names are counted. An id that many calls share repeats within this number. */
 const NAMES_COUNTED = 20_000;
 
 export class StreamedCalls implements AttemptListener {
-  /** Calls without a tie to routes that no sample called, by route. */
+  /** The routes that no sample called, and that got calls which match no operation. */
   readonly unexplained = new Set<string>();
   readonly #settings: CallSettings;
   readonly #parts: WatchParts;
   readonly #owners = new Owners();
   readonly #uses = new RecentMap<string, number>(NAMES_COUNTED);
-  // So many requests are in flight that being one of them shows nothing.
+  // Never matches a call by timing, because too many requests are in flight during a load.
   readonly #ties = new Ties(this.#owners, {
     isLate: () => true,
     isCommon: (name) => (this.#uses.get(name) ?? 0) > CALLS_OF_ONE_ID_MAX,
   });
-  /** By route: does the response wait for it? */
+  /** For each route: whether the service waits for the call before it responds. */
   readonly #awaited = new Map<string, boolean>();
   readonly #tied = new Map<number, OutboundCall[]>();
   readonly #called: Set<string>;
@@ -62,10 +64,10 @@ export class StreamedCalls implements AttemptListener {
     this.#owners.names.noteIds({ reference, key: null }, ids);
   }
 
-  /** Books the calls that arrived up to this time. */
+  /** Processes the calls that arrived up to this time. */
   bookUntil(time: Micros): void {
     const atOf = ({ atMs }: EndedCall): Micros => this.#parts.spanOf(atMs, atMs).until;
-    // The other calls wait in the port, where they take less memory.
+    // Later calls stay in the message port, where they use less memory.
     while (this.#waiting.length === 0 || atOf(this.#waiting.at(-1) as EndedCall) <= time) if (!this.#receive()) break;
     const due = this.#waiting.filter((call) => atOf(call) <= time);
     this.#waiting = this.#waiting.filter((call) => atOf(call) > time);
@@ -75,18 +77,21 @@ export class StreamedCalls implements AttemptListener {
     this.#calmWindows.clear();
   }
 
-  /** Some calls after the response name no operation, so only their number at the end shows a loss. */
+  /** Whether some calls after the response match no operation. Only their final count can then show a loss. */
   get hasUnnamedLateCalls(): boolean {
     const sites = Object.values(this.#settings.footprints).flat();
     return sites.some(({ due, isNamed }) => due !== undefined && !isNamed);
   }
 
-  /** A fault can touch the job of any window, so without `comesBackMs` a missing call is then not decided. */
+  /**
+   * A fault can affect a job of any window. So after a fault, a missing call stays undecided unless `comesBackMs` is
+   * set.
+   */
   get #hasFault(): boolean {
     return !this.#settings.outlastsFaults && this.#parts.sent.faultsAfter(0).length > 0;
   }
 
-  /** All its writing calls went to routes that no sample is known to call. */
+  /** Whether all write calls to this dependency went to routes that no sample is known to call. */
   isUnjudged(dependency: string): boolean {
     const isOwn = (site: string): boolean => routeAt(site).dependency === dependency;
     return [...this.unexplained].some(isOwn) && ![...this.#awaited.keys()].some(isOwn);
@@ -146,7 +151,8 @@ export class StreamedCalls implements AttemptListener {
     if (isOfSetup && this.#awaited.get(siteOf(call)) !== false) return;
     const calls = this.#tied.get(window) ?? [];
     this.#tied.set(window, calls);
-    // The mock forgets its keys sooner than a provider does.
+    // Treats a second execution under the same key as a replay, because the mock forgets keys sooner than a real
+    // provider.
     const isForgotten = first?.owner === tie.owner && call.result === "executed" && hasExecuted(calls, call, clean);
     const sharedWith = first !== undefined && first.owner !== tie.owner ? first.owner : null;
     calls.push(
@@ -156,7 +162,9 @@ export class StreamedCalls implements AttemptListener {
     if (call.noun !== null) this.#parts.noteWork("tied", at);
   }
 
-  /** Unless a job makes the call, an id or a provider key ties it only to an operation that is still at work. */
+  /**
+   * An id or a provider key matches a call only to an operation that is still in flight, unless a job makes the call.
+   */
   #tieOf(call: SeenCall): Tie | null {
     const tie = this.#ties.of(call);
     if (tie === null || tie.by === "name" || this.#awaited.get(siteOf(call)) !== true) return tie;
@@ -170,7 +178,7 @@ export class StreamedCalls implements AttemptListener {
     const [site, span] = [siteOf(call), { from: call.at - THREAD_CLOCK_MICROS, until: call.at }];
     const marker = call.names.find((name) => name.startsWith(`${runId}-`));
     const isLate = marker !== undefined && sent.isForgotten(sent.windowOf(marker) ?? Infinity);
-    // Any other marker is that of a sample, or of a setup whose operation has not begun.
+    // Skips the markers of samples, and of setups whose operation has not begun.
     if (call.noun === null || (marker !== undefined && !isLate)) return;
     if (!this.#awaited.has(site) && call.made.undoes === undefined) {
       this.unexplained.add(site);
@@ -185,7 +193,7 @@ export class StreamedCalls implements AttemptListener {
   }
 }
 
-/** What only a run can tell of a call. */
+/** Defaults for the fields of a call that only `run` can observe. */
 const UNSEEN = {
   flights: [],
   lingering: [],

@@ -1,4 +1,6 @@
-/** Gives each change of a load to the window of its operation, or else to the conservation of the whole load. */
+/**
+ * Assigns each row change of a load to the window of its operation. Unmatched changes are counted in `Conservation`.
+ */
 import { grouped } from "../../core/grouped.ts";
 import { idOf, type Measure } from "../../judge/footprints/measures.ts";
 import { stepCountOf } from "../../judge/footprints/untied-steps.ts";
@@ -23,7 +25,7 @@ export class StreamedTables implements AttemptListener {
   readonly #names: OperationNames;
   readonly #owners: RowOwners;
   readonly #shapes: readonly TableShape[];
-  /** The owners of rows whose short id a setup returned. Null: several setups returned it. */
+  /** The owner of each row whose short id a setup returned. Null if several setups returned that id. */
   readonly #setupRows = new Map<string, string | null>();
   readonly #places: ReadonlyMap<string, readonly Measure[]>;
   /** By window and by marker, in the order of the log. */
@@ -43,7 +45,8 @@ export class StreamedTables implements AttemptListener {
     const own = parts.shard.count > 1 ? withoutOtherShards(calibration) : calibration;
     this.sampled = new SampledTables(own, this.#names, (text) => parts.clean(text) === text);
     this.#places = measuresByPlace(this.sampled.comparisonFor([]).samples);
-    // There is no second pass, which would find a row that one operation inserted and all later ones update.
+    // Only rows in `ownRows` get an owner. A load has no second pass to detect a shared row, which one operation
+    // inserts and all later ones update.
     this.#owners = new RowOwners(this.#names, this.#setupRows, new Set(), (table) => this.sampled.ownRows.has(table));
   }
 
@@ -60,7 +63,7 @@ export class StreamedTables implements AttemptListener {
     this.#names.noteSetup(reference, ids);
   }
 
-  /** `later`: the commits that follow them. They show what became of a row. */
+  /** `later` holds the commits after `commits`. They show what happened to a row afterwards. */
   book(commits: readonly Commit[], later: readonly Commit[]): void {
     const { sent, changed } = this.#parts;
     this.sampled.learn(commits);
@@ -113,7 +116,7 @@ export class StreamedTables implements AttemptListener {
     this.#owners.forget((marker) => sent.windowOf(marker) === null || isOld(marker));
   }
 
-  /** Where the time of a commit leaves it open, its changes decide. */
+  /** Removes the setup's changes by commit time. If the time is ambiguous, the kind of changes decides. */
   #withoutSetup(marker: string, changes: readonly OwnedChange[]): readonly OwnedChange[] {
     const operation = this.#parts.sent.operationOf(marker);
     if (operation === undefined) return [];
@@ -152,7 +155,7 @@ export class StreamedTables implements AttemptListener {
     }
   }
 
-  /** Such an update may be the write of any operation. */
+  /** Counts updates without old values as unknown, because any operation may have made them. */
   #countUnknown(commits: readonly Commit[]): void {
     for (const commit of commits) {
       for (const { kind, before, table } of commit.changes) {
@@ -173,6 +176,6 @@ function stepsOf(write: Write, measures: readonly Measure[], { isMerged }: Commi
   const count = stepCountOf(write, measures, isMerged ?? false);
   if (count !== null) return [count < 0 ? "undone" : "usual", Math.abs(count)];
   if (write.kind === "sum" && measures.every(({ unit }) => unit !== null && unit * write.net < 0)) return ["undone", 1];
-  // The difference between two readings can hold any number of transactions.
+  // A merged commit is the difference between two snapshots, so it can contain any number of transactions.
   return isMerged ? ["unknown", Infinity] : ["odd", 1];
 }

@@ -1,4 +1,6 @@
-/** What the watch of a load finds beyond its windows: places that do not add up, and sources that it could not read. */
+/**
+ * The watcher's findings that belong to no window: places whose totals are wrong, and sources that could not be read.
+ */
 
 import { grouped } from "../../core/grouped.ts";
 import type { RunFacts } from "../../model/run/event.ts";
@@ -19,13 +21,17 @@ import { placeFindings } from "./place-findings.ts";
 
 export interface LoadOutcome {
   readonly run: Pick<RunFacts, "contract" | "books" | "undecided">;
-  /** The pause in the service's work that ended the load. Null: some verdict is not final, so nothing adds up. */
+  /**
+   * How long the service had to be idle for the load to end. Null if a verdict is not final, so no totals are checked.
+   */
   readonly quietMs: number | null;
 }
 
 const SWITCH_OFF = "To check only `effects` and `totals`, add --no-watch";
 
-/** One operation may be found in its window and at several places. So the highest count stands for all. */
+/**
+ * Reports the highest count instead of the sum, because one operation may be found in its window and at several places.
+ */
 export function withWatchFindings(ofWindows: Findings, watch: LoadWatch, outcome: LoadOutcome): Findings {
   const { conservation } = watch.parts;
   const places = outcome.quietMs === null ? [] : conservation.places;
@@ -71,7 +77,7 @@ function ofSources({ streams, settings, tables, calls, parts: { clean } }: LoadW
   ];
 }
 
-/** `conservation`: that of the watch, or a copy with a planted defect. */
+/** `conservation` is the watcher's own, or a copy with a planted defect. */
 export function findingsAt(
   conservation: Conservation,
   id: string,
@@ -87,7 +93,7 @@ export function findingsAt(
   if (site !== null && (streams.failure !== null || isListed(streams.lost, site))) return NO_FINDINGS;
   const mayBeNamed = must === 0 && site !== null;
   if (shard.count > 1 && steps > 0 && !(mayBeNamed && tables?.sampled.marked.includes(site.table))) {
-    // A shard knows only its own setups. These changes name those of other shards, which judge them.
+    // A shard knows only its own setups. These changes belong to the setups of other shards, which judge them.
     if (mayBeNamed && tables?.sampled.isNamedBySetup(site.table, withSetup)) return NO_FINDINGS;
     return gapOf(
       `changes to ${name} cannot be matched to operations, so shards cannot count them. Run the load in one process`,

@@ -1,4 +1,4 @@
-/** What the watches of tables and of calls share. */
+/** The state that the table watcher and the call watcher share. */
 import type { Shard } from "../../model/run/shard.ts";
 import type { Span } from "../../model/run/writes.ts";
 import type { Micros } from "../../model/target/operation.ts";
@@ -14,9 +14,12 @@ export interface WatchParts {
   readonly conservation: Conservation;
   /** The windows that got a change or a call since their last reading. */
   readonly changed: Set<number>;
-  /** The service did the work of an operation at this time. `place`: as in `Share.id`, for work without a tie. */
+  /**
+   * Records that the service worked for an operation at this time. For work that matches no operation, `place` is a
+   * `Share.id`.
+   */
   noteWork(place: "tied" | (string & {}), at: Micros): void;
-  /** Turns two times of `Date.now()` into times of the load. */
+  /** Converts two `Date.now()` times to the clock of the load. */
   spanOf(fromMs: number, untilMs: number): Span;
   /** Removes secrets. */
   clean(text: string): string;

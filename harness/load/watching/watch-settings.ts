@@ -14,21 +14,23 @@ import { rulesOf } from "../../runner/tables/table-rules.ts";
 export interface TableSettings extends Omit<Watched, "signal"> {
   readonly isOwnServer: boolean;
   readonly rules: TableRules;
-  /** A text says why its stream was lost. Null: no database had one. */
+  /** A string says why the change stream was lost. Null if no database had a change stream. */
   readonly calibration: TableCalibration | string | null;
 }
 
 export interface CallSettings {
-  /** It gets each `CallBatch`. */
+  /** Receives each `CallBatch`. */
   readonly port: MessagePort;
   readonly facts: Readonly<Record<string, DependencyFacts>>;
   readonly footprints: Outbound["footprints"];
   readonly late: LateReading;
-  /** A call after the response is missing only after a silence of this length. 0: there are no such calls. */
+  /**
+   * A call that should follow the response counts as missing after this much idle time. 0 if there are no such calls.
+   */
   readonly patienceMs: number;
-  /** That silence is long enough for a job that a fault has met. */
+  /** True if `patienceMs` is also long enough for a job that a fault has interrupted. */
   readonly outlastsFaults: boolean;
-  /** The dependencies that the calibration saw called. */
+  /** The dependencies that were called during calibration. */
   readonly called: readonly string[];
   /** The routes that setups or jobs call too. */
   readonly crowded: readonly string[];
@@ -36,15 +38,15 @@ export interface CallSettings {
 
 export interface WatchSettings {
   readonly tables: TableSettings;
-  /** Null: the target has no dependencies. */
+  /** Null if the target has no dependencies. */
   readonly calls: CallSettings | null;
   /** The operations that have a `setup`. */
   readonly withSetup: readonly string[];
-  /** As `work.comesBackMs`. Null: the target file does not say it. */
+  /** `work.comesBackMs` of the target file, or null if it is not set. */
   readonly comesBackMs: number | null;
 }
 
-/** Call it at the end of the calibration. `file`: as the user wrote it. */
+/** Call it at the end of the calibration. `file` is the target file as the user wrote it. */
 export function watchSettingsOf(
   { running, target }: Stage,
   file: TargetFile,

@@ -13,10 +13,10 @@ export function isArchive(bytes: Buffer): boolean {
   return bytes.toString("latin1", 0, 4) === "PK\x03\x04";
 }
 
-/** `bytesMax`: for all files together, once they are unpacked. */
+/** `bytesMax` limits the total unpacked size of all files. */
 export function harArchive(path: string, bytes: Buffer, bytesMax: number): HarArchive {
   const files = unpacked(path, bytes, bytesMax);
-  // macOS adds a hidden file of the same name.
+  // Ignores hidden files, because macOS adds one with the same name.
   const names = [...files.keys()].filter((name) => /(^|\/)[^./][^/]*\.har$/i.test(name));
   const [name] = names;
   if (name === undefined || names.length > 1)

@@ -15,7 +15,7 @@ const LOST_BODY = "the HAR file does not hold its body: export it with content, 
 
 export function harRecording(entries: readonly unknown[], attached: Attached): Recording {
   const web = entries.filter((entry) => /^https?:/i.test(textAt(entry, "/request/url")));
-  // Some tools write an entry when its response ends.
+  // Sorts by start time, because some tools write an entry when its response ends.
   const timeOf = (entry: unknown): number => Date.parse(textAt(entry, "/startedDateTime")) || 0;
   const loaded = new Set<string>();
   const requests = web
@@ -25,14 +25,14 @@ export function harRecording(entries: readonly unknown[], attached: Attached): R
       if (own.request.method === "GET") loaded.add(textAt(entry, "/request/url").replace(/#.*/, ""));
       const page = pageOf(own, entry);
       if (page === undefined || loaded.has(page)) return [own];
-      // The user has opened the browser's tools after that page.
+      // Adds the missing page request. The user opened the browser's developer tools after that page had loaded.
       loaded.add(page);
       return [recorded({ method: "GET", url: page, headers: [], body: "" }), own];
     });
   return { requests };
 }
 
-/** Empty: there is no text or number. */
+/** The scalar value at `pointer` as text. Empty if there is none. */
 export function textAt(value: unknown, pointer: string): string {
   const found = valueAt(value, pointer);
   return ["string", "number", "boolean"].includes(typeof found) ? String(found) : "";
@@ -67,7 +67,7 @@ function requestOf(entry: unknown, attached: Attached): Recorded {
   });
 }
 
-/** Undefined: the request was blocked, or got no response. */
+/** Returns undefined if the request was blocked or got no response. */
 function replyOf(response: unknown, attached: Attached): Reply | undefined {
   const status = Number(textAt(response, "/status"));
   const type = ["content-type", textAt(response, "/content/mimeType")] as const;
@@ -76,7 +76,7 @@ function replyOf(response: unknown, attached: Attached): Reply | undefined {
   return status > 0 ? { status, headers, body } : undefined;
 }
 
-/** Most tools save a body decompressed. Others save its bytes, in base64 or with a character for each. */
+/** Most tools save a body decompressed. Others save the raw bytes, in base64 or as one character per byte. */
 function contentOf(content: unknown, attached: Attached, encoding: string | undefined): string {
   const text = textAt(content, "/text");
   // Playwright can keep each body in a file of its own.

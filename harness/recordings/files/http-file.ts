@@ -7,7 +7,7 @@ import { ScriptVariables } from "./script-variables.ts";
 import { capturesIn, namesSetBy, pointerOf } from "./scripts.ts";
 import { asJson, graphqlJson, secretsAmong, type Variables } from "./variables.ts";
 
-/** The text of a file that a request includes. Null: it cannot be read, or lies outside the project. */
+/** Reads a file that a request includes. Returns null if it cannot be read or is outside the project. */
 export type Include = (path: string) => string | null;
 
 const REQUEST_LINE =
@@ -17,7 +17,7 @@ const DEFINITION = /^@([\w.-]+)\s*=\s*(.*?)\s*$/gm;
 const SCRIPT = /^([<>])\s*\{%(.*?)%\}/gms;
 /** Such as `{{login.response.body.$.token}}`. */
 const REFERENCE = /\{\{\s*(([\w-]+)\.response\.(body|headers)\.([^{}\s]+))\s*\}\}/g;
-/** Where JetBrains saves a response, or finds a script. */
+/** JetBrains lines after the body that save the response or name a script. */
 const AFTER_THE_BODY = /^(>>?!?|<>) /;
 const SCRIPT_FILE = /^> +(\S.*\.m?js) *$/gm;
 
@@ -84,19 +84,24 @@ function requestIn(block: string, fill: (text: string) => string, include: Inclu
   });
 }
 
-/** httpYac evaluates JavaScript in a variable. A made-up text in its place would be another request. */
+/**
+ * Reports JavaScript inside a variable, which httpYac evaluates. A generated value in its place would change the
+ * request.
+ */
 function expressionProblem(body: string): string | undefined {
   const [expression] = /\{\{(?!\$|[\w-]+\.response\.)[^{}"']*[(+*][^{}"']*\}\}/.exec(body) ?? [];
   return expression && `its body has the JavaScript ${expression}, and init runs no script: write a value in its place`;
 }
 
-/** Both tools take a query, and then its variables as JSON. */
+/** REST Client and JetBrains both expect the query, followed by its variables as JSON. */
 function graphqlBody(text: string): string {
   const [, query = text, variables = ""] = /^(.*?\})\s*\n\s*(\{\s*["}].*)$/s.exec(text) ?? [];
   return graphqlJson(query, variables);
 }
 
-/** REST Client also sends curl lines. Only their route is read, so that the file can name what it lacks. */
+/**
+ * REST Client also sends curl commands. Only their route is read, so that the target file can list them as left out.
+ */
 function curlIn(command: string): Recorded {
   const hasBody = /\s(-[dF]|--(data|form|json))/.test(command);
   const [, method = hasBody ? "POST" : "GET"] = /\s(?:-X|--request)\s*["']?(\w+)/.exec(command) ?? [];
@@ -105,7 +110,7 @@ function curlIn(command: string): Recorded {
   return recorded({ method, url, headers: [], body: "", problem });
 }
 
-/** Both tools encode `Basic user password` and `Basic user:password` by themselves. */
+/** REST Client and JetBrains both encode `Basic user password` and `Basic user:password` automatically. */
 function withBasic(value: string): string {
   const [, user, password] = /^Basic +([^\s:]+)[ :](.+)$/i.exec(value) ?? [];
   return user === undefined ? value : basic(`${user}:${password}`);

@@ -1,17 +1,20 @@
-/** Rewrites what httpYac adds to `.http` files in the syntax of the other tools, and names what has no such form. */
+/**
+ * Rewrites httpYac's extensions of `.http` files in the syntax of the other tools, and reports those that cannot be
+ * rewritten.
+ */
 import { statementsOf } from "./script-constants.ts";
 
 export const NAME = /^\s*(?:#|\/\/)\s*@name[\s=]+([\w-]+)/m;
 export const BETWEEN_REQUESTS = /^\s*###.*$/m;
 const BLOCK_COMMENT = /^[ \t]*\/\*(?:(?!\*\/).)*\*\/[ \t]*$|^[ \t]*\/\*(?!.*\*\/)[\s\S]*?\*\/[ \t]*$/gm;
 const ASSERTION = /^[ \t]*\?\?\s.*\n?/gm;
-/** A variable can stand alone on its line too, but has no line break and no assignment. */
+/** A script block. Unlike a variable on its own line, it contains a line break or an assignment. */
 const SCRIPT =
   /^[ \t]*\{\{(?:([@+][\w@+ ]*)?[ \t]*\n([\s\S]*?)\n[ \t]*|( *(?:exports|\$global)\.\w+ *=.*))\}\}[ \t]*$/gm;
 const EXPORT = /^(?:(?:module\.)?exports\.|(?=\$global\.))([\w$.]+)\s*=(?!=)\s*(.*)$/s;
 const IMPORT = /^[ \t]*(?:#|\/\/)\s*@import\s+(.*\S)/gm;
 const REQUEST = /^(?:(?:GET|POST|PUT|PATCH|DELETE|HEAD|OPTIONS|GRAPHQL) +(?:\/|\{\{|localhost|https?:)|https?:\/\/)/im;
-/** A request line begins a new request also without `###`. Its comments belong to it. */
+/** A request line starts a new request even without `###`. The comments above it belong to that request. */
 const NEXT_REQUEST = /\n\n(?=(?:(?:#|\/\/).*\n)*(?:GET|POST|PUT|PATCH|DELETE) +(?:\/|\{\{|https?:))/;
 const UNSENT = /^\s*(?:#|\/\/)\s*@disabled(?: +true)? *$|^(?:GRPC|SSE|EVENTSOURCE|WSS?|WEBSOCKET|MQTTS?|AMQP) +\S/m;
 const UNSUPPORTED: readonly (readonly [RegExp, string])[] = [
@@ -57,7 +60,7 @@ function blocksOf(text: string): readonly string[] {
 }
 
 function requestsOf(block: string): readonly string[] {
-  // The parts of a batch are requests themselves.
+  // Does not split a batch body, whose parts look like requests.
   if (/^content-type:\s*(multipart\/mixed|text\/)/im.test(block)) return [block];
   const [first = "", ...others] = block.split(NEXT_REQUEST);
   return REQUEST.test(first) ? [first, ...others] : [`${first}\n\n${others[0] ?? ""}`, ...others.slice(1)];

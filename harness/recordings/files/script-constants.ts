@@ -3,16 +3,19 @@ import { parseJson, valueAt } from "../../core/json.ts";
 import { isTooDeep } from "../../detect/body-depth.ts";
 import { namesSetBy, pointerOf, SETTER } from "./scripts.ts";
 
-/** Undefined: the script computes that variable. */
+/** The value of each variable. Undefined if the script computes it. */
 export type Constants = ReadonlyMap<string, string | undefined>;
 
 const TEXT = /"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*'|`(?:\\.|[^`\\])*`/.source;
 const TOKEN = new RegExp(`${TEXT}|//.*|/\\*[^]*?\\*/|[^]`, "g");
 const SET = new RegExp(`^${SETTER}\\(\\s*["'\`]([^"'\`]+)["'\`]\\s*,(.*)\\)$`, "s");
 const DECLARATION = /^(?:const|let|var)\s+([\w$]+)\s*=(.*)$/s;
-/** What JavaScript writes in another way than JSON: a text, a name with or without a colon, and a trailing comma. */
+/**
+ * The parts of a JavaScript literal that differ from JSON: a string, a name with or without a colon, and a trailing
+ * comma.
+ */
 const LITERAL_PART = new RegExp(`(${TEXT})|(?<![\\w.])([A-Za-z_$][\\w$.]*)(\\s*:)?|,(?=\\s*[\\]}])`, "g");
-/** Constants that contain each other can double with each line. */
+/** Limits the size of a value, because constants that contain each other can double with each line. */
 const CHARACTERS_MAX = 100_000;
 
 export function constantsIn(script: string): Constants {
@@ -24,7 +27,7 @@ export function constantsIn(script: string): Constants {
     const value = constantOf(given ?? declared, locals);
     for (const name of namesSetBy(statement)) constants.set(name, undefined);
     if (value === undefined) {
-      // Any other statement may change the values that it names.
+      // Forgets the locals that any other statement mentions, because it may change them.
       if (!statement.startsWith("console.")) for (const name of statement.match(/[\w$]+/g) ?? []) locals.delete(name);
     } else if (local !== undefined) locals.set(local, value);
     else if (variable !== undefined) constants.set(variable, typeof value === "string" ? value : JSON.stringify(value));
@@ -32,7 +35,7 @@ export function constantsIn(script: string): Constants {
   return constants;
 }
 
-/** Those at the top, without comments. A block is one statement. */
+/** The top-level statements, without comments. A block counts as one statement. */
 export function statementsOf(script: string): readonly string[] {
   const statements: string[] = [];
   let [text, depth] = ["", 0];
@@ -48,7 +51,7 @@ export function statementsOf(script: string): readonly string[] {
   return [...statements, text.trim()];
 }
 
-/** Undefined: the expression is no literal, no known name, and no `JSON.stringify` of these. */
+/** Evaluates a literal, a known name, or `JSON.stringify` of these. Returns undefined for anything else. */
 export function constantOf(expression: string, locals: ReadonlyMap<string, unknown> = new Map()): unknown {
   const [, inner] = /^JSON\.stringify\((.*?)(?:,\s*null,\s*\d)?\)$/s.exec(expression.trim()) ?? [];
   const json = (inner ?? expression).replaceAll(LITERAL_PART, (part, text?: string, name?: string, colon?: string) => {
@@ -61,7 +64,7 @@ export function constantOf(expression: string, locals: ReadonlyMap<string, unkno
   return inner === undefined ? value : JSON.stringify(value);
 }
 
-/** A template with an expression stays as it is, and so is no JSON. */
+/** Converts a string literal to JSON. A template with an expression stays unchanged, so parsing it fails. */
 function jsonText(literal: string): string {
   if (/^`.*\$\{/s.test(literal)) return literal;
   const escapes: Readonly<Record<string, string>> = { "\\'": "'", "\\`": "`", '"': '\\"', "\n": "\\n", "\t": "\\t" };

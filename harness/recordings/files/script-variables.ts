@@ -1,4 +1,4 @@
-/** What the scripts of a file have set, while its requests are read in their order. */
+/** Tracks the variables that a file's scripts set, while its requests are read in order. */
 import { isKeyHeader } from "../../detect/key-place.ts";
 import type { Recorded } from "../recorded.ts";
 import { constantsIn, statementsOf } from "./script-constants.ts";

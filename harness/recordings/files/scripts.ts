@@ -42,7 +42,7 @@ export function pointerOf(steps: string): string {
     .join("");
 }
 
-/** Undefined: the expression is no part of the response's body. */
+/** Returns undefined if the expression is not a part of the response body. */
 function pointerIn(expression: string, known: ReadonlyMap<string, string>): string | undefined {
   const [start = ""] = BODY.exec(expression) ?? [];
   const base = /^\w*$/.test(start) ? known.get(start) : "";

@@ -15,9 +15,12 @@ import { httpRecording, type Include } from "./http-file.ts";
 import { postmanRecording } from "./postman.ts";
 import type { Variables } from "./variables.ts";
 
-/** A HAR file holds every script and picture of its pages. Node.js has no text of twice this size. */
+/**
+ * A HAR file can be large, because it holds every script and image of its pages. A Node.js string cannot reach twice
+ * this size.
+ */
 const FILE_BYTES_MAX = 256 * 1024 * 1024;
-/** Folders are read recursively, and each takes two levels. */
+/** Limits the recursion into folders. Each folder takes two JSON levels. */
 const COLLECTION_DEPTH_MAX = 200;
 const BY_NAME = /\.(har|zip|http|rest)$|postman_(collection|environment|globals)[^/]*\.json$/i;
 const BY_CONTENT = /"_postman_(id|variable_scope)"|schema\.(get)?postman\.com|^\s*\{\s*"log"\s*:\s*\{.*"entries"/s;
@@ -74,7 +77,7 @@ function contentOf(path: string): { readonly text: string; readonly value: unkno
   try {
     return { text, value: JSON.parse(text), attached };
   } catch (error) {
-    // The parser's own message quotes the file.
+    // Uses only the position, because the parser's message quotes the file, which may contain secrets.
     const position = /position (\d+)/.exec(String(error))?.[1];
     const line = position === undefined ? "" : `:${text.slice(0, Number(position)).split("\n").length}`;
     const found = text.trim() === "" ? "an empty file" : "JSON that is broken or cut off";
@@ -114,7 +117,7 @@ function httpFile(path: string, text: string, include: Include): Recording {
   return { ...recording, secrets: [...(recording.secrets ?? []), ...Object.values(variablesIn(hidden))] };
 }
 
-/** Only those in its folder, or in the project. */
+/** Returns a reader that allows only files in the folder of `path` or in the project. */
 function filesBeside(path: string): Include {
   const folder = dirname(path);
   return (name) => {
@@ -130,14 +133,14 @@ function isEnvironment(value: unknown): boolean {
   return "_postman_variable_scope" in mapOf(value) || (isBare && valueAt(value, "/values/0/key") !== undefined);
 }
 
-/** Null: there is no such file, or it is no text. */
+/** Returns null if the file is missing or is not text. */
 function textOf(path: string): string | null {
   return decoded(bytesOf(path));
 }
 
 function decoded(bytes: Buffer | null): string | null {
   const text = bytes && decodedText(bytes);
-  // One body in another encoding must not cost the whole file.
+  // Decodes leniently, so that one body in another encoding does not make the whole file unreadable.
   return typeof text === "object" && text !== null ? String(bytes) : text;
 }
 
@@ -146,7 +149,7 @@ function bytesOf(path: string): Buffer | null {
     const facts = statSync(path);
     return facts.isFile() && facts.size <= FILE_BYTES_MAX ? readFileSync(path) : null;
   } catch {
-    // The caller says what it expected there.
+    // The caller reports the missing file.
     return null;
   }
 }

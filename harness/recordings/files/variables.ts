@@ -9,7 +9,7 @@ import { isSecretName } from "../../model/target/secrets.ts";
 export type Variables = Readonly<Record<string, string>>;
 
 export const VARIABLE = /\{\{([^{}]+)\}\}/g;
-/** Variables may name each other, also in a circle. */
+/** Limits the recursion, because variables may refer to each other in a cycle. */
 const DEPTH_MAX = 5;
 const TEXT_CHARACTERS_MAX = 1_000_000;
 
@@ -26,7 +26,7 @@ export function filled(text: string, variables: Variables, live: ReadonlySet<str
   });
 }
 
-/** Both tools allow comments in JSON, and a variable without quotes. */
+/** Converts a body to valid JSON. Postman and `.http` files allow comments and unquoted variables in it. */
 export function asJson(body: string): string {
   if (!/^\s*([[{]|\/[/*])/.test(body) || parseJson(body) !== undefined) return body;
   const quoted = withoutComments(body).replaceAll(/"(?:[^"\\]|\\.)*"|\{\{[^{}"]+\}\}|,(?=\s*[\]}])/g, (part) =>
@@ -47,7 +47,10 @@ export function secretsAmong(variables: Variables): readonly string[] {
   );
 }
 
-/** Undefined: it is no dynamic variable, or one that reads the user's machine, such as `$processEnv`. */
+/**
+ * Generates the value of a dynamic variable. Returns undefined for other names, and for those that read the user's
+ * machine, such as `$processEnv`.
+ */
 function dynamicValue(expression: string): string | undefined {
   const [, name, rest = ""] = /^\$([\w.]+)(.*)/.exec(expression) ?? [];
   if (name === undefined) return undefined;

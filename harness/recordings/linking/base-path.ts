@@ -1,6 +1,6 @@
 /**
- * A recorded path may begin in another way than the service's own: a gateway removes `/api`, or the `{{baseUrl}}` of a
- * missing environment held `/api/v1`.
+ * A recorded path may have a different prefix than the service's route. For example, a gateway removes `/api`, or the
+ * `{{baseUrl}}` of a missing environment held `/api/v1`.
  */
 import { ranked } from "../../detect/sample.ts";
 import { pathOf } from "../routes.ts";
@@ -13,7 +13,10 @@ export interface Base {
 export const SAME_BASE: Base = { recorded: "", own: "" };
 const BASES_MAX = 3;
 
-/** What would turn this path into one of the routes. A route that is equal to it may lack a prefix, too. */
+/**
+ * The prefix changes that would turn this path into one of the routes. They are returned even if a route equals the
+ * path, because that route may lack its prefix.
+ */
 export function basesFor(path: string, routes: readonly string[]): readonly Base[] {
   const plain = pathOf({ path });
   const steps = plain.split("/").slice(1);

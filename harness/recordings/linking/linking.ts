@@ -1,4 +1,7 @@
-/** Turns a recorded request into one for a fresh database: links take the place of its ids, tokens, and cookies. */
+/**
+ * Adapts a recorded request to a fresh database. Its ids, tokens, and cookies are replaced by links to values in
+ * earlier responses.
+ */
 
 import { hash } from "node:crypto";
 import { isKeyField, isKeyHeader, isRequestId } from "../../detect/key-place.ts";
@@ -26,38 +29,41 @@ import { isSecretSlot, type Secrets } from "./secrets.ts";
 import { type Slot, withSlots } from "./slots.ts";
 import type { Link, Linked, Step } from "./step.ts";
 
-/** What a request is linked with. */
+/** What is known from earlier requests when the next one is linked. */
 export interface Known {
   readonly steps: readonly Step[];
   readonly secrets: Secrets;
   readonly defaults: Variables;
-  /** That of the requests that worked. */
+  /** The path prefix of the requests that worked. */
   readonly base: Base;
-  /** The ids and variables that their names have linked, in requests that worked. */
+  /** The links that were guessed by name in requests that worked, by id or variable. */
   readonly guesses: ReadonlyMap<string, Link>;
 }
 
 /** One way to send a request. */
 export interface Way {
-  /** It is sent once to each fresh database, by a client that keeps cookies. So its recorded keys stay. */
+  /**
+   * The request is part of a journey. It is sent once to each fresh database by a client that keeps cookies, so it
+   * keeps its recorded keys.
+   */
   readonly isJourney?: boolean;
-  /** Instead of the recorded credential. */
+  /** A token to send instead of the recorded credential. */
   readonly token?: Link;
-  /** Beside a token. A request without one always has the cookies. */
+  /** Sends the cookies in addition to a token. A request without a token always sends them. */
   readonly hasCookies?: boolean;
   readonly hasRecordedSecrets?: boolean;
-  /** Ids that no response explains get those of the replay, by their names. */
+  /** Replaces ids that occur in no response with ids from the replay, matched by name. */
   readonly guessesIds?: boolean;
-  /** Numbers from responses stand in the body as texts. */
+  /** Sends numbers from responses as strings in the body. */
   readonly hasTextIds?: boolean;
-  /** Its key is one that an earlier response has issued. */
+  /** Takes the key from an earlier response that issued it. */
   readonly hasIssuedKey?: boolean;
   readonly isMultipart?: boolean;
   readonly base?: Base;
 }
 
 const LOOKS_LIKE_ID = /^(?!v\d+$)[\w.:-]*\d[\w.:-]*$|^[<:{]|[-_](id|here)$/i;
-/** Shorter ids and cookies are not told apart by their value alone. */
+/** Shorter ids and cookies cannot be identified by their value alone. */
 const LONG_CHARACTERS_MIN = 8;
 
 export class Linking implements Linked {
@@ -65,9 +71,9 @@ export class Linking implements Linked {
   readonly request: Sample;
   readonly links: Link[] = [];
   readonly guesses = new Map<string, Link>();
-  /** The variables for ids that no response fills. They have made-up values. */
+  /** The id variables that no response fills. They get generated values. */
   readonly open: string[] = [];
-  /** It needs a second thing like the one that this step made. */
+  /** Set if the request needs a second object like the one that this step created. */
   lacksAnother: Step | undefined;
   readonly #known: Known;
   readonly #way: Way;
@@ -157,7 +163,10 @@ export class Linking implements Linked {
     return madeUp(name, named.name);
   }
 
-  /** Two ids of one request, such as those of a transfer, name two things. */
+  /**
+   * Picks a link that the request does not use yet, because two ids in one request, as in a transfer, name different
+   * objects.
+   */
   #guess(id: string, slot: Slot): Link | undefined {
     const all = linksByName(slot, this.#known.steps);
     const link = this.guesses.get(id) ?? this.#known.guesses.get(id) ?? all.find((one) => !this.links.includes(one));
@@ -166,14 +175,14 @@ export class Linking implements Linked {
     return link;
   }
 
-  /** A session that each response renews keeps the link to its login. */
+  /** Builds the cookie header. A session cookie stays linked to its login, even if every response renews it. */
   #cookies(): string {
     const { steps, secrets } = this.#known;
     const setters = new Map<string, Step>();
     for (const step of steps.filter(({ recorded }) => !recorded.isSpare))
       for (const [name, value] of cookiesIn(step.reply.headers))
         if (value !== "" && (!setters.has(name) || isAboutAccount(step.request))) setters.set(name, step);
-    // A login of another user begins a session of its own.
+    // Sends no earlier cookies with a login, because another user starts a new session.
     if (isAboutAccount(this.recorded.request) && !this.#way.hasCookies) setters.clear();
     const linked = [...setters].map(([name, step]) => `${name}=${this.#use(linkTo(step, cookieSource(name)))}`);
     const others = [...this.recorded.cookies].filter(
@@ -185,12 +194,12 @@ export class Linking implements Linked {
   }
 }
 
-/** For a variable that a script computes. Each request gets the same value for it. */
+/** Generates a value for a variable that a script computes. Every request gets the same value. */
 function madeUp(variable: string, about: string): string {
   const hex = hash("sha256", variable, "hex");
   if (/mail/i.test(about)) return `test${hex.slice(0, 6)}@example.com`;
   if (/amount|price|quantity/i.test(about)) return "1";
-  // The user of the token that `init` may sign.
+  // Matches the user id in the token that `init` may sign.
   if (/^user[_-]?id$/i.test(variable)) return TEST_USER_ID;
   if (!isId(variable)) return `test${hex.slice(0, 6)}`;
   return hex.replace(/^(.{8})(.{4}).(.{3}).(.{3})(.{12}).*/, "$1-$2-4$3-8$4-$5");

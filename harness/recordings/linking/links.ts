@@ -18,7 +18,7 @@ interface Offered {
 }
 
 const ID_WORD = /^(ids?|uuid|guid|pk|number|no|ref|reference|code|slug|token|key)$/;
-/** Such a name does not say what kind of thing it holds. */
+/** Names of roles, which do not say what kind of object the value identifies. */
 const ROLE = /^(from|to|source|target|destination|sender|recipient|receiver|payer|payee|owner|debit|credit|parent)$/;
 const WRAPPER = /^(data|result|item|payload|response|body|content)$/;
 const TOKEN = /token|jwt|^access$|api.?key|^authorization$|^session/i;
@@ -34,7 +34,10 @@ export function linkByScript(variable: string, steps: readonly Step[]): Link | u
   return step && linkToMaker(step, step.recorded.captures?.[variable] ?? {}, steps);
 }
 
-/** The response that first had this value. A file without responses is compared with those of the replay. */
+/**
+ * Links to the response that first contained this value. If the recording has no responses, those of the replay are
+ * used.
+ */
 export function linkByValue(slot: Slot, steps: readonly Step[]): Link | undefined {
   const { value } = slot;
   const isUnique = looksUnique(value);
@@ -46,15 +49,15 @@ export function linkByValue(slot: Slot, steps: readonly Step[]): Link | undefine
     return offers.map((offer) => ({ step, offer })).filter(isLive);
   });
   const fitting = all.filter((one) => isUnique || (isId(one.offer.name) && fitOf(slot, one) !== null));
-  // A login can be sent again for its values, and a registration cannot.
+  // Prefers a login, because it can be sent again and a registration cannot.
   const sourceRank = ({ request }: Step): number => (isLogin(request) ? 0 : isWrite(request) ? 1 : 2);
   const [best] = ranked(fitting, (one) => (isUnique ? 0 : 3 * (fitOf(slot, one) ?? 0)) + sourceRank(one.step));
   return best && linkTo(best.step, best.offer.source);
 }
 
 /**
- * For a CSRF token or a hidden field whose origin the recording lacks. Chrome exports no `set-cookie`, and no body of a
- * page that the user has left.
+ * Links a CSRF token or hidden field whose source is missing from the recording. Chrome exports no `set-cookie`, and no
+ * body of a page that the user has left.
  */
 export function linkByLostOrigin({ kind, name, value }: Slot, steps: readonly Step[]): Link | undefined {
   if (kind === "path" || value.length < UNIQUE_CHARACTERS_MIN) return undefined;
@@ -72,12 +75,12 @@ export function linkByLostOrigin({ kind, name, value }: Slot, steps: readonly St
   return best && linkTo(best.step, best.offer.source);
 }
 
-/** The ids of the replay that fit the name of the slot best, those of writes first. */
+/** Links to the ids in the replay that best match the slot's name. Ids from write requests come first. */
 export function linksByName(slot: Slot, steps: readonly Step[]): readonly Link[] {
   const all = steps.flatMap((step) => {
     const sent = new Set(step.links.map(({ step: from, source }) => valueIn(from.reply, source)));
     const own = step.offers.filter(({ name, value }) => isId(name) && !TOKEN.test(name) && !/\//.test(value));
-    // An id that the request had is not made by it.
+    // Skips ids that the request sent, because it did not create them.
     const made = own.filter(({ name, value }) => !sent.has(value) || name === "id");
     return made.map((offer) => ({ step, offer })).filter((one) => fitOf(slot, one) !== null);
   });
@@ -90,7 +93,7 @@ export function linksByName(slot: Slot, steps: readonly Step[]): readonly Link[]
   return distinct.map(({ step, offer }) => linkToMaker(step, offer.source, steps));
 }
 
-/** A list is empty in a fresh database. So the id of an entry that an earlier write has made comes from that write. */
+/** Links the id of a list entry to the earlier write that created it, because the list is empty in a fresh database. */
 function linkToMaker(step: Step, source: Source, steps: readonly Step[]): Link {
   const value = valueIn(step.reply, source) ?? "";
   const isListed = !isWrite(step.request) && /\/\d+(\/|$)/.test(source.value ?? "") && looksUnique(value);
@@ -102,7 +105,7 @@ function linkToMaker(step: Step, source: Source, steps: readonly Step[]): Link {
   return linkTo(first, offer.source, offer.name === "id" ? [...nounsOf(step, ""), "id"].join("_") : undefined);
 }
 
-/** What the responses of the replay offer as a credential, the latest first. */
+/** Links to the possible credentials in the replay's responses, the latest first. */
 export function tokenLinks(steps: readonly Step[]): readonly Link[] {
   const own = steps.filter(({ recorded }) => !recorded.isSpare);
   return ranked(own.toReversed(), ({ request }) => Number(!isAboutAccount(request))).flatMap((step) =>
@@ -113,7 +116,10 @@ export function tokenLinks(steps: readonly Step[]): readonly Link[] {
   );
 }
 
-/** One link for each place of a response, so that links can be compared. Its name is `${name}` in requests. */
+/**
+ * Returns the same link object for the same place in a response, so that links can be compared. Requests refer to it as
+ * `${name}`.
+ */
 export function linkTo(step: Step, source: Source, wanted?: string): Link {
   const id = JSON.stringify([source.header, source.value]);
   const known = step.given.get(id);
@@ -128,7 +134,10 @@ export function linkTo(step: Step, source: Source, wanted?: string): Link {
   return link;
 }
 
-/** A pattern gives a number as text, for a service that responds with `7` and wants `"7"`. Undefined: it is no number. */
+/**
+ * Links a number as a string, by a pattern, for a service that responds with `7` but expects `"7"`. Returns undefined
+ * if the value is not a number.
+ */
 export function linkAsText({ step, source, name }: Link): Link | undefined {
   const pointer = source.header === undefined ? (source.value ?? "") : "";
   if (typeof fieldIn(step.reply.body, pointer) !== "number") return undefined;
@@ -151,7 +160,7 @@ export function isId(name: string): boolean {
   return ID_WORD.test(wordsOf(name).at(-1) ?? "");
 }
 
-/** Lower is better. Null: the slot does not take such an id. */
+/** How well the offered id fits the slot, where lower is better. Returns null if it does not fit. */
 function fitOf({ kind, name }: Slot, { step, offer }: Offered): number | null {
   const words = wordsOf(name);
   const nouns = words.filter((word) => !ID_WORD.test(word));
@@ -171,7 +180,7 @@ function fitOf({ kind, name }: Slot, { step, offer }: Offered): number | null {
   return isAction && isWrite(step.request) ? 8 + penalty : null;
 }
 
-/** What kind of thing a value names: by its own name, or else by the request. */
+/** The kind of object that a value identifies, from the value's name or else from the request. */
 function nounsOf({ request }: Step, name: string): readonly string[] {
   const own = wordsOf(name).filter((word) => !ID_WORD.test(word) && !WRAPPER.test(word));
   if (own.length > 0) return own;
@@ -180,7 +189,7 @@ function nounsOf({ request }: Step, name: string): readonly string[] {
   return wordsOf(nameOf({ ...request, path })).filter((word) => word !== "create");
 }
 
-/** In the singular. */
+/** The words of a name, in the singular. */
 function wordsOf(name: string): readonly string[] {
   const words = operationName(`x ${name.replaceAll(/[/?]/g, " ")}`)
     .split("-")

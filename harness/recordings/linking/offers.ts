@@ -11,7 +11,7 @@ export interface Offer {
   readonly source: Source;
 }
 
-/** A long list offers only its first entries. */
+/** Only this many values of a response are used, which cuts off long lists. */
 const OFFERS_MAX = 2_000;
 const OF_EVERY_RESPONSE =
   /^(date|etag|vary|server|set-cookie|location|(content|access-control|cache)-.*|x-request-id)$/;
@@ -26,7 +26,7 @@ export function offersIn({ headers, body }: Reply): readonly Offer[] {
     ...Object.entries(headers)
       .filter(([name]) => !OF_EVERY_RESPONSE.test(name))
       .map(([name, text]) => ({ name, source: { header: name, ...(/^Bearer /.test(text) && { value: " (.+)" }) } })),
-    // A redirect to `/login` names no thing.
+    // Requires a digit in `location`, because a redirect to `/login` contains no id.
     ...(/\d[^/]*\/?$/.test(headers["location"] ?? "") ? [{ name: "id", source: { header: "location" } }] : []),
     ...[...cookiesIn(headers).keys()].map((name) => ({ name, source: cookieSource(name) })),
     ...(fields.length === 0 ? inPage(body) : []),
@@ -38,7 +38,7 @@ export function cookieSource(name: string): Source {
   return { header: "set-cookie", value: `(?:^|, )${escaped(name)}=([^;,]*)` };
 }
 
-/** As a run reads it. Null: the response has no such value. */
+/** Reads a value in the same way as a run. Returns null if the response has no such value. */
 export function valueIn({ headers, body }: Reply, { header, value }: Source): string | null {
   const text = header === undefined ? body : headers[header];
   if (text === undefined) return null;

@@ -19,10 +19,10 @@ import { isAboutAccount, isLogin, isWrite } from "../routes.ts";
 import { valueIn } from "./offers.ts";
 import type { Link, Linked, Step } from "./step.ts";
 
-/** The responses that links read. A step that is missing has the response of the replay. */
+/** The responses that links read their values from. A step without an entry uses its response from the replay. */
 export type Replies = ReadonlyMap<Step, Reply>;
 
-/** All waits for a rate limit together. */
+/** Limits the total wait for a rate limit. */
 const WAIT_MS_MAX = 20_000;
 const PASSWORD_INPUT = /<input\b[^>]*\btype=["']?password/i;
 
@@ -31,13 +31,13 @@ export class Player {
   readonly #headers: Headers;
   #waitedMs = 0;
 
-  /** `headers`: those that the user gave for the caller. */
+  /** `headers` are the caller's headers that the user gave. */
   constructor(traffic: Traffic, headers: Headers) {
     this.traffic = traffic;
     this.#headers = headers;
   }
 
-  /** Status 0: there was no response. */
+  /** Returns status 0 if there was no response. */
   async send(
     { request, links }: Omit<Linked, "recorded">,
     replies: Replies = new Map(),
@@ -46,7 +46,7 @@ export class Player {
     const key = randomUUID();
     const values = Object.fromEntries(links.map((link) => [link.name, linkedValue(link, replies)]));
     const written = withEnvironment(writtenRequest(request), process.env).value as SetupRequest;
-    // As a run does for each step of a setup.
+    // Adds a key to a write that has none, as a run does for each setup step.
     const hasKey = request.method === "GET" || Object.keys(request.headers).some(isKeyHeader);
     const others = { ...(!hasKey && { "idempotency-key": key }), ...this.#headers };
     const outcome = await sendCounted(this.traffic, requestOf(written, others, { key, operation, ...values }));
@@ -61,15 +61,15 @@ export class Player {
     return this.send({ request, links }, replies, operation);
   }
 
-  /** It has the form of `${operation}` in a run. */
+  /** Generates a value with the same form as `${operation}` in a run. */
   marker(): string {
     return `${this.traffic.runId}-${randomUUID().replaceAll("-", "").slice(0, 16)}`;
   }
 }
 
 /**
- * A form redirects when it has done its work, but also to its login page. It refuses with 200 and shows itself again,
- * and GraphQL refuses with 200 too. `before`: what the request got when it worked.
+ * Whether the request succeeded. A form redirects on success, but also to the login page. It can refuse with 200 by
+ * showing itself again, and GraphQL refuses with 200 too. `before` is an earlier successful response to the request.
  */
 export function hasWorked(request: Sample, { status, headers, body }: Reply, before?: Reply): boolean {
   const isSignUp = isAboutAccount(request) && !isLogin(request);

@@ -1,6 +1,6 @@
 /**
- * Keeps the secrets of recorded traffic out of the file. Each gets a value of our own first. Only one that the service
- * insists on becomes `${env:NAME}`.
+ * Keeps the secrets of recorded traffic out of the target file. Each is first replaced by a test value. Only if the
+ * service refuses that value does the secret become `${env:NAME}`.
  */
 
 import { type Moved, variableFor } from "../../detect/curl/credentials.ts";
@@ -24,28 +24,30 @@ import { basic, type Recording } from "../recorded.ts";
 import { offersIn } from "./offers.ts";
 import { type Slot, slotName, slotsOf } from "./slots.ts";
 
-/** A shorter text, or a plain word, is also a part of other values. */
+/** A secret that is safe to replace anywhere. A short text or a plain word could also be part of other values. */
 const DISTINCT = /^(?![a-z]{0,15}$)(?!https?:\/\/[^@?]*$)(?!.*\{\{).{8,}$/s;
 /** Where a secret that is not distinct can be replaced: in JSON, in a URL, and in a connection string. */
 const INNER_VALUE = /(?<=": ?")[^"]+(?=")|(?<=[:=])[^\s:=@&;"]+(?=[@&;"]|$)/g;
-/** In the text of a GraphQL query. */
+/** A numeric argument in the text of a GraphQL query. */
 const NAMED_NUMBER = /(?<=\b(\w+): ?)\d+\b/g;
-/** Test users are often `admin` with the password `admin`. */
+/**
+ * These fields are kept even if they equal a password, because test users are often `admin` with the password `admin`.
+ */
 const NAMES_A_USER = /user|login|name|role/i;
 const TEST_CARD = "4242424242424242";
 const OURS = [TEST_SECRET, TEST_PASSWORD, TEST_CARD];
 
 export class Secrets {
-  /** Those that are secret wherever they stand, the longest first. */
+  /** The values that are secret wherever they occur, the longest first. */
   readonly #distinct: readonly string[];
-  /** A form may ask for one twice, under any name. */
+  /** The passwords. A form may repeat one in a field of any name. */
   readonly #passwords: ReadonlySet<string>;
-  /** Those that are secret only under one name, each after that name and a space. */
+  /** The values that are secret only under one name, each as `name value`. */
   readonly #named: ReadonlySet<string>;
   /** The tokens that responses have given. */
   readonly #issued: ReadonlySet<string>;
   readonly #moved = new Map<string, Moved>();
-  /** The service has refused our own value for these, and accepted the recorded one. */
+  /** The secrets for which the service refused the test value and accepted the recorded one. */
   readonly #needed = new Set<string>();
 
   constructor({ requests, secrets = [] }: Recording) {
@@ -70,7 +72,10 @@ export class Secrets {
     keepSecret(this.#distinct);
   }
 
-  /** The value of the slot without a secret. Undefined: it has none. `asRecorded`: variables instead of our own values. */
+  /**
+   * The slot's value with its secrets replaced, or undefined if it has none. With `asRecorded`, environment variables
+   * replace them instead of test values.
+   */
   hidden(slot: Slot, asRecorded = false): string | undefined {
     const isIssued = slot.kind === "path" && this.#issued.has(slot.value);
     if (isSecretSlot(slot) || isIssued || this.#named.has(`${slot.name} ${slot.value}`))
@@ -79,7 +84,7 @@ export class Secrets {
     return isRepeated ? this.#standIn({ ...slot, name: "password" }, asRecorded) : this.hiddenInside(slot, asRecorded);
   }
 
-  /** The same for secrets that are only a part of the value. */
+  /** Like `hidden`, for secrets that are only a part of the value. */
   hiddenInside(slot: Slot, asRecorded = false): string | undefined {
     const standIn = (value: string): string => this.#standIn({ ...slot, value }, asRecorded);
     const words = secretsInMessage({ body: slot.value }).filter((one) => !DISTINCT.test(one) && isUsable(one));
@@ -94,7 +99,7 @@ export class Secrets {
     return (asRecorded || this.#needed.has(slot.value)) && isUsable(slot.value) ? this.variable(slot) : ownValue(slot);
   }
 
-  /** `${env:NAME}`, and the variable is set for the rest of `init`. */
+  /** Returns `${env:NAME}`, and sets that variable for the rest of `init`. */
   variable({ kind, name, value }: Slot): string {
     const isToken = name === "authorization" && !/^basic /i.test(value);
     const moved = this.#moved.get(value) ?? {
@@ -107,7 +112,7 @@ export class Secrets {
     return `\${env:${moved.name}}`;
   }
 
-  /** Call it for a request that has worked. */
+  /** Marks the request's recorded secrets as needed. Call it for a request that has worked. */
   settle(request: unknown): void {
     for (const { value } of this.movedIn(request)) this.#needed.add(value);
     keepSecret([...this.#needed]);
@@ -141,7 +146,10 @@ function isUsable(value: string): boolean {
   return value.length >= SECRET_CHARACTERS_MIN && !value.includes("{{") && !OURS.includes(value);
 }
 
-/** `init` gives the service's own secrets the value `TEST_SECRET`, so that may be its API key. */
+/**
+ * The test value for a secret. `init` sets the service's own secrets to `TEST_SECRET`, so that value may work as its
+ * API key.
+ */
 function ownValue({ name, value }: Slot): string {
   if (/^basic /i.test(value))
     return basic(`${Buffer.from(value.slice(6), "base64").toString().split(":")[0]}:${TEST_PASSWORD}`);

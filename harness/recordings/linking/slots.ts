@@ -9,17 +9,20 @@ import { isSecretField } from "../../model/target/secret-names.ts";
 
 export interface Slot {
   readonly kind: "path" | "query" | "header" | "field";
-  /** For a part of the path: the part before it. For `id` or an entry of a list: with the name around it. */
+  /**
+   * For a path segment, the name is the segment before it. For `id` or a list entry, it includes the enclosing field's
+   * name.
+   */
   readonly name: string;
-  /** Without the scheme of an `authorization` header, unless that is `Basic`. */
+  /** For an `authorization` header, the value excludes the scheme, unless that is `Basic`. */
   readonly value: string;
 }
 
-/** Undefined: the value stays. */
+/** Returns the slot's new value, or undefined to keep it. */
 type Change = (slot: Slot) => string | undefined;
 
 const SCHEME = /^(?!basic )[a-z-]+ +(?=\S)/i;
-/** In XML, and in the text of a GraphQL query. */
+/** A value in XML, or in the text of a GraphQL query. */
 const IN_TEXT = /(?<=<(?:\w+:)?([\w.-]+)(?: [^<>]*)?>)[^<>]+(?=<\/)|(?<=\b(\w+)\s*[:=]\s*")[^"]+(?=")/g;
 
 export function slotsOf(request: Sample): readonly Slot[] {

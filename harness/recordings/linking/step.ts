@@ -17,16 +17,16 @@ export interface Linked {
 }
 
 export interface Step extends Linked {
-  /** An id that works only once gets `${number}` after the replay. */
+  /** After the replay, an id that works only once is replaced by `${number}`. */
   request: Sample;
-  /** What it got in the replay. */
+  /** The response in the replay. */
   readonly reply: Reply;
   readonly offers: readonly Offer[];
-  /** Those of the recorded response, or else of the replay. */
+  /** The values of the recorded response, or of the replay's response if none was recorded. */
   readonly recordedOffers: readonly Offer[];
-  /** The links to it, by their source. */
+  /** The links to this step, by their source. */
   readonly given: Map<string, Link>;
-  /** All steps share them. */
+  /** The names in use, shared by all steps. */
   readonly names: Names;
 }
 

@@ -7,7 +7,7 @@ import { isId } from "./links.ts";
 import { isSecretSlot } from "./secrets.ts";
 import { type Slot, slotsOf, withSlots } from "./slots.ts";
 
-/** What takes the place of each value. */
+/** Maps each value to its replacement. */
 export type Texts = ReadonlyMap<string, string>;
 
 export const UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i;
@@ -34,7 +34,7 @@ function valuesIn(slots: readonly Slot[]): readonly string[] {
   return [...new Set(slots.map(({ value }) => value))];
 }
 
-/** The ids in its body that are short numbers. Only a try shows whether the client chose one. */
+/** The ids in the body that are short numbers. Only sending the request shows whether the client chose such an id. */
 export function shortIdsOf(request: Sample): readonly string[] {
   const ids = slotsOf(request).filter(({ kind, name, value }) => kind === "field" && isId(name) && SHORT.test(value));
   return ids.map(({ value }) => value);
@@ -45,7 +45,10 @@ export function variantsOf(values: readonly string[]): Texts {
   return new Map(values.map((value) => [value, variantOf(value)]));
 }
 
-/** `placeholder`: such as `${operation}`. The entries of a list stay different, and an e-mail address stays one. */
+/**
+ * Maps the values to `placeholder`, such as `${operation}`. List entries stay distinct, and an e-mail address stays a
+ * valid address.
+ */
 export function marksOf({ body }: Sample, values: readonly string[], placeholder: string): Texts {
   const leaves = leavesIn(body);
   const fields = values.map((value) => leaves.find((one) => one.value === value)?.pointer.replaceAll(/\/\d+\b/g, ""));
@@ -60,7 +63,7 @@ export function withTexts(request: Sample, texts: Texts): Sample {
   return withSlots(request, (slot) => (mayName(slot) ? texts.get(slot.value) : undefined));
 }
 
-/** An amount may be equal to a short id by chance. */
+/** Whether the slot's value may be an id. An amount is excluded, because it may equal a short id by chance. */
 export function mayName({ kind, name, value }: Slot): boolean {
   return !SHORT.test(value) || kind === "path" || !AMOUNT.test(name);
 }

@@ -1,7 +1,10 @@
-/** Moves the dates of a recorded request, so that a booking for tomorrow is one for tomorrow in each play. */
+/** Shifts the dates of a recorded request, so that a booking for tomorrow is still for tomorrow on each replay. */
 import type { SetupRequest } from "../../model/target/setup.ts";
 
-/** In the order in which they are tried. The hour may have passed, the weekday may matter, or a seed may have that date. */
+/**
+ * The ways to shift dates, in the order in which they are tried. The alternatives help if the hour has passed, the
+ * weekday matters, or seed data has the recorded date.
+ */
 export const MOVES = ["days", "one-more-day", "weeks", "none"] as const;
 export type Move = (typeof MOVES)[number];
 
@@ -12,9 +15,12 @@ export interface Shift {
 }
 
 const DAY_MS = 86_400_000;
-/** An older date is a fact, such as a birthday. A number that is further ahead is no time. */
+/**
+ * Only dates in this range are shifted. An older date is fixed, such as a birthday. A number further ahead is not a
+ * timestamp.
+ */
 const DAYS_MAX = { back: 31, ofNumber: 400, ofDate: 3_650 };
-/** Such a time says when the request was sent. */
+/** A time this close to the recording means "now", so it becomes the current time. */
 const NOW_MS = 120_000;
 const INSTANT = String.raw`\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?=(?:\.\d+)?(Z|[+-]\d\d:\d\d))`;
 const DAY = String.raw`20\d\d([-/]|%2F)\d\d\2\d\d|\d\d?([-./]|%2F)\d\d?\3(?:20\d\d)`;
@@ -22,7 +28,7 @@ const DATE = new RegExp(String.raw`(?<![\w.-])(?:${INSTANT}|(?:${DAY})(?!\d)|[12
 
 /** `change` gets each text that may be a date, and the zone that follows it. */
 export function withDates(request: SetupRequest, change: (date: string, zone?: string) => string): SetupRequest {
-  // Many APIs name their versions by dates.
+  // Skips versions, because many APIs name their versions by dates.
   const isVersion = (before: string): boolean => /version\W{1,6}$/i.test(before);
   const text = JSON.stringify(request);
   return JSON.parse(
@@ -39,7 +45,7 @@ export function hasDates(request: SetupRequest, recordedMs: number): boolean {
   return JSON.stringify(later) !== JSON.stringify(request);
 }
 
-/** Its form stays. */
+/** Shifts a date and keeps its format. */
 export function movedDate(date: string, zone: string | undefined, shift: Shift): string {
   const { recordedMs, nowMs } = shift;
   const isNumber = /^\d+$/.test(date);
@@ -50,7 +56,7 @@ export function movedDate(date: string, zone: string | undefined, shift: Shift):
   return (isNumber ? String(ms + byMs) : new Date(Date.parse(`${date}Z`) + byMs).toISOString()).slice(0, date.length);
 }
 
-/** 03/04/2027 is the day that is nearer to the recording. */
+/** An ambiguous date such as 03/04/2027 is read as the day that is nearer to the recording. */
 function movedDay(date: string, shift: Shift): string {
   const [separator = ""] = /%2F|\D/.exec(date) ?? [];
   const parts = date.split(separator);

@@ -1,6 +1,6 @@
 /**
- * Turns recorded requests into the steps of a saved journey. It sends them in their order to a service with a fresh
- * database, and keeps the way in which each one worked.
+ * Turns recorded requests into the steps of a saved journey. It sends them in order to a service with a fresh database,
+ * and keeps the variant of each request that worked.
  */
 
 import { writtenRequest } from "../../detect/sample.ts";
@@ -26,7 +26,7 @@ import { StepSender, takenFrom } from "./step-sender.ts";
 
 export interface LinkedJourney {
   readonly steps: readonly SavedStep[];
-  /** The writing requests that are no steps. */
+  /** The write requests that failed, and so did not become steps. */
   readonly failed: readonly { readonly line: string; readonly why: string }[];
   /** The routes that got only refusals in the recording itself. */
   readonly refused: readonly string[];
@@ -36,7 +36,7 @@ export interface LinkedJourney {
 
 const WAYS_MAX = 8;
 
-/** `requests`: those of the recording that are meant for the service. `variables`: those of the service. */
+/** `requests` are the recorded requests that are meant for the service. `variables` is the service's environment. */
 export async function linkJourney(
   requests: readonly Recorded[],
   recording: Recording,
@@ -50,7 +50,7 @@ export async function linkJourney(
   for (const [index, recorded] of requests.entries()) {
     if (wasRefused(recorded)) continue;
     const problem = recorded.uploads ? undefined : recorded.problem;
-    // After one failure, others follow from it, and waiting would not help them.
+    // Does not wait after the first failure. Later failures probably follow from it, so waiting would not help.
     const why: string | null = problem ?? (await linker.add(recorded, clients[index] ?? 1, failed.length === 0));
     if (why !== null && isWrite(recorded.request)) failed.push({ line: lineOf(recorded.request), why });
   }
@@ -65,7 +65,10 @@ export async function linkJourney(
   };
 }
 
-/** Such as a mistyped password. A logout redirects to the login page too. */
+/**
+ * Whether the request failed in the recording itself, as with a mistyped password. A redirect to the login page counts
+ * only for a login, because a logout redirects there too.
+ */
 function wasRefused({ request, reply }: Recorded): boolean {
   if (reply === undefined || !isWrite(request)) return false;
   return !hasWorked(request, reply) && (redirectOf(reply) === undefined || isLogin(request));
@@ -80,7 +83,10 @@ class Linker implements Known {
   readonly #sender: StepSender;
   readonly #names = new Names();
   readonly #saved = new Map<Step, SavedStep>();
-  /** The values that no request has sent so far. A value that the client chose comes from no page. */
+  /**
+   * The values that no request has sent so far. Only these are searched for in pages, because a value that the client
+   * chose does not come from a page.
+   */
   readonly #unsent: Map<string, Slot>;
 
   constructor(requests: readonly Recorded[], recording: Recording, sender: StepSender) {
@@ -118,7 +124,7 @@ class Linker implements Known {
     });
   }
 
-  /** A signed request gets each new signature first. */
+  /** Tries a signed request with each candidate signature first, and then unchanged. */
   async #send(linking: Linking, client: number, waits: boolean): Promise<{ step: SavedStep; reply: Reply }> {
     const plain = stepOf(linking, client);
     const values = linking.links.map(({ name, step, source }) => [name, takenFrom(step.reply, source) ?? ""]);
@@ -129,7 +135,7 @@ class Linker implements Known {
     });
     for (const step of signedSteps(plain, linking.recorded.request.headers, this.#sender.variables)) {
       const sent = await send(step);
-      // Another signature would not bring what is missing.
+      // Stops at 404 too, because another signature would not create the missing object.
       if (isDone(sent.reply) || sent.reply.status === 404) return sent;
     }
     return send(plain);

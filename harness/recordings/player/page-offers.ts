@@ -6,10 +6,10 @@ import type { Reply } from "../recorded.ts";
 /** One word and its punctuation, such as `orders/` or `value="`. */
 const BEFORE = /(?:(?<![\w-])[a-z_-]{1,24})?[^\w-]{1,5}$/i;
 const BEFORE_CHARACTERS_MAX = 40;
-/** A longer list is no place to count in. */
+/** A value is located by its position only among this many matches. */
 const POSITION_MAX = 50;
 
-/** `wanted`: what later requests send for the first time. */
+/** `wanted` holds the values that later requests send for the first time. */
 export function pageOffers(recorded: Reply, wanted: readonly Slot[]): readonly Offer[] {
   const page = /^\s*[[{]/.test(recorded.body) ? "" : recorded.body;
   const places = [{ text: recorded.headers["location"] ?? "", header: "location" }, { text: page }];
@@ -23,10 +23,10 @@ export function pageOffers(recorded: Reply, wanted: readonly Slot[]): readonly O
   );
 }
 
-/** It takes the value by its position among those that follow the same text. */
+/** Builds a pattern that finds the value by its position among the values that follow the same text. */
 function patternFor({ kind, name, value }: Slot, text: string): string | null {
   const isNumber = /^\d+$/.test(value);
-  // Only its path shows what a short number names.
+  // A short number is searched for together with its path segment, because alone it could mean anything.
   const path = value.length < 8 ? `/${name}/` : "";
   if ((path !== "" && !(isNumber && kind === "path")) || !/^[\w.:+/=~-]+$/.test(value)) return null;
   const found = text.indexOf(path + value);

@@ -24,7 +24,7 @@ export async function playJourney(steps: readonly SavedStep[], url: URL): Promis
   }
 }
 
-/** Null: the response is what the step expects. */
+/** Describes what is wrong with the response. Returns null if it is what the step expects. */
 export function problemOf(step: SavedStep, reply: Reply): string | null {
   const { request, status, redirect } = step;
   const got = `it got ${shownResponse(reply.status, reply.body)}`;
@@ -37,14 +37,17 @@ export function problemOf(step: SavedStep, reply: Reply): string | null {
   return missing === undefined ? null : `its response has no value for \${${missing}}`;
 }
 
-/** Such as `/orders/{id}`. A form redirects after a refusal too, but to another page. */
+/**
+ * The route that the response redirects to, such as `/orders/{id}`. A form also redirects after a refusal, but to
+ * another page.
+ */
 export function redirectOf({ status, headers: { location } }: Reply): string | undefined {
   if (status < 300 || location === undefined) return undefined;
   const path = location.replace(/^(\w+:)?\/\/[^/]*|[#;].*/g, "");
   return lineOf({ method: "", path, headers: {}, body: "" }) || "/";
 }
 
-/** A random id may lack a digit, and then looks like a word. */
+/** Compares two routes, ignoring ids. A random id may have no digit, and then looks like a word. */
 function isSamePage(found: string, expected: string): boolean {
   const [ours, theirs] = [found.split("/"), expected.split("/")];
   const isId = (one = ""): boolean => one === "{id}" || /[A-Z\d]|^[a-f]{6,}$|^[a-z]{16,}$/.test(one);

@@ -1,4 +1,4 @@
-/** A recorded signature is worthless after an id or the time has changed. These are the ways to make a new one. */
+/** Signs a recorded request again, because its signature becomes invalid when an id or the time changes. */
 import type { SavedStep } from "../../model/target/journeys.ts";
 import type { Headers } from "../../model/target/operation.ts";
 import { hmacOf, SCHEMES, type Scheme, type Sign, signatureOf } from "../../model/target/signature.ts";
@@ -18,7 +18,7 @@ export function isSigned(headers: Headers): boolean {
   return schemesOf(headers).length > 0;
 }
 
-/** The step with each scheme that fits the recorded headers, and each secret of the service. */
+/** One copy of the step for each combination of a scheme that fits the recorded headers and a secret of the service. */
 export function signedSteps(step: SavedStep, recorded: Headers, variables: Variables): readonly SavedStep[] {
   return signaturesFor(recorded, variables).map((sign) => {
     const { header, headers: made } = hmacOf(sign);
@@ -40,7 +40,7 @@ export function signaturesFor(recorded: Headers, variables: Variables): readonly
     .flatMap((name) => schemesOf(recorded).map((scheme) => ({ ...scheme, secret: `\${env:${name}}` })));
 }
 
-/** The message keeps the id that `headers` have. */
+/** Signs the body with the current time. The message id in `headers` stays the same. */
 export function freshSignature(sign: Sign, headers: Headers, body: string, variables: Variables): Headers {
   const secret = sign.secret.replace(/\$\{env:(\w+)\}/g, (_, name: string) => variables[name] ?? "");
   const [idHeader = ""] = Object.entries(hmacOf(sign).headers).find(([, value]) => value === "${message}") ?? [];
@@ -57,7 +57,7 @@ function schemesOf(headers: Headers): readonly Omit<Sign, "secret">[] {
   return [...named.map((scheme) => ({ scheme })), ...ownSchemes(headers)];
 }
 
-/** The recorded header shows all but the text that is signed. */
+/** Candidates for a custom HMAC scheme. The recorded header shows everything except which text is signed. */
 function ownSchemes(headers: Headers): readonly Omit<Sign, "secret">[] {
   const all = Object.entries(headers);
   const [header, recorded = ""] = all.find(([name, text]) => SIGNATURE_HEADER.test(name) && DIGEST.test(text)) ?? [];

@@ -16,19 +16,22 @@ import { headersOf, type Reply, type Source } from "../recorded.ts";
 import { MOVES, type Move, movedDate, withDates } from "./dates.ts";
 import { freshSignature, type Variables } from "./signatures.ts";
 
-/** A person is slower than a player, so a request may come before the job that it needs. */
+/**
+ * The waits between retries. A replay is faster than a person, so a request may arrive before a job that it needs has
+ * finished.
+ */
 const WAITS_MS = [250, 750, 2_000];
 const TOO_EARLY = [404, 409, 423, 425, 429];
 const ENTITIES: Readonly<Record<string, string>> = { amp: "&", quot: '"', lt: "<", gt: ">" };
 
 export class StepSender {
-  /** Those of the service. */
+  /** The service's environment variables. */
   readonly variables: Variables;
   readonly #url: URL;
   readonly #signal: AbortSignal | undefined;
   readonly #cookies = new Map<number, Cookies>();
 
-  /** What each date became in a write that worked. Later steps must name the same one. */
+  /** The shifted value of each date in a successful write. Later steps must use the same value. */
   readonly #dates = new Map<string, string>();
   #move: Move = "days";
 
@@ -38,7 +41,7 @@ export class StepSender {
     this.#signal = signal;
   }
 
-  /** Sends the step again while it may have come too early. Status 0: there was no response. */
+  /** Sends the step, and retries while it may have come too early. Status 0 means that there was no response. */
   async send(step: SavedStep, values: Values, isDone: (reply: Reply) => boolean, mayWait = true): Promise<Reply> {
     let reply = await this.#sendDated(step, values, isDone);
     for (const ms of mayWait ? WAITS_MS : []) {
@@ -49,7 +52,7 @@ export class StepSender {
     return reply;
   }
 
-  /** Tries each move of its dates while the service refuses them. */
+  /** Tries each way to shift the step's dates until the service accepts one. */
   async #sendDated(step: SavedStep, values: Values, isDone: (reply: Reply) => boolean): Promise<Reply> {
     if (step.recordedAt === undefined) return this.#sendOnce(step, values);
     const times = { recordedMs: Date.parse(step.recordedAt), nowMs: Date.now() };
@@ -77,7 +80,7 @@ export class StepSender {
   async #sendOnce({ request: written, uploads, sign, client = 1 }: SavedStep, values: Values): Promise<Reply> {
     const { origin } = this.#url;
     const jar = this.#cookies.get(client) ?? new Map();
-    // Checks against CSRF compare these with the host.
+    // Adds `origin` and `referer`, which CSRF checks compare with the host.
     const ofBrowser = written.form !== undefined || jar.size > 0 ? { origin, referer: `${origin}/` } : {};
     const filled = withEnvironment(written, process.env).value as SetupRequest;
     const { method, path, body, headers: own } = requestOf(filled, ofBrowser, { key: randomUUID(), ...values });
@@ -106,7 +109,7 @@ export class StepSender {
   }
 }
 
-/** As a browser would send it on. Null: the response has no such value. */
+/** Reads a value and decodes it as a browser would. Returns null if the response has no such value. */
 export function takenFrom(reply: Reply, source: Source): string | number | null {
   const text = valueIn(reply, source);
   if (text === null) return null;

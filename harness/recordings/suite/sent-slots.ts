@@ -50,7 +50,10 @@ function inBody(bytes: Buffer, type: string, change: Change): Buffer {
   return Buffer.from(withSlots({ ...EMPTY, body: String(bytes) }, change).body);
 }
 
-/** A test may make its own JWT for the id of a user. With another id, that token needs a new signature. */
+/**
+ * Replaces values in the claims of a JWT, because a test may build its own token with a user id. A changed token needs
+ * a new signature.
+ */
 function withClaims(token: string, change: Change): string | undefined {
   const [encoded] = JWT_CLAIMS.exec(token) ?? [];
   if (encoded === undefined) return undefined;

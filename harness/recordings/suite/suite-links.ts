@@ -22,11 +22,11 @@ const NO_TOKEN = ["authorization", "Bearer none"] as const;
 export class SuiteLinks implements RequestLinks {
   readonly #requests: SentRequest[];
   readonly #steps: readonly Step[];
-  /** By value: the requests whose responses have it. */
+  /** For each value, the requests whose responses contain it. */
   readonly #offering: ReadonlyMap<string, readonly number[]>;
-  /** By value: the writing requests that send it in a field. */
+  /** For each value, the write requests that send it in a field. */
   readonly #sending: ReadonlyMap<string, readonly number[]>;
-  /** By request, and then by `idOf` its slot. */
+  /** The links by request index, and then by `idOf` of the slot. */
   readonly #links = new Map<number, Map<string, Link>>();
 
   constructor(requests: readonly AnsweredRequest[]) {
@@ -59,7 +59,7 @@ export class SuiteLinks implements RequestLinks {
     const [request, links] = [this.#requests[index] as SentRequest, this.#linksOf(index)];
     const steps = accepted.flatMap((one) => this.#steps[one] ?? []);
     const [token] = what === "ids" ? [] : tokenLinks(steps.filter((one) => isWrite(one.request)).reverse());
-    // A test that replaces the authentication of the service sends no token.
+    // Adds a header for the token, because a test that mocks the service's authentication sends none.
     if (token && request.headers.every(([name]) => name !== NO_TOKEN[0]))
       this.#requests[index] = { ...request, headers: [...request.headers, NO_TOKEN] };
     const originOf = (slot: Slot): Link | undefined => {
@@ -96,7 +96,10 @@ export class SuiteLinks implements RequestLinks {
     return links;
   }
 
-  /** The route that first sends a name creates its object, as a sign-up does for a login. Returns its latest use. */
+  /**
+   * The route that first sends a name creates its object, as a sign-up does for a login. Returns that route's latest
+   * request with the name.
+   */
   #creatorOf({ value }: Slot, index: number): readonly number[] {
     const routeOf = (one: number): string => lineOf((this.#steps[one] as Step).request);
     const senders = (this.#sending.get(value) ?? []).filter((one) => one < index);

@@ -1,24 +1,36 @@
-/** Makes values of a recorded form that never repeat. Random ones would: eight hex digits do after 65,000 users. */
+/**
+ * Generates unique values in the format of recorded ones. Random values would collide: eight hex digits do after about
+ * 65,000 users.
+ */
 import { randomInt, randomUUID } from "node:crypto";
 import { epochMsOf } from "../../journeys/play/state/stored-times.ts";
 import { UUID } from "../linking/unique-values.ts";
 
-/** So many characters at the end of a word hold the count. */
+/** This many characters at the end of a word hold the counter. */
 const COUNT_CHARACTERS = 8;
 const LETTERS = "abcdefghijklmnopqrstuvwxyz";
 const DIGITS = "0123456789";
 
-/** One count for all values, so that two of one form never meet. Its start keeps them from those of the recordings. */
+/**
+ * One counter for all values, so that two values of the same format never collide. Its random start avoids the values
+ * of the recordings.
+ */
 let count = randomInt(10_000_000, 20_000_000);
 
-/** For a word that differed between the recordings. A shorter word than the count becomes longer. */
+/**
+ * Generates replacements for a word that differed between the recordings. A word shorter than the counter becomes
+ * longer.
+ */
 export function freshWord(word: string): () => string {
   if (UUID.test(word)) return randomUUID;
   const kept = word.slice(0, -COUNT_CHARACTERS);
   return () => kept + String(++count);
 }
 
-/** For a text that the test sends each time. An e-mail address stays one, and a name gets only letters. */
+/**
+ * Generates replacements for a text that the test always sends. An e-mail address stays valid, and a name gets only
+ * letters.
+ */
 export function freshText(text: string): () => string {
   if (UUID.test(text) || /^\+?\d+$/.test(text)) return freshWord(text);
   const letters = /[a-z]/.test(text) ? LETTERS : LETTERS.toUpperCase();
@@ -30,7 +42,10 @@ export function freshText(text: string): () => string {
 
 let lastMs = 0;
 
-/** A time that is as far from the present as this one was. In milliseconds it never repeats, since it may be an id. */
+/**
+ * Generates times with the same offset from now as the recorded one had. Millisecond values never repeat, because they
+ * may serve as ids.
+ */
 export function freshTime(time: string, recordedAtMs: number): () => string {
   const aheadMs = epochMsOf(time) - Math.floor(recordedAtMs / 1000) * 1000;
   return () => {

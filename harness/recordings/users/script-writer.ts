@@ -1,6 +1,7 @@
 /**
- * Writes a script from two recordings of one test. A value that differs between them comes from the response in which
- * it differs in the same way, or else the test has made it up. For an equal value, only a play shows what it needs.
+ * Writes a script from two recordings of one test. A value that differs between them comes from the response that
+ * differs in the same way, or else the test generated it. For an equal value, only running the script shows whether it
+ * must be unique.
  */
 import { grouped } from "../../core/grouped.ts";
 import { epochMsOf, TIME } from "../../journeys/play/state/stored-times.ts";
@@ -40,7 +41,7 @@ interface Offered {
 const WHOLE_TIME = new RegExp(`^(?:${TIME.source})$`);
 const WORD = /([\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|[a-z\d]+)/i;
 const SHORT = /^-?[\d.]{1,6}$/;
-/** The first play tries a new value for such a name. */
+/** Fields with such a name get a new value for each user from the first try on. */
 const OF_A_USER = /mail|user|login|customer|account|tenant|member|owner|phone|nonce/i;
 const NOW_MS = 600_000;
 
@@ -55,7 +56,7 @@ class ScriptWriter {
   readonly script: ScriptStep[] = [];
   readonly #steps: Step[] = [];
   readonly #offered: Offered[] = [];
-  /** By the values of both recordings. */
+  /** The generated variables, keyed by their values in both recordings. */
   readonly #chosen = new Map<string, Chosen>();
   readonly #sent = new Set<string>();
   readonly #slots: readonly (readonly Slot[])[];
@@ -101,7 +102,10 @@ class ScriptWriter {
     return [constant];
   }
 
-  /** Among several responses with the value, and for a value that both recordings share, the names decide. */
+  /**
+   * Finds the response that the value comes from. Field names decide for a short value, and for one that is equal in
+   * both recordings.
+   */
   #linked(slot: Slot, other: string): Taken | undefined {
     const same = this.#offered.filter((one) => one.value === slot.value && one.other === other);
     if (same.length === 0) return undefined;
@@ -112,7 +116,10 @@ class ScriptWriter {
     return found && this.#take(found);
   }
 
-  /** Such as `session=…; csrf=…`, `pay-${order.id}`, or `ann-${random}@example.com`. */
+  /**
+   * Splits a value that partly differs between the recordings, such as `session=…; csrf=…`, `pay-${order.id}`, or
+   * `ann-${random}@example.com`.
+   */
   #differing(value: string, other: string, one: Twice): readonly Part[] {
     if (value === other) return [value];
     const [inner] = this.#offered
@@ -131,7 +138,7 @@ class ScriptWriter {
     return words.map((word, at) => {
       const twin = words.length === others.length ? (others[at] ?? "") : "";
       if (at % 2 === 0 || word === twin || (twin === "" && others.includes(word))) return word;
-      // The test has read it from a store, or has put it there.
+      // Keeps a word that was already in a data store, because the test read it from there or put it there.
       const isStored = !this.#chosen.has(`${word}\n${twin}`) && word.length >= 8 && one.wasStored(word);
       return isStored ? word : this.#choose(word, twin, freshWord(word));
     });
@@ -177,7 +184,7 @@ class ScriptWriter {
   }
 }
 
-/** The texts before and after a value that stands in no longer word. */
+/** The texts before and after the value, where it occurs as a whole word. */
 function around(text: string, value: string): readonly [string, string] | undefined {
   const at = text.includes(value)
     ? text.search(new RegExp(`(?<![a-zA-Z\\d])${value.replace(/\W/g, "\\$&")}(?![a-zA-Z\\d])`))

@@ -1,4 +1,4 @@
-/** A journey that any number of users can play: its requests, with a variable for each value that is a user's own. */
+/** A journey that any number of users can play: its requests, with a variable for each value that differs by user. */
 import type { HttpRequest, Responded } from "../../model/target/operation.ts";
 import { valueIn } from "../linking/offers.ts";
 import { takenFrom } from "../player/step-sender.ts";
@@ -9,14 +9,14 @@ import type { Signer } from "./signer.ts";
 export interface Taken {
   readonly step: number;
   readonly source: Source;
-  /** Without the escapes of its page or cookie. */
+  /** True if HTML entities or percent-encoding are decoded first. */
   readonly isDecoded: boolean;
 }
 
-/** A value that the client makes up. */
+/** A value that the client generates. */
 export interface Chosen {
   readonly recorded: string;
-  /** False: every user sends the recorded one. */
+  /** If false, every user sends the recorded value. */
   isFresh: boolean;
   next(): string;
 }
@@ -31,9 +31,9 @@ export interface ScriptStep {
   readonly path: Template;
   readonly headers: readonly (readonly [name: string, value: Template])[];
   readonly body: Template;
-  /** Its body is no UTF-8, so each character stands for a byte. */
+  /** True if the body is not UTF-8. Each character then stands for one byte. */
   readonly isBinary: boolean;
-  /** Only if the test has compressed its body. */
+  /** Set only if the test compressed the body. */
   readonly compress?: ((content: Uint8Array) => Uint8Array) | undefined;
   readonly signer: Signer | undefined;
   /** What later requests need from its response. */
@@ -42,7 +42,10 @@ export interface ScriptStep {
   readonly constants: readonly Chosen[];
 }
 
-/** Null: it needs a value that no response has given. The same values give the same request, apart from its signature. */
+/**
+ * Builds the request. Returns null if it needs a value that no response has given. The same values give the same
+ * request, apart from its signature.
+ */
 export function requestFor(step: ScriptStep, values: UserValues): HttpRequest | null {
   let isWhole = true;
   const textOf = (part: Part): string => {

@@ -1,4 +1,7 @@
-/** Finds how a test has signed a request, by computing the recorded signature again from the texts that the test has. */
+/**
+ * Finds how a test signed a request, by trying to reproduce the recorded signature with the secrets that the test may
+ * have used.
+ */
 import type { Headers } from "../../model/target/operation.ts";
 import { SCHEMES, type Sign, signatureOf } from "../../model/target/signature.ts";
 

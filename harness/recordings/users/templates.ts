@@ -1,4 +1,4 @@
-/** Cuts a recorded request at its slots. All other bytes stay as they were sent. */
+/** Turns a recorded request into templates with a placeholder at each slot. All other bytes stay as they were sent. */
 import { isUtf8 } from "node:buffer";
 import { parseJson } from "../../core/json.ts";
 import { headersOf, wholeBodyOf } from "../../journeys/record/exact-request.ts";
@@ -7,10 +7,12 @@ import type { HttpRequest } from "../../model/target/operation.ts";
 import { type Slot, withSlots } from "../linking/slots.ts";
 import type { Part, ScriptStep, Template } from "./script.ts";
 
-/** A mark is a number, so that it fits in any place, and a number in JSON stays one. */
+/**
+ * Slots are temporarily replaced by numeric marks. A number is valid in any place, and a JSON number stays a number.
+ */
 const FIRST_MARK = 8_642_097_531_000_000;
 const MARK = /(8642097531\d{6})/;
-/** They say nothing about a user. Checks against CSRF compare the first three with each other. */
+/** Headers that are the same for all users. CSRF checks compare the first three with each other. */
 const FIXED_HEADER = /^(host|origin|referer|accept.*|content-.*|user-agent|sec-.*)$/;
 const PART_VALUE = /(?<=; name="([^"]+)"\r\n\r\n).+(?=\r\n)/g;
 
@@ -22,7 +24,7 @@ export function slotsIn(request: HttpRequest): readonly Slot[] {
   return slots;
 }
 
-/** Undefined from `partsOf`: the value stays. */
+/** If `partsOf` returns undefined, the slot keeps its value. */
 export function templatesOf(request: HttpRequest, partsOf: (slot: Slot) => readonly Part[] | undefined): Templates {
   const marked: (readonly Part[])[] = [];
   const mark = (slot: Slot): string | undefined => {

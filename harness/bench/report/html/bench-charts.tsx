@@ -19,7 +19,9 @@ const LOOKS: Readonly<Record<BenchClass, Omit<Line, "points">>> = {
   conflict: { label: "conflict", look: "dotted" },
   mismatch: { label: "mismatch", look: "plain" },
 };
-/** The few requests beyond it would flatten the rest of the curve. The table has them. */
+/**
+ * The curve ends at this quantile, because the few slower requests would flatten the rest of it. The table shows them.
+ */
 const SHARE_MAX = 0.99;
 
 /** Each further nine (0.9, 0.99) gets the same width, because the tail matters most. */

@@ -152,7 +152,7 @@ export function Disk({ target, idEnd, titleEnd, volume }: SectionProps & Pick<Be
 
 const BAR_WIDTH = 780;
 
-/** Only for wide screens. The table below it has the same figures. */
+/** Shown only on wide screens. The table below it has the same figures. */
 function DiskBar({ projection }: { projection: Projection }): VNode {
   const { answer, tableBytes, indexBytes, bloatBytes, plateauBytes, naiveBytes } = projection;
   const x = (bytes: number): number => Math.round((bytes / Math.max(1, plateauBytes, naiveBytes)) * BAR_WIDTH);

@@ -34,7 +34,10 @@ export const finalAnswersAreFinal: ClientInvariant = {
   },
 };
 
-/** A client that was killed may not have stored the response. */
+/**
+ * Finds a repeat after a final response. Repeats after a restart do not count, because a killed client may not have
+ * stored the response.
+ */
 function repeatIn(
   operation: ClientOperation,
   answer: ClientRequest["answer"],

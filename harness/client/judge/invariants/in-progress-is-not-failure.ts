@@ -12,7 +12,7 @@ export const inProgressIsNotFailure: ClientInvariant = {
     const told = operations.filter(
       ({ round, requests }) => round.end?.how === "exited" && requests.some(({ answer }) => answer === "conflict"),
     );
-    // A client that also reports a final refusal as unknown cannot tell the two apart.
+    // An unknown outcome is accepted only from a client that does not also report final refusals as unknown.
     const knowsUnknown = !operations.some(
       ({ round, requests }) => round.end?.told === "unknown" && lastOf(requests).answer === "refusal",
     );

@@ -15,7 +15,7 @@ export const keyIsUnguessable: ClientInvariant = {
   statement: "Keys are random. They are not the time, a counter, or a constant.",
   check({ run, operations }) {
     const firsts = operations.flatMap(({ requests: [first], isResumed }) => (first.key && !isResumed ? first : []));
-    // One marker is one operation, even across several starts, so it correctly has one key.
+    // Counts each marker once. It is one operation even across several starts, so it correctly has one key.
     const byName = grouped(firsts, ({ id, route, reference, key }) => `${route} ${reference ?? id} ${key}`);
     const requests = [...byName.values()].map(([first]) => first).slice(0, JUDGED_KEYS_MAX);
     const routes = [...grouped(requests, ({ route }) => route).values()].filter(({ length }) => length > 1);

@@ -17,7 +17,8 @@ export const outcomeIsTold: ClientInvariant = {
     }
     const judged = [...grouped(operations, ({ round }) => round)]
       .map(([round, all]) => ({ round, meant: meantOf(all) }))
-      // A program with several operations may exit with 0 although one of them was refused.
+      // Judges a start with several operations only if `outcome` is set. Such a program may exit with 0 although one
+      // was refused.
       .filter(
         ({ round, meant }) => round.end?.told && !unclear.includes(round) && (run.namesOutcomes || meant.length === 1),
       );
@@ -44,7 +45,7 @@ export const outcomeIsTold: ClientInvariant = {
   },
 };
 
-/** A process reports on the operations that it started. It reports on a resumed one only if it started none. */
+/** The operations that a process's outcome refers to: those that it started, or the resumed ones if it started none. */
 function meantOf(all: readonly ClientOperation[]): readonly ClientOperation[] {
   const restarted = all.filter(({ requests }) => lastOf(requests).life > 0);
   const sent = restarted.length > 0 ? restarted : all;
@@ -73,7 +74,8 @@ function falseFailure({ end }: Round, operations: readonly ClientOperation[]): V
   const lasts = operations.map(({ requests }) => lastOf(requests));
   // Other invariants cover giving up at a conflict, and a retry that is refused.
   if (lasts.some(({ answer }) => answer === "conflict" || answer === "refusal")) return null;
-  // The test server may have denied an effect, because it did not understand the query.
+  // The test server may have wrongly responded "not found" to the client's lookup, because it did not understand the
+  // query.
   if (end.lookUp === "not-found") return null;
   const isConfirmed = lasts.every((last) => isFinal(last) && (last.status ?? 0) < 300);
   if (end.told !== "failed" && !(isConfirmed && end.told !== "succeeded")) return null;

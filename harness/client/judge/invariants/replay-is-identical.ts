@@ -46,7 +46,7 @@ export const replayIsIdentical: ClientInvariant = {
   },
 };
 
-/** A success, and the final response to its duplicate or to the retry after it was lost. */
+/** Pairs each success with the final response to its duplicate, or to the retry after that success was lost. */
 function pairsIn(operation: ClientOperation): readonly Pair[] {
   const retries = retriesOf(operation).filter(
     ([before, retry]) =>

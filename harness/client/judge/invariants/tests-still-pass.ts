@@ -56,7 +56,9 @@ function hasTwoResults({ apiAnswers = [] }: ClientRequest): boolean {
   return new Set(successes.map(({ id, digest }) => id ?? digest)).size > 1;
 }
 
-/** The route never had this status without duplicates. A duplicate's own conflict or replay is not new. */
+/**
+ * Matches a status that the route never had without duplicates. A duplicate's own conflict or replay does not count.
+ */
 function hasNewStatus(control: readonly ClientRequest[]): (request: ClientRequest) => boolean {
   const usual = new Set(control.map(({ route, status }) => `${route} ${status}`));
   return ({ route, status, apiAnswers = [] }) =>

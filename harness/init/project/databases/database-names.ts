@@ -1,11 +1,11 @@
-/** Variables that lead to different databases of one kind get different databases of the run. */
+/** If variables point to different databases of the same kind, gives each a separate database in the run. */
 
 interface Named {
   readonly name: string;
   readonly value: string;
 }
 
-/** These words say how a database is used, or where, and not which one it is. */
+/** Words in a variable name that say how or where a database is used, but not which database it is. */
 const ROLE =
   /^(DB|DATABASE|DATASOURCE|SQL|SQLALCHEMY|TYPEORM|PRISMA|SPRING|JDBC|POSTGRES(QL)?|PG\w*|DB\w+|MYSQL|MARIADB|SQLITE|UR[LI]|DSN|CONN(ECTION)?|STR(ING)?|HOST(NAME)?|SERVER|ADDR(ESS)?|PORT|USER(NAME)?|PASS(WORD)?|PWD|NAME|PATH|FILE(NAME)?|APP|MAIN|PRIMARY|DEFAULT|MASTER|WRITER?|READ(ER|ONLY)?|ONLY|R[OW]|REPLICA|SLAVE|DIRECT|(UN)?POOL\w*|NON|A?SYNC|MIGRAT\w+|ALEMBIC|ADMIN|OWNER|ROOT|TEST(ING)?|DEV\w*|LOCAL|PROD\w*|STAGING|DOCKER|PUBLIC|PRIVATE|INTERNAL|EXTERNAL)$/;
 const SERVER = /\$\{(postgres|mysql)(?=[.}])/g;
@@ -23,7 +23,8 @@ export function withDatabasesApart<Variable extends Named>(
     for (const { name } of own.filter(isWhole)) {
       const written = sources.find((one) => one.name === name)?.value ?? "";
       const database = /([\w.-]+)(\?.*)?$/.exec(/dbname=\S+/.exec(written)?.[0] ?? written)?.[1];
-      // A variable without a value may be another name for the first database, unless it has a subject of its own.
+      // A variable without a value may be an alias of the first database, unless its name has a subject such as
+      // `ledger`.
       if (!databases.has(subjectOf(name))) databases.set(subjectOf(name), database ?? subjectOf(name));
     }
     const [main] = [databases.get("") ?? [], ...databases.values()].flat();
@@ -43,7 +44,7 @@ export function withDatabasesApart<Variable extends Named>(
   });
 }
 
-/** It names a database, and not only its host or its user. */
+/** Whether the value names a database, and not only its host or its user. */
 function isWhole({ value }: Named): boolean {
   return /\$\{(postgres|mysql)(\.database)?\}/.test(value) || value.includes(FILE);
 }

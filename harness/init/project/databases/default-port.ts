@@ -12,7 +12,7 @@ export const USUAL_PORTS = { postgres: 5432, mysql: 3306, redis: 6379 };
 
 type PortChanges = Pick<Stack, "env" | "files">;
 
-/** The variables and the files of the stack, with those that lead to the ports of the run. */
+/** The stack's variables and files, plus those that redirect default ports to the stores of the run. */
 export function portChanges(files: ProjectFiles, stack: Stack, variables: readonly Variable[]): PortChanges {
   // A sample file may list an address that the code never reads.
   const isRead = ({ name }: Variable) =>

@@ -3,7 +3,7 @@ import type { ProjectFiles } from "../../../detect/source/project-files.ts";
 import { isInstalled } from "../stacks/stack.ts";
 
 export const KAFKA_ADDRESS = "127.0.0.1:${sharedPort.kafka}";
-/** Its name below `start.beside`. */
+/** The broker's name below `start.beside`. */
 export const BROKER = "kafka";
 
 const FOLDER = ".idemproof/kafka";
@@ -30,13 +30,13 @@ export interface KafkaBroker {
   readonly install: string;
   readonly files: Readonly<Record<string, string>>;
   readonly command: string;
-  /** Ends when the broker has loaded its logs. Many clients give up sooner. */
+  /** A shell command that waits until the broker has loaded its logs. Many clients give up before that. */
   readonly started: string;
-  /** Ends when a consumer has joined its group. Before that, a run would not see its effects. */
+  /** A shell command that waits until a consumer has joined its group. Before that, a run would not see its effects. */
   readonly joined: string | undefined;
 }
 
-/** Null: this machine cannot fetch and run it. */
+/** Returns null if this machine lacks Maven or Java, which download and run the broker. */
 export function kafkaBroker(files: ProjectFiles): KafkaBroker | null {
   if (!["mvn", "java"].every(isInstalled)) return null;
   const fetch = `mkdir -p ${FOLDER} && echo '${POM.replace("\n", "")}' > ${FOLDER}/pom.xml && mvn -q -B -f ${FOLDER} dependency:copy-dependencies`;

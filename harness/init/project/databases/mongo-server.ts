@@ -8,7 +8,9 @@ const FOLDER = "mkdir -p ${scratch}/mongodb";
 const SERVER = `exec mongod --dbpath \${scratch}/mongodb --directoryperdb --bind_ip 127.0.0.1 --port ${PORT} --nounixsocket --quiet`;
 const TRANSACTION =
   /\b(start|with)_?(session|transaction)\(|\b(connection|conn|db)\.transaction\(|MongoTransactionManager|\breplicaSet\b/i;
-/** mongod has no option for this, and comes without a client. The script tries for 60 s. */
+/**
+ * A script that initiates a replica set, retrying for 60 s. mongod has no option for this, and comes without a client.
+ */
 const INITIATE = `// Sends { replSetInitiate: 1 } to mongod, because only a replica set has transactions.
 const fields = "\\x10replSetInitiate\\0\\x01\\0\\0\\0\\x02$db\\0\\x06\\0\\0\\0admin\\0\\0";
 const message = Buffer.concat([Buffer.alloc(25), Buffer.from(fields)]);
@@ -22,7 +24,7 @@ message.writeInt32LE(fields.length + 4, 21);
 `;
 
 export const MONGO = {
-  /** Below `start.beside`. */
+  /** The server's name below `start.beside`. */
   name: "mongodb",
   port: PORT,
   url: `mongodb://127.0.0.1:${PORT}/app`,
@@ -31,7 +33,7 @@ export const MONGO = {
   note: "the service uses MongoDB, so start.beside starts an empty one. Idemproof does not watch it: a run sees effects there only through `effects`",
 };
 
-/** A replica set starts more slowly, so only code with transactions gets one, of one node. */
+/** Starts a single-node replica set only if the code uses transactions, because a replica set starts more slowly. */
 export function mongoServer(files: ProjectFiles): {
   readonly command: string;
   readonly files?: Readonly<Record<string, string>>;
@@ -49,7 +51,7 @@ export function needsMongo(libraries: string): boolean {
   return hasDriver && (sqlKindOf(libraries) === null || isInstalled("mongod"));
 }
 
-/** `name`: a variable with its address. */
+/** Returns an error message if mongod is not installed. `name` is a variable with the MongoDB address. */
 export function missingMongo(name: string): string | undefined {
   if (isInstalled("mongod")) return undefined;
   return `the service reads the address of MongoDB from ${name}, and Idemproof includes no MongoDB: put mongod on your PATH, and init starts an empty one. Or name a server for tests, with --env ${name}=<its address> --allow <host:port> --skip-database-check`;

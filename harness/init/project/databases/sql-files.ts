@@ -1,4 +1,4 @@
-/** A migration from the project's files of SQL, for a project whose code does not run them. */
+/** Builds a migration command from the project's SQL files, if the project's code does not run them. */
 
 import { basename, dirname, join } from "node:path";
 import { ranked } from "../../../detect/sample.ts";
@@ -21,25 +21,25 @@ export const SQL_CLIENTS = {
 };
 const RUNS_THEM =
   /create table|["'`/][\w*.-]+\.sql\b|go:embed|AutoMigrate|migrate\.New|goose\.Up|create_all|synchronize: *true/i;
-/** Such code is a part of the service. */
+/** Matches code that belongs to the service, and so is not a standalone script. */
 const SERVES = /\.(listen|post)\(|\bexports?\b|\b(FastAPI|Starlette|Flask|serve_forever|Celery|Worker)\(/;
-/** A worker may create its tables too, but it never ends. */
+/** Matches the path of a worker. A worker may also create tables, but it never exits. */
 const WORKER_PATH =
   /(^|\/)(?![^/]*(init|setup|create|schema|migrat))([^/]*[_.-])?(worker|consumer|relay|scheduler)s?(\/(index|main))?\.\w+$/;
 const LOOPS = /\bsetInterval\(|\bwhile ?\(?true\b|\bfor ?\(;;\)/i;
 const ENDS = /\b(break|return|clearInterval)\b/;
-/** goose and dbmate keep both directions in one file. */
+/** Marks the start of a down migration. goose and dbmate keep up and down migrations in one file. */
 const DOWN = "goose Down|migrate:down|migrate Down";
-/** Such a line would lead the others away from the database of the run. */
+/** Matches `\connect` and `use`, which would switch later statements away from the run's database. */
 const OTHER_DATABASE = "^ *([\\\\]c(onnect)? |use )";
-/** These statements may have several lines. The run has a database and a user of its own. */
+/** Statements to skip, because the run has its own database and user. They may span several lines. */
 const WHOLE_DATABASE = "^ *((create|drop) database|(grant|revoke) |alter .* owner to )";
 
 export function sqlMigration(files: ProjectFiles, kind: SqlKind | null): string | undefined {
   return files.find(RUNS_THEM) ? undefined : sqlFilesCommand(files, kind);
 }
 
-/** Also for a project whose code seems to run them. */
+/** The command that loads the SQL files, even if the project's code seems to run them. */
 export function sqlFilesCommand(files: ProjectFiles, kind: SqlKind | null): string | undefined {
   if (kind !== "postgres" && kind !== "mysql") return undefined;
   const hasOwn = files.paths.some((path) => path.endsWith(".sql") && /create table/i.test(files.text(path)));
@@ -50,7 +50,7 @@ export function sqlFilesCommand(files: ProjectFiles, kind: SqlKind | null): stri
       : !/down\.sql$|roll[_-]?back|drop|reset|(^|\/)quer/i.test(path) && !onlyRemoves(path, files.text(path));
   const all = paths.filter(isApplied).sort(byVersion);
   const creating = all.filter((path) => /create table/i.test(files.text(path)));
-  // A project with migrations may also have a dump of their result.
+  // Prefers migrations, because a project may also have a dump of their result.
   const [first] = ranked(creating, (path) => Number(!/migrat/.test(path)));
   if (first === undefined) return undefined;
   const isSeed = (path: string): boolean => /seed/i.test(path) && !creating.includes(path) && !/migrat/.test(path);
@@ -77,14 +77,17 @@ export function sqlFilesCommand(files: ProjectFiles, kind: SqlKind | null): stri
     : `${reader} ${steps.join(" ")} | ${SQL_CLIENTS[kind]}`;
 }
 
-/** For a project whose README tells its reader to create the tables by hand. */
+/** Loads the SQL from a README that tells its reader to create the tables by hand. */
 export function readmeSqlCommand(files: ProjectFiles, kind: SqlKind | null): string | undefined {
   const page = files.paths.find((path) => /^readme\.md$/i.test(path) && /^ *CREATE TABLE /m.test(files.text(path)));
   if (page === undefined || (kind !== "postgres" && kind !== "mysql") || files.find(RUNS_THEM)) return undefined;
   return `awk '/^ *CREATE (TABLE|TYPE|EXTENSION|(UNIQUE )?INDEX) /, /;/' ${page} | ${SQL_CLIENTS[kind]}`;
 }
 
-/** Sample data for tables that the service or its own tool creates. `migration`: it may load that file already. */
+/**
+ * The command that loads sample data into tables that the service or its own tool creates. Returns undefined if
+ * `migration` already loads it.
+ */
 export function sqlSeed(files: ProjectFiles, kind: SqlKind | null, migration = ""): string | undefined {
   const path = files.paths.find((one) => /^(?!.*(migrat|resources\/))[\w/.-]*seed[\w/.-]*\.sql$/i.test(one));
   if (path === undefined || (kind !== "postgres" && kind !== "mysql")) return undefined;
@@ -94,7 +97,10 @@ export function sqlSeed(files: ProjectFiles, kind: SqlKind | null, migration = "
   return isLoaded || leaves ? undefined : `${SQL_CLIENTS[kind]} < ${path}`;
 }
 
-/** A repository with several services may keep their schemas in one place. That of this service has the tables that its code names. */
+/**
+ * Finds this service's schema in a repository that keeps several schemas in one place. Chooses the one whose tables the
+ * code mentions.
+ */
 function schemaAbove(files: ProjectFiles, kind: "postgres" | "mysql"): readonly string[] {
   const root = files.above.at(-1) ?? ".";
   const paths = new ProjectFiles(join(files.directory, root)).paths
@@ -106,7 +112,8 @@ function schemaAbove(files: ProjectFiles, kind: "postgres" | "mysql"): readonly 
   const fitOf = (path: string): number => tablesOf(path).reduce((sum, name) => sum + (words.has(name) ? 1 : -1), 0);
   const [best] = ranked(paths, (path) => -fitOf(path));
   if (best === undefined || fitOf(best) <= 0) {
-    // Services that share a database each name only a few of its tables.
+    // Falls back to the SQL that a compose file mounts. Services that share a database each mention only a few of its
+    // tables.
     const named = (mounted: readonly string[]) => mounted.flatMap(tablesOf).filter((name) => words.has(name)).length;
     const [shared = []] = ranked(mountedSql(files, kind), (mounted) => -named(mounted));
     return named(shared) > 0 ? shared : [];
@@ -115,7 +122,7 @@ function schemaAbove(files: ProjectFiles, kind: "postgres" | "mysql"): readonly 
   return isOneOfSteps ? paths.filter((path) => dirname(path) === dirname(best)) : [best];
 }
 
-/** A script that creates the tables, and that no other code loads. `ending`: of its name. */
+/** Finds a script that creates the tables, and that no other code imports. `ending` matches its file extension. */
 export function schemaScript({ sources }: ProjectFiles, ending: RegExp): SourceFile | undefined {
   return sources.find(({ path, text }) => {
     const stem = basename(path).replace(ending, "");

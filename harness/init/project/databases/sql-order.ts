@@ -1,4 +1,4 @@
-/** Files of SQL without numbers have no order of their own. Each then comes after those that create its tables. */
+/** Sorts unnumbered SQL files, so that each comes after the files that create the tables it uses. */
 import { basename } from "node:path";
 import type { ProjectFiles } from "../../../detect/source/project-files.ts";
 

@@ -1,4 +1,4 @@
-/** Leads a variable that names a store to the store that Idemproof starts. */
+/** Points a variable with a store's address to the store that Idemproof starts. */
 
 import { type SqlKind, type Stack, sqlKindOf, urlWith } from "../stacks/stack.ts";
 import { MONGO } from "./mongo-server.ts";
@@ -20,7 +20,7 @@ const PARTS = {
 const WHOLE = /(URL|URI|DSN|CONN(ECTION)?(_?STR(ING)?)?)$/;
 const DRIVER_NAME = /^(pg|pgsql|postgres(ql)?|mysql2?|mariadb|sqlite3?)$/;
 const OTHER_STORE = /REDIS|VALKEY|MONGO|CLICKHOUSE|INFLUX|NEO4J|COUCH|ORACLE|MSSQL|SNOWFLAKE/;
-/** A second server on a developer's machine has one of the next ports. */
+/** Also matches the ports right after the default, which a second server on a developer's machine uses. */
 const USUAL_PORTS = [
   ["postgres", /^543\d$/],
   ["mysql", /^330[6-9]$/],
@@ -35,7 +35,10 @@ export function kindIn(value: string): SqlKind | undefined {
   return /^(jdbc:)?sqlite[\w+]*:/i.test(value) || SQLITE_FILE.test(value) ? "sqlite" : undefined;
 }
 
-/** `value`: what the project has there. `usual`: its kind of SQL database. Undefined: the variable names no such store. */
+/**
+ * The variable's value for the run, or undefined if it names no supported store. `value` is its value in the project.
+ * `usual` is the project's kind of SQL database.
+ */
 export function storeValue(name: string, value: string, usual: SqlKind, drivers: Drivers): string | undefined {
   const kind = kindIn(value);
   if (kind !== undefined) return sqlUrl(kind, value, drivers);
@@ -43,16 +46,16 @@ export function storeValue(name: string, value: string, usual: SqlKind, drivers:
   if (/^(py)?amqps?:\/\//i.test(value)) return "${amqp}";
   const mongo = drivers.hasMongo ? mongoValue(name, value, drivers) : undefined;
   if (mongo !== undefined) return mongo;
-  // Such as MongoDB, or a database behind HTTP.
+  // Skips other stores, such as MongoDB or a database behind HTTP.
   if (/^[\w+]+:\/\//.test(value) || /MONGO|DYNAMO/.test(name)) return undefined;
   const isBroker = /^(CELERY_)?(BROKER_URL|RESULT_BACKEND)$/.test(name);
   if (isBroker) return /redis/i.test(drivers.libraries) ? "${redis}" : "${amqp}";
   const sql = /POSTGRES|PG|PSQL/.test(name) ? "postgres" : (sqlKindOf(name) ?? usual);
   const store = /REDIS|VALKEY/.test(name) ? "redis" : /RABBIT|AMQP/.test(name) ? "amqp" : SQL_NAME.test(name) && sql;
   if (store === false) return undefined;
-  // In spite of its name, such a variable holds no URL.
+  // The project's value is `host:port`, so keep that format even if the name suggests a URL.
   if (store === "redis" && /^[\w.-]*:\d+$/.test(value)) return "${redis.host}:${redis.port}";
-  // It chooses a driver, and holds no address.
+  // This variable selects a driver, and holds no address.
   if (WHOLE.test(name) && DRIVER_NAME.test(value)) return undefined;
   if (WHOLE.test(name)) return store === "redis" || store === "amqp" ? `\${${store}}` : sqlUrl(store, "", drivers);
   const hasPort = /ADDR(ESS)?$/.test(name) || (PARTS.host.test(name) && /:\d+$/.test(value));
@@ -75,8 +78,9 @@ function mongoValue(name: string, value: string, { libraries }: Drivers): string
 }
 
 /**
- * `POSTGRES_USER` for `OLTP_USER`, if the variables with that beginning are the parts of a store's address: they have a host,
- * and the usual port of a store, or a database and a user. Any other name stays. `values`: those of all variables.
+ * Returns a standard name, such as `POSTGRES_USER` for `OLTP_USER`, if the variables with that prefix form a store's
+ * address. They must have a host, plus either a store's default port or a database and a user. Other names are returned
+ * unchanged. `values` has the values of all variables.
  */
 export function nameInFamily(name: string, values: ReadonlyMap<string, string>, usual: SqlKind): string {
   const [, family, part] = /^(\w+?)_(HOST|PORT|USER(?:NAME)?|PASS(?:WORD)?|DB|DATABASE|DBNAME|NAME)$/.exec(name) ?? [];
@@ -92,7 +96,7 @@ export function storeOnPort(port: string): "postgres" | "mysql" | "redis" | unde
   return USUAL_PORTS.find(([, pattern]) => pattern.test(port))?.[0];
 }
 
-/** In the form that the project has, because its driver reads that form. */
+/** The run's database URL in the same format as the project's value, because the project's driver reads that format. */
 function sqlUrl(kind: SqlKind, value: string, { urlOf }: Drivers): string {
   const [, scheme = ""] = /^([\w+:]+?):(?:\/\/|(?=[./\w]))/.exec(value) ?? [];
   if (kind === "sqlite") {
@@ -106,7 +110,7 @@ function sqlUrl(kind: SqlKind, value: string, { urlOf }: Drivers): string {
   return isOfDriver && !/prisma/.test(scheme) ? urlWith(scheme, kind) : (urlOf?.(kind) ?? `\${${kind}}`);
 }
 
-/** The drivers decide, unless there are several and the project's addresses name one of them. */
+/** The project's kind of SQL database. An address among `values` decides first, and then the drivers. */
 export function usualKind(values: readonly string[], { libraries }: Drivers): SqlKind {
   const named = values.find((value) => DRIVER_NAME.test(value)) ?? "";
   return values.map(kindIn).find(Boolean) ?? sqlKindOf(libraries) ?? sqlKindOf(named) ?? "postgres";

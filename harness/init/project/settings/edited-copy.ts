@@ -1,6 +1,6 @@
 /**
- * No variable changes an address that is fixed in a config file or in a script. So each process runs in a copy of the
- * project, which has the addresses of the run. The project's own files stay as they are.
+ * Runs each process in a copy of the project, in which the run's addresses replace hard-coded ones. Variables cannot
+ * override an address in a config file or a script. The project's own files stay unchanged.
  */
 import { basename, join } from "node:path";
 import type { Written } from "../../../detect/sample.ts";
@@ -19,14 +19,20 @@ import { codeFiles, configFiles, SAMPLE_MARK, type SettingsFile } from "./settin
 export const ENTERS_COPY = ". ${files}/copy.sh && ";
 
 const SCRIPT = "copy.sh";
-/** They are large, and a link to them does as well. So does one to each `node_modules`, also that of a package in a workspace. */
+/**
+ * These folders are large, so they are linked instead of copied. So is every `node_modules`, including those of
+ * workspace packages.
+ */
 const LINKED = [".venv", "venv", "vendor", ".idemproof"];
 const LEFT_OUT = [
   ...[...LINKED, ".git", "reports"].map((name) => `--exclude ./${name}`),
   "--exclude node_modules",
 ].join(" ");
 
-/** The `start` with the stores of the run in each such file, and with the files that the project has only samples of. */
+/**
+ * Returns a `start` whose copy has the run's store addresses in its files. The copy also gets the files that exist only
+ * as samples.
+ */
 export function withStoresInCopy(start: Written, files: ProjectFiles, stack: Stack | null): Written | null {
   const edited = [...configFiles(files), ...codeFiles(files)]
     .filter(({ path }) => realPath(path) === path || !files.has(realPath(path)))
@@ -37,7 +43,9 @@ export function withStoresInCopy(start: Written, files: ProjectFiles, stack: Sta
   return copied && stores.reduce((one, store) => withPortOfRun(one, store, files.has("package.json")), copied);
 }
 
-/** The `start` with `${port}` in each config file that has this port. Null: no file has it. */
+/**
+ * Returns a `start` whose copy has `${port}` in each config file with this port. Returns null if no file has the port.
+ */
 export function withPortInCopy(start: Written, port: string, files: ProjectFiles): Written | null {
   const edited = configFiles(files)
     .filter(({ path }) => realPath(path) === path || !files.has(realPath(path)))
@@ -50,7 +58,10 @@ function realPath(path: string): string {
   return path.replace(/[^/]+$/, (name) => name.replace(SAMPLE_MARK, "").replace(/^env$/, ".env"));
 }
 
-/** A service may demand its env file, read only that, or let it win over its variables. */
+/**
+ * Writes the run's variables into the env files of the copy. A service may require its env file, read only that file,
+ * or prefer it to variables.
+ */
 function envFileSteps(files: ProjectFiles, names: readonly string[]): readonly string[] {
   const [, ofViper] = (files.find(/SetConfigType\("env"/) && files.find(/SetConfigName\("([\w.-]+)"/)?.match) ?? [];
   const paths = [
@@ -64,7 +75,10 @@ function envFileSteps(files: ProjectFiles, names: readonly string[]): readonly s
   );
 }
 
-/** Null: nothing changes. `more`: further lines of the script that makes the copy. */
+/**
+ * Returns a `start` that runs in the edited copy, or null if nothing changes. `more` has extra lines for the script
+ * that makes the copy.
+ */
 export function withCopy(
   start: Written,
   project: ProjectFiles,
@@ -88,7 +102,7 @@ export function withCopy(
   return { ...start, ...inCopy(start), files };
 }
 
-/** Null: the copy also has env files of the run. */
+/** Removes the copy from `start`. Returns null if the copy is still needed for the run's env files. */
 export function withoutCopy(start: Written): Written | null {
   const { files: _, ...steps } = start;
   const files = mapIn(start, ["files"]);
@@ -98,7 +112,10 @@ export function withoutCopy(start: Written): Written | null {
   return { ...plain, ...(others.length > 0 && { files: Object.fromEntries(others) }) };
 }
 
-/** With -h, no link leads from the copy to a file that an edit would overwrite. The rest of a workspace is linked around it. */
+/**
+ * `tar -h` copies the targets of symlinks, so an edit in the copy cannot overwrite an original file. The rest of a
+ * workspace is linked around the copy.
+ */
 function copyingSteps(project: ProjectFiles): string {
   const above = hoistingFolders(project);
   const copy = join("${files}/copy-$$", pathBelow(project, above));
@@ -138,7 +155,7 @@ function inCopy(start: Written): Written {
   };
 }
 
-/** Such a file leaves the port to the driver. */
+/** The stores for which a file names a host but no port, so that the driver uses the default port. */
 function storesWithoutPort(edits: readonly string[]): readonly (readonly [string, number])[] {
   const count = (name: string): number => edits.filter((one) => one.includes(`\${${name}}`)).length;
   return Object.entries(USUAL_PORTS).filter(([store]) => count(`${store}.host`) > count(`${store}.port`));

@@ -9,18 +9,21 @@ export interface Assignment {
   readonly value: string;
   /** Such as `.env`. */
   readonly file: string;
-  /** False: the file is a sample, which no application reads. */
+  /** False for a sample file, which no application reads. */
   readonly mayBeLoaded: boolean;
 }
 
-/** An application loads these only in another mode, or if its code names them. */
+/** Matches env files that an application loads only in another mode, or if its code names them. */
 const OF_ANOTHER_MODE = /prod|stag|test|\bci\b|\bbak|backup|\bold/;
 
 export function isEnvFile(name: string): boolean {
   return ENV_FILE.test(name);
 }
 
-/** The files that win come first. `named`: files that the user gave. `commands`: those that start the service. */
+/**
+ * Files with higher precedence come first. `named` lists the files that the user gave. `commands` are the commands that
+ * start the service.
+ */
 export function envAssignments(files: ProjectFiles, named: readonly string[], commands: string): readonly Assignment[] {
   const isNamed = (path: string): boolean =>
     commands.includes(basename(path)) || files.sources.some(({ text }) => text.includes(basename(path)));

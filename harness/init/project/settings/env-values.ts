@@ -4,35 +4,38 @@ import { TEST_SECRET } from "../../../detect/test-values.ts";
 import { MODE_VARIABLE } from "../../../target-file/text/env-text.ts";
 import { madeUpKey } from "./made-up-keys.ts";
 
-/** No resolver knows this name (RFC 2606). */
+/** A host name that never resolves (RFC 2606). */
 export const NO_HOST = "unset.invalid";
-/** For a value whose shape says nothing. */
+/** The replacement for a value without a recognisable format. */
 export const ANY_TEXT = "idemproof";
 
 const SECRET_WORD =
   /SECRET|PASS|PWD|TOKEN|KEY|PRIVATE|CRED|SALT|PEPPER|AUTH|SIGN|HMAC|HASH|CERT|LICEN[CS]E|PHRASE|MNEMONIC|COOKIE|(^|_)(PW|PSK|PINS?|PUK|[HT]?OTP|SEED|SID|IV|CV[CV]|CARD|IBAN|SSN|JWT)(?![A-Z])|(?<!(CURRENCY|COUNTRY|LANGUAGE|STATUS)_|EN|DE)CODES?(?![A-Z])/;
-/** `TOKEN_TTL` and `KEY_HEADER` say something about a secret, and hold none. */
+/** Names such as `TOKEN_TTL` and `KEY_HEADER` are settings about a secret, and hold no secret. */
 const SETTING_WORD =
   /(TTL|TIMEOUT|EXPIR[A-Z]*(_IN)?|_AGE|_ALG[A-Z]*|_MAX|_MIN|LIMIT|SIZE|HEADER(_NAME)?|PREFIX|LENGTH|ROUNDS|_MS|SECONDS|_SECS|MINUTES|HOURS|DAYS|_MODE|PROVIDER|BACKEND|STORE|_TYPE|ISSUER|AUDIENCE|SAME_?SITE|COOKIE_NAME)$/;
 const BOOLEAN = /^(true|false|yes|no|on|off|0|1)$/i;
-/** A month in milliseconds has ten digits. A longer number is that of a card or an account. */
+/** Allows ten digits, enough for a month in milliseconds. A longer number counts as a card or account number. */
 const NUMBER = /^-?\d{1,10}(\.\d{1,6})?$/;
 /** Such as `info`, `Berlin`, `HS256`, and `15m`. */
 const WORD = /^([A-Z]?[a-z]+|[A-Z]+|([a-z]{1,3}|[A-Z]{1,3})\d{1,3}|\d{1,4}[A-Za-z]{0,3})$/;
 const CHARACTERS_MAX = 16;
-/** The code or another process may have the same name as a fixed text, so a made-up one would lose the messages. */
+/**
+ * Matches variables with queue names, which are copied. Other code may hard-code the same name, so a replacement would
+ * lose messages.
+ */
 const OF_A_QUEUE = /(^|_)(TOPIC|QUEUE|EXCHANGE|CHANNEL|STREAM|GROUP)S?(_|$)(?!.*(HOST|SERVER|ADDR|UR[LI]|USER))/;
 const QUEUE_NAME = /^[a-z]{1,16}([-_.:]([a-z]{1,16}|v\d)){0,4}$/;
-/** These paths are those of a URL, and not of a file. */
+/** Matches variables that hold a URL path, and not a file path. */
 const OF_A_ROUTE =
   /(METRICS|HEALTH(_?CHECK)?|READY|READINESS|LIVENESS|DOCS|SWAGGER|API|CONTEXT|WEBHOOK|GRAPHQL|URL|ROUTE)_PATH$|(ROUTE|ENDPOINT|PREFIX)$/;
-/** A service only reads these folders. Any other path of the project may get the files of a run. */
+/** Matches folders that a service only reads. A run might write files into any other path of the project. */
 const OF_SOURCES = /(^|_)(MIGRATION|SEED|SEEDER|FIXTURE|TEMPLATE|VIEW|LOCALE)S?(_(DIR|DIRECTORY|FOLDER|PATH))?$/;
 const OWN_FOLDER = /^\.(\/[a-z]{1,16}([-_][a-z]{1,16})?){1,5}\/?$/;
 /** Such as `gpt-4.1-mini`. */
 const MODEL_NAME = /^[a-z]{1,12}\d?([-.:/]([a-z]{1,12}|[a-z]?\d{1,8}[a-z]?)){1,6}$/;
 
-/** The other functions take a name in this form. */
+/** Converts a name to UPPER_SNAKE_CASE, which the other functions here expect. */
 export function upperName(name: string): string {
   return name.replaceAll(/(?<=[a-z])(?=[A-Z])|\W/g, "_").toUpperCase();
 }
@@ -46,7 +49,10 @@ export function namesSecret(name: string): boolean {
   return SECRET_WORD.test(name) && !SETTING_WORD.test(name);
 }
 
-/** A boolean, a number, or a short plain word such as `eur`, `us-east-1`, or `/api/v1`. */
+/**
+ * Whether the value is safe to copy: a boolean, a number, or a short plain word such as `eur`, `us-east-1`, or
+ * `/api/v1`.
+ */
 export function isHarmless(name: string, value: string): boolean {
   if (BOOLEAN.test(value)) return true;
   if (OF_SOURCES.test(name) && OWN_FOLDER.test(value)) return true;
@@ -59,7 +65,9 @@ export function isHarmless(name: string, value: string): boolean {
   return isPlain || NUMBER.test(value);
 }
 
-/** It has the shape of `value`, so that the service can parse it, and none of its content. */
+/**
+ * Generates a replacement with the format of `value`, so that the service can parse it, but with none of its content.
+ */
 export function madeUpValue(name: string, value: string): string {
   const key = madeUpKey(value);
   if (key !== undefined) return key;
@@ -84,10 +92,10 @@ export function madeUpValue(name: string, value: string): string {
   if (/^P(?=.*\d)(\d+D)?(T(\d+[HMS])+)?$/.test(value)) return "PT1H";
   if (/^\d{4}-\d\d-\d\d$/.test(value)) return "2020-01-01";
   if (/^v?\d+\.\d+\.\d+$/.test(value)) return value.replace(/\d.*/, "1.0.0");
-  // The made-up secret suits no other kind of signature.
+  // Uses HMAC, because the generated secret works with no other kind of signature.
   if (/(^|(JWT|TOKEN)_(\w+_)?)ALG(ORITHM)?$/.test(name)) return "HS256";
   if (/\S@\S+\.\w+/.test(value)) return "idemproof@example.com";
-  // The first second of each year.
+  // Replaces a cron expression with one that fires only at the start of each year.
   if (/^([\d*/,?-]+ ){4,5}[\w*/,?-]+$/.test(value)) return `${"0 ".repeat(value.split(" ").length - 3)}1 1 *`;
   if (/^\+\d+$/.test(value)) return "+15555550100";
   if (/^[A-Z][a-z]+\/[A-Z][A-Za-z_]+$/.test(value)) return "UTC";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import type { ProjectFiles } from "../../../detect/source/project-files.ts";
 import { type Read, readVariables } from "./read-variables.ts";
 
-/** In these two, the port of the replica replaces FIXED. */
+/** These two hooks replace the hard-coded port, written as FIXED, with the replica's port. */
 export const NODE_PORT = `const { prototype } = require("node:net").Server, { listen } = prototype, free = Number(process.env.PORT);
 prototype.listen = function (...all) {
   if ((all[0]?.port ?? all[0]) != FIXED) return listen.apply(this, all);
@@ -22,16 +22,16 @@ prototype.connect = function (...all) {
 
 export function hasFixedRedis(files: ProjectFiles, libraries: string): boolean {
   const connects = /\b(io)?redis\b|\bbull/i.test(libraries) && files.find(/Redis\(|createClient\(|redis:\/\/|\b6379\b/);
-  // With only its host in a variable, the port is still fixed.
+  // A variable for only the host does not count, because the port is still hard-coded.
   const isLed = ({ name, fallback = "" }: Read): boolean =>
     /REDIS_?(UR[LI]|PORT|ADDR|DSN)|BROKER_URL/.test(name) || /^rediss?:/.test(fallback);
   return Boolean(connects) && !readVariables(files).some(isLed);
 }
 
-/** Leads the connections to a fixed Redis to that of the run. */
+/** Redirects connections from a hard-coded Redis address to the run's Redis. */
 export const NODE_REDIS_FILES = { "redis.cjs": NODE_REDIS };
 
-/** Leads the connections to the usual port of a store to that of the run. */
+/** Redirects connections from a store's default port to its port in the run. */
 export function nodePortHook(store: string, usual: number): string {
   return `const { prototype } = require("node:net").Socket, { connect } = prototype;
 prototype.connect = function (...all) {

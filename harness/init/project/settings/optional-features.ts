@@ -11,7 +11,7 @@ import { partyOf } from "./outside-keys.ts";
 import type { Read } from "./read-variables.ts";
 import { isProviderKey, OWN_KEY, type Variable, variablesFor } from "./variables.ts";
 
-/** The lines after a test for a missing value say whether the service can do without it. */
+/** How many lines to read after a check for a missing value, to see whether the service requires it. */
 const LINES_AFTER = 2;
 const DEMANDS =
   /\b(throw|raise|panic|exit|abort|Fatal\w*|Errorf|errors\.New|status\(5\d\d)\b|required|missing|must be/i;
@@ -52,7 +52,7 @@ export function emptyAddresses(known: readonly Variable[], reads: readonly Read[
   return variablesFor(demanded, [], { libraries: "" }, false).filter(({ value }) => MOCK.test(value));
 }
 
-/** The made-up keys among `variables` for providers that have no mock there, and that the code can do without. */
+/** The generated provider keys among `variables` that have no mock, and that the code does not require. */
 export function optionalKeys(
   variables: readonly Variable[],
   assignments: readonly Assignment[],
@@ -75,10 +75,14 @@ export function optionalKeys(
   });
 }
 
-/** What the code does where it tests whether the variable, or a name that holds it, has a value. */
+/**
+ * Finds each check of whether the variable or an alias is set, and tells whether the code then skips a feature or
+ * requires the value.
+ */
 function testsOf(name: string, { sources }: ProjectFiles): readonly ("skips" | "demands")[] {
   const ofSetting = `(?:${spellingsOf(name, sources).join("|")})`;
-  // The result of a call that gets the address, or a longer URL, does not hold the value.
+  // Matches an alias of the variable. The result of a call that takes the address is no alias, and neither is a longer
+  // URL.
   const holder = new RegExp(
     `(\\w+)(?:: *[\\w |?]+)? *(?::=|=|:) *(?! *await )[^=,\\n]*\\b${ofSetting}\\b(?!["'\\])]* *\\+|\\}/)`,
     "g",

@@ -1,4 +1,7 @@
-/** Any value of the key for a third party may make the service call that party. Without a sandbox, the call leaves the machine. */
+/**
+ * Empties the API keys of third parties. Any value may make the service call that party, and without a sandbox the call
+ * leaves the machine.
+ */
 
 import type { ProjectFiles } from "../../../detect/source/project-files.ts";
 import { TEST_SECRET } from "../../../detect/test-values.ts";
@@ -8,10 +11,13 @@ import { isCallingKey, type Variable } from "./variables.ts";
 
 const KEEPS_CALLS_OFF = "a value could switch on calls to a third party";
 
-/** These libraries take an empty variable for a missing one. */
+/** These libraries treat an empty variable as unset. */
 const IGNORES_EMPTY = /spf13\/viper|env_ignore_empty/;
 
-/** An empty variable wins over the line of an env file. A party with a mock keeps its key, because those calls are effects. */
+/**
+ * An empty variable overrides the line in an env file. A third party with a mock keeps its key, because calls to it are
+ * effects.
+ */
 export function withEmptyOutsideKeys(
   variables: readonly Variable[],
   files: ProjectFiles,
@@ -32,14 +38,19 @@ export function partyOf(name: string): string {
   return upperName(name).replace(/_.*/, "").toLowerCase();
 }
 
-/** The project has a library of that party, or names its host. Any other key may be one that the service demands. */
+/**
+ * Whether the project has this party's library or mentions its host. Any other key may be one that the service
+ * requires.
+ */
 function isOutside(party: string, files: ProjectFiles, libraries: string): boolean {
   const listed = libraries.replaceAll(/^(name|description) *=.*/gm, "");
   const hasLibrary = party !== "jwt" && new RegExp(`(^|["@,]|\\.com/)${party}\\b`, "im").test(listed);
   return hasLibrary || files.find(new RegExp(`https://([\\w-]+\\.)*${party}\\.[a-z]+(?![\\w.])`)) !== undefined;
 }
 
-/** With an empty variable, the service could take a real key: from a file, from its code, or from the profile of a cloud. */
+/**
+ * Whether an empty variable could make the service fall back to a real key from a file, its code, or a cloud profile.
+ */
 function hasOtherSource(name: string, files: ProjectFiles): boolean {
   const alternative = new RegExp(`${name}["'\\])]* *(\\|\\||or ) *(?!["']{2}|null|undefined|None| )`);
   return (

@@ -1,4 +1,4 @@
-/** A rate limiter that a project has written by itself often has its limit as a number in the code. A copy gets a higher one. */
+/** Raises the hard-coded limit of a project's own rate limiter, in a copy of the code. */
 
 import type { Written } from "../../../detect/sample.ts";
 import { isAside, type ProjectFiles } from "../../../detect/source/project-files.ts";
@@ -14,7 +14,7 @@ const LIMIT =
   /^_?(DEFAULT_)?(RATE_?LIMIT(_(MAX|COUNT|REQUESTS))*|MAX_(REQUESTS?|REQS?)|REQUESTS?_LIMIT|REQUESTS(?=_PER))(_PER_[A-Z]+)?$/;
 const RAISED = "1000000";
 
-/** Null: the code has no such number, or cannot run in a copy. */
+/** Returns null if the code has no hard-coded limit, or cannot run in a copy. */
 export function withRaisedLimit(start: Written, files: ProjectFiles): Written | null {
   const edited = codeFiles(files).flatMap((file) => {
     const text = file.lines.join("\n");
@@ -28,7 +28,7 @@ export function withRaisedLimit(start: Written, files: ProjectFiles): Written | 
   return withCopy(start, files, edited, []);
 }
 
-/** Null: the service runs in no copy, or needs it for more than the limit. */
+/** Returns null if the service does not run in a copy, or needs the copy for more than the limit. */
 export function withoutRaisedLimit(start: Written): Written | null {
   const edits = Object.entries(mapIn(start, ["files"]))
     .filter(([name]) => name.endsWith(".sed"))

@@ -1,4 +1,6 @@
-/** A run sends hundreds of requests, and the limit of a library is usually a number in the code that no variable raises. */
+/**
+ * Hooks that disable rate-limiting libraries. A run sends hundreds of requests, and their limit is usually hard-coded.
+ */
 
 const COMMON_JS = `const Module = require("node:module"), { _load } = Module;
 Module._load = function (name, ...all) {
@@ -17,7 +19,7 @@ const ES_MODULES = `const hook = async function resolve(name, context, next) {
 if (require("node:worker_threads").isMainThread) Module.register?.("data:text/javascript,export " + encodeURIComponent(hook));
 `;
 
-/** Null: the project has no such library. `isModule`: its files are ES modules. */
+/** Returns null if the project uses no known rate-limiting library. `isModule` means that its files are ES modules. */
 export function rateLimitHook(packages: readonly string[], isModule: boolean): string | null {
   if (packages.includes("express-rate-limit")) return isModule ? COMMON_JS + ES_MODULES : COMMON_JS;
   return packages.includes("@nestjs/throttler") ? COMMON_JS : null;

@@ -5,12 +5,12 @@ import { viperReads } from "../stacks/viper.ts";
 
 export interface Read {
   readonly name: string;
-  /** Undefined: the code has none. Empty: it has one that is no plain text. */
+  /** The default in the code. Undefined if there is none, and empty if it is not a string literal. */
   readonly fallback: string | undefined;
 }
 
 const NAME = "([A-Z][A-Z0-9_]+)";
-/** What follows a name: a second argument, or an operator for a missing value. */
+/** Matches the default after a variable name: a second argument, or an operator such as `??`. */
 const FALLBACK = `(\\s*(?:,|[\\])]*\\s*(?:\\?\\?|\\|\\||or ))\\s*(?:default\\s*=\\s*)?(?:["'\`]([^"'\`\\n]*))?)?`;
 const READS = [
   `\\benv\\.${NAME}\\b(\\s*(?:\\?\\?|\\|\\|)\\s*(?:["'\`]([^"'\`\\n]*))?)?`,
@@ -48,7 +48,10 @@ export function readVariables(files: ProjectFiles): readonly Read[] {
   return [...new Map([...viperReads(files), ...reads].map((read) => [read.name, read])).values()];
 }
 
-/** Such as `raceConditionTest.ts`, which no other code loads. It calls the service, and is no part of it. */
+/**
+ * Whether this is a standalone test script, such as `raceConditionTest.ts`. It calls the service, and is not part of
+ * it.
+ */
 function isTestScript({ path }: SourceFile, sources: readonly SourceFile[]): boolean {
   const { name, ext } = parse(path);
   if (!/^\.([cm]?[jt]s|py)$/.test(ext) || !TEST_SCRIPT.test(name)) return false;
@@ -56,7 +59,7 @@ function isTestScript({ path }: SourceFile, sources: readonly SourceFile[]): boo
   return !sources.some((one) => one.path !== path && one.text.includes(name) && one.text.split("\n").some(loads));
 }
 
-/** Settings from a template have the addresses of databases that the service never opens. */
+/** Whether the code uses the setting. Settings copied from a template list databases that the service never opens. */
 function isUsed({ name }: Read, source: SourceFile, sources: readonly SourceFile[]): boolean {
   if (!/(DATABASE|DB)_(UR[LI]|DSN)$/.test(name) || source.text.includes("env_prefix")) return true;
   const word = new RegExp(`\\b${name}\\b`, "gi");
@@ -71,7 +74,7 @@ function destructured(text: string): readonly Read[] {
   );
 }
 
-/** Such as `required("SMTP_URL")`, where that function reads `process.env[name]`. */
+/** Finds reads through a helper, such as `required("SMTP_URL")` where `required` reads `process.env[name]`. */
 function throughHelper(text: string): readonly Read[] {
   const helpers = text.matchAll(
     /\b(?:function|const|def) (\w+)(?: = )?\((\w+)(?:: \w+)?\)[\s\S]{0,80}?\benv(?:iron)?\[\2\]/g,

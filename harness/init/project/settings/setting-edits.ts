@@ -1,4 +1,7 @@
-/** Commands of `sed -E` that replace the fixed addresses in a file. They hold none of the old values, which may be secret. */
+/**
+ * Builds `sed -E` commands that replace hard-coded addresses in a file. The commands never contain the old values,
+ * which may be secret.
+ */
 
 import { type Drivers, kindIn, storeOnPort, storeValue } from "../databases/store-variables.ts";
 import { sqlKindOf } from "../stacks/stack.ts";
@@ -25,7 +28,8 @@ export function storeEdits(file: SettingsFile, drivers: Drivers): readonly strin
   const urls = [...file.lines.join("\n").matchAll(STORE_URL)].map(
     ([url, scheme = ""]) => `s~${literal(scheme)}://[^[:space:]"'\`]+~${whole(url)}~g`,
   );
-  // Such as `host=localhost dbname=shop`, or the path of an SQLite file. In code, such a path gets the scratch folder.
+  // Addresses that are not URLs, such as `host=localhost dbname=shop` or an SQLite path. An SQLite path in code is
+  // handled by the scratch copy.
   const others = file.settings.flatMap((setting) => {
     const { value = "" } = setting;
     const named = value.search(STORE_URL) < 0 ? kindIn(value) : undefined;
@@ -35,7 +39,7 @@ export function storeEdits(file: SettingsFile, drivers: Drivers): readonly strin
   return [...new Set([...urls, ...others, ...parts])];
 }
 
-/** `port`: the one on which the service was seen to listen. */
+/** `port` is the port on which the service was seen to listen. */
 export function portEdits(file: SettingsFile, port: string): readonly string[] {
   const atEnd = new RegExp(`^((?:https?://)?[\\w.]*:)?${port}/?$`);
   return file.settings
@@ -43,7 +47,7 @@ export function portEdits(file: SettingsFile, port: string): readonly string[] {
     .map((setting) => edit(file, setting, `${atEnd.exec(setting.value ?? "")?.[1] ?? ""}\${port}`));
 }
 
-/** For the keys beside `host` that are the other parts of its address. */
+/** Edits `host` and the settings beside it that hold the other parts of the address. */
 function addressEdits(file: SettingsFile, host: Setting, kind: "postgres" | "mysql" | null): readonly string[] {
   const [, prefix] = HOST.exec(upperName(host.key)) ?? [];
   if (prefix === undefined) return [];
@@ -83,7 +87,9 @@ function edit(file: SettingsFile, setting: Setting, value: string): string {
   return `${linesOf(file, setting)}s~${key}${old}~\\1\\2${space}${around}${value}${around}~`;
 }
 
-/** The number of a line is the last choice, because it changes with the file, and a compiler moves it. */
+/**
+ * The `sed` address that selects the setting. A line number is the last resort, because edits and compilers move lines.
+ */
 function linesOf({ lines }: SettingsFile, { key, line, section }: Setting): string {
   const isSingle = (pattern: string) => lines.filter((one) => new RegExp(`\\b${pattern}`).test(one)).length === 1;
   if (isSingle(`${literal(key)}["']?\\s*[:=]`)) return "";

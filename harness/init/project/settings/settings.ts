@@ -5,9 +5,9 @@ export interface Setting {
   readonly key: string;
   /** The keys of the sections around it, the outermost first. */
   readonly parents: readonly string[];
-  /** Undefined: code computes it. */
+  /** Undefined if code computes the value. */
   readonly value: string | undefined;
-  /** Empty: the value has none. */
+  /** The quote character around the value, or an empty string. */
   readonly quote: string;
   /** Indexes of lines. `section`: the line that opens its section, or -1. */
   readonly line: number;

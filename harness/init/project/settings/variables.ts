@@ -1,6 +1,6 @@
 /**
- * Proposes `start.env`. A variable that is set wins over an env file that the service loads. So each value of such a file
- * gets another one here, unless it is known to be harmless.
+ * Proposes `start.env`. A variable that is set overrides an env file that the service loads. So each value in such a
+ * file gets a replacement here, unless it is known to be harmless.
  */
 
 import { TEST_SECRET } from "../../../detect/test-values.ts";
@@ -18,11 +18,11 @@ export interface Variable {
   readonly why?: string;
   /** The env file whose value must not be used. */
   readonly replaces?: string;
-  /** Its value is that of an env file. */
+  /** The value is copied from an env file. */
   readonly isCopied?: boolean;
   /** `init` has made up its value. */
   readonly isGuessed?: boolean;
-  /** It is the key for a third party, and empty on purpose. */
+  /** The variable is a third party's API key, and is empty on purpose. */
   readonly keepsCallsOff?: boolean;
 }
 
@@ -34,29 +34,35 @@ const OF_OTHERS = /^(VITE|NEXT_PUBLIC|REACT_APP|PGADMIN|COMPOSE)_|SHADOW/;
 const OF_TESTS = /(^|_)TEST(_|$)/;
 const STAGE = /_(DEV|DEVELOPMENT|LOCAL|PROD|PRODUCTION)$/;
 const OWN = "^((APP|API|SERVER|HTTP|WEB|SERVICE|LISTEN|LISTENING|BIND|BACKEND|EXPRESS|FASTIFY|NEST)_)*";
-/** The key that the service demands of its callers. */
+/** Matches the API key that the service requires from its callers. */
 export const OWN_KEY =
   /^((APP|ADMIN|SERVICE|INTERNAL|MERCHANT|CLIENT|DEMO|MASTER)_)?(API|AUTH|ACCESS|ADMIN|BEARER)_?(KEY|TOKEN)S?$/;
 const RATE_LIMIT =
   /^(\w+_)?(RATE_?LIMIT(ER)?|THROTTLE)(_(MAX|LIMIT|REQUESTS|POINTS|BURST|CAPACITY|RP[SM]|PER_(SECOND|MINUTE)))*$/;
 const TELEMETRY = /SENTRY|OTEL|DATADOG|^DD_|NEW_?RELIC|POSTHOG|HONEYCOMB|BUGSNAG|ROLLBAR/;
-/** The replicas must agree on these, and a mock has another address for each replica. */
+/**
+ * Addresses that the service only displays or compares. They get no mock, because all replicas need the same value, and
+ * a mock's address differs per replica.
+ */
 const SHOWN =
   /(^|_)(CORS|ORIGINS?|ALLOWED_HOSTS|ISSUER|AUDIENCE|DOMAIN|FRONT(END)?)(_|$)|(^|_)(CALLBACK|REDIRECT|SUCCESS|CANCEL|RETURN)_UR[LI]$|^((APP|WEB|SITE|PUBLIC|CLIENT|SERVER|BASE|HOST)_)*UR[LI]$/;
-/** The service may demand these. Any other variable without a value stays unset, because a value may switch a feature on. */
+/**
+ * Secrets that the service may require. Any other variable without a value stays unset, because a value may enable a
+ * feature.
+ */
 const NEEDS_SECRET = /(SECRET|PASSWORD|_PASS|PHRASE|TOKEN|(^|_|API)KEY(_ID|_BASE)?|SALT|_SID)S?$/;
 /** The key for another service, unless it is an `OWN_KEY`. */
 const CALLING_KEY = /_(API_?KEY|(API|AUTH|BOT|ACCESS)_TOKEN|ACCOUNT_SID|ACCESS_KEY(_ID)?)$/;
 const ADDRESS =
   /:\/\/|\b(host|server|data source)=|^(localhost|[\w-]+(\.[\w-]+)+):\d+|^\d+(\.\d+){3}$|^([\w-]+\.){2,}(com|net|org|io|cloud|tech|internal)$/i;
-/** No path, no host, no placeholder, and no id of an access key. */
+/** Matches text that is not a path, a host, a placeholder, or an access key id. */
 const PLAIN_TEXT = /^(?![A-Z\d]{20})[\w*][\w ,*+:-]*$/;
 
 interface Known {
   readonly name: string;
   readonly read: Read | undefined;
   readonly assigned: Assignment | undefined;
-  /** The service may get it from an env file or from the user's shell. */
+  /** The service may get the value from an env file or from the user's shell. */
   readonly isInherited: boolean;
   readonly value: string;
 }
@@ -93,11 +99,12 @@ export function variablesFor(
     const named = storeValue(nameInFamily(upper.name.replace(STAGE, ""), byName, usual), value, usual, drivers);
     const lacksDriver = named !== undefined && !hasDriver(named, drivers);
     if (lacksDriver && !isInherited) return [];
-    // The code reads other variables, but not this one. It still must not keep the developer's address.
+    // Starts no store for a variable that the code does not read and has no driver for. The developer's address is
+    // still replaced below.
     const store = lacksDriver && reads.length > 0 && known.read === undefined ? undefined : named;
     const safe = store ?? stripeValue(upper) ?? smtpValue(upper) ?? otherValue(upper);
     if (safe === undefined) return plainVariable(known, loadsEnvFiles);
-    // An empty line of a sample, or a default in the code, marks a feature that the service can do without.
+    // An empty value in a sample file, or a default in the code, marks an optional feature.
     const hasDefault = known.read?.fallback !== undefined;
     const isOptional = assigned ? (value === "" && !known.read) || (hasDefault && safe === ANY_TEXT) : hasDefault;
     const isNeeded = /^((https?|smtps?):|whsec_)/.test(value) || (OWN_KEY.test(upper.name) && value !== "");
@@ -134,7 +141,7 @@ export function isCallingKey(name: string): boolean {
   return CALLING_KEY.test(name) && !OWN_KEY.test(name);
 }
 
-/** Also the secret with which the service signs users in at a provider. */
+/** Whether this is a provider's API key, or the client secret with which the service signs users in at a provider. */
 export function isProviderKey(name: string): boolean {
   return isCallingKey(name) || /._(CLIENT|APP|CONSUMER)_SECRET$|^ACCESS_KEY_ID$/.test(name);
 }
@@ -143,7 +150,10 @@ export function hasStripeKey(variables: readonly Variable[]): boolean {
   return variables.some(({ value }) => value.startsWith("sk_test_"));
 }
 
-/** Any value of such a key may make the service call an outside host. A service that needs it says so at its start. */
+/**
+ * Whether setting this key may make the service call an outside host. A service that requires the key reports that when
+ * it starts.
+ */
 function switchesCallsOn({ name, value, read, assigned, isInherited }: Known): boolean {
   if (assigned === undefined || isInherited || !isCallingKey(name)) return false;
   return value === "" || read?.fallback === "";
@@ -200,7 +210,7 @@ function smtpValue({ name, value }: Known): string | undefined {
     return "${dependency.smtp.host}:${dependency.smtp.port}";
   if (/(HOST(NAME)?|SERVER|SMTP_ADDRESS)$/.test(name) && !value.includes("@")) return "${dependency.smtp.host}";
   if (name.endsWith("PORT")) return "${dependency.smtp.port}";
-  // A client refuses a made-up password that has no user.
+  // Also sets a user, because an SMTP client refuses the generated password without one.
   if (/USER(NAME)?$/.test(name) && value === "") return "idemproof@example.com";
   return /(?<!IN|(IGNORE|DISABLE|SKIP|NO)_(START)?)(SECURE|SSL|TLS)$/.test(name)
     ? value === "True"

@@ -1,4 +1,7 @@
-/** `nest start` and `ts-node` compile at each start, and a run starts a service many times. So it starts the result of the build. */
+/**
+ * Starts the build output instead of `nest start` or `ts-node`. These compile on every start, and a run starts a
+ * service many times.
+ */
 import { join, relative } from "node:path";
 import { parseJson } from "../../../core/json.ts";
 import type { ProjectFiles } from "../../../detect/source/project-files.ts";
@@ -7,11 +10,14 @@ import { valueIn } from "../../../target-file/file-value.ts";
 const NEST = /^(?:npx |\S*\/)?nest start(?: ([a-z][\w-]*))?$/;
 const TS_NODE = /^(?:npx |\S*\/)?ts-node(?: -T| --transpile-only| --files)* ([\w./-]+)\.ts$/;
 
-/** `build`: the steps of the script `build`. Undefined: they do not compile what this command runs. */
+/**
+ * `build` has the steps of the `build` script. Returns undefined if they do not compile the code that `command` runs.
+ */
 export function compiledStart(command: string, build: readonly string[], files: ProjectFiles): string | undefined {
   const paths = [...new Set(nestResults(command, build, files) ?? tscResults(command, build, files))];
   if (paths.length === 0 || paths.some((path) => /[^\w./-]/.test(path))) return undefined;
-  // The layout depends on which files the compiler includes. An earlier build may have left the other one.
+  // Picks the newest file. The output layout depends on which files the compiler includes, and an earlier build may
+  // have left the other layout.
   return `node ${paths.length === 1 ? paths[0] : `$(ls -t ${paths.join(" ")} 2>/dev/null | head -1)`}`;
 }
 
@@ -38,7 +44,10 @@ function tscResults(command: string, build: readonly string[], files: ProjectFil
   return names.map((name) => join(folder, `${name}.js`));
 }
 
-/** A folder that this file of the compiler names, or else tsconfig.json. These files may have comments. */
+/**
+ * Reads a folder setting from `config`, or else from tsconfig.json. Uses a pattern, because these files may have
+ * comments.
+ */
 function folderOf(key: string, files: ProjectFiles, config: string): string | undefined {
   return [config, "tsconfig.json"].flatMap((path) => {
     const [, folder] = new RegExp(`"${key}": *"([^"]+)"`).exec(files.text(path).replaceAll(/^\s*\/\/.*/gm, "")) ?? [];

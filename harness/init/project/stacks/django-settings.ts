@@ -1,4 +1,4 @@
-/** Settings often name the developer's database in their code, where no variable can replace it. */
+/** Overrides Django settings. They often hard-code the developer's database, which no variable can replace. */
 import type { ProjectFiles } from "../../../detect/source/project-files.ts";
 import type { SqlKind } from "./stack.ts";
 
@@ -8,7 +8,7 @@ const PARTS = { NAME: "database", USER: "user", PASSWORD: "password", HOST: "hos
 /** A module that loads the project's own `settings`, and changes them for a run. */
 export function djangoSettings(files: ProjectFiles, settings: string, kind: SqlKind): string {
   const isSameEngine = files.find(new RegExp(`backends\\.(${kind}|postgis)`)) && !files.find(/backends\.sqlite3/);
-  // Other options belong to another engine, or ask for TLS.
+  // Drops `OPTIONS` if they belong to another engine or require TLS.
   const keepsOptions = kind === "sqlite" || (isSameEngine && !files.find(/sslmode|ssl_require/));
   const changes = [
     ...(isSameEngine ? [] : [`ENGINE="django.db.backends.${ENGINES[kind]}"`]),

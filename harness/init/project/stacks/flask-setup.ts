@@ -5,7 +5,7 @@ import { shellWord } from "../../../core/shell-word.ts";
 import type { ProjectFiles } from "../../../detect/source/project-files.ts";
 import { installedPackages } from "./python-environment.ts";
 
-/** The code reads the name of its configuration from a variable, and has no default. */
+/** Matches code that reads the name of its configuration from a variable without a default. */
 const CONFIG_VARIABLE =
   /(?:getenv\(|environ\.get\(|environ\[)["']((?:FLASK|APP|APPLICATION)_(?:CONFIG\w*|SETTINGS|ENV))["'][)\]](?! or )/;
 /** Flask has had the option `--app` since 2.2. */

@@ -1,4 +1,7 @@
-/** Lets Go compile copies of some files, in which variables replace fixed addresses. The project's own files stay as they are. */
+/**
+ * Builds a Go service with `-overlay`, using copies of files in which variables replace hard-coded addresses. The
+ * project's own files stay unchanged.
+ */
 
 import type { Written } from "../../../detect/sample.ts";
 import type { ProjectFiles } from "../../../detect/source/project-files.ts";
@@ -7,7 +10,7 @@ import { type Stack, sqlKindOf } from "./stack.ts";
 
 export interface GoEdit {
   readonly path: string;
-  /** Commands of `sed`. The copy can call `run_.Getenv`. */
+  /** `sed` commands. The edited copy can call `run_.Getenv`. */
   readonly script: string;
 }
 
@@ -27,7 +30,7 @@ const OPENERS = [
 const REDIS =
   's|redis\\.NewClient(|func(to *redis.Options) *redis.Client { to.Addr, to.Password = run_.Getenv("RUN_REDIS"), ""; return &to) }(|';
 
-/** `install`: builds that may have an overlay already. */
+/** Adds the edits to the build commands in `install`, which may already have an overlay. */
 export function withOverlay(install: string, edits: readonly GoEdit[]): string {
   if (edits.length === 0) return install;
   const [found, listed = "{}"] = OVERLAY.exec(install) ?? [];
@@ -45,7 +48,9 @@ export function withOverlay(install: string, edits: readonly GoEdit[]): string {
   return `mkdir -p .idemproof${added} && ${install.replaceAll(" -o .idemproof/", " -overlay .idemproof/overlay.json$&")}`;
 }
 
-/** The `start` in which each call that opens a store gets the address of the run, wherever the code takes its own from. */
+/**
+ * Returns a `start` in which every call that opens a store uses the run's address, whatever address the code passes.
+ */
 export function withStoresInBuild(start: Written, files: ProjectFiles, stack: Stack | null): Written | null {
   const kind = sqlKindOf(stack?.libraries ?? "");
   const ofSql = (kind === "postgres" || kind === "mysql" ? OPENERS : []).flatMap(([calls, parameters, result]) =>
@@ -62,7 +67,7 @@ export function withStoresInBuild(start: Written, files: ProjectFiles, stack: St
   });
 }
 
-/** The `start` in which a variable replaces this port in the code, as a text or as a number. */
+/** Returns a `start` in which a variable replaces this hard-coded port, whether it is a string or a number. */
 export function withPortInBuild(start: Written, port: string, files: ProjectFiles): Written | null {
   const text = `"\\([[:alnum:].]*:\\)\\{0,1\\}${port}"`;
   const number = `\\([:=,] *\\)${port}\\([,)]\\{0,1\\}\\)$`;
@@ -85,14 +90,17 @@ function goFiles({ sources }: ProjectFiles) {
   return sources.filter(({ path }) => /^[\w/.-]+\.go$/.test(path));
 }
 
-/** A copy that only has the call in a comment would not use its import. */
+/** Ignores calls in comments. The copy of such a file would have an unused import, which Go rejects. */
 function editsOf(files: ProjectFiles, call: RegExp, script: string): readonly GoEdit[] {
   return goFiles(files)
     .filter(({ text }) => call.test(text.replaceAll(/^\s*\/\/.*|\/\*[\s\S]*?\*\//gm, "")))
     .map(({ path }) => ({ path, script }));
 }
 
-/** Null: there is nothing to replace, it was replaced before, or the build is not the one that `init` proposes. */
+/**
+ * Returns null if there is nothing to replace, it is already replaced, or the build is not the one that `init`
+ * proposed.
+ */
 function rebuilt(start: Written, edits: readonly GoEdit[], more: Written): Written | null {
   const [install, env] = [String(start["install"]), mapIn(start, ["env"])];
   const isDone = Object.keys(more).some((name) => name in env);

@@ -1,4 +1,4 @@
-/** A project for Go. */
+/** Detects a Go project, and proposes how to build and start it. */
 import { dirname } from "node:path";
 import { ranked } from "../../../detect/sample.ts";
 import { isAside, type ProjectFiles, type SourceFile } from "../../../detect/source/project-files.ts";
@@ -11,7 +11,7 @@ const WORKER = /worker|consumer|relay/;
 const MIGRATOR = /migrat|\bgoose\b/;
 const SEEDER = /seed/;
 const LISTENS = /ListenAndServe|\.Listen\(/;
-/** Frameworks listen with these, but tools have such calls too. */
+/** Frameworks start listening with these calls, but command-line tools use the same names. */
 const MAY_LISTEN = /\.(Run|Start|Serve)\(/;
 const RECIPE_THAT_RUNS = /^(run|start|serve|dev|local)\w*:.*(\n\t.*)+/gm;
 const READS_PORT = /"((APP|API|SERVER|HTTP|WEB|SERVICE|LISTEN|BIND)_)*(PORT|ADDR|ADDRESS)\b/;
@@ -21,7 +21,7 @@ const FIXED_DATABASE = /"((?:postgres(?:ql)?:\/\/|host=|[\w:]+@tcp\()[^"%'\\]{8,
 const FIXED_REDIS = /\bAddr: +"([\w.]*:6379)"/;
 const FLAG = /\bflag\.(?:String|Int)(?:Var)?\((?:&[\w.]+, *)?"([\w-]+)", *([^,]*)/g;
 
-/** A text in the code that a variable replaces in a copy for the compiler. */
+/** A string in the code that a variable replaces in the copy that gets compiled. */
 interface Replacement {
   readonly path: string;
   readonly text: string;
@@ -116,7 +116,10 @@ export function goStack(files: ProjectFiles): Stack | null {
   };
 }
 
-/** A fixed port would allow only one replica, and a fixed database is the developer's. */
+/**
+ * Finds hard-coded addresses to replace. A fixed port would allow only one replica, and a fixed database belongs to the
+ * developer.
+ */
 function replacementsIn(
   files: ProjectFiles,
   flags: string,

@@ -1,4 +1,4 @@
-/** A project for Node.js: Express, Fastify, NestJS, and others, with the migrations of Prisma or of a script. */
+/** Detects a Node.js project (Express, Fastify, NestJS, and others), and its migrations with Prisma or a script. */
 
 import { isMap, parseJson } from "../../../core/json.ts";
 import { ranked } from "../../../detect/sample.ts";
@@ -28,17 +28,17 @@ const MIGRATES = /migrat|db[ :]push/;
 const MIGRATION_SCRIPT = /^(\w+:)?(migrat(e|ions?)([:-](deploy|run|up|latest))?|run-migrations|db:(push|setup|init))$/;
 const WORKER_SCRIPT =
   /^(?:start:)?((?:[a-z]+[:-])?(?<!(?:dev|test|build|watch|docker|debug|lint)[:-])(?:worker|consumer|relay)|jobs|queue)s?(?::(?:prod|start))?$/;
-/** Without arguments, `pg` reads these. */
+/** The variables that `pg` reads if it gets no arguments. */
 const OF_THE_DRIVER = Object.fromEntries(
   ["host", "port", "user", "password", "database"].map((part) => [`PG${part.toUpperCase()}`, `\${postgres.${part}}`]),
 );
 
-/** The code selects its settings by `NODE_ENV`, and has no default. */
+/** Matches code that selects its settings by `NODE_ENV` without a default. */
 const NEEDS_MODE =
   /\[process\.env\.NODE_ENV\]|process\.env\.NODE_ENV\.\w|\b(env|environment) = process\.env\.NODE_ENV;?$/;
 const FRONT_END =
   /\b(react-scripts|react-native|craco|vite|ng|expo|vue-cli-service|webpack|parcel|gatsby|docusaurus|electron)\b/;
-/** Such as `strapi start`, which runs what `strapi build` has made. */
+/** Matches a command such as `strapi start`, which runs the output of `strapi build`. */
 const STARTS_BUILD = /^(\S+) start\b/;
 
 /** `isLastResort`: no other service was found. A script `start` is then enough, because a package may hold the server. */
@@ -60,7 +60,7 @@ export function nodeStack(files: ProjectFiles, isLastResort = false): Stack | nu
   if (!isServer || (script ?? entry) === undefined) return null;
   const stepsOf = (name?: string): readonly string[] => (name ? scriptSteps(files, scripts, packages, name) : []);
   const steps = script === undefined ? [`node ${entry}`] : stepsOf(script);
-  // Node.js ends if the file of this option is missing.
+  // Drops `--env-file` if its file is missing, because Node.js would exit.
   const scripted = onFreePort(steps.at(-1) ?? "")
     .replace(/ --env-file[= ](\S+)/, (all, path) => (files.has(path) ? all : ""))
     .replace(/^node dist\/main(\.js)?$/, (all) =>
@@ -115,7 +115,7 @@ export function nodeStack(files: ProjectFiles, isLastResort = false): Stack | nu
     env: {
       ...(preloads.length > 0 && { NODE_OPTIONS: preloads.join(" ") }),
       ...(files.find(NEEDS_MODE) && { NODE_ENV: "development" }),
-      // Prisma would look for a newer release.
+      // Stops Prisma from checking for a newer release.
       ...(prisma.length > 0 && { CHECKPOINT_DISABLE: "1" }),
       ...(files.find(/new (pg\.)?(Pool|Client)\(\)/) && packages.includes("pg") && OF_THE_DRIVER),
     },
@@ -135,7 +135,7 @@ function packagesAbove(files: ProjectFiles): readonly string[] {
   return isMap(manifest) && isMap(manifest["dependencies"]) ? Object.keys(manifest["dependencies"]) : [];
 }
 
-/** A workspace installs all its packages at its root. One package may have no folder of dependencies afterwards. */
+/** A workspace installs all dependencies at its root, so a single package may have no `node_modules` afterwards. */
 function installOf(files: ProjectFiles): string {
   const root = workspaceOf(files);
   const [, found] =
@@ -147,7 +147,9 @@ function installOf(files: ProjectFiles): string {
   return root === undefined ? command : `test -d ${root}/node_modules || (cd ${root}; ${command})`;
 }
 
-/** The compiler then writes src/main.ts to dist/src/main.js, unless its settings leave that code out. */
+/**
+ * With code outside src/, the compiler writes src/main.ts to dist/src/main.js, unless its settings exclude that code.
+ */
 function hasCodeBesideSrc({ sources }: ProjectFiles): boolean {
   return sources.some(({ path }) => path.endsWith(".ts") && !path.startsWith("src/"));
 }
@@ -159,7 +161,7 @@ function entryOf(files: ProjectFiles, main: string, names: readonly string[]): s
   return [main, ...paths].find((path) => path !== "" && files.has(path));
 }
 
-/** The commands of a script, without npm between them and the signals of a run. */
+/** Expands a script into its commands, so that the run's signals reach them directly and not through npm. */
 function scriptSteps(files: ProjectFiles, scripts: Scripts, packages: readonly string[], name: string): string[] {
   const { [name]: script, ...others } = scripts;
   if (script === undefined) return [];
@@ -173,7 +175,7 @@ function scriptSteps(files: ProjectFiles, scripts: Scripts, packages: readonly s
   return [...scriptSteps(files, others, packages, `pre${name}`), ...steps];
 }
 
-/** Without variables, which would win over those of the target file, and without watching for changes. */
+/** Removes watch mode from a command, and also inline variables, which would override those of the target file. */
 function localStep(files: ProjectFiles, packages: readonly string[], step: string): string {
   const plain = step
     .trim()
@@ -195,7 +197,7 @@ function localStep(files: ProjectFiles, packages: readonly string[], step: strin
 
 function otherMigration(files: ProjectFiles, scripts: Scripts, packages: readonly string[]): string | undefined {
   const names = Object.keys(scripts).filter((name) => MIGRATION_SCRIPT.test(name) && !onlyPrints(scripts[name] ?? ""));
-  // A script that starts a container, or names a server, works on the developer's database.
+  // Skips scripts that start a container or name a server, because they work on the developer's database.
   const [script] = ranked(
     names.filter((name) => !/docker|psql|mysql /.test(scripts[name] ?? "")),
     (name) => -Number(/migrat/.test(name)) - Number(/(deploy|run|up|latest)$/.test(name)),
@@ -220,6 +222,6 @@ function workersOf(files: ProjectFiles, scripts: Scripts, stepsOf: (name: string
   });
   if (named.length > 0) return Object.fromEntries(named);
   const file = entryOf(files, "", ["worker"]);
-  // A file that the service loads by itself is no process.
+  // A worker file that the service imports needs no separate process.
   return file === undefined || files.find(/["'][./\w]*\/worker(\.\w+)?["']/) ? {} : { worker: `node ${file}` };
 }

@@ -1,4 +1,7 @@
-/** Only `install` reaches the network. So it fetches each program that a later step runs with npx, and the project lacks. */
+/**
+ * Lets `install` download each missing program that a later step runs with npx, because only `install` can reach the
+ * network.
+ */
 import type { ProjectFiles } from "../../../detect/source/project-files.ts";
 import { chained } from "./stack.ts";
 import { installedProgram } from "./workspace.ts";

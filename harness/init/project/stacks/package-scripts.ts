@@ -17,7 +17,10 @@ const BUILD_TOOL =
 const HIDDEN = "[redacted]";
 const WORD = `"[^"]*"|'[^']*'|[^\\s;&|"']+`;
 
-/** In the order in which they begin, with those that run before and after each, and those that they call. */
+/**
+ * Returns the scripts in the order in which they start, including their `pre` and `post` scripts and the scripts that
+ * they call.
+ */
 export function scriptsRunBy(files: ProjectFiles, commands: string): readonly Script[] {
   const manifest = parseJson(files.text("package.json"));
   const { scripts: listed, prisma } = isMap(manifest) ? manifest : {};
@@ -45,12 +48,12 @@ function namesCalledBy(text: string, names: readonly string[]): readonly string[
   );
 }
 
-/** Such a step uses no database. */
+/** Whether the step only builds, and so uses no database. */
 export function isBuildStep(step: string): boolean {
   return BUILD_TOOL.test(step.trim());
 }
 
-/** Such a script only says that something else does its work. */
+/** Whether the script is a placeholder that only prints a message. */
 export function onlyPrints(script: string): boolean {
   const steps = script.replaceAll(/'[^']*'|"[^"`$]*"/g, "").split(/&&|;/);
   return steps.every((step) => /^\s*(echo\b[^|&<>`$]*|exit \d+)?\s*$/.test(step));
@@ -66,14 +69,14 @@ export function riskyScriptIn(files: ProjectFiles, install: string): string | un
       .map((step) => step.trim().replace(/^(cross-env )?([A-Z_]+=\S* +)*/, ""))
       .filter((step) => !isBuildStep(step) && !/^(true|(npm|pnpm|yarn) run [\w:-]+)?$/.test(step));
   const called = scriptsRunBy(files, runs).find((one) => riskySteps(one).length > 0);
-  // `init` writes the steps of the build without npm.
+  // Also checks the `build` script, because `init` copies its steps into `install` without `npm run`.
   const written = scriptsRunBy(files, "npm run build").find((one) =>
     riskySteps(one).some((step) => runs.includes(step)),
   );
   return (called ?? written)?.name;
 }
 
-/** Hosts, ports, and paths stay, because they show which database a script uses. */
+/** Redacts secrets in a script. Hosts, ports, and paths stay, because they show which database it uses. */
 export function withoutSecrets(script: string): string {
   return script
     .replaceAll(/(:\/\/[^\s/:@]*:)\S*@/g, `$1${HIDDEN}@`)

@@ -4,14 +4,17 @@ import { chained, isInstalled } from "./stack.ts";
 
 export interface PythonEnvironment {
   readonly install?: string | undefined;
-  /** What stands before the name of a program. */
+  /** The prefix for a program name, such as `.venv/bin/`. */
   readonly bin: string;
 }
 
 const OWN = [".venv", "venv", "env"];
-/** A new environment has these. */
+/** The packages that every new virtual environment has. */
 const OF_PIP = /^(pip|setuptools|wheel|pkg_resources|_distutils_hack)$/;
-/** `pip install .` refuses a folder with several packages, unless the project says how it is built. */
+/**
+ * Prints the dependencies from pyproject.toml. `pip install .` would refuse a folder with several packages and no build
+ * configuration.
+ */
 const LISTED = `python3 -c 'import tomllib; print(*tomllib.load(open("pyproject.toml", "rb"))["project"]["dependencies"], sep="\\n")'`;
 
 /** The command with the program of this environment. A shell, or a program with another path, stays as it is. */
@@ -30,7 +33,10 @@ function packagesIn(files: ProjectFiles, folder: string): readonly string[] {
   return folders.map((one) => one.replace(/.*\//, ""));
 }
 
-/** The nearest environment that is not a rest of a failed install. Such a rest lacks most of the packages of the list. */
+/**
+ * The nearest virtual environment that is not left over from a failed install. Such a leftover lacks most of the
+ * required packages.
+ */
 function filledEnvironment(files: ProjectFiles, requirements: string | undefined): string | undefined {
   const shared = ["..", ...files.above].flatMap((one) => [`${one}/.venv`, `${one}/venv`]);
   const plain = (name: string): string => name.toLowerCase().replaceAll(/[-.]/g, "_");
@@ -66,7 +72,7 @@ export function environmentOf(files: ProjectFiles, requirements: string | undefi
   if (!requirements && project === "" && !files.has("setup.py")) return { bin: folder ? bin : "" };
   const steps =
     files.has("uv.lock") && !requirements && isInstalled("uv") ? "uv sync" : chained(`python3 -m venv ${venv}`, fill);
-  // The rest of a failed install would make each later run skip the install.
+  // Removes the environment after a failed install. Otherwise every later run would skip the install.
   if (folder) return { install: `test -d ${venv} || (${steps} || (rm -rf ${venv}; false))`, bin };
   const isMade = files.has(venv) ? `test -x ${bin}pip` : `test -d ${venv}`;
   return { install: steps?.replace(/^python3/, `${isMade} || $&`), bin };

@@ -12,7 +12,10 @@ const ADDRESSES = new Map([
   ["granian", "--port ${port}"],
   ["waitress-serve", "--listen=127.0.0.1:${port}"],
 ]);
-/** These options find the application or decide its speed. Others name addresses, users, and files of the real machine. */
+/**
+ * The options to keep, which locate the application or affect its speed. Others name addresses, users, and files of the
+ * production machine.
+ */
 const KEPT_OPTION =
   / (?:(?:-[wkc] ?|--(?:workers|threads|worker-class|worker-connections|config|timeout|keep-alive|loop|http|interface|chdir|app-dir|pythonpath)[ =])[\w.][\w./:-]*|--(?:preload|factory|call|no-access-log))(?= |$)/g;
 const SETS_CONCURRENCY = / (-[kc]|--(threads|worker-class|config)|(-w ?|--workers[ =])(?!1\b)\d)/;
@@ -20,7 +23,10 @@ const SETS_CONCURRENCY = / (-[kc]|--(threads|worker-class|config)|(-w ?|--worker
 const THREADS = "--threads 20";
 const APPLICATION = /^([a-z_][\w.]*)(:[a-z_][\w.]*(\(\))?)?$/i;
 
-/** `root`: the folder from which modules are imported. Undefined: no such command can run in this folder. */
+/**
+ * `root` is the folder from which modules are imported. Returns undefined if no production command can run in this
+ * folder.
+ */
 export function productionCommand(files: ProjectFiles, libraries: string, root: string): string | undefined {
   return deployedCommands(files)
     .flatMap((line) => line.split(/&&|;/))
@@ -55,7 +61,7 @@ function onThisMachine(step: string, files: ProjectFiles, libraries: string, roo
   return program === "waitress-serve" ? `${program} ${all} ${application}` : `${program} ${quoted(application)} ${all}`;
 }
 
-/** An image may have its modules in other folders than the project has. */
+/** Checks that the module exists here, because a Docker image may use a different folder layout. */
 function isApplication(word: string, files: ProjectFiles, folders: readonly string[]): boolean {
   const path = APPLICATION.exec(word)?.[1]?.replaceAll(".", "/");
   const paths = path === undefined ? [] : [`${path}.py`, `${path}/__init__.py`];

@@ -1,4 +1,4 @@
-/** A project for Python: Django, FastAPI, Flask, or a script, with the migrations of Django or Alembic, and Celery. */
+/** Detects a Python project (Django, FastAPI, Flask, or a script), its Django or Alembic migrations, and Celery. */
 
 import { basename, dirname, join, relative } from "node:path";
 import { ranked } from "../../../detect/sample.ts";
@@ -36,13 +36,13 @@ export function pythonStack(files: ProjectFiles): Stack | null {
   const listed = [...requirements, "pyproject.toml", "Pipfile", "setup.py"].map((one) => files.text(one)).join("\n");
   const libraries = `${listed}${files.find(/^import sqlite3/) ? "\nsqlite" : ""}`;
   const commands = pythonCommands(files, listed.toLowerCase());
-  // Beside another project, such a command may only serve its documentation.
+  // If the folder also holds another kind of project, a documented Python command may only serve its documentation.
   const hasRival = files.paths.some((path) => /(^|\/)(package\.json|go\.mod|pom\.xml|mkdocs\.yml)$/.test(path));
   const documented: Server | null =
     commands[0] === undefined || hasRival ? null : { title: "Python", command: commands[0], root: "." };
   const found = djangoOf(files, libraries) ?? applicationOf(files) ?? scriptOf(files) ?? documented;
   const isDeclared = listed.trim() !== "" || files.has("manage.py");
-  // With a list of packages below, that folder is the project.
+  // If a subfolder has a package list, that subfolder is the project.
   const hasOtherList = files.paths.some((path) =>
     /(^|\/)(package\.json|requirements\.txt|pyproject\.toml)$/.test(path),
   );
@@ -54,13 +54,13 @@ export function pythonStack(files: ProjectFiles): Stack | null {
   const lacksServer = server.command.startsWith("uvicorn") && !/uvicorn|fastapi\W.*(standard|all)/i.test(listed);
   const { install, bin } = environmentOf(files, requirements[0], lacksServer ? "uvicorn" : "");
   const local = (one: string): string => inEnvironment(bin, one);
-  // Only two other commands are tried, so the line that `command` was made from must not take a turn.
+  // Only two alternative commands are tried, so skip the documented line from which `command` was derived.
   const isSameServer = (one: string): boolean =>
     ![command, one].includes(server.command) && one.split(" ")[0] === command.split(" ")[0];
   const alembic = files.paths.find((path) => basename(path) === "alembic.ini");
   const running = (one?: SourceFile): string | undefined =>
     one && `python3 -m ${moduleOf(one, one.path.startsWith(`${root}/`) ? root : ".")}`;
-  // A scheduled program may create the tables before it does its work.
+  // Scheduled programs do not count as migrations, although they may create the tables before their work.
   const scheduled = scheduledJobsIn(files).map((job) => job.script);
   const script = (name: RegExp, work?: RegExp): string | undefined => {
     const isIt = ({ path, text }: SourceFile): boolean =>
@@ -111,10 +111,10 @@ export function pythonStack(files: ProjectFiles): Stack | null {
     env: {
       ...server.env,
       ...(/slowapi/i.test(libraries) && { RATELIMIT_ENABLED: "false" }),
-      // pipenv would let .env win over the variables of the run.
+      // Otherwise pipenv would let .env override the variables of the run.
       ...(bin.startsWith("pipenv") && { PIPENV_DONT_LOAD_ENV: "1" }),
       ...(paths.length > 0 && { PYTHONPATH: paths.join(":") }),
-      // Celery prefers these to its settings.
+      // Celery prefers these variables to its settings in the code.
       ...(celery && files.find(/broker\w*\s*=\s*["'](redis|amqp)/i) && { CELERY_BROKER_URL: broker }),
       ...(celery && files.find(/backend\s*=\s*["']redis/i) && { CELERY_RESULT_BACKEND: "${redis}" }),
     },
@@ -125,7 +125,7 @@ export function pythonStack(files: ProjectFiles): Stack | null {
   };
 }
 
-/** Such as `migrate = "app.main:migrate"` among the scripts of pyproject.toml. */
+/** Finds a migration among the scripts of pyproject.toml, such as `migrate = "app.main:migrate"`. */
 function declaredMigration(files: ProjectFiles): string | undefined {
   const [, module, name] = /^(?:db[-_])?migrate *= *["']([\w.]+):(\w+)["']/m.exec(files.text("pyproject.toml")) ?? [];
   return module && `python3 -c 'from ${module} import ${name}; ${name}()'`;
@@ -209,7 +209,7 @@ function djangoOf(files: ProjectFiles, libraries: string): Server | null {
 }
 
 function alchemyUrl(files: ProjectFiles, libraries: string, kind: SqlKind): string | undefined {
-  // Such code corrects the scheme by itself.
+  // Keeps the default URL if the code corrects the `postgres://` scheme itself.
   if (kind === "postgres" && files.find(/(replace|startswith)\(\s*\(?["']postgres:\/\//)) return undefined;
   const [dialect, drivers] = SCHEMES[kind];
   const isAsync = files.find(/create_async_engine/) !== undefined;
@@ -221,7 +221,10 @@ function alchemyUrl(files: ProjectFiles, libraries: string, kind: SqlKind): stri
   return files.find(/create_(async_)?engine|SQLAlchemy\(/) ? urlWith(scheme, kind) : urlWith(dialect, kind);
 }
 
-/** If only the ini file names the database, the usual command would change the developer's. */
+/**
+ * The Alembic command, with the run's database URL. If only the ini file names the database, the usual command would
+ * migrate the developer's.
+ */
 function alembicOf(files: ProjectFiles, ini: string): string {
   const [, scheme] = /^sqlalchemy\.url\s*=\s*(?!driver:)(\w[\w+]*):\/\/(?!.*%\()/m.exec(files.text(ini)) ?? [];
   const script = files.sources.find(({ path, text }) => path.endsWith("/env.py") && text.includes("alembic"));

@@ -5,14 +5,14 @@ import { moduleOf } from "./spring-settings.ts";
 import { isInstalled } from "./stack.ts";
 
 export interface SpringBuild {
-  /** The folder of the application with its slash, or an empty text. */
+  /** The application's folder with a trailing slash, or an empty string. */
   readonly module: string;
-  /** Those of the other applications. */
+  /** The folders of the other applications. */
   readonly others: readonly string[];
-  /** Without comments, and without those that only tests use. */
+  /** The text of the build files, without comments and test-only dependencies. */
   readonly libraries: string;
   readonly install: string;
-  /** A text for the shell that gives its path. */
+  /** A shell expression that gives the path of the jar. */
   readonly jar: string;
 }
 
@@ -21,14 +21,15 @@ const UNUSED =
   /<!--[\s\S]*?-->|<dependency>(?:(?!<\/dependency>)[\s\S])*<scope>test<[\s\S]*?<\/dependency>|^\s*(\/\/|test[A-Z]).*/gm;
 const PLUGIN = "spring-boot-maven-plugin";
 
-/** Null: it is no project of Spring Boot. */
+/** Returns null if this is not a Spring Boot project. */
 export function springBuild(files: ProjectFiles): SpringBuild | null {
   const isMaven = files.has("pom.xml");
   const builds = isMaven ? ["pom.xml"] : GRADLE_FILES;
   if (!builds.some((name) => files.has(name))) return null;
   const applications = modulesWith(files, /^@SpringBootApplication/m);
   const keyed = modulesWith(files, /idempoten/i);
-  // A repository of several services also has gateways and registries.
+  // Prefers the module that mentions idempotency most, because a repository with several services also has gateways and
+  // registries.
   const [module = ""] = ranked(applications, (one) => -keyed.filter((other) => other === one).length);
   const shared = modulesWith(files, /^package /m).filter((one) => !applications.includes(one));
   const textOf = (folder: string) => builds.map((name) => files.text(folder + name).replaceAll(UNUSED, "")).join("\n");
@@ -43,7 +44,7 @@ export function springBuild(files: ProjectFiles): SpringBuild | null {
   return { module, others: [...new Set(applications)].filter((one) => one !== module), libraries, install, jar };
 }
 
-/** One entry for each file of code that matches. */
+/** The module of each matching source file, with one entry per file. */
 function modulesWith({ sources }: ProjectFiles, pattern: RegExp): readonly string[] {
   return sources
     .filter(({ path, text }) => path.includes("src/main/") && pattern.test(text))
@@ -57,19 +58,23 @@ function nameOf(module: string): string {
 function byMaven(files: ProjectFiles, module: string, poms: string): string {
   const maven = files.has(".mvn/wrapper/maven-wrapper.properties") && !isInstalled("mvn") ? "sh mvnw" : "mvn";
   const isListed = files.text("pom.xml").includes(`<module>${module.slice(0, -1)}</module>`);
-  // Only the parent of Spring Boot binds this goal by itself. Without it, the jar has no libraries.
+  // Only Spring Boot's parent POM binds the `repackage` goal automatically. Without that goal, the jar has no
+  // libraries.
   const isPacked = /repackage|shade-plugin|assembly-plugin/.test(poms);
   const isBound = poms.includes(PLUGIN) && poms.includes("spring-boot-starter-parent");
   const goal = module !== "" || isPacked || isBound ? "" : ` org.springframework.boot:${PLUGIN}:repackage`;
   return `${maven} -q -B -Dmaven.test.skip${isListed ? ` -pl ${module.slice(0, -1)} -am` : ""} package${goal}`;
 }
 
-/** The wrapper downloads Gradle, which fails on a machine that reaches only its package registries. */
+/**
+ * Falls back to an installed Gradle. The wrapper downloads Gradle, which fails on a machine that reaches only package
+ * registries.
+ */
 function byGradle(files: ProjectFiles, folder: string, jar: string): string {
   const hasWrapper = files.has("gradle/wrapper/gradle-wrapper.jar");
   const programs = hasWrapper ? ["sh gradlew", ...["gradle"].filter(isInstalled)] : ["gradle"];
   const builds = programs.map((program) => `${program} -q --no-daemon bootJar`);
-  // The jar of older code must not be tested. If there is no jar, `test -f` fails.
+  // Accepts an existing jar only if no source is newer. If there is no jar, `test -f` fails.
   const newer = `find . -newer ${jar} \\( -path '*/src/main*' -o -name '?*.gradle*' -o -name '*.toml' \\)`;
   const ways = files.has(folder) ? [...builds, `(test -f "${jar}" && test -z "$(${newer})")`] : builds;
   return ways.length === 1 ? ways.join() : `(${ways.join(" || ")})`;

@@ -1,16 +1,16 @@
-/** Leads a Spring Boot application to one database that all replicas share. */
+/** Points a Spring Boot application to one database that all replicas share. */
 import type { ProjectFiles } from "../../../detect/source/project-files.ts";
 import { kindIn } from "../databases/store-variables.ts";
 import { type SpringSettings, variableOf } from "./spring-settings.ts";
 import { isInstalled, type SqlKind, sqlKindOf, urlWith } from "./stack.ts";
 
 export interface SpringDatabase {
-  /** Null: H2, or no SQL. */
+  /** Null for H2, or if the application uses no SQL. */
   readonly kind: SqlKind | null;
-  /** They name the driver of `kind`, and no other. */
+  /** The project's libraries, with no SQL driver except the one for `kind`. */
   readonly libraries: string;
   readonly env: Readonly<Record<string, string>>;
-  /** By its own settings, the application has H2 in memory. Spring then has other defaults. */
+  /** The application's own settings use in-memory H2, for which Spring has different defaults. */
   readonly wasInMemory: boolean;
   /** For a driver that the project lacks: its download, and the options of Java that load it. */
   readonly driver?: { readonly install: string; readonly options: string };
@@ -20,10 +20,10 @@ export interface SpringDatabase {
 const FOLDER = ".idemproof/driver";
 const DRIVER = {
   install: `(test -f ${FOLDER}/postgresql.jar || mvn -q -B -N dependency:copy -Dartifact=org.postgresql:postgresql:42.7.8 -Dmdep.stripVersion -DoutputDirectory=${FOLDER})`,
-  // Java ignores a class path beside -jar.
+  // Uses the module path, because Java ignores a class path together with -jar.
   options: `-p ${FOLDER} --add-modules ALL-MODULE-PATH`,
 };
-/** Such code has SQL or types that PostgreSQL may treat differently from H2. */
+/** Matches code with SQL or types that PostgreSQL may treat differently from H2. */
 const OWN_SQL = /@Lob\b|[nN]ativeQuery|Jdbc(Template|Client)|columnDefinition\s*=\s*"(?!text|TEXT|varchar|VARCHAR)/;
 const CLASSES = {
   postgresql: "org.postgresql.Driver",
@@ -69,13 +69,16 @@ export function springDatabase(files: ProjectFiles, listed: string, settings: Sp
   return { ...found, env: addresses(settings, `jdbc:h2:\${scratch}/app;${options.join(";")}`), notes: [ON_H2] };
 }
 
-/** Since version 6.4, Hibernate writes `for update of` for MySQL. A run prefers MariaDB if that is installed. */
+/**
+ * Whether the code uses pessimistic locks and will run on MariaDB, which a run prefers if it is installed. MariaDB
+ * refuses the `for update of` that Hibernate 6.4 and later write for MySQL.
+ */
 function locksOnMariadb(files: ProjectFiles): boolean {
   const isMariadb = isInstalled("mariadb-install-db") && !process.env["IDEMPROOF_MYSQL_URL"];
   return isMariadb && files.find(/\bPESSIMISTIC_(WRITE|READ|FORCE)/) !== undefined;
 }
 
-/** Hibernate writes all SQL of the application. */
+/** Whether Hibernate generates all SQL of the application, so that it can run on PostgreSQL too. */
 function isPortable(files: ProjectFiles, libraries: string): boolean {
   const hasSchema = files.paths.some((path) => path.endsWith(".sql") && /create table/i.test(files.text(path)));
   return /data-jpa/.test(libraries) && !hasSchema && files.find(OWN_SQL) === undefined;
@@ -97,7 +100,7 @@ function onServer(kind: "postgres" | "mysql", libraries: string, settings: Sprin
     ...addresses(settings, `jdbc:${scheme}://\${${kind}.host}:\${${kind}.port}/\${${kind}.database}`),
     ...Object.fromEntries(logins),
     ...(isOfAnother("spring.datasource.driver-class-name") && { SPRING_DATASOURCE_DRIVER_CLASS_NAME: CLASSES[scheme] }),
-    // Without a dialect, Hibernate asks the server.
+    // Clears a dialect for another database. Hibernate then detects the dialect from the server.
     ...Object.fromEntries(DIALECTS.filter(isOfAnother).map((name) => [variableOf(name), ""])),
     ...(/r2dbc/.test(libraries) && { SPRING_R2DBC_URL: urlWith(`r2dbc:${kind}`, kind) }),
   };
@@ -107,7 +110,7 @@ function addresses(settings: SpringSettings, url: string): Record<string, string
   return Object.fromEntries(usersOf(settings).map((user) => [`SPRING_${user}_URL`, url]));
 }
 
-/** A tool for migrations may have a connection of its own. */
+/** The components that connect to the database. A migration tool may have its own connection. */
 function usersOf({ get }: SpringSettings): readonly string[] {
   return ["DATASOURCE", ...["FLYWAY", "LIQUIBASE"].filter((tool) => get(`spring.${tool}.url`) !== undefined)];
 }

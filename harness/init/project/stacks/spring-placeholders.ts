@@ -16,7 +16,7 @@ const DECODES = /Decoders\.BASE64|Base64\.get\w*Decoder/;
 /** HS512 needs a key of this length. */
 const KEY_BYTES = 64;
 
-/** Only values whose type the name shows. Other variables get theirs as in any project. */
+/** Fills only placeholders whose name shows the type of value. Other variables get their values as in any project. */
 export function placeholderValues(files: ProjectFiles, settings: SpringSettings): Record<string, string> {
   const names = placeholdersIn(files, settings).map(({ name }) => name);
   const signing = files.sources.filter(({ text }) => /jsonwebtoken|nimbusds|auth0\.jwt/.test(text));

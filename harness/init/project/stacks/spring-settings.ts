@@ -10,23 +10,23 @@ interface Setting {
   readonly name: string;
   readonly value: string;
   readonly file: string;
-  /** Undefined: it holds in every profile. */
+  /** Undefined if the setting applies in every profile. */
   readonly profile: string | undefined;
 }
 
 export interface SpringSettings {
-  /** With the defaults of its placeholders. Undefined: no file sets it. */
+  /** Returns a setting's value, with placeholders replaced by their defaults. Undefined if no file sets it. */
   readonly get: (name: string) => string | undefined;
-  /** Those that win come last. */
+  /** Later settings override earlier ones. */
   readonly all: readonly Setting[];
-  /** The profile to switch on, because only it has the database. */
+  /** The profile to activate, because no other profile configures the database. */
   readonly profile: string | undefined;
 }
 
 const FILE = /(?:^|\/)application(?:-([\w-]+))?\.(?:properties|ya?ml)$/;
 const OF_A_DEVELOPER = ["local", "dev", "development"];
 
-/** `module`: the folder of the application with its slash, or an empty text. */
+/** `module` is the application's folder with a trailing slash, or an empty string. */
 export function springSettings({ sources }: ProjectFiles, module = ""): SpringSettings {
   const written = sources.filter(({ path }) => FILE.test(path));
   const own = written.filter(({ path }) => path.startsWith(module));
@@ -42,7 +42,7 @@ export function springSettings({ sources }: ProjectFiles, module = ""): SpringSe
   return { get: (name) => valueIn(all, name), all, profile };
 }
 
-/** The application's own properties, such as `stripe.api-key`, under the names of the variables that win over them. */
+/** The application's own properties, such as `stripe.api-key`, under the names of the variables that override them. */
 export function springAssignments(files: ProjectFiles): readonly Assignment[] {
   const modules = files.sources.filter(({ path }) => FILE.test(path)).map(({ path }) => moduleOf(path));
   return [...new Set(modules)]
@@ -56,7 +56,7 @@ export function springAssignments(files: ProjectFiles): readonly Assignment[] {
     .map(({ name, value, file }) => ({ name: variableOf(name), value, file, mayBeLoaded: true }));
 }
 
-/** The variable that wins over a property. */
+/** The name of the environment variable that overrides a property. */
 export function variableOf(name: string): string {
   return name.toUpperCase().replaceAll(/\W/g, "_");
 }
@@ -76,7 +76,7 @@ function settingsIn({ path, text }: SourceFile): readonly Setting[] {
 }
 
 function documentsInYaml(text: string): readonly (readonly (readonly [string, string])[])[] {
-  // Maven replaces a text such as @project.version@, which is not valid YAML.
+  // Quotes Maven placeholders such as @project.version@, which are not valid YAML.
   const documents = parseAllDocuments(text.replaceAll(/(?<=: )@[\w.-]+@/g, '"$&"'), { logLevel: "silent" });
   return documents
     .filter(({ errors }) => errors.length === 0)
@@ -88,7 +88,10 @@ function documentsInYaml(text: string): readonly (readonly (readonly [string, st
     );
 }
 
-/** Spring takes `driverClassName` for `driver-class-name`, and a list for a text with commas. */
+/**
+ * Compares names loosely, as Spring does: `driverClassName` equals `driver-class-name`, and a list can replace a
+ * comma-separated string.
+ */
 function valueIn(settings: readonly Setting[], name: string): string | undefined {
   const plain = (one: string): string => one.toLowerCase().replaceAll(/[-_]|\.0$/g, "");
   return settings.findLast((one) => plain(one.name) === plain(name))?.value.replaceAll(/\$\{[\w.-]+:([^}]*)\}/g, "$1");

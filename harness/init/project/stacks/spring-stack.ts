@@ -1,4 +1,4 @@
-/** A Spring Boot project. Its variables win over application.properties. */
+/** Detects a Spring Boot project. The proposed variables override application.properties. */
 
 import type { ProjectFiles } from "../../../detect/source/project-files.ts";
 import { KAFKA_ADDRESS } from "../databases/kafka-broker.ts";
@@ -11,7 +11,10 @@ import { springTables } from "./spring-tables.ts";
 import { chained, type Stack } from "./stack.ts";
 
 const NO_MONGODB = "mongodb://unset.invalid/app";
-/** These options shorten the start. The last one skips the check of the classes, which the project's own build has made or chosen. */
+/**
+ * These options speed up the start. The last one skips bytecode verification, because all classes come from the
+ * project's own build.
+ */
 const JAVA =
   "java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote";
 
@@ -45,7 +48,8 @@ export function springStack(files: ProjectFiles): Stack | null {
         SPRING_MAIL_HOST: "${dependency.smtp.host}",
         SPRING_MAIL_PORT: "${dependency.smtp.port}",
       }),
-      // A run has none of these servers, and Compose would replace the addresses of its stores.
+      // Disables Eureka and the config server, which a run lacks, and Compose support, which would override the run's
+      // store addresses.
       ...has(/eureka-client/, { EUREKA_CLIENT_ENABLED: "false" }),
       ...has(/cloud-(starter-config|config-client)/, { SPRING_CLOUD_CONFIG_ENABLED: "false" }),
       ...has(/boot-docker-compose/, { SPRING_DOCKER_COMPOSE_ENABLED: "false" }),
@@ -70,7 +74,10 @@ function otherPorts(libraries: string, { get }: SpringSettings): Record<string, 
   };
 }
 
-/** Spring Boot 2 has another prefix. Redisson and the application's own code read the host and the port, and no URL. */
+/**
+ * Sets host and port as well as the URL, because Redisson and application code do not read the URL. Spring Boot 2 uses
+ * a different prefix.
+ */
 function redisVariables(files: ProjectFiles, libraries: string, { all }: SpringSettings): Record<string, string> {
   const isOld =
     all.some(({ name }) => name.startsWith("spring.redis.")) ||

@@ -1,4 +1,7 @@
-/** What creates the tables and the sample data of a Spring Boot application. No start of a replica may do it again. */
+/**
+ * Decides how the tables and sample data of a Spring Boot application are created. Starting a replica must not create
+ * them again.
+ */
 import type { ProjectFiles } from "../../../detect/source/project-files.ts";
 import { SQL_CLIENTS, sqlFilesCommand, sqlMigration } from "../databases/sql-files.ts";
 import type { SpringDatabase } from "./spring-database.ts";
@@ -7,7 +10,7 @@ import { chained, type Stack } from "./stack.ts";
 
 type Tables = Pick<Stack, "migrate" | "seed" | "env" | "notes">;
 
-/** A plugin of the build, such as `flyway-maven-plugin`, does not run at the start. */
+/** Excludes build plugins such as `flyway-maven-plugin`, which do not run when the application starts. */
 const FLYWAY = /flyway-(core|database|mysql)|boot-(starter-)?flyway/;
 const LIQUIBASE = /liquibase-core|boot-(starter-)?liquibase/;
 const REPEATABLE = /not exists|or replace|do nothing|insert ignore|^\s*(comment |set |$)/i;
@@ -32,9 +35,9 @@ export function springTables(
   const isMade = hasTool || isByHibernate || hasSchema;
   const hasEntities = /data-jpa|hibernate-core/.test(libraries) && Object.keys(database.env).length > 0;
   const isUnmade = !isMade && hasEntities && sqlFilesCommand(files, kind) === undefined;
-  // With `create`, each restart of a replica would delete the data of all.
+  // With `create`, each restart of a replica would delete the shared data.
   const recreates = /create/.test(mode ?? "") || files.find(/ddl-auto\W+create/) !== undefined;
-  // Hibernate runs this file only with `create`.
+  // Hibernate runs import.sql only with `create`.
   const imported = /create/.test(mode ?? (wasInMemory ? "create" : "")) ? resources(files, module, ["import"]) : [];
   const once = (paths: readonly string[]) =>
     kind === "postgres" || kind === "mysql"
@@ -56,7 +59,10 @@ function hasMigrationTool({ paths }: ProjectFiles, libraries: string, { get }: S
   return hasFlyway || (LIQUIBASE.test(libraries) && get("spring.liquibase.enabled") !== "false");
 }
 
-/** The files that Spring runs at each start. `isTaken`: a second start would fail or change rows, so `start` runs them once. */
+/**
+ * The SQL files that Spring runs on each start. `isTaken` means that a second run would fail or change rows, so a step
+ * of `start` runs them once instead.
+ */
 function scriptsOf(
   files: ProjectFiles,
   module: string,

@@ -8,7 +8,7 @@ export type SqlKind = "postgres" | "mysql" | "sqlite";
 export interface Stack {
   /** Such as `FastAPI with Alembic`. */
   readonly title: string;
-  /** A project for Node.js that has no known framework and no Prisma. */
+  /** True for a Node.js project without a known framework and without Prisma. */
   readonly isPlainNode?: boolean;
   readonly install?: string | undefined;
   /** The steps of its start script before the last one, unless they build or migrate. */
@@ -17,7 +17,7 @@ export interface Stack {
   /** The project's own command for sample data. */
   readonly seed?: string | undefined;
   readonly command: string;
-  /** To try if `command` gives no working service. */
+  /** Commands to try if `command` does not start a working service. */
   readonly otherCommands?: readonly string[];
   /** Go: the main packages that may be the service, with their commands. `install` builds the first. */
   readonly programs?: readonly { readonly path: string; readonly command: string }[];
@@ -33,7 +33,7 @@ export interface Stack {
   readonly libraries: string;
   /** The URL of a store, if its driver needs another form than `${postgres}`. */
   readonly urlOf?: (kind: SqlKind) => string | undefined;
-  /** A command of a Procfile or a compose file, as it runs in this folder. */
+  /** Adapts a command from a Procfile or a compose file to run in this folder. */
   readonly local?: (command: string) => string;
 }
 
@@ -45,7 +45,7 @@ const DRIVERS: readonly (readonly [SqlKind, RegExp])[] = [
   ["sqlite", /sqlite/i],
 ];
 
-/** Null: the project has no driver for SQL. */
+/** Returns null if the project has no SQL driver. */
 export function sqlKindOf(libraries: string): SqlKind | null {
   return DRIVERS.find(([, pattern]) => pattern.test(libraries))?.[0] ?? null;
 }
@@ -59,7 +59,7 @@ export function isInstalled(program: string): boolean {
   return (process.env["PATH"] ?? "").split(delimiter).some((folder) => existsSync(join(folder, program)));
 }
 
-/** The commands that exist, one after another. */
+/** Joins the commands with `&&`, and skips empty and repeated ones. */
 export function chained(...commands: readonly (string | false | undefined)[]): string | undefined {
   return [...new Set(commands.filter(Boolean))].join(" && ") || undefined;
 }

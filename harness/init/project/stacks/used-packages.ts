@@ -1,11 +1,11 @@
-/** A package that is listed but that no code uses decides nothing. It is often left over from an earlier design. */
+/** Ignores packages that are listed but that no code uses. They are often left over from an earlier design. */
 import type { ProjectFiles } from "../../../detect/source/project-files.ts";
 import { sqlKindOf } from "./stack.ts";
 
 const IMPORTS_PRISMA = /PrismaClient|(from|require\(|import\()\s*["'][^"']*prisma/i;
 const IMPORTS_OTHER = /(from|require\()\s*["'](sequelize|typeorm|knex|drizzle-orm|mongoose|@mikro-orm)\b/;
 
-/** Without an import, its schema may still be all that creates the tables for a plain driver. */
+/** Even if no code imports Prisma, its schema may be the only thing that creates the tables for a plain driver. */
 export function usesPrisma(files: ProjectFiles, scripts: Readonly<Record<string, string>>): boolean {
   if (files.find(IMPORTS_PRISMA)) return true;
   const sql = files.paths.filter((path) => path.endsWith(".sql"));
@@ -14,7 +14,10 @@ export function usesPrisma(files: ProjectFiles, scripts: Readonly<Record<string,
   return !files.find(IMPORTS_OTHER) && (isRun || !hasOwnTables);
 }
 
-/** An ORM loads its driver by itself, so the name of a dialect counts too. If the code names none, all stay. */
+/**
+ * Drops SQL drivers that the code never mentions. A dialect name counts as a mention, because an ORM loads its driver
+ * itself. Keeps all if the code mentions none.
+ */
 export function withoutIdleDrivers(files: ProjectFiles, packages: readonly string[]): readonly string[] {
   const kindOf = (name: string) => sqlKindOf(`"${name}"`);
   const kinds = [...new Set(packages.flatMap((name) => kindOf(name) ?? []))];

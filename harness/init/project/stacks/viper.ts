@@ -15,7 +15,7 @@ export function viperReads(files: ProjectFiles): readonly { readonly name: strin
     .flatMap(({ settings }) => settings)
     .filter(({ value, quote }) => quote !== "" || !/^[{[]?$/.test(value ?? ""))
     .map(({ parents, key, value }) => ({ key: [...parents, key].join("."), value }));
-  // Of two reads with one name, the later one counts.
+  // If two reads have the same name, the later one wins.
   return [...inCode.filter(({ value }) => !value), ...inCode.filter(({ value }) => value), ...inConfig]
     .map(({ key, value = "" }) => ({ name: key.replaceAll(".", dot ?? ".").toUpperCase(), fallback: value }))
     .filter(({ name }) => /^\w+$/.test(name))

@@ -5,7 +5,7 @@ import type { ProjectFiles } from "../../../detect/source/project-files.ts";
 
 const ABOVE = ["..", "../..", "../../.."];
 
-/** The root of the workspace, such as `../..`. Undefined: the project is no package of one. */
+/** The root of the workspace, such as `../..`. Undefined if the project is not in a workspace. */
 export function workspaceOf(files: ProjectFiles): string | undefined {
   return aboveIn(files).find((folder) => {
     const path = relative(resolve(files.directory, folder), resolve(files.directory));
@@ -14,7 +14,7 @@ export function workspaceOf(files: ProjectFiles): string | undefined {
   });
 }
 
-/** The folders from the parent up to the last one that has, or will get, packages for this project. */
+/** The parent folders, up to the highest one that has or will get packages for this project. */
 export function hoistingFolders(files: ProjectFiles): readonly string[] {
   if (!files.paths.some((path) => /^package\.json$|\.[cm]?[jt]s$/.test(path))) return [];
   const hasPackages = (folder: string) => files.has(`${folder}/node_modules`) && files.has(`${folder}/package.json`);
@@ -22,7 +22,7 @@ export function hoistingFolders(files: ProjectFiles): readonly string[] {
   return top === undefined ? [] : ABOVE.slice(0, ABOVE.indexOf(top) + 1);
 }
 
-/** The path of the project below those folders, such as `packages/api`. */
+/** The project's path relative to the highest of `folders`, such as `packages/api`. */
 export function pathBelow({ directory }: ProjectFiles, folders: readonly string[]): string {
   const names = folders.map((folder) => basename(resolve(directory, folder.replace(/\/?\.\.$/, ""))));
   return names
@@ -36,14 +36,17 @@ export function installedProgram(files: ProjectFiles, name: string): string | un
   return [".", ...hoistingFolders(files)].map((folder) => programIn(folder, name)).find((path) => files.has(path));
 }
 
-/** Where that program is, or will be after the installation. Only pnpm does not hoist it. */
+/**
+ * Where a package's program is, or will be after installation. All package managers except pnpm hoist it to the
+ * workspace root.
+ */
 export function programPath(files: ProjectFiles, name: string): string {
   const root = workspaceOf(files);
   const isHoisted = root !== undefined && !files.has(`${root}/pnpm-workspace.yaml`);
   return installedProgram(files, name) ?? programIn(isHoisted ? root : ".", name);
 }
 
-/** Such as `packages/*`. One that begins with `!` takes packages out again. */
+/** The package globs of a workspace, such as `packages/*`. A glob that begins with `!` excludes packages. */
 function patternsIn(files: ProjectFiles, folder: string): readonly string[] {
   const [, ofPnpm] = /^packages:(.*(?:\n[ #-].*|\n$)*)/m.exec(files.text(`${folder}/pnpm-workspace.yaml`)) ?? [];
   if (ofPnpm !== undefined) return ofPnpm.replaceAll(/#.*/g, "").match(/[\w!*.@][\w*./@-]*/g) ?? [];
@@ -63,7 +66,10 @@ function programIn(folder: string, name: string): string {
   return join(folder, "node_modules/.bin", name);
 }
 
-/** A repository ends the search, and so does a lock file: such a project installs its own packages. */
+/**
+ * The parent folders to search. A project with its own repository or lock file has none, because it installs its own
+ * packages.
+ */
 function aboveIn(files: ProjectFiles): readonly string[] {
   if ([".git", "package-lock.json", "yarn.lock", "pnpm-lock.yaml"].some((name) => files.has(name))) return [];
   return files.above.length > 0 ? files.above : ABOVE;

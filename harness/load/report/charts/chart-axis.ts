@@ -27,7 +27,7 @@ export function linearAxis(values: readonly number[], text: Axis["text"] = short
 /** If the slowest value is this many times the fastest, a linear axis shows the fast ones as zero. */
 const LOG_RATIO_MIN = 50;
 
-/** Milliseconds. It is linear unless overload stretches it. */
+/** An axis in milliseconds. It is linear, unless overload makes the range so wide that it needs a log scale. */
 export function latencyAxis(valuesMs: readonly number[]): Axis {
   const positive = valuesMs.filter((ms) => ms > 0);
   const [fastest, slowest] = [-largest(positive.map((ms) => -ms)), largest(positive)];

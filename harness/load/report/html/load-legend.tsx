@@ -19,7 +19,7 @@ export const SWATCHES = {
   harmMark: <HarmMark x={10} y={7} />,
 };
 
-/** False: the chart does not have it. */
+/** False if the chart does not have this element. */
 type Entry = readonly [swatch: VNode, label: string] | false;
 
 export function Legend({ entries }: { entries: readonly Entry[] }): VNode {

@@ -10,7 +10,7 @@ export interface Limit {
   readonly held: LoadStep | null;
   /** The lowest rate above `held` that the service did not hold. */
   readonly broken: LoadStep | null;
-  /** Instead of `broken`: the generator fell behind at this rate. */
+  /** Set instead of `broken` if the generator fell behind at this rate. */
   readonly late: LoadStep | null;
 }
 
@@ -24,11 +24,11 @@ export function rateSteps({ steps, disruptions }: LoadReport): LoadStep[] {
     .sort((one, other) => one.offeredRate - other.offeredRate);
 }
 
-/** It must agree with the headline on when the generator is the limit. */
+/** Must agree with the headline about when the generator was the limit. */
 export function limitOf(report: LoadReport): Limit {
   const { steps, load, ending, generatorFailure } = report;
   const held = steps[report.held ?? -1] ?? null;
-  // The last step of a load that ended early is too short to tell.
+  // Ignores the last step of a load that ended early, because it is too short to judge.
   const cut = ending === "done" ? undefined : steps.at(-1);
   const nearest = rateSteps(report)
     .filter((step) => !step.isHeld && step !== cut && step.offeredRate > (held?.offeredRate ?? 0))

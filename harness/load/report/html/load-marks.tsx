@@ -19,11 +19,14 @@ const GAP_MIN = 16;
 interface Span {
   readonly label: string;
   readonly atMs: number;
-  /** The number of a fault in the table of recoveries. Null: it is no fault. */
+  /** The number of a fault in the table of recoveries. Null if the span is not a fault. */
   readonly number: number | null;
 }
 
-/** More faults would hide the chart. Then each gets a tick, and only those without a recovery get a mark. */
+/**
+ * More marks would hide the chart. Above this count, each fault gets a small tick, and only those without a recovery
+ * get a mark.
+ */
 const FAULTS_MARKED_MAX = 24;
 
 function markedFaults({ disruptions }: LoadReport): LoadReport["disruptions"] {
@@ -96,7 +99,7 @@ export function TopMarks({ report, frame }: MarksProps): VNode {
   );
 }
 
-/** A fault gets its number in the table of recoveries, and its words if they fit. */
+/** Shows each fault's number from the table of recoveries, and its label if that fits. */
 function SpanMarks({ spans, frame: { x, right, bottom, isNarrow }, y }: { spans: Span[]; frame: Frame; y: number }) {
   const shown = apart(spans, ({ atMs }) => x(atMs));
   return (

@@ -30,7 +30,7 @@ const TEXT_CHARACTERS_MAX = 4_000;
 export function loadPage(given: LoadReport): string {
   const report = readable(given, TEXT_CHARACTERS_MAX);
   const { result, ending, target, violations, thresholds, disruptions, steps, shards = [] } = report;
-  // Beside harm, only what was not judged belongs on the first screen.
+  // If there are violations, the first screen shows no other reasons except what was not judged.
   const reasons = violations.length === 0 ? report.reasons : report.judged.gaps;
   const links = {
     violations: violations.length > 0 && "Violations",
@@ -97,7 +97,7 @@ function Charts({ report }: { report: LoadReport }): VNode {
   if (report.timeline.length === 0) return <p class="rest">The load ended before anything was measured.</p>;
   const hasPeak = report.peak !== null;
   const faults = listedFaults(report).length;
-  // Both columns end at the same height.
+  // Sizes the chart so that both columns end at the same height.
   const room = 338 + headroomOf(report) - (hasPeak ? 138 : 0) - (faults > 0 ? 36 + 22 * faults : 0);
   return (
     <div class="next charts">

@@ -35,7 +35,7 @@ export function Recoveries({ report: { disruptions, stillDown } }: Props): VNode
   );
 }
 
-/** The first screen has room for so many faults. */
+/** The number of faults that fit on the first screen. */
 const FAULTS_LISTED_MAX = 6;
 
 /** All faults, or those with the worst recoveries. Empty if the only disruption is the overload of a search. */

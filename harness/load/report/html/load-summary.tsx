@@ -52,7 +52,7 @@ function Break({ report }: { report: LoadReport }): VNode | string | null {
   if (held === null && faults === 0) return null;
   if (held === null)
     return `These figures include ${counted(faults, "injected fault")}, so they do not show the limit of the service.`;
-  // Shards cannot search, and after a violation the repair comes first.
+  // Suggests no search for shards, which cannot search, or after a violation, which should be fixed first.
   const isSharded = report.shard !== undefined || report.shards !== undefined;
   if (report.load.mode === "search" || report.ending !== "done" || isSharded || report.violations.length > 0)
     return <>No higher rate was measured, so the limit may be higher.</>;

@@ -18,7 +18,7 @@ function measuredSteps(report: LoadReport): readonly LoadStep[] {
   return rateSteps(report).filter(({ latencyMicros }) => latencyMicros !== null);
 }
 
-/** Rates that differ by chance, as the steps of a constant stage do, are one. */
+/** The rates must really differ. Random differences, as between the steps of a constant stage, give no curve. */
 export function hasCurve(report: LoadReport): boolean {
   const rates = measuredSteps(report).map(({ offeredRate }) => offeredRate);
   return rates.length >= RATES_MIN && (rates.at(-1) ?? 0) > 1.2 * (rates[0] ?? 0);
@@ -91,7 +91,10 @@ function StepDot({ step, frame: { x, y } }: { step: LoadStep; frame: Frame }): V
   );
 }
 
-/** Their rates are in the legend, because labels would cover the trials around them. */
+/**
+ * Marks the highest held rate and the rate that broke. The legend has their values, because labels would cover nearby
+ * dots.
+ */
 function LimitDots({ report, frame: { x, y } }: { report: LoadReport; frame: Frame }): VNode {
   const { held, broken } = limitOf(report);
   const dot = (step: LoadStep | null, look: string): VNode | null =>
@@ -110,7 +113,7 @@ const BAR_WIDTH = 398;
 
 export function PeakChart({ report: { peak, steps } }: { report: LoadReport }): VNode | null {
   if (peak === null) return null;
-  // The baseline runs twice, before and after the keys.
+  // A kind may have two steps: the baseline without keys runs before and after the step with keys.
   const p99In = (kind: LoadStep["kind"]): string =>
     steps.flatMap((step) => (step.kind === kind ? [latencyText(step, "p99")] : [])).join(", ");
   const rows = [

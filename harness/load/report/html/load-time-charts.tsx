@@ -39,7 +39,7 @@ export function RateChart({ report }: { report: LoadReport }): VNode {
   );
 }
 
-/** Only if the service also broke. Otherwise the line would cover the achieved rate. */
+/** Draws the held rate only if the service also broke. Otherwise the line would cover the achieved rate. */
 function HeldLine({ report, frame: { y, left, right, top } }: { report: LoadReport; frame: Frame }): VNode | null {
   const { held, broken } = limitOf(report);
   if (held === null || broken === null) return null;
@@ -75,7 +75,7 @@ export function LatencyChart({ report }: { report: LoadReport }): VNode {
   return <Chart {...shared(report)} label={label} height={160} y={y} lines={lines} behind={behind} />;
 }
 
-/** The lines have their labels. This explains the areas and marks. */
+/** Explains the areas and marks. The lines have their own labels. */
 export function TimeLegend({ report }: { report: LoadReport }): VNode {
   const { load, disruptions, timeline } = report;
   const { held, broken } = limitOf(report);

@@ -23,7 +23,7 @@ const HARM_TITLES: Readonly<Record<NonNullable<LoadViolation["harm"]>, string>> 
 export function LoadViolations({ report }: { report: LoadReport }): VNode | null {
   const { violations, command, reasons } = report;
   if (violations.length === 0) return null;
-  // Each violation has the reason at its own index.
+  // `reasons` begins with one entry per violation.
   const others = reasons.slice(violations.length);
   return (
     <section id="violations">
@@ -41,7 +41,7 @@ export function LoadViolations({ report }: { report: LoadReport }): VNode | null
 interface ViolationProps {
   readonly violation: LoadViolation;
   readonly number: number;
-  /** Only sums have none, and no history either. */
+  /** False only for a violation found in the sums, which has neither a time nor a history. */
   readonly hasTime: boolean;
 }
 
