@@ -1,8 +1,8 @@
-/** A burst of autocannon: one request on each connection. */
+/** Sends a burst of duplicates with autocannon, one request per connection. */
 import autocannon from "autocannon";
 import type { HttpRequest } from "../../model/target/operation.ts";
 
-/** Its runs end only when it takes a sample, by default once a second. */
+/** autocannon ends a run only when it takes a sample, by default once a second. A short interval ends it sooner. */
 const SAMPLE_MS = 20;
 
 /** Returns the number of 2xx responses. */

@@ -12,7 +12,7 @@ const WORK_MS = 20;
 /** Longer than a round, so that connections stay open. */
 const KEEP_ALIVE_MS = 120_000;
 
-/** Microseconds at which requests were complete, since the last message. */
+/** The arrival times of the complete requests since the last message to the benchmark, in microseconds. */
 let arrivals: number[] = [];
 /** Requests that arrived in the current turn of the event loop. Their work begins after it. */
 let arrivedNow: ServerResponse[] = [];
@@ -21,7 +21,7 @@ let arrivedNow: ServerResponse[] = [];
 const answer: RequestListener = (request, response) => {
   request.on("data", () => undefined);
   request.on("end", () => {
-    // Sent by clients to open their connections. It does not count.
+    // Clients send a GET to open their connections. It is not recorded.
     if (request.method === "GET") {
       response.end();
       return;

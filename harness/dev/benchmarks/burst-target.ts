@@ -7,14 +7,14 @@ import type { Release } from "./segment-relay.ts";
 export interface Ports {
   readonly http: number;
   readonly http2: number;
-  /** Forwards to the HTTP/2 port, and counts segments. */
+  /** The port of a relay that forwards to the HTTP/2 port and counts TCP segments. */
   readonly relay: number;
 }
 
 export interface Arrivals {
   /** Microseconds on the target's clock at which each request was complete. */
   readonly arrivals: readonly number[];
-  /** For the HTTP/2 connections through the relay. */
+  /** The number of HTTP/2 requests through the relay, and of the TCP segments that ended them. */
   readonly release: Release;
 }
 
@@ -41,7 +41,7 @@ export class BurstTarget implements AsyncDisposable {
     return new URL(`http://127.0.0.1:${this.ports[port]}`);
   }
 
-  /** Returns everything since the last call. */
+  /** Returns the arrivals that the target has recorded since the last call. */
   async takeArrivals(): Promise<Arrivals> {
     this.#process.send("take arrivals");
     const [message] = (await once(this.#process, "message")) as [BurstTargetMessage];

@@ -1,6 +1,6 @@
 /**
- * How close together the duplicates of a burst arrive at a warm target: our barriers compared with autocannon and
- * undici, in turns within one run, in a new order each round. `npm run bench:burst`.
+ * `npm run bench:burst` measures how close together the duplicates of a burst arrive at a warm target. It compares our
+ * barriers with autocannon and undici. The clients take turns, in a new order each round.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
@@ -14,9 +14,9 @@ import type { Release } from "./segment-relay.ts";
 import { UndiciBurst } from "./undici.ts";
 
 const DUPLICATES = 50;
-/** The clients and the target compile during these rounds, which do not count. */
+/** These rounds warm up the JIT compiler of the clients and the target. They are not measured. */
 const WARM_UP_ROUNDS = 20;
-/** Bursts through the relay. Their segments are counted, and not their times. */
+/** The number of bursts that go through the relay. They measure TCP segments, not time. */
 const COUNTED_BURSTS = 20;
 const TIMEOUT_MS = 5_000;
 /** Time for the previous client to close its connections. */
@@ -90,7 +90,7 @@ async function fire(barrier: Barrier, http2Url: URL): Promise<number> {
   return landed.filter(({ outcome }) => outcome.kind === "responded" && outcome.status === 201).length;
 }
 
-/** Each client sends once in each round, in an order that follows from the seed. */
+/** Measures the time from first to last arrival, once per client and round. The seed decides the clients' order. */
 async function spreadsOf(clients: readonly Client[], rounds: number): Promise<ReadonlyMap<string, readonly number[]>> {
   const spreads = new Map<string, number[]>(clients.map(({ name }) => [name, []]));
   for (let round = 0; round < rounds; round += 1) {

@@ -16,13 +16,13 @@ export interface HistorySize {
   /** All attempts of a key come at once. Each but one gets a conflict or no response. */
   readonly isOverlapping: boolean;
   readonly keysPerScenario: number;
-  /** One in this many keys executes twice, so that there is something to find. 0: none does. */
+  /** One in this many keys executes twice, so that the history has violations. With 0, no key does. */
   readonly doubledEvery: number;
 }
 
 const LOST_SHARE = 0.1;
 const MISMATCH_SHARE = 0.05;
-/** Of the lost responses. Here the client hung up, and such attempts do not make the run inconclusive. */
+/** The share of lost responses where the client disconnected. Such attempts do not make the run inconclusive. */
 const ABORTED_SHARE = 0.7;
 /** Keys that are in flight at the same time. */
 const KEYS_AT_ONCE = 32;
@@ -173,7 +173,7 @@ function facts(seed: number): RunFacts {
   };
 }
 
-/** Writes many lines at a time. */
+/** Writes events to a file as JSON lines, with buffering. */
 class LineFile {
   readonly #descriptor: number;
   #waiting: string[] = [];

@@ -24,7 +24,7 @@ process.stdout.write(`${JSON.stringify(measured)}\n`);
 
 type Found = Omit<Measured, "seconds" | "cpuSeconds" | "residentMiB">;
 
-/** Only reads, splits, and parses. */
+/** The baseline: reads the file and parses each line, without judging. */
 function parsed(path: string): Found {
   const descriptor = openSync(path, "r");
   const chunk = Buffer.allocUnsafe(CHUNK_BYTES);

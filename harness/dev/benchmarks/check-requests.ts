@@ -100,7 +100,7 @@ function json(status: number, body: unknown, headers: Readonly<Record<string, st
   return { kind: "responded", status, headers: typed, body: { text, bytes: text.length } };
 }
 
-/** The response with the headers that differ each time. */
+/** Adds the headers that differ in each response, such as timestamps. */
 export function sentAt(outcome: Outcome, at: number, completedAt: number): Outcome {
   if (outcome.kind !== "responded") return outcome;
   const headers = {

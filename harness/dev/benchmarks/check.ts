@@ -28,7 +28,7 @@ const KEYS_PER_SCENARIO = 5_000;
 const DOUBLED_EVERY = 5_000;
 /** The heap of a measured process, young objects included. A process that needs more is killed. */
 const HEAP_MIB = 256;
-/** Young objects get three times this part of the heap. This is Node's default. */
+/** The young generation of the heap is three times this size. The value is Node's default. */
 const SEMI_SPACE_MIB = 16;
 const HOT_ATTEMPTS = 10_000;
 

@@ -15,7 +15,7 @@ export interface ClosedLoopResult {
   readonly stray: Outcome | null;
 }
 
-/** Every request is a first use. */
+/** Runs the loop for `forMs`. Every request has a new key. */
 export async function closedLoop(
   target: LoadTarget,
   sender: Sender,

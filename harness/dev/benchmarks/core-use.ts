@@ -2,12 +2,12 @@
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 
-/** Seconds since the process began. Null on systems without /proc. */
+/** Returns the CPU seconds that the process has used, or null on systems without /proc. */
 export function coreSecondsOf(pid: number): number | null {
   return secondsIn(pid, ["utime", "stime"]);
 }
 
-/** The same for all children of this process that have ended. */
+/** Returns the CPU seconds of all child processes that have exited. */
 export function coreSecondsOfEnded(): number | null {
   return secondsIn(process.pid, ["cutime", "cstime"]);
 }
@@ -20,7 +20,7 @@ function secondsIn(pid: number, fields: readonly (keyof typeof POSITIONS)[]): nu
   try {
     stat = readFileSync(`/proc/${pid}/stat`, "utf8");
   } catch {
-    // The benchmark prints no figure on other systems than Linux.
+    // Only Linux has /proc. On other systems, the benchmark prints no CPU figure.
     return null;
   }
   const values = stat.slice(stat.lastIndexOf(")") + 2).split(" ");

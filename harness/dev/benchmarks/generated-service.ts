@@ -8,7 +8,10 @@ const TABLES = Array.from(
 export const SCHEMA = `select pg_advisory_xact_lock(1); ${TABLES.join("")}
   create table if not exists accounts (id int primary key, balance int); insert into accounts values (1, 0) on conflict do nothing`;
 
-/** Each route has a key and a table of its own. All change one balance, so each can race with each other. `setup` runs first. */
+/**
+ * Returns the source of the server, which runs `setup` first. Each route has its own key and table. All routes update
+ * one balance, so any two of them can race.
+ */
 export function generatedServer(setup: string): string {
   return `import { createServer } from "node:http";
 import pg from ${JSON.stringify(import.meta.resolve("pg"))};
@@ -31,7 +34,7 @@ createServer(async ({ url, headers }, response) => {
 }).listen(process.env.PORT, "127.0.0.1");`;
 }
 
-/** Its arguments are the number of routes, and how often it calls each. */
+/** The source of the test script. Its arguments are the number of routes and the number of calls per route. */
 export const TEST = `const [routes, calls] = process.argv.slice(2).map(Number);
 for (let n = 0; n < routes * calls; n += 1) {
   const headers = { "idempotency-key": crypto.randomUUID() };

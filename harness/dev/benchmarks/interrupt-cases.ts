@@ -11,26 +11,26 @@ export interface Case {
   readonly name: string;
   readonly args: readonly string[];
   readonly moments: readonly Moment[];
-  /** Writes what the command reads. */
+  /** Writes the input files of the command. */
   readonly prepare?: () => Promise<unknown>;
 }
 
 const LONG = { keys: 30_000, attemptsPerKey: 10, isOverlapping: false, keysPerScenario: 5_000, doubledEvery: 0 };
 const BROKEN = ["check-then-act", "--quick", "--only", "duplicates-at-once,orders-of-equal-requests"];
 
-/** The line of a scenario begins like this. */
+/** The prefix of a scenario's progress line in the output. */
 const SCENARIO = "\n[";
 
 const at = (words: string, afterMs = 0): Moment => ({ words, afterMs });
 const term = (words: string, afterMs = 0): Moment => ({ words, afterMs, signal: "SIGTERM" });
 
-/** `main`: the program that is measured. `folder`: the current folder of the commands. */
+/** `main` is the program to measure. `folder` is the working directory of the commands. */
 export async function casesIn(folder: string, main: string): Promise<readonly Case[]> {
   const target = (name: string, parts: Parameters<typeof writeTargetFolder>[1]) =>
     writeTargetFolder(join(folder, name), parts);
   const ran = (...args: string[]) =>
     new Promise((resolve) => execFile(process.execPath, [main, ...args], { cwd: folder }, resolve));
-  // It accepts every further request, and responds to none.
+  // After 150 requests, this service still accepts requests but no longer responds.
   const queue = await target("queue", { start: { command: misbehaving("silent", 150) } });
   const mute = await target("mute", { start: { command: misbehaving("silent") } });
   const good = await target("good", {});

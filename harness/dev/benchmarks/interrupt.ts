@@ -1,6 +1,6 @@
 /**
- * Interrupts every command at many moments, and prints how long it took to end and what it left. Exits with 1 if one
- * broke a promise of Ctrl-C. `--main` names the `main.js` of another build, and `--only` the cases by a pattern.
+ * Interrupts every command at many moments. Prints how long it took to exit, and what it left behind. Exits with 1 if a
+ * command mishandled Ctrl-C. `--main` names the `main.js` of another build. `--only` selects cases by a pattern.
  */
 import { chmod, mkdtemp, readdir, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";

@@ -40,7 +40,7 @@ for (const { title, migrate, setup } of CASES) {
   }
 }
 
-/** In seconds. */
+/** Returns the seconds until the races are done, and until the whole run ends. */
 async function timedRun(project: string) {
   const from = performance.now();
   const seconds = (): number => Math.round((performance.now() - from) / 1000);

@@ -1,11 +1,12 @@
 /**
- * `idemproof load` beside tools that record and judge nothing. They take turns within one run:
+ * Compares `idemproof load` with tools that neither record nor judge. The tools take turns. There are three parts:
  *
- * - `trivial`: its closed loop against autocannon, at a server that does no work. This shows what Idemproof itself costs.
- * - `reference`: its open loop against wrk, and its closed loop against autocannon, at a service with a database.
- * - `memory`: with tables and Stripe watched, for one duration and for ten times that.
+ * - `trivial` compares our closed loop with autocannon, on a server that does no work. It shows Idemproof's overhead.
+ * - `reference` compares our open loop with wrk and our closed loop with autocannon, on a service with a database.
+ * - `memory` compares a load with one that is ten times as long. Both watch tables and Stripe.
  *
- * `npm run bench:load-command` takes about five minutes. A soak alone: `-- --only memory --memory-seconds 180`.
+ * `npm run bench:load-command` takes about five minutes.
+ * For a soak test alone, add `-- --only memory --memory-seconds 180`.
  */
 import { randomUUID } from "node:crypto";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -22,19 +23,19 @@ import { checkWrk, wrk } from "./wrk.ts";
 
 const { values } = parseArgs({
   options: {
-    /** trivial, reference, or memory. */
+    /** The part to run: trivial, reference, or memory. */
     only: { type: "string" },
-    /** 0: do not compare the rates. */
+    /** The value 0 skips the comparison of rates. */
     rounds: { type: "string", default: "3" },
-    /** Of each turn. */
+    /** The duration of each tool's turn. */
     seconds: { type: "string" },
     connections: { type: "string", default: "50" },
-    /** The other tools send only new operations. With repeats, the rate of requests is compared. */
+    /** The default has no repeats, because the other tools send none. With repeats, request rates are compared. */
     mix: { type: "string", default: "duplicates=0,retries=0,mismatches=0" },
-    /** 0: do not measure the memory. */
+    /** The value 0 skips the memory measurement. */
     "memory-seconds": { type: "string", default: "6" },
     "memory-rate": { type: "string", default: "300" },
-    /** Of the soak: postgres, mysql, or sqlite. */
+    /** The store for the soak test: postgres, mysql, or sqlite. */
     store: { type: "string", default: "postgres" },
   },
 });
@@ -48,14 +49,16 @@ const MAIN = join(import.meta.dirname, "..", "..", "cli", "main.js");
 const PARTS = { trivial: compareAtTrivialServer, reference: compareAtReference, memory: compareMemory };
 const HEADERS = { authorization: "Bearer alice-token", "content-type": "application/json" };
 const BODY = { amount: 1999, currency: "usd", item: "book" };
-/** wrk finds the limit of the server. An open loop that offers all of it measures a retry storm. */
+/**
+ * The share of wrk's rate that the open loop offers. wrk saturates the server, so its full rate causes a retry storm.
+ */
 const OFFERED_SHARE = 0.92;
 
 interface Turn {
   readonly rate: number;
-  /** Of the whole tool, for each request. For Idemproof, this includes its start and the judging. */
+  /** The tool's total CPU time per request. For Idemproof, this includes startup and judging. */
   readonly cpuMicros?: number;
-  /** For Idemproof: from its start to its verdict. */
+  /** The time from Idemproof's start to its verdict. Not set for other tools. */
   readonly verdictSeconds?: number;
 }
 
@@ -120,7 +123,7 @@ async function compareMemory(): Promise<void> {
   print(`memory: ratio ${((peaks[1] ?? 0) / (peaks[0] ?? 0)).toFixed(2)}`);
 }
 
-/** The tables grow with each turn, so each of ours is compared with the turns before and after it. */
+/** The tables grow with each turn, so each of our turns is compared with the other tool's turns before and after it. */
 async function compare(name: string, theirs: () => Promise<Turn>, ours: () => Promise<Turn>): Promise<void> {
   const text = ({ rate, cpuMicros, verdictSeconds }: Turn): string => {
     const verdict = verdictSeconds === undefined ? "" : `, verdict after ${verdictSeconds.toFixed(1)} s`;

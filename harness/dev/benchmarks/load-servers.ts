@@ -1,4 +1,4 @@
-/** The servers of the load benchmark: one that does next to nothing, and the reference with a real PostgreSQL. */
+/** The servers of the load benchmark: a trivial server, and the reference service with a real PostgreSQL. */
 import { fork } from "node:child_process";
 import { once } from "node:events";
 import { fileURLToPath } from "node:url";
@@ -42,7 +42,7 @@ export async function startTrivialServer(): Promise<LoadServer> {
   };
 }
 
-/** As in production: without Idemproof's test hooks, and without the extra work that makes races likely. */
+/** The reference service runs as in production: without test hooks, and without the extra work that provokes races. */
 const REFERENCE_ENV = { PORT: "${port}", DATABASE_URL: "${postgres}", CALLERS: "alice-token=alice,bob-token=bob" };
 
 export async function startReference(logs: string): Promise<LoadServer> {
@@ -65,7 +65,7 @@ export async function startReference(logs: string): Promise<LoadServer> {
       names: { postgres: postgres.url },
     });
     if (replica === undefined) throw new Error("one replica was started");
-    // It runs already, so that its file only needs the URL.
+    // The service is already running, so its target file needs only the URL.
     const { start: _, http2: __, effects: ___, records: ____, ...running } = file;
     return {
       name: "reference",

@@ -21,7 +21,7 @@ import { RecordedTarget } from "./recorded-target.ts";
 import { checkWrk, type Pattern, wrk } from "./wrk.ts";
 
 const TIMEOUT_MS = 10_000;
-/** The client and the target compile during these attempts, which are sent in at most five pieces. */
+/** These attempts warm up the JIT compiler of the client and the target. They are sent in at most five batches. */
 const WARM_UP_ATTEMPTS = 20_000;
 const WARM_UP_MS = 1_000;
 const WARM_UP_PIECES_MAX = 5;
@@ -53,7 +53,7 @@ interface Loaded {
   attempts: number;
 }
 
-/** One client's part of a round. Cores are null on systems that do not count them. */
+/** The result of one client in one round. The CPU figures are null on systems that do not report them. */
 interface Part {
   readonly perSecond: number;
   readonly clientCores: number | null;
@@ -96,7 +96,7 @@ async function loaded(start: () => Promise<LoadServer>, measure: (loaded: Loaded
   return ratio;
 }
 
-/** Returns the median of all rounds: our rate relative to wrk's. */
+/** Returns our rate divided by wrk's rate, as the median of all rounds. */
 async function compareWithWrk(all: Loaded): Promise<number> {
   for (let piece = 0; piece < WARM_UP_PIECES_MAX && all.attempts < WARM_UP_ATTEMPTS; piece += 1) {
     await sendOurs(all, WARM_UP_MS);
@@ -135,7 +135,7 @@ async function sendWithWrk({ server, target }: Loaded, forSeconds: number): Prom
   return part(server, coreSecondsOfEnded, () => wrk(server.url, patternOf(target), options));
 }
 
-/** `send` returns requests a second. */
+/** Measures the CPU use of client and server during `send`, which returns requests per second. */
 async function part(
   { pid }: LoadServer,
   clientSeconds: () => number | null,
@@ -153,7 +153,7 @@ async function part(
   };
 }
 
-/** wrk sends the same request, built by the same builder. */
+/** Builds wrk's request with our own builder, so that both tools send the same request. */
 function patternOf({ traffic }: LoadTarget): Pattern {
   const { attempt, request } = traffic.builder.build(traffic.firstUse());
   return { request, key: attempt.key ?? "", reference: attempt.reference };
@@ -163,7 +163,7 @@ async function measureLateness(all: Loaded): Promise<void> {
   const { server, target, sender } = all;
   const options = { inFlightMax: IN_FLIGHT_MAX, signal: target.stage.signal, sender, onStart: () => undefined };
   const starts = startsFor(seconds * 1000);
-  // The closed loop has not compiled all of the generator.
+  // Warm up again, because the closed loop did not run all of the generator's code.
   all.attempts += (await generate(startsFor(WARM_UP_MS), [target], options)).started;
   let late = { p50: 0, p99: 0, max: 0 };
   const { clientCores, serverCores } = await part(

@@ -7,7 +7,7 @@ import { PostgresSession } from "../../stores/postgres/session.ts";
 
 const TABLES = 200;
 const ROUNDS = 51;
-/** One large table and two small ones change. */
+/** The statements of a simulated request. They change one large table and two small ones. */
 const REQUEST =
   "update t0 set amount = 0 where id = 7; insert into t1 (amount) values (1); delete from t2 where id = 3";
 

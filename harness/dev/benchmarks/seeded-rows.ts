@@ -15,7 +15,7 @@ const ROWS = 200_000;
 const ROUNDS = 3;
 const driver = (name: string): string => JSON.stringify(import.meta.resolve(name));
 
-/** Each defines `connect`. Its `run` resolves to the number of rows that a statement has written. */
+/** Each `code` defines `connect`. The connection's `run` resolves to the number of rows that a statement wrote. */
 const STORES: Readonly<Record<string, { readonly url: string; readonly code: string }>> = {
   postgres: {
     url: "${postgres}",
@@ -96,7 +96,7 @@ try {
   await rm(directory, { recursive: true, force: true });
 }
 
-/** From the first trial to the judging. */
+/** Runs Idemproof, and returns the time from the first trial to the start of judging. */
 async function trialsMs(url: string, rows: number): Promise<number> {
   const env = { PORT: "${port}", DATABASE_URL: url };
   const start = {

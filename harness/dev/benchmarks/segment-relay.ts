@@ -1,7 +1,7 @@
 /**
- * A TCP relay in front of an HTTP/2 server. It counts in how many segments the last frames of the requests arrive: each
- * read of the socket is one. The relay is idle when the requests are released, and reads at once. So separate writes
- * are separate segments, unless they follow each other within microseconds.
+ * A TCP relay in front of an HTTP/2 server. It counts the TCP segments that carry the last frames of the requests. Each
+ * socket read counts as one segment. The relay is idle when the requests are released, and reads immediately. So it
+ * sees separate writes as separate segments, unless they are only microseconds apart.
  */
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
@@ -28,7 +28,7 @@ export class SegmentRelay implements AsyncDisposable {
     this.#server = createServer((client) => this.#relay(client));
   }
 
-  /** `to`: the server's port. Returns the relay's own port. */
+  /** `to` is the server's port. Returns the relay's own port. */
   async listen(to: number): Promise<number> {
     this.#to = to;
     this.#server.listen(0, "127.0.0.1");
@@ -36,7 +36,7 @@ export class SegmentRelay implements AsyncDisposable {
     return (this.#server.address() as AddressInfo).port;
   }
 
-  /** Counts for all connections since the last call. */
+  /** Returns the totals of all connections since the last call. */
   takeRelease(): Release {
     const releases = this.#connections.map(releaseIn);
     this.#connections = [];
@@ -70,7 +70,7 @@ export class SegmentRelay implements AsyncDisposable {
   }
 }
 
-/** `pieces`: what each read of one client's connection returned, in frames of HTTP/2 (RFC 9113 section 4.1). */
+/** `pieces` has the result of each read from one connection. The bytes are HTTP/2 frames (RFC 9113 section 4.1). */
 export function releaseIn(pieces: readonly Buffer[]): Release {
   const bytes = Buffer.concat(pieces);
   const offsets = pieceOffsets(pieces);

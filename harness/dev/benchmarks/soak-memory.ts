@@ -1,4 +1,6 @@
-/** The memory of a load that watches tables and Stripe: of all Idemproof's processes together, without the service. */
+/**
+ * Measures the total memory of Idemproof's processes in a load that watches tables and Stripe. Excludes the service.
+ */
 import { execFile } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
@@ -55,7 +57,7 @@ export async function soakMemory(directory: string, { rate, seconds, store }: So
   return { peakMib: Math.round(peakKib / 1024), removedWindows, report: JSON.parse(stdout) as LoadReport };
 }
 
-/** Of the processes below this one that run a file of the harness. */
+/** Returns the total resident memory of the descendant processes that run a file of the harness. */
 async function ownKib(): Promise<number> {
   const { stdout } = await promisify(execFile)("ps", ["-eww", "-o", "pid=,ppid=,rss=,args="]);
   const all = stdout.split("\n").map((line) => ({ line, numbers: line.trim().split(/\s+/, 3).map(Number) }));

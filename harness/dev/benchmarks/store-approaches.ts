@@ -1,17 +1,17 @@
-/** The ways to keep the promise of "once" that `npm run bench:stores` compares, and the situations that it tests. */
+/** The idempotency designs that `npm run bench:stores` compares, and the situations that it tests. */
 import type { Situation } from "../../model/target/harm.ts";
 
 export interface Approach {
   /** The name in its target file. */
   readonly name: string;
-  /** From the root of the project. */
+  /** The target's folder, relative to the root of the project. */
   readonly path: string;
   readonly how: string;
   readonly promise: string;
   readonly fits: string;
-  /** Where its key records are. */
+  /** Where this approach stores its idempotency keys. */
   readonly keptIn: string;
-  /** PostgreSQL is its only store, and crashes in a scenario of its own. */
+  /** Set if PostgreSQL is the only store. A separate scenario then crashes the database. */
   readonly isInPostgres?: true;
 }
 
@@ -74,7 +74,7 @@ export const APPROACHES: readonly Approach[] = [
 export interface Observed {
   readonly title: string;
   readonly when: Situation;
-  /** Any of them shows it. A target runs those that apply to it. */
+  /** Any of these scenarios tests the situation. A target runs the scenarios that apply to it. */
   readonly scenarios: readonly string[];
 }
 

@@ -1,4 +1,4 @@
-/** The page for architects: what each way to keep the promise can do, and what it costs. */
+/** Builds the page that compares the guarantees and costs of the idempotency designs. */
 
 import type { BenchClass } from "../../bench/report/bench-class.ts";
 import type { BenchReport, BenchTarget } from "../../bench/report/bench-report.ts";
@@ -15,7 +15,7 @@ export type RunResults = Pick<Report, "scenarios" | "limits">;
 export interface StoresResults {
   /** The command that writes this page. */
   readonly command: string;
-  /** By the name of the approach. */
+  /** The results, keyed by the name of the approach. */
   readonly runs: ReadonlyMap<string, RunResults>;
   readonly bench: BenchReport;
 }

@@ -1,6 +1,6 @@
 /**
- * `npm run bench:stores`: writes `reports/stores/`, the page that compares the ways to keep the promise of "once". Each of
- * them is run with the faults of its store, and all are measured side by side in one bench. Both are the ordinary commands.
+ * `npm run bench:stores` writes `reports/stores/`, the page that compares idempotency designs. It tests each design
+ * with the faults of its store, and measures all designs in one bench. It uses the ordinary `run` and `bench` commands.
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -21,7 +21,7 @@ const BENCH_FILES = ["bench.md", "percentiles.svg", "differences.svg", "storage.
 const WHOLE_SECONDS = 300;
 /** A bench of all approaches takes this much longer than its load. */
 const BESIDE_LOAD_SECONDS = 110;
-/** Fewer requests would give no p90, and more would say little more. */
+/** A shorter load has too few requests for a p90. A longer load adds little information. */
 const LOAD_SECONDS = { min: 30, max: 60 };
 
 const { values } = parseArgs({
@@ -34,7 +34,7 @@ const { values } = parseArgs({
   },
 });
 
-/** A run that finds a violation has a report too, and so does a bench without a result. */
+/** Runs the CLI and ignores its exit code. A failed run and an inconclusive bench also write a report. */
 async function idemproof(...args: readonly string[]): Promise<void> {
   const child = spawn(process.execPath, [MAIN, ...args], { cwd: ROOT, stdio: ["ignore", "ignore", "inherit"] });
   await once(child, "close");
@@ -42,7 +42,7 @@ async function idemproof(...args: readonly string[]): Promise<void> {
 
 async function run({ name, path, isInPostgres }: Approach): Promise<RunResults> {
   const scenarios = OBSERVED.flatMap((one) => one.scenarios).filter((id) => id !== DATABASE_CRASH);
-  // A quick run runs one long scenario only.
+  // A quick run includes only one long scenario, so the database crash needs a run of its own.
   const parts = [scenarios, ...(isInPostgres ? [[DATABASE_CRASH]] : [])];
   const reports: Report[] = [];
   for (const [index, only] of parts.entries()) {
@@ -56,7 +56,7 @@ async function run({ name, path, isInPostgres }: Approach): Promise<RunResults> 
   };
 }
 
-/** A busy machine needs longer for the faults, and then gets less load. */
+/** Gives the load the time that is left. On a busy machine the fault runs take longer, so the load is shorter. */
 function loadSeconds(): string {
   const left = WHOLE_SECONDS - performance.now() / 1000 - BESIDE_LOAD_SECONDS;
   return String(Math.round(Math.min(LOAD_SECONDS.max, Math.max(LOAD_SECONDS.min, left))));

@@ -1,4 +1,4 @@
-/** A burst of undici: `Promise.all` over a pool whose connections are already open and in use. */
+/** Sends a burst with undici, using `Promise.all` over a pool of open, warm connections. */
 import { Pool } from "undici";
 import type { HttpRequest } from "../../model/target/operation.ts";
 

@@ -9,7 +9,7 @@ import type { HttpRequest } from "../../model/target/operation.ts";
 export interface WrkOptions {
   readonly connections: number;
   readonly seconds: number;
-  /** Path for its script, which is written here. */
+  /** The path to which this module writes wrk's Lua script. */
   readonly script: string;
 }
 
@@ -22,7 +22,7 @@ export interface Pattern {
 
 export function checkWrk(): void {
   try {
-    // wrk itself has no option that exits with 0.
+    // Ask the shell, because wrk has no option that makes it exit with 0.
     execFileSync("sh", ["-c", "command -v wrk"], { stdio: "ignore" });
   } catch (error) {
     throw new Failure("usage", "wrk was not found: install it, for example by `apt-get install wrk`", { cause: error });
@@ -45,7 +45,8 @@ export async function wrk(base: URL, pattern: Pattern, options: WrkOptions): Pro
 const NUMBER_DIGITS = 8;
 
 /**
- * Spreads the keys over the whole index, as Idemproof does (traffic.ts). Keys in ascending order cost a database less.
+ * Returns wrk's Lua script. It spreads the keys over the whole index, as traffic.ts does, because ascending keys are
+ * cheaper for a database.
  */
 function scriptOf({ request, key, reference }: Pattern): string {
   const withNumber = (text: string): string =>

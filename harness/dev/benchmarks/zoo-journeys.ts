@@ -1,6 +1,7 @@
 /**
- * Does a journey of one request find the defects that operations find? `node dist/harness/dev/benchmarks/zoo-journeys.js
- * [id…]` prints the failures of each target of the zoo with a key. Each command follows only if the one before it passes.
+ * Checks whether a journey of one request finds the same defects as `operations` do.
+ * `node dist/harness/dev/benchmarks/zoo-journeys.js [id…]` prints the failures of each zoo target that uses a key. Each
+ * command runs only if the previous command passes.
  */
 import { zooTargets } from "../../api/target/targets.ts";
 import { runAsJourney } from "../testing/zoo-journey-run.ts";

@@ -11,9 +11,12 @@ import { recordResult } from "./results.ts";
 
 interface Result {
   readonly verdict: string;
-  /** Each one as its harm and its repair. */
+  /** Each cause is written as its harm and its repair, separated by a space. */
   readonly causes: readonly string[];
-  /** True causes that depend on the speed of the machine: a quick run ends a failed group early, and minimises for a limited time. */
+  /**
+   * Real causes that a run may or may not report, depending on the machine's speed. A quick run stops a failed group
+   * early, and has limited time to minimise failures.
+   */
   readonly sometimes?: readonly string[];
 }
 
@@ -37,7 +40,7 @@ if (passed < files.length) process.exitCode = 1;
 function isRight(file: string, right: Result): boolean {
   const from = performance.now();
   let found = resultOf(file);
-  // A stalled machine can cause that. No other wrong result gets a second try.
+  // A stalled machine can make a run inconclusive, so try once more. No other wrong result is retried.
   if (found.verdict === "inconclusive") {
     recordResult("retried", `application ${file}: inconclusive`);
     found = resultOf(file);

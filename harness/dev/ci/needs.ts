@@ -15,9 +15,9 @@ export interface Need {
   /** What the user does to meet the need. */
   readonly advice: string;
   readonly isMet: () => boolean;
-  /** CI cannot install it, so tests may be skipped there too. */
+  /** CI cannot install this need, so its tests may be skipped in CI too. */
   readonly dependsOnHost?: boolean;
-  /** Only the step of `.ci/run` with its name provides it. */
+  /** Only the `.ci/run` step of the same name provides this need. */
   readonly hasOwnStep?: boolean;
 }
 

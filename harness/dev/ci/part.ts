@@ -1,12 +1,12 @@
-/** Draws the part of the slow checks that the default run of CI has. `.ci/run` takes the seed from the day of the commit. */
+/** Chooses the slow checks for the default CI run at random. `.ci/run` derives the seed from the day of the commit. */
 import { randomOf } from "../../core/random.ts";
 
 const given = process.env["IDEMPROOF_CI_SEED"];
 
-/** Null: everything runs, as in `.ci/run all` and outside of CI. */
+/** If the seed is null, all checks run, as in `.ci/run all` and outside CI. */
 export const CI_SEED = given ? Number(given) : null;
 
-/** So many of the members, in their order. */
+/** Chooses `count` members at random, and keeps their order. */
 export function drawn(members: readonly string[], count: number, seed: number): readonly string[] {
   const random = randomOf(seed).fork(members.join());
   const left = [...members];

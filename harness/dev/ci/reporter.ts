@@ -8,7 +8,7 @@ import type { LeftOut } from "./test-turns.ts";
 
 export function closingReporter(missing: ReadonlyMap<string, Need>, leftOut: LeftOut): Reporter {
   const lackedBy = (test: TestCase): readonly Need[] => test.tags.flatMap((tag) => missing.get(tag) ?? []);
-  // That step runs the test, or the summary names the step as skipped or left out.
+  // Another CI step runs such a test, or the summary lists that step as skipped or left out.
   const hasOtherStep = (test: TestCase): boolean => lackedBy(test).some(({ hasOwnStep }) => hasOwnStep);
 
   function recordFile(file: TestModule): void {
@@ -40,7 +40,7 @@ export function costReporter(project: string): Reporter {
 
 function timed(file: TestModule): TimedFile {
   const tests = [...file.children.allTests()].map((test) => {
-    // A test with a step of its own does not share the machine, so its time is not that of one worker.
+    // A test in its own CI step has the whole machine, so its time is not comparable with the others.
     const isMeasured = test.result().state === "passed" && !test.tags.some((tag) => NEEDS[tag]?.hasOwnStep);
     return { name: test.fullName, ...(isMeasured && { seconds: (test.diagnostic()?.duration ?? 0) / 1000 }) };
   });

@@ -1,7 +1,7 @@
 /** Adds to the summary that `.ci/steps.sh` prints. Does nothing outside of `.ci/run`. */
 import { appendFileSync } from "node:fs";
 
-/** `left`: left out at this seed. `file`: the seconds and the name of a test file. */
+/** `left` is a check that this seed leaves out. `file` gives the duration in seconds and the name of a test file. */
 type Kind = "passed" | "failed" | "skipped" | "retried" | "left" | "file";
 
 export function recordResult(kind: Kind, name: string): void {

@@ -19,7 +19,7 @@ declare module "vitest" {
   }
 }
 
-// With a new seed, the retry of a property would hide its counterexample.
+// Fix the seed. With a new seed, the retry of a property test could hide its counterexample.
 fc.configureGlobal({ seed: Number(process.env["IDEMPROOF_TEST_SEED"] || 1) });
 
 const preload = `--import=${new URL("./verdict-log.js", import.meta.url).href}`;
@@ -42,7 +42,7 @@ beforeEach(({ task }) => {
     if (refusal !== null) task.meta.refusal = refusal;
     return refusal === null;
   };
-  // Set on each test, so that it also binds a test with its own `retry`.
+  // Set the condition on each test, so that it also applies to a test with its own `retry` option.
   const count = typeof task.retry === "object" ? task.retry.count : task.retry;
   Object.assign(task, { retry: { count: Math.min(count ?? 0, 1), condition } });
 });
@@ -52,7 +52,10 @@ function verdictsFrom(offset: number): readonly AnnouncedVerdict[] {
   return lines.map((line) => JSON.parse(line) as AnnouncedVerdict);
 }
 
-/** Tests that run at the same time share one log, so the last verdict of any of them may be the wrong one. */
+/**
+ * Returns why the test must not be retried, or null. Concurrent tests share one log, in which the last verdict may
+ * belong to another test. So all verdicts count for them.
+ */
 function refusalAfter(verdicts: readonly AnnouncedVerdict[], isConcurrent: boolean): string | null {
   const accused = verdicts.find(({ name, violated }) => violated.length > 0 && !isKnownBroken(name));
   if (accused) return `${accused.name} was accused by ${accused.violated.join(", ")}`;
@@ -60,7 +63,7 @@ function refusalAfter(verdicts: readonly AnnouncedVerdict[], isConcurrent: boole
   return decided ? `the verdict on ${decided.name} was not inconclusive` : null;
 }
 
-/** Every other target counts as correct. */
+/** Whether the target is broken on purpose. Every other target counts as correct. */
 function isKnownBroken(name: string): boolean {
   return name.startsWith("broken") || existsSync(join(PROJECT, "targets", "zoo", name, "violates.json"));
 }

@@ -2,15 +2,15 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
-/** Seconds of one worker, by the full name of a test. Null: only `.ci/run all` runs the test. */
+/** The worker seconds of each test, keyed by its full name. Null means that only `.ci/run all` runs the test. */
 export type FileCosts = Readonly<Record<string, number | null>>;
-/** By the path of the built file. */
+/** The costs of all files, keyed by the path of the built file. */
 export type TestCosts = Readonly<Record<string, FileCosts>>;
 
 export interface TimedFile {
   readonly path: string;
   readonly seconds: number;
-  /** A test has no seconds if this run says nothing about its cost. */
+  /** `seconds` is missing if this run did not measure the test. */
   readonly tests: readonly { readonly name: string; readonly seconds?: number }[];
 }
 
@@ -31,7 +31,9 @@ export function recordCosts(project: string, files: readonly TimedFile[]): void 
   writeFileSync(join(project, PATH), `${JSON.stringify(Object.fromEntries(kept), null, 2)}\n`);
 }
 
-/** The tests share the time of their file. So a setup counts, and concurrent tests do not count twice. */
+/**
+ * Divides the file's total time among its tests. So setup time is included, and concurrent tests do not count twice.
+ */
 export function costsOf(file: TimedFile, before: FileCosts): FileCosts {
   const scale = file.seconds / (sumOf(file.tests.map(({ seconds }) => seconds)) || 1);
   const entries = file.tests.flatMap(({ name, seconds }) => {

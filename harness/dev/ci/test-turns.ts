@@ -1,13 +1,13 @@
 /**
- * Deals the slow live tests into turns of equal cost, of which a seed runs one. More tests make more turns, so a run
- * does not grow. A test without a recorded cost always runs.
+ * Splits the slow live tests into "turns", which are groups of equal cost. The seed selects one turn to run. More tests
+ * lead to more turns, so a run does not get longer. A test without a recorded cost always runs.
  */
 import { sumOf, type TestCosts } from "./test-costs.ts";
 
 /** The full names of the tests that a run leaves out, by the path of the built file. */
 export type LeftOut = ReadonlyMap<string, readonly string[]>;
 
-/** Neighbours in one file, which run together. */
+/** Consecutive tests of one file, which run together. */
 interface Batch {
   readonly path: string;
   readonly names: string[];
@@ -21,14 +21,14 @@ const BATCH_SECONDS = 100;
 
 /** Tests that have one of these in their path or name always run. */
 const ALWAYS = [
-  // The data of users.
+  // Tests that protect the data of users.
   /safety|sandbox|project-copy|(existing|given)-server/,
   /nothing of the user's|a user's server|is not changed|nothing is sent before|never sent to|allowHost/,
-  // Their secrets.
+  // Tests that protect secrets.
   /secrets|kept-secret|(no|its|prints a) (secret|password)|stays out of|stays secret|no file contains/,
-  // Earlier releases.
+  // Tests of compatibility with earlier releases.
   /release[\w.-]*\.test|(first|earlier|former) release/,
-  // Each fault, each invariant, and the first commands that a user types.
+  // Tests of each fault, each invariant, and the first commands that a user types.
   /harness\/faults\/|simulated-server|cli\/readme/,
 ];
 
@@ -43,7 +43,7 @@ export function leftOutOf(costs: TestCosts, seed: number | null): LeftOut {
   );
 }
 
-/** The most expensive batch goes first, and each goes to the cheapest turn. */
+/** Assigns each batch to the turn that is cheapest so far, starting with the most expensive batch. */
 export function turnsOf(costs: TestCosts): readonly (readonly Batch[])[] {
   const batches = batchesOf(costs).sort((one, other) => other.seconds - one.seconds);
   const turns = Array.from({ length: Math.ceil(secondsOf(batches) / TURN_SECONDS) || 1 }, (): Batch[] => []);
@@ -52,7 +52,10 @@ export function turnsOf(costs: TestCosts): readonly (readonly Batch[])[] {
   return turns;
 }
 
-/** Matches all other names. Vitest reports a name with " > " after its suite, but matches it with a space there. */
+/**
+ * Returns a pattern that matches every test name except `names`. Vitest puts " > " after the suite when it reports a
+ * name, but a space when it matches a name.
+ */
 export function patternWithout(names: readonly string[]): RegExp {
   const literals = names.map((name) => name.replaceAll(/[$()*+.?[\\\]^{|}]/g, "\\$&").replaceAll(" > ", " (?:> )?"));
   return new RegExp(`^(?!(?:${literals.join("|")})$)`);

@@ -8,7 +8,7 @@ import { BROKEN_JOURNEYS, CORRECT_JOURNEYS, type Group, partOf, STABLE_SEED } fr
 const COMMAND = `run . --quick --bail --seed ${STABLE_SEED}`;
 const [PASSED, FAILED, INCONCLUSIVE] = [0, 1, 3];
 
-// The entry of the zoo comes first, because it also says what the defect is about.
+// Zoo entries come first, so that a lookup prefers them. They also describe the target's defect.
 const targets = [...(await zooTargets()), ...(await shippedTargets())];
 
 await Promise.all([checkAll(CORRECT_JOURNEYS, PASSED), checkAll(BROKEN_JOURNEYS, FAILED)]);
@@ -31,7 +31,7 @@ async function check(id: string, expected: number, mayRetry: boolean): Promise<v
     recordResult("retried", `journey ${id}: inconclusive`);
     return check(id, expected, false);
   }
-  // Node.js also exits with 1 if it cannot load the command.
+  // Exit code 1 alone proves no failure, because Node.js also exits with 1 if it cannot load the command.
   const isRight = ran.code === expected && (expected === PASSED || ran.failures.length > 0);
   const result = isRight ? (ran.failures[0] ?? "passes") : `found exit code ${ran.code}, expected ${expected}`;
   const line = `journey ${id}: ${result} (${Math.round((performance.now() - began) / 1000)} s)`;

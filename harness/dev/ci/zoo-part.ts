@@ -1,21 +1,21 @@
 /**
- * The members of the zoo that the default run of CI may draw. A missed defect gets no retry, so list a member only if
- * its scenario arranges the defect without a lucky race, and a busy machine catches it. The members of one group cost
- * about the same.
+ * The zoo targets and clients from which the default CI run chooses. CI does not retry a missed defect. So list a
+ * member only if its scenario triggers the defect without a lucky race, even on a busy machine. The members of one
+ * group take about the same time.
  */
 import { drawn } from "./part.ts";
 
 export interface Group {
-  /** How many of them a run has. */
+  /** How many of the `ids` one CI run chooses. */
   readonly count: number;
   readonly ids: readonly string[];
 }
 
-/** The seed of their runs. The seed of CI only draws the members. */
+/** The seed for the runs of the chosen members. The CI seed only chooses the members. */
 export const STABLE_SEED = 1;
 
 export const STABLE_TARGETS: readonly Group[] = [
-  // Without a fault in a request.
+  // These defects need no fault during a request.
   {
     count: 2,
     ids: [
@@ -27,7 +27,7 @@ export const STABLE_TARGETS: readonly Group[] = [
       "internal-header-obeyed",
     ],
   },
-  // With faults in processes and stores.
+  // These defects need a fault in a process or a store.
   {
     count: 2,
     ids: [
@@ -39,7 +39,7 @@ export const STABLE_TARGETS: readonly Group[] = [
       "expiry-in-second-step",
     ],
   },
-  // With a processor.
+  // These targets call a payment processor.
   { count: 1, ids: ["blind-takeover", "decline-retried", "disconnect-releases-key", "fresh-downstream-key"] },
 ];
 
@@ -48,9 +48,9 @@ export const STABLE_CLIENTS: readonly Group[] = [
   { count: 4, ids: ["no-key", "key-per-attempt", "key-in-memory", "constant-key", "body-changes"] },
 ];
 
-/** A journey of one request fails these with `--quick`. */
+/** These targets fail a `--quick` run of a journey with one request. */
 export const BROKEN_JOURNEYS: readonly Group[] = [
-  // By a repeat or a held race.
+  // A repeat or a controlled race finds these defects.
   {
     count: 2,
     ids: [
@@ -65,7 +65,7 @@ export const BROKEN_JOURNEYS: readonly Group[] = [
       "total-per-delivery",
     ],
   },
-  // By a fault or a check of the contract.
+  // A fault or a contract check finds these defects.
   {
     count: 1,
     ids: [
@@ -83,7 +83,7 @@ export const BROKEN_JOURNEYS: readonly Group[] = [
       "validation-error-blocks-key",
     ],
   },
-  // These are slower, so only `.ci/run all` has them.
+  // These targets are slower, so only `.ci/run all` runs them.
   {
     count: 0,
     ids: [

@@ -7,7 +7,7 @@ export type ZooOutput = KillMatrix | { readonly clients: readonly ClientRow[] };
 
 export interface ZooRow {
   readonly id: string;
-  /** `wrong`: a false alarm, a missed defect, another repair, or a target that did not run. */
+  /** `wrong` means a false alarm, a missed defect, the wrong repair advice, or a target that did not run. */
   readonly outcome: "right" | "wrong" | "inconclusive";
   readonly details: string;
 }
@@ -18,14 +18,14 @@ export function rowsOf(output: ZooOutput): readonly ZooRow[] {
   return [
     rowOf({ id: "reference", ...reference }, reference.verdict === "pass"),
     ...targets.map((target) => rowOf(target, target.caught && target.wrongRepair === undefined)),
-    // CI installs what the zoo needs.
+    // CI installs everything that the zoo needs, so a target that did not run is an error.
     ...notRun.map(
       ({ id, reason }): ZooRow => ({ id, outcome: "wrong", details: `not run: ${JSON.stringify(reason)}` }),
     ),
   ];
 }
 
-/** `run` runs the members with these ids. It may run more than it is asked for, and each wrong result counts. */
+/** `run` runs the members with the given ids. It may run other members too, and their wrong results also count. */
 export function withOneRetry(
   first: readonly ZooRow[],
   run: (ids: readonly string[]) => readonly ZooRow[],

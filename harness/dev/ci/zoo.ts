@@ -29,7 +29,7 @@ for (const { id, outcome, details } of rows) {
 if (rows.some(({ outcome }) => outcome !== "right")) process.exitCode = 1;
 
 function runZoo(ids: readonly string[], folder: string): readonly ZooRow[] {
-  // The whole zoo gets new seeds each night, and its targets for `fuzz` have their own.
+  // The nightly run of the whole zoo uses new seeds. Targets for `fuzz` define their own seeds.
   const seed = CI_SEED === null ? [] : ["--seed", String(STABLE_SEED)];
   const choices = [...process.argv.slice(2), ...seed, "--target", ids.join(",")];
   const args = [MAIN, "zoo", "--quick", "--json", ...choices, "--report-dir", join("reports", "latest", folder)];

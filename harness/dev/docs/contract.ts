@@ -8,7 +8,7 @@ import { allowedBy, code, table, text } from "./markdown.ts";
 const INTRODUCTION = `[The guide](../guides/promises.md) has examples. \`undocumented\` means no promise: only harm or a server error fails a run. A response is a
 status, or a status with [an error code](operations.md#error-codes-and-final-refusals).`;
 
-/** `init` starts from the first, and a file without a contract gets the second. */
+/** `init` starts from `neutral`. A target file without a contract gets `strict`. */
 const USUAL_PROFILES = ["neutral", "strict"];
 
 export function contractPage(): string {
@@ -27,7 +27,7 @@ export function contractPage(): string {
   ].join("\n\n");
 }
 
-/** Of one promise, or of a group of them. */
+/** Returns the table rows for one promise, or for a group of promises. */
 function rowsOf(name: string, form: Form): readonly (readonly string[])[] {
   const fields = Object.entries(form.properties ?? {});
   const values = USUAL_PROFILES.map((id) => valueIn(id, name));
@@ -41,7 +41,7 @@ function valueIn(profile: string, name: string): string {
   return value === undefined ? "–" : code(value);
 }
 
-/** The profiles that were read on one day share a list. */
+/** Lists the profiles whose sources were read on `day`. */
 function profilesOf(day: string): string {
   const lines = contracts
     .filter(({ asOf }) => asOf === day)

@@ -5,9 +5,9 @@ import { DOTTED_ROOTS } from "../../target-file/schema/dotted-keys.ts";
 import type { Form } from "../../target-file/schema/form.ts";
 
 interface Place {
-  /** Matches its dotted key. */
+  /** The regular expression for the dotted key. */
   readonly pattern: string;
-  /** Where its form is in the schema. */
+  /** The location of the value's schema within the whole schema. */
   readonly $ref: string;
 }
 

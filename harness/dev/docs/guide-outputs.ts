@@ -1,6 +1,7 @@
 /**
- * `npm run docs:outputs -- [guide…]` runs the commands of these guides, or of all, and prints their whole output.
- * It rewrites each shown line that is no longer true. Read the difference: the text around the line may be wrong too.
+ * `npm run docs:outputs -- [guide…]` runs the commands of the given guides, or of all guides, and prints their output.
+ * It rewrites each outdated output line in a guide. Review the diff, because the text around a line may be outdated
+ * too.
  */
 import { writeFileSync } from "node:fs";
 import { guideNames, readGuide, SCORECARD, shownIn } from "./guide.ts";
@@ -13,7 +14,7 @@ for (const name of chosen.length > 0 ? chosen : [...guideNames(), SCORECARD]) {
   const outputs = await runGuide(readGuide(name));
   process.stdout.write(`== ${name}\n${outputs.join("\n")}`);
   const guide = readGuide(name);
-  // The last block comes first, so that the others keep their places.
+  // Replace the blocks from last to first, so that the offsets of the remaining blocks stay valid.
   const page = shownIn(guide).reduceRight(
     (page, { text, start, step }) =>
       page.slice(0, start) + refreshed(text, outputs[step] ?? "") + page.slice(start + text.length),

@@ -9,13 +9,13 @@ import { PROJECT, runProcess } from "../testing/command.ts";
 import { type Guide, stepsOf } from "./guide.ts";
 
 const END_OF_STEP = "-- end of a step --";
-/** A guide that starts a server names this port. The run takes a free one. */
+/** Guides start their servers on port 3000. The run replaces it with a free port. */
 const PORT = /(?<=PORT=|127\.0\.0\.1:)3000\b/g;
 /** This `npx` never asks a registry. The trap ends the servers that a guide has left running. */
 const PRELUDE = `exec 2>&1
 npx() { node "node_modules/.bin/$@"; }
 trap 'kill $(jobs -p) 2>/dev/null' EXIT`;
-/** The defaults of a user. The test suite sets others. */
+/** Restores the defaults that a user has, because the test suite overrides them. */
 const ENV = {
   IDEMPROOF_VERBOSE: "0",
   IDEMPROOF_NO_MINIMISE: "",
@@ -30,7 +30,9 @@ const INSTALLED = {
   ".bin/idemproof": "dist/harness/cli/main.js",
 };
 
-/** Returns the output of each `bash` block. A guide that names `DATABASE_URL` as the reader's own gets a database. */
+/**
+ * Returns the output of each `bash` block. Starts a database if the guide tells the reader to export `DATABASE_URL`.
+ */
 export async function runGuide(guide: Guide): Promise<readonly string[]> {
   const directory = await mkdtemp(join(tmpdir(), "idemproof-guide-"));
   try {

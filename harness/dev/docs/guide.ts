@@ -1,8 +1,8 @@
 /**
- * The task of a page in docs/guides, as its code blocks show it:
+ * Parses the code blocks of a page in docs/guides:
  *
- * - `<!-- save: NAME -->` before a block: a whole file, which the reader saves.
- * - `<!-- from: PATH -->` before a block: a part of a file that ships.
+ * - `<!-- save: NAME -->` before a block marks a whole file, which the reader saves.
+ * - `<!-- from: PATH -->` before a block marks an excerpt of a shipped file.
  * - A `bash` block has commands that a test runs. An `sh` block is not run.
  * - A `text` block has lines from the output of the `bash` block before it.
  */
@@ -32,7 +32,7 @@ export interface Guide {
   readonly blocks: readonly Block[];
 }
 
-/** An output block, with the index of its commands among the `bash` blocks. */
+/** A block of output. `step` is the index of the `bash` block that prints it. */
 export interface Shown extends Block {
   readonly step: number;
 }
@@ -66,7 +66,7 @@ export function shownIn(guide: Guide): readonly Shown[] {
     .map((block) => ({ ...block, step: stepsOf(guide).findLastIndex(({ start }) => start < block.start) }));
 }
 
-/** The words outside code blocks. Code within a sentence is one word, and the address of a link is none. */
+/** Counts the words outside code blocks. Inline code counts as one word, and link addresses do not count. */
 export function wordsOf({ page }: Guide): number {
   const prose = page
     .replace(BLOCK, "")

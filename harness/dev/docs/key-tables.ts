@@ -1,8 +1,8 @@
-/** The tables of keys on one page. A map whose keys an earlier table has explained only refers to it. */
+/** Builds the tables of keys for one page. If an earlier table explains the same map, a later table refers to it. */
 import { type Form, isList } from "../../target-file/schema/form.ts";
 import { allowedBy, code, table, text } from "./markdown.ts";
 
-/** An error message spells out each kind of value. A page that names it in dozens of rows needs only its name. */
+/** Short names for the kinds of values. The long forms from error messages would repeat in dozens of rows. */
 const SHORT_NAMES: readonly (readonly [RegExp, string])[] = [
   [/a JSON pointer such as \/amount, or a pattern with one group such as \S+/g, "a pointer"],
   [/a JSON pointer such as \/amount/g, "a JSON pointer"],
@@ -22,16 +22,16 @@ const SHORT_NAMES: readonly (readonly [RegExp, string])[] = [
 type Row = readonly string[];
 
 export class KeyTables {
-  /** The value of a key that is explained elsewhere, by the key's name. */
+  /** For each key that is explained elsewhere, the text to show as its value. */
   readonly #links: Readonly<Record<string, string>>;
-  /** Where each map was explained, by its keys. */
+  /** The path under which each map was first explained, keyed by the map's schema. */
   readonly #places = new Map<string, string>();
 
   constructor(links: Readonly<Record<string, string>>) {
     this.#links = links;
   }
 
-  /** `section`: the key that the table is about, for later tables that refer to it. */
+  /** `section` is the key that the table describes. Later tables use it to refer to this table. */
   of(form: Form, section?: string): string {
     return table(["key", "value (default)", "meaning"], this.#rowsOf(form, "", section ? `${section}.` : ""));
   }
@@ -53,7 +53,7 @@ export class KeyTables {
   }
 }
 
-/** The map with fixed keys that a value is or holds, and how its keys follow the value's name. */
+/** Finds the map with fixed keys that a value is or contains. `suffix` joins the value's name to those keys. */
 function mapIn(form: Form): readonly [suffix: string, map: Form] | undefined {
   const { title, items = {}, additionalProperties: named } = form;
   if (isMap(form)) return [".", form];
@@ -61,7 +61,7 @@ function mapIn(form: Form): readonly [suffix: string, map: Form] | undefined {
   return typeof named === "object" && isMap(named) ? [".<name>.", named] : undefined;
 }
 
-/** A title can stand for a map whose keys have no descriptions. */
+/** Whether to list the keys of a map. If it has a title and a key without a description, only the title is shown. */
 function isMap({ title, properties }: Form): boolean {
   if (properties === undefined) return false;
   return title === undefined || Object.values(properties).every(({ description }) => description !== undefined);
@@ -71,7 +71,7 @@ function shortName(form: Form): string {
   return SHORT_NAMES.reduce((words, [long, short]) => words.replace(long, short), allowedBy(form));
 }
 
-/** An empty default says no more than that the key is optional. */
+/** Omits an empty default, because it only says that the key is optional. */
 function defaultOf(form: Form): string {
   const json = JSON.stringify(form.default);
   return form.default === undefined || ["{}", "[]"].includes(json) ? "" : ` (${code(json)})`;

@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 
 export interface Link {
   readonly text: string;
-  /** The path of the file or folder that it leads to. */
+  /** The path of the linked file or folder. */
   readonly target: string;
   readonly anchor: string | undefined;
 }

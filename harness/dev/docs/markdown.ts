@@ -2,7 +2,7 @@
 import type { Form } from "../../target-file/schema/form.ts";
 import { orWords } from "../../target-file/schema/form-words.ts";
 
-/** Text between backticks is code, and so are URLs and placeholders such as `${port}`. */
+/** Escapes text. Formats as code all text between backticks, URLs, and placeholders such as `${port}`. */
 export function text(plain: string): string {
   const parts = plain.split(/(`[^`]+`|\$\{[^}]+\}|\w+:\/\/[^\s,]*)/);
   return parts
@@ -10,12 +10,12 @@ export function text(plain: string): string {
     .join("");
 }
 
-/** A description on a line of its own. */
+/** Formats a description as a sentence that ends with a full stop. */
 export function sentence(description = ""): string {
   return text(description.endsWith(".") ? description : `${description}.`);
 }
 
-/** What a form allows, with its fixed values as code. */
+/** Describes the values that a schema allows. Literal values are formatted as code. */
 export function allowedBy(form: Form): string {
   return text(orWords([form]).replace(/"([^"]+)"/g, "`$1`"));
 }
@@ -28,7 +28,7 @@ export function table(head: readonly string[], rows: readonly (readonly string[]
   return [head, head.map(() => "---"), ...rows].map((cells) => `| ${cells.map(cell).join(" | ")} |`).join("\n");
 }
 
-/** A vertical bar ends a cell, even within code. */
+/** Escapes vertical bars, because they end a cell even inside code. */
 function cell(markdown: string): string {
   return markdown.replaceAll("|", "\\|");
 }

@@ -8,9 +8,9 @@ import { code, sentence, table, text } from "./markdown.ts";
 const INTRODUCTION = `\`npx idemproof <command> --help\` prints the same. [Commands](commands.md) has examples, and the forms of times and routes.`;
 
 interface Entry {
-  /** Such as `--seed`, or the name of an argument. */
+  /** The name of an option, such as `--seed`, or of an argument. */
   readonly name: string;
-  /** Such as `--seed <number>`. */
+  /** The name with its parameter, such as `--seed <number>`. */
   readonly term: string;
   readonly meaning: string;
   /** Such as ` (default: 10s)`, or empty. Commands that share an option may give it different defaults. */
@@ -48,7 +48,7 @@ function entryOf(term: string, description: string): Entry {
   return { name: term.replace(/ .*/, ""), term, meaning, defaultText: defaultText.replaceAll('"', "") };
 }
 
-/** For each name, its most common meaning and default, if several commands have that meaning. */
+/** Returns the options that mean the same in several commands, each with its most common meaning and default. */
 function sharedAmong(entries: readonly Entry[]): readonly Entry[] {
   const shared = [...grouped(entries, ({ name }) => name).values()].flatMap((named) => {
     const alike = mostCommon(named, "meaning");

@@ -13,7 +13,7 @@ import { targetFilePage } from "./target-file.ts";
 import { TOLERANCES_SOURCE, tolerancesPage } from "./tolerances.ts";
 
 export interface Page {
-  /** From the project's folder. */
+  /** The path, relative to the project's folder. */
   readonly path: string;
   readonly text: string;
 }

@@ -1,4 +1,4 @@
-/** The page that says how much each difference of a journey matters. Its tables are those that the judge applies. */
+/** Builds the page that gives the severity of each difference in a journey. Its tables come from the judge's rules. */
 import { POLICY, type Rule } from "../../journeys/judge/policy.ts";
 import { RESPONSE_POLICY } from "../../journeys/judge/response-policy.ts";
 import { code, table } from "./markdown.ts";

@@ -27,14 +27,14 @@ const SHARED_NEEDS = [
   ["a failpoint", "phase", "a phase that the store proxy has learned, or a [failpoint](faults.md#failpoints)"],
 ] as const;
 
-/** Wordings that a table needs to say more plainly. */
+/** Pairs of a phrase and its plainer replacement for the table. */
 const PLAINER = [
   ["outside the core, short lease", "short lease for some faults"],
   [", and one `", ", and also `"],
   ["operations.*.", ""],
 ] as const;
 
-/** The title of such a scenario is all that its requirement adds to this rule. */
+/** Many scenarios share this requirement. The page states it once, and shows only their titles in the table. */
 const AFTER_ANY_FAULT = /^After any fault .*, a retry gets a final response, and the operation takes effect once$/;
 
 export function scenariosPage(scenarios: readonly Scenario[]): string {

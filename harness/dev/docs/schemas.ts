@@ -13,7 +13,7 @@ import { withDottedKeysInSchema } from "./dotted-schema.ts";
 import { asTyped } from "./typed-schema.ts";
 
 export interface PublishedSchema {
-  /** From the project's folder. */
+  /** The path, relative to the project's folder. */
   readonly path: string;
   readonly text: string;
 }
@@ -28,7 +28,7 @@ export function publishedSchemas(): readonly PublishedSchema[] {
   ];
 }
 
-/** In draft 7, which editors support. `input` describes a file before defaults are filled in. */
+/** Uses JSON Schema draft 7, which editors support. `input` describes a file before defaults are filled in. */
 function published(name: string, schema: z.ZodType, io: "input" | "output", title: string): PublishedSchema {
   const { $schema, title: _, ...rest } = z.toJSONSchema(schema, { io, target: "draft-7" });
   const whole = { $schema, title, ...rest };

@@ -1,6 +1,6 @@
 /** Compares the lines that a guide shows with the output of a run. Numbers, ids, and spacing may differ. */
 
-/** A shown line that ends with this is the beginning of a longer one. */
+/** A guide marks a truncated line with this ending. */
 const CUT = " …";
 
 /** The lines of `shown` that the output lacks. */
@@ -26,7 +26,7 @@ function matches(shown: string, line: string): boolean {
   return masked(line) === masked(shown);
 }
 
-/** A word with a digit is a number or an id. The unit of a time depends on its size. */
+/** Masks each word with a digit, which is a number or an id. Also masks time units, which vary with the value. */
 function masked(line: string): string {
   return line
     .replace(/\S*\d\S*( (µs|ms|s|min)\b)?/g, "#")
@@ -34,7 +34,7 @@ function masked(line: string): string {
     .trim();
 }
 
-/** The share of the words of both lines that each of them has. */
+/** The number of words that both lines share, divided by the number of all their distinct words. */
 function likeness(one: string, other: string): number {
   const [first, second] = [new Set(masked(one).split(" ")), new Set(masked(other).split(" "))];
   return [...first].filter((word) => second.has(word)).length / new Set([...first, ...second]).size;

@@ -6,7 +6,7 @@ import { code, sentence } from "./markdown.ts";
 
 /** These keys hold so much that each has a section of its own. */
 const SECTIONS = ["start", "callers", "operations", "deliveries", "related", "dependencies"];
-/** These share a section, because their rows are read in the same ways. */
+/** These keys share a section, because they support the same ways to read rows. */
 const QUERIES = ["effects", "totals", "records"];
 
 const INTRODUCTION = `[The guide](../start/targets.md) has an example. A key that ends in \`Ms\` takes [a time](commands.md#times). A pointer is a JSON

@@ -1,4 +1,4 @@
-/** The page of excuses and tolerances. The reasons are the doc comments of the constants. */
+/** Builds the page of tolerated errors and their bounds. It takes each reason from the doc comment of a constant. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { packageRoot } from "../../api/package.ts";
@@ -33,7 +33,7 @@ export function tolerancesPage(): string {
   ].join("\n\n");
 }
 
-/** A rule may link to a page of the manual. */
+/** Escapes a rule's text, but keeps its links to pages of the manual. */
 function withLinks(rule: string): string {
   return text(rule).replace(/\\\[(\w+)\\\]\(/g, "[$1](");
 }

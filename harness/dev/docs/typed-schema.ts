@@ -1,6 +1,6 @@
 /**
- * Widens the JSON Schema of a file to the forms that its reader accepts, so that an editor marks no correct file. It
- * mirrors `target-file/schema/as-meant.ts` and the steps before it. `schemas.test.ts` compares the two.
+ * Widens a file's JSON Schema to every form that our parser accepts, so that editors flag no correct file. It mirrors
+ * `target-file/schema/as-meant.ts` and the steps before it. `schemas.test.ts` compares the schema with the parser.
  */
 import { DURATION_UNITS } from "../../core/duration.ts";
 import type { Json } from "../../target-file/file-value.ts";
@@ -10,7 +10,7 @@ import { type Form, isList } from "../../target-file/schema/form.ts";
 const TIME = String.raw`(\d*\.\d+|\d+)\s*(${anyCase(DURATION_UNITS)})`;
 const AND = anyCase("and");
 
-/** Texts that stand for another value. The reader checks the range of that value. */
+/** Strings that the parser converts to another value. The parser, not the schema, checks the range of that value. */
 const TEXTS = {
   numberText: text("a number in quotes", String.raw`^\s*\+?\d+(_\d{3})*(\.\d+)?\s*$`),
   trueText: text("yes or on", wordsPattern(["true", "yes", "on"])),
@@ -20,7 +20,7 @@ const TEXTS = {
   laterText: text("a text with ${env:NAME}, or in curly quotes", String.raw`\$\{env:[^}]+\}|^[“”„‘’‚].*[“”‘’]$`),
 };
 
-/** Further forms of the values under these names. */
+/** Additional forms that the keys with these names accept. */
 const BY_NAME: Readonly<Record<string, Json>> = {
   name: { type: "number" },
   ready: text("a path such as /health", String.raw`^([A-Za-z]+\s+)?/\S*$`),
@@ -33,7 +33,7 @@ export function asTyped(root: Json): Json {
   return {
     ...rest,
     properties: { ...properties, contract: anyOf(contract, [{ type: "string", title: "the id of a contract" }]) },
-    // Editors read `$schema`, and `x-` names hold anchors.
+    // Allow `$schema`, which editors read, and `x-` keys, which hold YAML anchors.
     patternProperties: { "^(\\$schema$|x-)": {} },
     definitions: { ...(root["definitions"] as Json), ...TEXTS },
   };
@@ -45,7 +45,7 @@ function widened(form: Form, name: string, parent = ""): Form {
   const own =
     Object.hasOwn(BY_NAME, name) && options.some(({ type }) => type === (name === "env" ? "object" : "string"));
   if (own) others.push(BY_NAME[name] as Json);
-  // A header is sent as it is typed.
+  // A header value is sent as written, so it may look like a number or a boolean.
   if (parent === "headers") others.push({ type: ["number", "boolean"] });
   return anyOf(withInner(form, name), others);
 }
@@ -85,7 +85,10 @@ function textsFor(form: Form, name: string): readonly Json[] {
   ];
 }
 
-/** `success: 201` and `success: 200, 201`. Several words may be one item or several, so the reader refuses them. */
+/**
+ * Allows a list without brackets, as in `success: 201` and `success: 200, 201`. The parser rejects several words,
+ * because they could be one item or several.
+ */
 function oneItemOf({ items, minItems = 0 }: Form): readonly Json[] {
   if (items === undefined || isList(items)) return [];
   const scalars = optionsOf(items).filter(({ type }) => type !== "object" && type !== "array");
@@ -98,7 +101,7 @@ function oneItemOf({ items, minItems = 0 }: Form): readonly Json[] {
   ];
 }
 
-/** The description and the default stay outside, where an editor looks for them. */
+/** Adds alternatives to a schema. The description and the default stay outside `anyOf`, where editors look for them. */
 function anyOf(form: Form, others: readonly Json[]): Form {
   if (others.length === 0) return form;
   const { description, default: preset, ...own } = form;
@@ -124,7 +127,7 @@ function wordsPattern(words: readonly string[]): string {
   return String.raw`^\s*(${anyCase(escaped.join("|"))})\s*$`;
 }
 
-/** The patterns of JSON Schema have no flags. */
+/** Makes a pattern case-insensitive letter by letter, because JSON Schema patterns have no flags. */
 function anyCase(pattern: string): string {
   return pattern.replaceAll(/[a-z]/gi, (letter) => `[${letter.toLowerCase()}${letter.toUpperCase()}]`);
 }

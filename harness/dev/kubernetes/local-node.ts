@@ -1,4 +1,4 @@
-/** Stands in for the kubelet: runs the command of each pod on this machine, and reports its exit code. */
+/** Replaces the kubelet in tests. It runs the command of each pod on this machine, and reports its exit code. */
 import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Ran, runProcess } from "../testing/command.ts";
@@ -36,7 +36,7 @@ export interface LocalNode {
   readonly plane: ControlPlane;
   /** The working folder of each pod. It has `bin/idemproof`, and a folder for each volume claim. */
   readonly directory: string;
-  /** Calls `run`, and returns the exit code that the cluster gets. Default: the real one. */
+  /** Wraps `run`, and returns the exit code to report to the cluster. By default, the real exit code is reported. */
   readonly around?: (pod: Pod, run: () => Promise<Ran>) => Promise<number>;
 }
 

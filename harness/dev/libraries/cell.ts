@@ -1,4 +1,7 @@
-/** One cell of the table: what the run and the plain script saw of one library in one situation. */
+/**
+ * One cell of the library table. It holds the results for one library in one situation, from the Idemproof run and from
+ * the independent script in `plain/`.
+ */
 import type { Target } from "../../model/target/target.ts";
 import { isDocumented } from "./documented.ts";
 import type { PlainResult } from "./plain/results.ts";
@@ -14,7 +17,7 @@ export interface Observed {
 export interface Cell {
   readonly situation: Situation;
   readonly state: "found" | "clean" | "undecided" | "masked" | "not-tested";
-  /** The worst first. */
+  /** The findings, with the most severe first. */
   readonly findings: readonly Finding[];
   readonly played: readonly Played[];
   readonly plain: readonly PlainResult[];
@@ -23,9 +26,9 @@ export interface Cell {
 export interface Finding {
   readonly symptom: Symptom;
   readonly isDocumented: boolean;
-  /** Empty: only the plain script saw it. */
+  /** The evidence from the Idemproof run. Empty if only the plain script saw the symptom. */
   readonly sightings: readonly Sighting[];
-  /** Empty: it is unconfirmed. */
+  /** The evidence from the plain script. Empty if the finding is unconfirmed. */
   readonly confirmations: readonly PlainResult[];
 }
 
@@ -41,7 +44,8 @@ export function cellOf(target: Target, situation: Situation, observed: Observed)
       confirmations: plain.filter(({ symptoms }) => symptoms.includes(symptom)),
     }),
   ).filter(({ sightings, confirmations }) => sightings.length > 0 || confirmations.some((one) => !one.onlyConfirms));
-  // What every plain retry suffers says nothing new about another situation, unless the cell would look clean.
+  // A symptom of every ordinary retry says nothing new about other situations. Omit it there, unless the cell would
+  // then look clean.
   const own = all.filter(({ symptom }) => situation === "retry" || !isOfEveryRetry(symptom, observed));
   const findings = own.length > 0 ? own : all;
   // A library that refuses every retry also refuses another payload or user, without comparing anything.

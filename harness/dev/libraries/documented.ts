@@ -1,4 +1,4 @@
-/** Does a library's own documentation admit a symptom? Its target file says so, in `limits` or in the contract. */
+/** Decides whether a library documents a symptom. Its target file records this in `limits` or in the contract. */
 import type { Target } from "../../model/target/target.ts";
 import type { Situation, Symptom } from "./vocabulary.ts";
 

@@ -1,4 +1,6 @@
-/** Does a library follow the IETF draft? `idemproof run --url --contract ietf-07` on its running server decides. */
+/**
+ * Checks whether a library follows the IETF draft, with `idemproof run --url --contract ietf-07` against its server.
+ */
 import { join } from "node:path";
 import { Reaper } from "../../environment/process/reaper.ts";
 import { readHistory } from "../../history/read-history.ts";
@@ -12,7 +14,7 @@ import { startService } from "./plain/service.ts";
 export const DRAFT = "ietf-07";
 
 export interface DraftResult {
-  /** `partly`: it breaks only a SHOULD, or the way to write a key. */
+  /** `partly` means that the library violates only a SHOULD rule or the syntax of the key. */
   readonly answer: "yes" | "partly" | "no" | "undecided" | "does not apply";
   readonly deviations: readonly string[];
   /** The number of attempts, by scenario. */
@@ -20,7 +22,7 @@ export interface DraftResult {
 }
 
 const BODY = { amount: 1999, currency: "usd", item: "book", reference: "${operation}" };
-/** Long enough that duplicates meet a request in flight, also where a library lets them wait a little. */
+/** The handler works this long, so that duplicates find it in flight even if a library delays them briefly. */
 const WORK_MS = 250;
 
 export async function draftResult(library: Library): Promise<DraftResult> {
@@ -35,7 +37,7 @@ export async function draftResult(library: Library): Promise<DraftResult> {
     ...["--only", scenariosFor(library).join(), "--quick", "--no-minimise", "--seed", "1", "--report-dir", directory],
   ]);
   const judgement = judge(await readHistory(join(directory, "history.ndjson")), invariants);
-  // One example for each check.
+  // Keep one violation per invariant as an example.
   const found = [...new Map(foundIn(judgement).map((one) => [one.invariant, one])).values()];
   const deviations = [
     ...keyDeviations(library, judgement.history.run?.contract.key.placement),
@@ -50,7 +52,7 @@ export async function draftResult(library: Library): Promise<DraftResult> {
   };
 }
 
-/** The draft asks for a 400 only where the service requires a key. */
+/** Tests a missing key only if the service requires a key, because only then does the draft ask for a 400. */
 function scenariosFor({ target }: Library): readonly string[] {
   const always = ["retry-after-answer", "duplicates-at-once", "other-payload-after-completion"];
   return target.contract.key.missing === "executes" ? always : [...always, "missing-key"];

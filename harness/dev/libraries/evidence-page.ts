@@ -17,7 +17,7 @@ const NO_REPLAYS =
   "The library only drops messages with a known id. It has no key header, no users, and no stored response.";
 const STEP_CHARACTERS_MAX = 240;
 
-/** From the folder of the table. */
+/** Returns the path of a library's page, relative to the folder of the table. */
 export function evidencePath({ id }: Library): string {
   return `evidence/${id}.md`;
 }
@@ -69,7 +69,7 @@ function findingParagraphs(row: Row, finding: Finding): readonly string[] {
   const lead = `**${findingMark(finding)}**: ${SYMPTOMS[finding.symptom]}.`;
   const keys = new Map<string, Set<string>>();
   for (const { scenario, key } of finding.sightings) keys.set(scenario, (keys.get(scenario) ?? new Set()).add(key));
-  // The scenario with the most keys is the most likely to show it again.
+  // The scenario with the most affected keys is the most likely to reproduce the symptom.
   const ranked = [...keys].sort(([, one], [, other]) => other.size - one.size);
   const example = finding.sightings.find(({ scenario }) => scenario === ranked[0]?.[0]);
   if (example === undefined) return [`${lead} The run did not report it.`];

@@ -11,12 +11,12 @@ export interface Library {
   readonly title: string;
   readonly language: string;
   readonly store: "Redis" | "PostgreSQL";
-  /** It takes a message's id from the body, drops duplicates, and replays nothing. */
+  /** Whether the library deduplicates messages by an id in the body, and replays no responses. */
   readonly isReceiver: boolean;
   readonly target: Target;
 }
 
-/** By the file that pins the packages, in the order of the table. */
+/** Maps each dependency file to its language. The table lists the languages in this order. */
 const LANGUAGES = { "package.json": "JavaScript", "requirements.txt": "Python", "go.mod": "Go", "pom.xml": "Java" };
 
 export async function libraries(): Promise<readonly Library[]> {

@@ -5,7 +5,7 @@ import type { Symptom } from "./vocabulary.ts";
 
 const WITHOUT_FINDINGS = { clean: "✅", undecided: "❔ undecided", masked: "❔ undecided", "not-tested": "not tested" };
 const OF_DRAFT = { yes: "✅", partly: "⚠️ partly", no: "no", undecided: "❔ undecided", "does not apply": "not tested" };
-/** A library may choose not to compare payloads. */
+/** These symptoms are design choices and not harm, because a library need not compare payloads. */
 const CHOICES: readonly Symptom[] = ["replays", "executes"];
 
 export function cellMark({ state, findings }: Cell): string {

@@ -1,4 +1,6 @@
-/** One row of the table. It reads the finished run of a library, and adds the plain script and the IETF draft. */
+/**
+ * Builds one row of the table from a library's finished run, the plain script, and the check against the IETF draft.
+ */
 import { existsSync } from "node:fs";
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -16,7 +18,7 @@ export interface Row {
   readonly library: Library;
   readonly run: { readonly day: string; readonly seed: number; readonly attempts: number; readonly seconds: number };
   readonly cells: readonly Cell[];
-  /** By scenario: what the run saw in situations that have no column. */
+  /** The symptoms that the run saw in situations without a column, keyed by scenario. */
   readonly outside: ReadonlyMap<string, readonly Symptom[]>;
   readonly draft: DraftResult;
 }
@@ -49,7 +51,7 @@ export async function rowOf(library: Library, directory: string): Promise<Row> {
   };
 }
 
-/** They are kept as long as their run is. */
+/** Runs the plain script and the draft check. The results are cached in `file`, in the folder of the run. */
 async function additionsTo(library: Library, file: string): Promise<Additions> {
   if (existsSync(file)) return JSON.parse(await readFile(file, "utf8")) as Additions;
   console.error(`${library.id}: the plain script, and the IETF draft`);

@@ -88,12 +88,18 @@ function symptomOf({ harm, kind }: Violation): Symptom | null {
   return harm === "wrong-answer" && REFUSALS.includes(kind) ? "refused" : OF_HARM[harm];
 }
 
-/** The judge names the harm of a key without a final response by its last retry, which may have met a passing error. */
+/**
+ * Whether most attempts got an "in progress" response. For a key without a final response, the judge looks only at the
+ * last retry, which may have hit a transient error.
+ */
 function isMostlyInProgress({ contract }: History, attempts: readonly Recorded[]): boolean {
   return attempts.filter((one) => isConflict(contract, one)).length > attempts.length / 2;
 }
 
-/** A contract may allow that another payload or user gets the first response. A reader still needs to know it. */
+/**
+ * Finds keys that were reused with another payload or user. A contract may allow the result, but the table still
+ * reports it.
+ */
 function allowedReuses(history: History, harms: readonly Sighting[]): readonly Sighting[] {
   return repeatedKeys(history).flatMap((attempts): readonly Sighting[] => {
     const [first, second] = attempts;

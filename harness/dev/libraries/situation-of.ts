@@ -1,4 +1,4 @@
-/** Sorts what happened to one key into a column of the table, by the faults that hit it and by its scenario. */
+/** Assigns the attempts of one key to a column of the table, based on their faults and their scenario. */
 import { isServerError, isSuccess } from "../../judge/evidence/responses/responses.ts";
 import { situationsOf } from "../../judge/evidence/situation.ts";
 import type { FaultWindow, History, Recorded } from "../../model/run/history.ts";
@@ -25,10 +25,10 @@ export function isInTable({ scenario }: History): boolean {
 /** A handler that hangs or is delayed looks frozen to the library. */
 const FREEZES = ["hang", "delay"];
 
-/** A double effect or a refused retry has nothing to do with the other payload or user of its scenario. */
+/** These symptoms belong to the retry itself, even in a scenario about another payload or user. */
 const OF_ANY_RETRY: readonly (Symptom | undefined)[] = ["twice", "refused"];
 
-/** The judge classifies a violation, and reads only its attempts. */
+/** An empty placeholder. The judge needs a violation to classify, but reads only its attempts. */
 const NO_PROOF: Proof = { kind: "extra-effect", message: "", expected: "", actual: "" };
 
 export function situationOf(history: History, attempts: readonly Recorded[], symptom?: Symptom): Situation {
@@ -47,7 +47,7 @@ export function situationOf(history: History, attempts: readonly Recorded[], sym
   return ofScenario ?? (own === "concurrent" ? "at-once" : "retry");
 }
 
-/** The faults of the scenario that were aimed at these attempts, or at no operation while they ran. */
+/** Returns the faults that targeted these attempts, and the untargeted faults that were active while they ran. */
 export function faultsOf({ faults }: History, attempts: readonly Recorded[]): readonly FaultWindow[] {
   return faults.filter((one) =>
     one.operation === null
@@ -56,7 +56,10 @@ export function faultsOf({ faults }: History, attempts: readonly Recorded[]): re
   );
 }
 
-/** The faults only set up a race: they delayed a request before its claim, or had ended before two duplicates succeeded. */
+/**
+ * Whether the faults only set up a race. That is so if they delayed a request before it claimed its key, or if they
+ * ended before two duplicates succeeded.
+ */
 function isOnlyRace(history: History, attempts: readonly Recorded[], faults: readonly FaultWindow[]): boolean {
   // After a server error, the first effect may be that of the failed request.
   if (faults.length === 0 || attempts.some(isServerError)) return false;

@@ -5,7 +5,7 @@ import { faultsOf } from "./situation-of.ts";
 
 const ATTEMPTS_SHOWN_MAX = 6;
 
-/** The attempts and the faults in the order of their start. Of many attempts, those that prove the symptom stay. */
+/** Lists attempts and faults by start time. Of many attempts, it keeps the first and those that prove the symptom. */
 export function stepsOf(
   history: History,
   attempts: readonly Recorded[],

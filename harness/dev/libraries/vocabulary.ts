@@ -14,7 +14,7 @@ export type Situation = keyof typeof SITUATIONS;
 
 export const SITUATION_IDS = Object.keys(SITUATIONS) as readonly Situation[];
 
-/** The worst first. */
+/** The symptoms, with the most severe first. */
 export const SYMPTOMS = {
   twice: "the operation took effect more than once",
   lost: "the client got a success, but the operation took no effect",

@@ -1,4 +1,4 @@
-/** The services of the generator in `../shapes/`, as cases with a smoke test. Their axis DEFECT is their mutation. */
+/** Turns the generated services of `../shapes/` into mutants with a smoke test. The DEFECT setting is the mutation. */
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { axesInWords } from "../shapes/axes.ts";
@@ -9,7 +9,7 @@ import { CLIENT } from "./service.ts";
 
 export const GENERATED = "generated";
 
-/** About as many as one written service has mutations. */
+/** The number of generated services. It is about the number of mutations of one service in `services/`. */
 const COUNT = 24;
 const USED_UP = "It ignores keys, but the first request uses up its object, so a repeat is refused.";
 const MAIN = pathToFileURL(join(import.meta.dirname, "..", "shapes", "service", "main.js"));
@@ -19,7 +19,7 @@ export function generatedNames(seed: number): readonly string[] {
   return Array.from({ length: COUNT }, (_, index) => `${GENERATED}/${seed}-${index + 1}`);
 }
 
-/** `choice`: a seed and a number, such as `7-3`. */
+/** `choice` is a seed and a number, such as `7-3`. */
 export function generatedMutant(choice: string): Mutant {
   const [, seed, number = 0] = /^(\d+)-(\d{1,3})$/.exec(choice) ?? [];
   const axes = draw(Number(seed), Number(number), { SECOND: "none" }).at(-1);

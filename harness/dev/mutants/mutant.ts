@@ -1,4 +1,4 @@
-/** One case: a service with at most one mutation and some harmless changes. Its name is enough to make it again. */
+/** A mutant is a service with at most one mutation and some harmless changes. Its name is enough to recreate it. */
 import { type Random, randomOf } from "../../core/random.ts";
 import type { Files, Service } from "./service.ts";
 import { variationsOf, varied } from "./variations.ts";
@@ -9,20 +9,23 @@ export interface Mutant {
   readonly does: string;
   readonly service: Pick<Service, "install" | "build" | "migrate" | "start" | "env" | "answers" | "effects">;
   readonly files: Files;
-  /** Why it does no harm. Undefined: it counts as harmful. */
+  /** Why the mutant does no harm. If undefined, the mutant counts as harmful. */
   readonly harmless: string | undefined;
-  /** Its bug, if that needs no duplicate, race, fault, or second key. A test of the business finds it, so no seed draws it. */
+  /**
+   * Describes a bug that shows without a duplicate, race, fault, or second key. An ordinary functional test finds such
+   * a bug, so no seed selects this mutant.
+   */
   readonly unrelated?: string | undefined;
-  /** Why no run finds its harm. */
+  /** Why Idemproof does not find the harm of this mutant. */
   readonly missed?: string | undefined;
 }
 
 const NONE = "none";
 const MOST_VARIATIONS = 2;
-/** For so many mutations, a service gets one case that has only harmless changes. */
+/** A service gets one control case, which has only harmless changes, for every this many mutations. */
 const MUTATIONS_PER_CONTROL = 12;
 
-/** `choice`: the part of a name after its slash. */
+/** `choice` is the part of a mutant's name after the slash. */
 export function mutantOf(service: Service, choice: string): Mutant {
   const [id = NONE, ...variations] = choice.split("+");
   const mutation = service.mutations.find((one) => one.id === id);
@@ -54,7 +57,7 @@ export function namesOf(service: Service, seed: number): readonly string[] {
   return [...new Set(names)];
 }
 
-/** The place of a name does not depend on the others, so a new service keeps their order. */
+/** Each name gets an independent sort key, so adding a service does not reorder the existing names. */
 export function shuffled(names: readonly string[], random: Random): readonly string[] {
   return names.toSorted((one, other) => random.fork(one).next() - random.fork(other).next());
 }

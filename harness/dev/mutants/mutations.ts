@@ -1,4 +1,4 @@
-/** Applies each operator at every place of a file where it fits. So no author chooses the bug. */
+/** Applies each mutation operator wherever it fits in a file, so that no author chooses the bugs. */
 
 import { hashOf } from "../../core/random.ts";
 import {
@@ -20,7 +20,7 @@ import {
 } from "./operators/steps.ts";
 
 export interface Mutation {
-  /** Such as `lock-3fa2`. It stays the same while its own line does, so a label outlives other edits of the file. */
+  /** An id such as `lock-3fa2`. It is stable while the mutated line is unchanged, so labels survive other edits. */
   readonly id: string;
   readonly path: string;
   readonly line: number;

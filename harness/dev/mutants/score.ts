@@ -1,4 +1,4 @@
-/** Compares a verdict with the label of its mutant. A mutant is harmful unless somebody has written down why it is not. */
+/** Compares a verdict with the label of its mutant. A mutant counts as harmful unless its label says why it is not. */
 import type { Mutant } from "./mutant.ts";
 import type { Verdict } from "./user-run.ts";
 
@@ -9,7 +9,7 @@ const OF_HARMFUL = {
   invalid: "invalid",
   error: "no verdict",
 } as const;
-/** A harmless change compiles and passes its test, so nothing excuses a run that does not start. */
+/** A harmless mutant must compile and pass its test, so `invalid` counts as a missing verdict here. */
 const OF_HARMLESS = {
   pass: "harmless",
   ask: "asked needlessly",

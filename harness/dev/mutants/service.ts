@@ -39,7 +39,7 @@ export const SERVICE_NAMES = readdirSync(SERVICES).filter((name) => existsSync(j
 
 export const CLIENT: Files = { "client.mjs": readFileSync(join(SERVICES, "client.mjs"), "utf8") };
 
-/** `given`: the name of one of our services, or a folder. */
+/** `given` is the name of one of our services, or a folder. */
 export function readService(given: string): Service {
   const folder = SERVICE_NAMES.includes(given) ? join(SERVICES, given) : resolve(given);
   const path = join(folder, "service.yaml");

@@ -1,4 +1,7 @@
-/** Runs a mutant as a user would: `init` with its smoke test, and a quick run. Without answers, `init --run` does both. */
+/**
+ * Runs a mutant as a user would: `init` with its smoke test, and then a quick run. If the service has no `answers` to
+ * add to the target file, `init --run` does both.
+ */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseDocument } from "yaml";
@@ -6,12 +9,12 @@ import { runProcess } from "../testing/command.ts";
 import type { Mutant } from "./mutant.ts";
 import { folderOf, writeProject } from "./project-folder.ts";
 
-/** `invalid`: it does not compile, or its own smoke test fails. `error`: Idemproof gave no verdict. */
+/** `invalid` means that the mutant does not compile or fails its smoke test. `error` means that there is no verdict. */
 export type Verdict = "pass" | "fail" | "ask" | "invalid" | "error";
 
 export interface Judgement {
   readonly verdict: Verdict;
-  /** The line of the output that says most about it. */
+  /** The output line that best explains the verdict. */
   readonly line: string;
 }
 
@@ -23,7 +26,7 @@ export interface RunOptions {
 }
 
 const VERDICTS: Readonly<Record<string, Verdict>> = { PASS: "pass", FAIL: "fail", INCONCLUSIVE: "ask" };
-/** A mutant may hang in each trial. */
+/** Limits the time of a run, because a mutant may hang in each trial. */
 const BUDGET = "5m";
 
 export async function runAsUser(mutant: Mutant, { root, main, seed }: RunOptions): Promise<Judgement> {
@@ -33,7 +36,7 @@ export async function runAsUser(mutant: Mutant, { root, main, seed }: RunOptions
   if (failure !== undefined) return { verdict: "invalid", line: lineOf(failure, /^.*:\d+.*/m) };
   const idemproof = async (...args: readonly string[]) => {
     const { code, stdout, stderr } = await runProcess(process.execPath, [main, ...args], { directory });
-    // Beside the project, because a run watches the files in it.
+    // Write the log outside the project folder, because a run watches the files in that folder.
     writeFileSync(`${directory}.${args[0]}.txt`, stderr + stdout);
     return { code, output: stderr + stdout };
   };

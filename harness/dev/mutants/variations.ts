@@ -1,9 +1,9 @@
-/** Harmless changes of a service. A correct service must not begin to fail by one, and a broken one must not begin to pass. */
+/** Harmless changes to a service. They must not make a correct service fail, or a broken service pass. */
 import { isSchema } from "./operators/guards.ts";
 import { edited, type Language, languageOf, sourceOf, stringsOf } from "./operators/source.ts";
 import type { Files, Service } from "./service.ts";
 
-/** `main`: the path of the first mutated file. A variation that does not fit leaves the files as they are. */
+/** `main` is the path of the first mutated file. A variation that does not fit returns the files unchanged. */
 type Variation = (files: Files, main: string) => Files;
 
 const LOG_NAMES = ["activity_log", "cache_entries", "sessions", "request_history", "metrics", "audit_events"];
@@ -35,7 +35,7 @@ func init() {
 `,
 };
 
-/** In the order in which they are applied. The new names come last, so that they also reach what was added. */
+/** The variations apply in this order. Renames come last, so that they also cover the code that others add. */
 const GENERAL: Readonly<Record<string, Variation>> = {
   version: (files, main) =>
     withSchema(files, main, "versioned", [
@@ -89,7 +89,7 @@ const GENERAL: Readonly<Record<string, Variation>> = {
   "log-tables": (files) => renamed(files, tablesOf(files), asTable, (at) => LOG_NAMES[at] ?? `log_${at}`),
 };
 
-/** Those that change this service. */
+/** Returns the names of the variations that change this service. */
 export function variationsOf(service: Service): readonly string[] {
   const isFitting = (name: string): boolean =>
     JSON.stringify(varied(service, service.files, [name])) !== JSON.stringify(service.files);
@@ -114,7 +114,7 @@ function withEdits(files: Files, edits: Service["variations"][string]): Files {
   );
 }
 
-/** Adds statements to the end of the schema. They run only at the first start, which a type of that name records. */
+/** Appends statements to the schema. They run only at the first start: a SQL type called `name` marks them as done. */
 function withSchema(files: Files, main: string, name: string, statements: readonly string[]): Files {
   const source = sourceOf(main, files[main] ?? "");
   const schema = stringsOf(source).findLast((one) => isSchema(source, one));

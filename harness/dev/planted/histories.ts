@@ -1,4 +1,6 @@
-/** Plants defects into the history of a run: at each place, in each scenario, and into many operations at once. */
+/**
+ * Plants defects into the history of a run: in each table or call, in each scenario, and in many operations at once.
+ */
 import { grouped } from "../../core/grouped.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import { judge } from "../../judge/judge.ts";
@@ -18,10 +20,10 @@ const OFTEN = [
 ] as const;
 const EVERY = 3;
 
-/** `isDrawn` chooses among the defects of single operations. */
+/** `isDrawn` decides for each single-operation defect whether to plant it. */
 export function plantedInto(recorded: RunHistory, isDrawn: () => boolean = () => true): readonly Planted[] {
   const judgement = judge(recorded, invariants);
-  // A real application may fail without our help. A planted defect would then change nothing.
+  // Use only scenarios that passed. If a real application already fails, a planted defect changes nothing.
   const isUnharmed = ({ scenario }: Victim): boolean => judgement.scenarios[scenario]?.result === "pass";
   return plantedBy(new Planter(recorded, judgement), recorded, isUnharmed, isDrawn);
 }

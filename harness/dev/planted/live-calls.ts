@@ -7,7 +7,7 @@ import { siteOf } from "../../model/run/outbound.ts";
 import type { LivePlace } from "./live-plant.ts";
 import type { Planter } from "./live-planter.ts";
 
-/** A shadow gets every call too, and the run never reads its log. It responds to a call that is dropped. */
+/** A shadow is a copy of a mock whose log the run never reads. It gets every call, and responds to dropped calls. */
 const shadows = new WeakMap<StandIn, StandIn>();
 
 export function plantAtStandIns(planter: Planter): void {
@@ -35,7 +35,10 @@ export function plantAtStandIns(planter: Planter): void {
   };
 }
 
-/** A shadow would forward a call again. The old `${processor}` has its preset and its account outside of the mock. */
+/**
+ * A forwarding mock gets no shadow, which would forward each call twice. The legacy `${processor}` gets none either,
+ * because its preset and its account are outside the mock.
+ */
 function hasShadow({ file }: StandIn): boolean {
   return file.forward === undefined && (file.preset ?? file.respond ?? file.openapi) !== undefined;
 }

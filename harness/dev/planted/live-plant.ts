@@ -1,4 +1,4 @@
-/** A defect for a live run, and the evidence that the instrument collects by itself about it. */
+/** The types for a defect that is planted into a live run, and for the planter's independent evidence of its harm. */
 
 export const LIVE_KINDS = [
   "rolled-back-commit",
@@ -12,15 +12,17 @@ export const LIVE_KINDS = [
 export type LiveKind = (typeof LIVE_KINDS)[number];
 
 /**
- * `often`: every third time. `from-samples`: the same, and it hits the samples of the run too. `in-faults`: each time,
- * for the operations that are in flight while a fault of the run is active.
+ * How often a defect fires.
+ * - `often`: at every third opportunity.
+ * - `from-samples`: like `often`, but also during the calibration samples of the run.
+ * - `in-faults`: always, but only for operations that are in flight while an injected fault is active.
  */
 export const RATES = ["once", "often", "from-samples", "in-faults"] as const;
 
 export type Rate = (typeof RATES)[number];
 
 export interface LivePlace {
-  /** `write`: the statement has its write in a `with` clause. */
+  /** `write` means that the statement writes inside a `with` clause. */
   readonly verb: "insert" | "update" | "delete" | "write" | "select" | "call";
   /** A table without its schema, or a route such as `POST /send at mail`. */
   readonly name: string;
@@ -30,13 +32,16 @@ export interface LivePlant {
   readonly kind: LiveKind;
   readonly place: LivePlace;
   readonly rate: Rate;
-  /** How many chances pass before the defect first fires. */
+  /** How many opportunities the defect skips before it first fires. */
   readonly skips: number;
 }
 
 /**
- * What became of a statement or a call. `kept`: it took effect. `undone`: the service believes that it did. `repeated`: it
- * changed something twice. `hidden`: it found a row, and the service read that there was none.
+ * What happened to a statement or a call.
+ * - `kept`: it took effect.
+ * - `undone`: it took no effect, but the service believes that it did.
+ * - `repeated`: it took effect twice.
+ * - `hidden`: it found a row, but the service was told that there was none.
  */
 export type Fate = "kept" | "undone" | "repeated" | "hidden";
 
@@ -49,16 +54,16 @@ export interface Entry {
 export interface SeenOperation {
   readonly endpoint: string;
   readonly attempts: string[];
-  /** The time of its first success. */
+  /** When the operation got its first successful response. */
   acknowledgedAtMs: number | null;
   readonly entries: Entry[];
 }
 
 export interface Evidence {
   readonly operations: readonly SeenOperation[];
-  /** How often the defect changed something, including the samples. */
+  /** How often the defect changed something, including during calibration. */
   readonly fired: number;
-  /** Only for a clean run: the defects that could change something. */
+  /** The defects that could change something. Only a run without a defect collects them. */
   readonly chances: readonly Pick<LivePlant, "kind" | "place">[];
 }
 

@@ -1,6 +1,6 @@
 /**
- * Decides when the defect of a live run fires, and notes what each operation really did. It hears what the run sends and
- * gets, and uses nothing that the watchers or the judge conclude.
+ * Decides when the defect of a live run fires, and records what each operation really did. It observes the run's
+ * requests and responses, and uses no conclusion of the watchers or the judge.
  */
 import type { Event, RunFacts } from "../../model/run/event.ts";
 import {
@@ -15,23 +15,23 @@ import {
 } from "./live-plant.ts";
 
 const OFTEN = 3;
-/** A shorter key could be part of any text. */
+/** Shorter keys are not searched for, because they could appear in any text by chance. */
 const KEY_LENGTH_MIN = 16;
 const ACTIVE = ["armed", "injected"];
 
 export class Planter {
-  /** Null: the run is clean. */
+  /** The defect to plant, or null for a clean run. */
   readonly plant: LivePlant | null;
-  /** The run has begun to take the samples of this kind of place. */
+  /** Whether calibration has begun to sample the kind of effect, writes or calls, that the defect affects. */
   isSampling: boolean;
-  /** Null: the calibration has not ended. */
+  /** The facts of the run, or null until calibration has ended. */
   #run: RunFacts | null = null;
-  /** By marker and by key. */
+  /** The operations, indexed by both their marker and their key. */
   readonly #named = new Map<string, SeenOperation>();
   readonly #inFlight = new Map<string, { readonly scenario: string; readonly operation: SeenOperation }>();
   /** The planned operation that last used each marker. */
   readonly #planned = new Map<string, string>();
-  /** Several operations have this marker on purpose, so the counts would prove nothing. */
+  /** Operations that share their marker with others on purpose. Their counts prove nothing, so they are left out. */
   readonly #shared = new Set<SeenOperation>();
   /** The scenario of each active fault. */
   readonly #faults = new Map<string, string>();
@@ -78,7 +78,7 @@ export class Planter {
     return plant?.kind === kind && places.some((place) => isSamePlace(place, plant.place));
   }
 
-  /** Counts one chance. If it is due and changes nothing, call `missed`. */
+  /** Counts one opportunity, and returns whether the defect fires. Call `missed` if it fires but changes nothing. */
   isDue(operations: readonly SeenOperation[]): boolean {
     if (this.plant === null || !this.#isChance(this.plant, operations)) return false;
     const { rate, skips } = this.plant;
@@ -104,7 +104,7 @@ export class Planter {
     return [...new Set(operations)].filter((operation) => !this.#shared.has(operation));
   }
 
-  /** After the calibration, a write that names no operation may be that of a setup or a timer. */
+  /** After calibration, only writes that name an operation count. Other writes may come from a setup or a timer. */
   #isChance({ rate }: LivePlant, operations: readonly SeenOperation[]): boolean {
     if (this.#run === null) return rate === "from-samples" && this.isSampling;
     return operations.some((operation) => rate !== "in-faults" || this.#disturbed.has(operation));

@@ -10,13 +10,13 @@ export interface LiveRun {
 }
 
 export interface LiveOutcome {
-  /** Null: it was not planted or not judged, and `note` says why. That is neither a pass nor a failure. */
+  /** Null if the defect was not planted or not judged, which is neither a pass nor a failure. `note` says why. */
   readonly reaction: Reaction | null;
-  /** How many operations suffered harm, by the evidence of the instrument. */
+  /** How many operations suffered harm, according to the planter's own evidence. */
   readonly harmed: number;
-  /** The proof of the clean run said that this harm would fail the run, or raise a question. */
+  /** Whether the self-check of the clean run predicted that this harm fails the run or raises a question. */
   readonly isProved: boolean;
-  /** That proof said that the file or the evidence allows each of these harms. */
+  /** Whether the self-check said that the target file or the evidence allows each of these harms. */
   readonly isExcused: boolean;
   readonly note?: string;
 }
@@ -35,7 +35,7 @@ export function outcomeOf({ evidence, report }: LiveRun, clean: LiveRun): LiveOu
   const note = `the verdict is ${report.verdict}${others && `, for ${others}`}`;
   if (harmed === 0) {
     const why = evidence.fired === 0 ? "it never fired" : "it fired, and no write or call was lost or repeated";
-    // Such a failure may be a false alarm.
+    // Mention a failure without real harm, because it may be a false alarm.
     return notPlanted(others === "" ? why : `${why}, but ${note}`);
   }
   const promises = harms.map(({ operation, place, defect }) =>
@@ -45,7 +45,7 @@ export function outcomeOf({ evidence, report }: LiveRun, clean: LiveRun): LiveOu
   const found = { harmed, isProved, isExcused: !isProved && promises.every((some) => some.includes("excused")) };
   const attempts = new Set(harms.flatMap(({ operation }) => operation.attempts));
   const ofHarmed = violations.filter((one) => one.attempts.some((id) => attempts.has(id)));
-  // A lost key record shows as a second effect.
+  // Either harm counts as a detection, because a lost key record appears as a duplicate effect.
   if (ofHarmed.some(({ harm }) => harm === "twice" || harm === "lost")) return { ...found, reaction: "fails" };
   if (report.ending !== "done") return notPlanted(`the run ended early: ${report.reasons.join("; ")}`);
   const before = new Set(questionsOf(clean.report).map(({ id }) => id));
@@ -55,7 +55,7 @@ export function outcomeOf({ evidence, report }: LiveRun, clean: LiveRun): LiveOu
   return { ...found, reaction: asks ? "asks" : "passes", ...(report.verdict !== clean.report.verdict && { note }) };
 }
 
-/** Does the proof of the clean run say that this defect would fail? */
+/** Whether the self-check of the clean run predicts that this defect fails a run. */
 export function mustFail({ kind, place }: Pick<LivePlant, "kind" | "place">, clean: Report): boolean {
   const defect = kind === "repeated-write" || kind === "repeated-call" ? "second" : "missing";
   return kind !== "hidden-row" && promisesFor(place, defect, clean).includes("fails");
@@ -73,12 +73,13 @@ function harmsOf(operation: SeenOperation, clean: Evidence): readonly Harmed[] {
       .filter((one) => one.endpoint === endpoint && one.acknowledgedAtMs !== null)
       .map((one) => timesKept(one, place));
     if (fate === "undone") {
-      // A retry after the success repairs the loss, but a real client sends none.
+      // Ignore writes after the success. A later retry would repair the loss, but a real client sends none.
       const kept = timesKept(operation, place, Math.max(atMs, acknowledgedAtMs ?? 0));
       const isLost = acknowledgedAtMs !== null && kept < Math.max(1, Math.min(...usual));
       return isLost ? { operation, place, defect: "missing" } : [];
     }
-    // A service that misses a row executes again. A count that differs between clean operations proves nothing.
+    // A service that misses a row executes again. An extra write proves that only if clean operations have equal
+    // counts.
     const isSteady = new Set(usual).size === 1 && ["insert", "call"].includes(place.verb);
     const isAgain = isMisled && isSteady && timesKept(operation, place) > Math.max(1, ...usual);
     return fate === "repeated" || isAgain ? { operation, place, defect: "second" } : [];
@@ -89,7 +90,7 @@ function timesKept({ entries }: SeenOperation, place: LivePlace, untilMs = Infin
   return entries.filter((one) => one.fate === "kept" && one.atMs <= untilMs && isSamePlace(one.place, place)).length;
 }
 
-/** What the proof says about this harm. A line of a table stands for its updates only if it excuses them. */
+/** Returns the self-check's results for this harm. A table's result covers updates only if it is "excused". */
 function promisesFor(
   { verb, name }: LivePlace,
   defect: Harmed["defect"],
@@ -106,7 +107,7 @@ function promisesFor(
   });
 }
 
-/** An application may fail without a defect. */
+/** Returns the violations that the clean run does not have. An application may fail even without a planted defect. */
 function newViolations(report: Report, clean: Report) {
   const violationsOf = ({ invariants }: Report) => invariants.flatMap(({ violations }) => violations);
   const known = violationsOf(clean);
@@ -115,7 +116,7 @@ function newViolations(report: Report, clean: Report) {
   );
 }
 
-/** Its questions, and its reasons to be inconclusive. */
+/** Returns the questions of a report, and its reasons for an inconclusive verdict. */
 function questionsOf({ weakEvidence = [], reasons, scenarios }: Report): readonly { id: string; text: string }[] {
   const undecided = [...reasons, ...scenarios.flatMap((one) => (one.verdict === "inconclusive" ? one.reasons : []))];
   return [

@@ -1,7 +1,7 @@
 /**
- * The command line with a defect that the run does not know of: `live-run.js <evidence file> <plant or null> run …`.
- * Each PostgreSQL server of the run gets a relay that takes its address, so every link, proxy, and process leads through
- * the defect. Only Idemproof's own sessions go straight to the server.
+ * Runs the CLI with a hidden defect: `live-run.js <evidence file> <plant or null> run …`. A relay replaces the address
+ * of each PostgreSQL server, so all traffic of proxies and services passes the defect. Only Idemproof's own sessions
+ * connect directly to the server.
  */
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";

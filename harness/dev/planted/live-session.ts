@@ -1,4 +1,4 @@
-/** One connection of a service to PostgreSQL. It passes everything on, except the statements that get the defect. */
+/** Relays one connection from a service to PostgreSQL. It alters only the statements that get the defect. */
 import type { Socket } from "node:net";
 import { type Upstream, Wire } from "../../store-proxy/wire.ts";
 import { bytesOf, type Group, GroupReader } from "../../stores/postgres/group.ts";
@@ -8,9 +8,9 @@ import type { Planter } from "./live-planter.ts";
 import { type Altered, dropped, hidden, repeated, rolledBack, type Server } from "./live-statements.ts";
 import { placesOf, Transaction } from "./live-transaction.ts";
 
-/** SSLRequest and GSSENCRequest. */
+/** The protocol codes of SSLRequest and GSSENCRequest. */
 const ASKS_FOR_ENCRYPTION = [80_877_103, 80_877_104];
-/** The data of a COPY. */
+/** The message types of a COPY's data. They are forwarded at once. */
 const UNGROUPED = ["d", "c", "f"];
 
 /** The statements that a clean run has tried to repeat. */
@@ -83,7 +83,7 @@ export class PlantingSession {
     }
   }
 
-  /** Null: the statement stays as it is. */
+  /** Applies the defect to a statement. Returns null if the statement stays unchanged. */
   #alter(group: Group, sent: SqlStatement): Promise<Altered> | null {
     const [planter, transaction, places] = [this.#planter, this.#transaction, placesOf(sent)];
     const server: Server = { isInBlock: transaction.state === "T", ask: (bytes) => this.#ask(bytes) };

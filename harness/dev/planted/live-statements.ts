@@ -1,6 +1,6 @@
 /**
- * The defects of one statement. The server really executes it, so the service gets true rows and ids. Whether the defect
- * changed something is read from the rows of the open transaction.
+ * Applies a defect to one statement. The server really executes the statement, so the service gets real rows and ids.
+ * The rows of the open transaction show whether the defect changed anything.
  */
 import { bytesOf, type Group, SYNC } from "../../stores/postgres/group.ts";
 import { type Message, message } from "../../stores/postgres/messages.ts";
@@ -16,7 +16,7 @@ export interface Server {
 }
 
 export interface Altered {
-  /** What the service gets. */
+  /** The messages to send to the service. */
   readonly responses: readonly Message[];
   readonly fate: Fate;
 }
@@ -24,7 +24,7 @@ export interface Altered {
 const UNDO = ["rollback to savepoint planted", "release planted"];
 /** A row that is visible and not yet committed is a write of this transaction. */
 const IS_OWN = "pg_xact_status(planted.xmin::text::xid8) = 'in progress'";
-/** The type, the length, the number of columns, and the length of the first column. */
+/** Where the first value of a DataRow begins: after the type, the length, the column count, and the value's length. */
 const VALUE_OFFSET = 11;
 
 export async function rolledBack(server: Server, commit: Group): Promise<Altered> {
@@ -42,14 +42,14 @@ export async function dropped(server: Server, group: Group): Promise<Altered> {
   return { responses: ready(server, responses), fate: hasChanged ? "undone" : "kept" };
 }
 
-/** `keeps` is asked if the second execution has changed something. */
+/** Executes a statement twice. If the second execution changes something, `keeps` decides whether to keep that. */
 export async function repeated(server: Server, group: Group, keeps: () => boolean): Promise<Altered> {
   if (!server.isInBlock) await execute(server, "begin");
   const responses = await server.ask(bytesOf(group));
   if (hasFailed(responses)) return failed(server, responses);
   await execute(server, "savepoint planted");
   const before = await rowsWhere(server, group, IS_OWN);
-  // The statement is prepared already.
+  // Omit the Parse message, because the statement is already prepared.
   const second = await server.ask(bytesOf({ ...group, messages: group.messages.filter(({ type }) => type !== "P") }));
   const after = hasFailed(second) ? before : await rowsWhere(server, group, IS_OWN);
   const isKept = (before.join() !== after.join() || hasDeleted(second)) && keeps();
@@ -59,10 +59,10 @@ export async function repeated(server: Server, group: Group, keeps: () => boolea
   return { responses: ready(server, [...responses.filter(({ type }) => type !== "C"), ...refusals]), fate: "kept" };
 }
 
-/** `isDue` is asked if the statement has found a row. */
+/** Hides an existing row from the service. If the statement finds a row, `isDue` decides whether to hide it. */
 export async function hidden(server: Server, group: Group, sent: SqlStatement, isDue: () => boolean): Promise<Altered> {
   const isInsert = sent.type === "InsertStmt";
-  // A refused insert must not end the transaction.
+  // Use a savepoint, so that a rejected insert does not abort the transaction.
   const needsSavepoint = isInsert && server.isInBlock;
   const responses = await (needsSavepoint ? undoable(server, group) : server.ask(bytesOf(group)));
   const isHidden = hasFoundRow(sent, resultOf(responses)) && isDue();
@@ -83,7 +83,7 @@ async function undo(server: Server): Promise<void> {
   await execute(server, ...(server.isInBlock ? UNDO : ["rollback"]));
 }
 
-/** The service gets the error, and the state in which it would be without the defect. */
+/** Passes the error to the service, and leaves the session in the state that it would have without the defect. */
 async function failed(server: Server, responses: readonly Message[]): Promise<Altered> {
   if (server.isInBlock) return { responses, fate: "kept" };
   await execute(server, "rollback");
@@ -104,7 +104,7 @@ function hasDeleted(responses: readonly Message[]): boolean {
   return result.startsWith("DELETE") && hasRows(result);
 }
 
-/** The sorted hashes of these rows, in the tables that the group writes. */
+/** Returns the sorted hashes of the rows that match `condition`, in the tables that the group writes. */
 async function rowsWhere(server: Server, { statement }: Group, condition: string): Promise<readonly string[]> {
   const names = statement.writes.map((name) => `'${name.replaceAll("'", "''")}'`).join(", ");
   const tables = await column(
@@ -120,7 +120,7 @@ async function column(server: Server, sql: string): Promise<readonly string[]> {
   return responses.flatMap(({ type, bytes }) => (type === "D" ? bytes.toString("utf8", VALUE_OFFSET) : []));
 }
 
-/** A simple query would destroy the unnamed statement that the service may have prepared. */
+/** Uses a named prepared statement, because a simple query would destroy the service's unnamed prepared statement. */
 function execute(server: Server, ...statements: readonly string[]): Promise<readonly Message[]> {
   const close = [message("C", "Pplanted"), message("C", "Splanted")];
   const messages = statements.flatMap((sql) => [

@@ -27,10 +27,10 @@ interface Written {
 }
 
 export class Transaction {
-  /** As in ReadyForQuery. Null: the login has not ended. */
+  /** The transaction status from the last ReadyForQuery message, or null until the login is complete. */
   state: string | null = null;
   readonly #planter: Planter;
-  /** Null stands for a ReadyForQuery. */
+  /** The responses that are still pending, in order. Null stands for a ReadyForQuery message. */
   readonly #expected: (Expected | null)[] = [];
   readonly #operations = new Set<SeenOperation>();
   readonly #written: Written[] = [];
@@ -43,12 +43,12 @@ export class Transaction {
     this.#planter = planter;
   }
 
-  /** No statement is in progress, so others can be put in between. */
+  /** Whether no statement is in progress, so that the planter can send its own statements. */
   get isQuiet(): boolean {
     return this.#expected.length === 0 && !this.#hasFlushed && (this.state === "I" || this.state === "T");
   }
 
-  /** The operations that its statements have named so far. */
+  /** The operations whose marker or key has appeared in this transaction's statements. */
   get operations(): readonly SeenOperation[] {
     return [...this.#operations];
   }
@@ -123,7 +123,7 @@ export function placesOf({ type, statement: { reads, writes } }: SqlStatement): 
   return type === "SelectStmt" ? reads.slice(0, 1).map((name) => ({ verb: "select", name })) : [];
 }
 
-/** Such as `INSERT 0 1`, or `error 23505: …`. */
+/** Returns the result of a statement as text, such as `INSERT 0 1` or `error 23505: …`. */
 export function resultOf(messages: readonly Message[]): string {
   const response = new PostgresResponse({});
   for (const one of messages) response.add(one);
@@ -134,7 +134,10 @@ export function hasRows(result: string): boolean {
   return /^[A-Z]+ (0 )?[1-9]\d*$/.test(result);
 }
 
-/** An insert that meets its own key is a lookup too. A row for `returning` cannot be made up. */
+/**
+ * An insert that conflicts with an existing key also counts as finding a row. Inserts with `returning` are excluded,
+ * because their result row cannot be faked.
+ */
 export function hasFoundRow({ type, statement: { text, writes } }: SqlStatement, result: string): boolean {
   if (writes.length === 0) return type === "SelectStmt" && hasRows(result);
   return type === "InsertStmt" && !/\breturning\b/.test(text) && /^(INSERT 0 0$|error 23505)/.test(result);

@@ -1,6 +1,6 @@
 /**
- * Plants defects into live runs of correct targets. Unlike a defect in a history, such a defect also tests the sender and
- * the watchers. Each target first has a clean run, which shows the places and what the target fails by itself.
+ * Plants defects into live runs of correct targets. Unlike a defect in a history, such a defect also tests the sender
+ * and the watchers. Each target first gets a clean run, which shows where defects fit and which checks fail anyway.
  */
 import { mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
@@ -11,11 +11,11 @@ import { type LiveOutcome, type LiveRun, mustFail, notPlanted, outcomeOf } from 
 
 export interface LiveOptions {
   readonly seed: number;
-  /** Limit for the runs with a defect, of the target. The clean run comes on top. */
+  /** The most runs with a defect per target. The clean run does not count. */
   readonly runsMax: number;
-  /** Plants one defect, of which the proof of the clean run says that it would fail. */
+  /** Plants only one defect, chosen from those that the clean run's self-check promises to catch. */
   readonly isShort?: boolean;
-  /** Gets one folder for each run, with its history, its plant, and the evidence. */
+  /** The output folder. Each run gets a subfolder with its history, its defect, and the evidence. */
   readonly directory: string;
   readonly onResult?: (result: LiveResult) => void;
 }
@@ -35,10 +35,10 @@ const RUN = join(import.meta.dirname, "live-run.js");
 /** Single requests, retries, and a race. A correct service executes each of their operations once. */
 const SCENARIOS = ["retry-after-answer", "distinct-keys-at-once", "duplicates-at-once"];
 const FAULT_SCENARIOS = ["fault-before-commit"];
-/** Each scenario has more chances than this. */
+/** A defect skips fewer opportunities than this. Each scenario has more, so the defect can still fire. */
 const SKIPS_MAX = 3;
 
-/** `history`: that of the clean run. Throws if that run gives no report, or shows no place. */
+/** The returned `history` is the clean run's. Throws if that run gives no report, or has no place for a defect. */
 export async function plantLive(
   target: string,
   options: LiveOptions,
@@ -65,7 +65,7 @@ export async function plantLive(
   return { results, history: join(folderOf("clean"), "run", "history.ndjson") };
 }
 
-/** The kinds take turns, and so do the rates, so that a few runs try many of them. */
+/** Orders the defects so that kinds and rates alternate. A few runs then cover many of them. */
 function drawn({ evidence }: LiveRun, rates: readonly Rate[], random: Random): readonly LivePlant[] {
   const chances = evidence.chances.toSorted((one, other) => placeText(one.place).localeCompare(placeText(other.place)));
   const mixed = shuffled(rates, random);
@@ -93,7 +93,7 @@ function shuffled<Value>(values: readonly Value[], random: Random): readonly Val
   return ranked.sort((one, other) => one.rank - other.rank).map(({ value }) => value);
 }
 
-/** A text says why the run has no report. */
+/** Runs the target with the defect. If the run writes no report, returns the reason as a string. */
 async function runWith(
   plant: LivePlant | null,
   target: string,

@@ -1,4 +1,4 @@
-/** Plants defects into what a load judges: each of its windows, and the balance of the changes that name no operation. */
+/** Plants defects into the data that a load judges: each window, and the totals of changes that name no operation. */
 import { spawnSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
@@ -15,11 +15,11 @@ import { plantedBy } from "./histories.ts";
 import type { Planted } from "./planted.ts";
 
 const MAIN = join(import.meta.dirname, "..", "..", "cli", "main.js");
-/** A late generator does not matter here. */
+/** `--lateness` is high, because it does not matter here if the load generator falls behind. */
 const SHORT_LOAD = "--rate 30 --duration 3s --lateness 60s --keep-history".split(" ");
 const NOBODY = { operations: 0, executions: 0, retries: 0 };
 
-/** `path`: a target file, which gets a short load, or the folder of a load's reports. Empty: the load failed. */
+/** `path` is a target file, which gets a short load, or a load's report folder. Returns [] if the load failed. */
 export async function plantedIntoLoad(path: string, seed: number): Promise<readonly Planted[]> {
   const folder = /\.ya?ml$/.test(path) ? afterLoad(path, seed) : path;
   const file = join(folder, "load.json");
@@ -47,7 +47,10 @@ function afterLoad(target: string, seed: number): string {
   return folder;
 }
 
-/** A load does not keep the changes that name no operation. It has not failed, so each that was due is put back. */
+/**
+ * Rebuilds the changes that name no operation, which a load does not store. The load did not fail, so this assumes that
+ * each expected change happened.
+ */
 function balancesOf(windows: readonly RunHistory[]): Balances {
   const conservation = new Conservation();
   for (const [index, window] of windows.entries()) {

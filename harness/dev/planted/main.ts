@@ -1,6 +1,7 @@
 /**
- * `npm run test:planted`: plants defects, and prints for each kind how many failed, asked, and passed. One that passes at
- * a proved place is a failure of the judge. CONTRIBUTING.md describes the arguments.
+ * `npm run test:planted` plants defects, and prints for each kind how many failed, raised a question, and passed. A
+ * defect that passes where the self-check promised to catch it is a bug in the judge. CONTRIBUTING.md describes the
+ * arguments.
  */
 
 import { spawnSync } from "node:child_process";
@@ -21,12 +22,12 @@ const MAIN = join(import.meta.dirname, "..", "..", "cli", "main.js");
 const TARGETS = ["reference", "examples/payments", "examples/checkout", "examples/jobs/pg-boss"].map((folder) =>
   join("targets", folder, "target.yaml"),
 );
-/** A seed plants one in so many of the defects of single operations. */
+/** With `--seed`, only one in this many single-operation defects is planted. */
 const PART = 8;
-/** It writes tables, calls two dependencies, and starts quickly. */
+/** This target writes tables, calls two dependencies, and starts quickly. */
 const PAYMENTS = join("targets", "examples", "payments", "target.yaml");
 const LIVE_TARGETS = [PAYMENTS, join("targets", "reference", "target.yaml")];
-/** The runs with a defect, for each target. A short part ends with the first defect that was planted. */
+/** The most runs with a defect per target. `--short` stops after the first defect that was planted. */
 const LIVE_RUNS = { all: 12, short: 3 };
 
 const { values, positionals } = parseArgs({
@@ -95,7 +96,7 @@ function asPlanted({ kind, target, place, directory, reaction, isProved, isExcus
   return [{ kind, target, place, where: directory, reaction: reaction === "passes" ? pass : reaction }];
 }
 
-/** A run in which nothing could be planted has shown nothing. */
+/** Prints and records the result. A run in which no defect could be planted proves nothing, so it fails. */
 function report(name: string, found: readonly Planted[]): void {
   const passed = found.filter(({ reaction }) => reaction === "passes").length;
   const isRight = found.length > 0 && passed === 0;
@@ -106,7 +107,7 @@ function report(name: string, found: readonly Planted[]): void {
   all.push(...found);
 }
 
-/** One for each part of the file. */
+/** Runs the target, and returns the path of one history for each part of the target file. */
 function historiesOf(target: string): readonly string[] {
   const folder = join("reports", "latest", "planted", target.replaceAll(/\W+/g, "-"));
   rmSync(folder, { recursive: true, force: true });

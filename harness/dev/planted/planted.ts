@@ -1,4 +1,4 @@
-/** One planted defect and its result, and the table of many. */
+/** The result of a planted defect, and the table that summarises many results. */
 import { grouped } from "../../core/grouped.ts";
 import type { Reaction } from "../../model/run/proof.ts";
 
@@ -10,8 +10,8 @@ export interface Planted {
   /** The scenario, or how many operations got the defect. */
   readonly where: string;
   /**
-   * `excused`: it passes, and the run says that the file or the evidence allows this. `unproved`: it passes at a place
-   * that the report does not show as proved.
+   * `excused` means that the defect passed, and the run says that the target file or the evidence allows it. `unproved`
+   * means that it passed at a table or call that the report does not claim to have proved.
    */
   readonly reaction: Reaction | "excused" | "unproved";
 }

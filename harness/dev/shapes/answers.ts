@@ -9,7 +9,7 @@ import { namerOf } from "./service/names.ts";
 export interface Answers {
   readonly count: readonly string[];
   readonly ignore: readonly string[];
-  /** Left out if it is empty, because an earlier build does not know it. */
+  /** Omitted if empty, because earlier builds do not know this key. */
   readonly sometimes?: readonly string[];
 }
 
@@ -32,7 +32,7 @@ export function isAboutRequestLog(question: string, axes: Axes): boolean {
   return isAbout(question, "{request_log}", axes);
 }
 
-/** A question may add a schema, a partition, a column, or a path within JSON to the name. */
+/** Whether the question is about `name`. It may add a schema, a partition, a column, or a JSON path to the name. */
 function isAbout(question: string, name: string, axes: Axes): boolean {
   const words = question.split(/\W+/).map((word) => word.replace(/_p\d$/, ""));
   return namerOf(axes.NAMES)(name)

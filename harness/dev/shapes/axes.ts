@@ -1,6 +1,6 @@
 /** The ways in which generated services differ. With `DEFECT=none`, every combination takes effect exactly once. */
 
-/** Only a service with a worker can have these. */
+/** The defects that need a background worker. */
 export const WORK_DEFECTS = [
   "enqueue-before-commit",
   "enqueue-after-commit",
@@ -10,7 +10,10 @@ export const WORK_DEFECTS = [
   "lease-without-fencing",
 ] as const;
 
-/** Most of these show only under one fault: a lost reply, a deadlock, a refused write, a 429, a failed refund, or a kill. */
+/**
+ * Most of these defects need one specific fault: a lost response, a deadlock, a rejected write, a 429, a failed refund,
+ * or a kill.
+ */
 export const FAULT_DEFECTS = [
   "second-on-replay",
   "write-resent",
@@ -79,13 +82,13 @@ export const AXES = {
   ],
 } as const;
 
-/** It is never drawn. A service with this axis also gets related messages, and its run tests only those. */
+/** This axis is never chosen at random. It adds related messages to a service, and the run tests only those. */
 const RELATED = ["right", "two-events", "page-race", "stale-overwrites"] as const;
 
-/** It is never drawn. A service with this axis gives a bonus to some of its orders. */
+/** This axis is never chosen at random. It makes a service give a bonus to some of its orders. */
 const RARE = ["tenth", "half"] as const;
 
-/** It is never drawn. A service with this axis has one action without a key: its kind, and then its defect. */
+/** This axis is never chosen at random. It adds one action without a key. Each value is `<action>-<defect>`. */
 export const KEYLESS = [
   "click-right",
   "click-no-check",
@@ -116,14 +119,14 @@ type Values = typeof AXES & {
 };
 export type Axes = { readonly [Name in keyof Values]: NonNullable<Values[Name]>[number] };
 
-/** The parts of the axis KEYLESS. `bothFit`: there is enough for both requests of its race. */
+/** Splits the value of the axis KEYLESS. `bothFit` means that the stock is enough for both requests of the race. */
 export function keylessOf({ KEYLESS: value }: Partial<Axes>) {
   const [, kind, rest = "right"] = /^(\w+)-(.*)/.exec(value ?? "") ?? [];
   const defect = (rest === "both-fit" ? "right" : rest) as DefectOf<Axes["KEYLESS"]>;
   return { kind, defect, bothFit: rest === "both-fit" || rest === "lost-update" };
 }
 
-/** Reads `SHAPE=balance,DEFECT=none`. */
+/** Parses text such as `SHAPE=balance,DEFECT=none`. */
 export function parseAxes(text: string): Partial<Axes> {
   const pairs = text.split(",").filter((pair) => pair !== "");
   return Object.fromEntries(

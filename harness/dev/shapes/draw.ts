@@ -1,17 +1,17 @@
-/** Draws services from a seed. A larger count only adds services to those of a smaller one. */
+/** Chooses random services from a seed. A larger count gives the same first services, and adds more. */
 import { type Random, randomOf } from "../../core/random.ts";
 import { AXES, type Axes, type Axis, axesInWords, FAULT_DEFECTS, WORK_DEFECTS } from "./axes.ts";
 import { conflictOf } from "./conflicts.ts";
 
-/** Each deck is shuffled and dealt to its end, so that a dozen services already have about these shares. */
+/** Values are drawn from these lists without replacement, so a dozen services already have about these proportions. */
 const STORES = [...Array(6).fill("postgres"), ...Array(3).fill("mysql"), "sqlite"] as Axes["STORE"][];
 const LATER: readonly string[] = ["WORKER", "SECOND", "CLUTTER", ...WORK_DEFECTS, ...FAULT_DEFECTS];
 const BROKEN = AXES.DEFECT.filter((defect) => defect !== "none" && !LATER.includes(defect));
 const DEFECTS = [...BROKEN, ...Array(Math.round((BROKEN.length * 2) / 3)).fill("none")] as Axes["DEFECT"][];
 const WORKERS = [...Array(4).fill("none"), "replicas", "beside"] as Axes["WORKER"][];
-/** Most conflicts involve the shape. If it came later, the shapes with many conflicts would be rare. */
+/** SHAPE is chosen first, because most conflicts involve it. Otherwise shapes with many conflicts would be rare. */
 const ORDER = [...new Set(["SHAPE", ...Object.keys(AXES)])].filter((axis) => !LATER.includes(axis)) as Axis[];
-/** CI runs so many services, and has no time for the scenarios of further stores. */
+/** The first services use only one store. CI runs this many, and has no time for the scenarios of further stores. */
 const PLAIN_SERVICES = 12;
 
 export function draw(seed: number, count: number, fixed: Partial<Axes> = {}): readonly Axes[] {
@@ -20,7 +20,7 @@ export function draw(seed: number, count: number, fixed: Partial<Axes> = {}): re
   const defects = dealer(DEFECTS, random.fork("defects"));
   const drawn: Axes[] = [];
 
-  /** In a random order that favours the values which have been rare beside this defect. */
+  /** Returns the values of an axis in a random order. It favours values that were rarely combined with this defect. */
   function valuesOf(axis: Axis, { DEFECT }: Partial<Axes>): readonly string[] {
     const usesOf = (value: string): number =>
       drawn.filter((axes) => axes.DEFECT === DEFECT && axes[axis] === value).length;
@@ -29,7 +29,7 @@ export function draw(seed: number, count: number, fixed: Partial<Axes> = {}): re
     return ranked.sort((one, other) => one.rank - other.rank).map(({ value }) => value);
   }
 
-  /** The first of these choices that can be completed without a conflict. */
+  /** Fills in the remaining axes of the first choice that allows this without a conflict. */
   function completed(choices: readonly Partial<Axes>[]): Axes | undefined {
     for (const axes of choices.filter((choice) => conflictOf(choice) === undefined)) {
       const axis = ORDER.find((name) => axes[name] === undefined);
@@ -42,7 +42,7 @@ export function draw(seed: number, count: number, fixed: Partial<Axes> = {}): re
 
   while (drawn.length < count) {
     const [STORE, DEFECT] = [stores(), defects()];
-    // What the user has fixed may rule out the dealt store or defect.
+    // The axes that the user has fixed may rule out the drawn store or defect, so also try without them.
     const axes = completed([{ STORE, DEFECT }, { DEFECT }, { STORE }, {}].map((dealt) => ({ ...dealt, ...fixed })));
     if (!axes) throw new Error(`no service has ${axesInWords(fixed)}: ${conflictOf(fixed) ?? "these values conflict"}`);
     drawn.push(axes);
@@ -51,12 +51,12 @@ export function draw(seed: number, count: number, fixed: Partial<Axes> = {}): re
   return withWorkers(all, randomOf(seed).fork("workers"), fixed);
 }
 
-/** After the first dozen, gives every second service writes outside its database, and a defect of theirs if one fits. */
+/** After the first dozen, gives every second service writes outside its database, and a fault defect if one fits. */
 function withOutside(drawn: readonly Axes[], random: Random, fixed: Partial<Axes>): readonly Axes[] {
   const seconds = dealer(AXES.SECOND, random);
   const clutters = dealer(AXES.CLUTTER, random);
   const defects = dealer(FAULT_DEFECTS, random);
-  // A dealt defect waits for the next broken service that it fits.
+  // The drawn defect is kept until a broken service fits it.
   let due = defects();
   return drawn.map((axes, index) => {
     const isPlain = index < PLAIN_SERVICES || index % 2 === 1;
@@ -74,8 +74,8 @@ function withOutside(drawn: readonly Axes[], random: Random, fixed: Partial<Axes
 }
 
 /**
- * Gives a third of the services a worker, and moves the defect of most broken ones into its work. This has a random
- * source of its own, so the other axes do not depend on it.
+ * Gives a third of the services a worker. Most broken ones then get a worker defect instead of their own. This uses a
+ * separate random source, so that it does not affect the other axes.
  */
 function withWorkers(drawn: readonly Axes[], random: Random, fixed: Partial<Axes>): readonly Axes[] {
   const workers = dealer(WORKERS, random);

@@ -1,9 +1,9 @@
-/** Compares the verdicts of Idemproof with the tally of the same run. */
+/** Compares Idemproof's verdicts with the tally, which is the service's own record of what it did in the run. */
 import { isAboutRequestLog } from "./answers.ts";
 import { type Axes, keylessOf } from "./axes.ts";
 import type { Judgement, Trial } from "./trial.ts";
 
-/** `unprovoked`: the service has a defect, but this run never made it do harm. No verdict is wrong then. */
+/** `unprovoked` means that the service has a defect, but it did no harm in this run. No verdict is wrong then. */
 export type Truth = "broken" | "correct" | "unprovoked";
 
 /** The repairs that would remove each defect. */
@@ -17,7 +17,7 @@ const REPAIRS: Record<Axes["DEFECT"], readonly string[]> = {
   "side-before-claim": ["count-once"],
   "respond-before-commit": ["confirm-after-commit"],
   "no-keys": ["recognise-retries"],
-  // Each of these moves the job into the transaction of the key.
+  // Each of these repairs moves the job into the transaction that stores the key.
   "enqueue-before-commit": ["enqueue-with-commit", "commit-writes-together", "count-once", "commit-key-with-effect"],
   "enqueue-after-commit": ["enqueue-with-commit", "commit-writes-together"],
   "pollers-share-row": ["claim-job-once"],
@@ -69,7 +69,7 @@ export function resultOf(trial: Trial, stage: "first" | "answered"): string {
   return RESULTS[truthOf(trial)][trial[stage].verdict];
 }
 
-/** Undefined unless the defect was found. */
+/** Rates the repair advice. Returns undefined unless the run found the defect. */
 export function adviceOf(trial: Trial): "right" | "wrong" | "absent" | undefined {
   if (resultOf(trial, "answered") !== "found") return undefined;
   const { repair, causes = [] } = trial.answered;
@@ -81,18 +81,21 @@ export function adviceOf(trial: Trial): "right" | "wrong" | "absent" | undefined
   return repair === undefined ? "absent" : "right";
 }
 
-/** Each service has one defect. Undefined unless it was found. */
+/** Counts the reported causes. A service has one defect, so 1 is right. Undefined unless the run found the defect. */
 export function causeCountOf(trial: Trial): number | undefined {
   return resultOf(trial, "answered") === "found" ? trial.answered.causes?.length : undefined;
 }
 
-/** Without a key, a log of each click looks like a fee for each click, so that question is due. */
+/**
+ * Returns the needless questions about a request log. Without a key the question is justified, because a log row per
+ * click looks like a fee per click.
+ */
 export function requestLogQuestions({ axes, first, answers }: Trial): readonly string[] {
   if (axes.KEYLESS !== undefined) return [];
   return [...new Set([...first.questions, ...answers.ignore])].filter((name) => isAboutRequestLog(name, axes));
 }
 
-/** What makes the command exit with 1. `original` is the same service under its first names. */
+/** Returns the mistakes that make the command exit with 1. `original` is the same service before it was renamed. */
 export function mistakesOf(trial: Trial, original?: Trial): readonly string[] {
   const truth = truthOf(trial);
   const result = resultOf(trial, "answered");

@@ -1,6 +1,7 @@
 /**
- * The truth about a run, kept outside the database: one file for each environment. A service notes the business writes
- * of a transaction before it commits, and the outcome afterwards. A process beside it adds the outcomes that a fault hid.
+ * The tally is the ground truth of a run. It is kept outside the database, in one file per environment. A service logs
+ * the business writes of a transaction before it commits, and the outcome afterwards. A separate process adds the
+ * outcomes that a fault kept the service from logging.
  */
 import { appendFileSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -11,7 +12,7 @@ export interface BusinessWrite {
   readonly operation: string;
   /** A job is `enqueued`, writes a `parcel` and an `invoice`, and is marked as `done`. An event sets a `state`, or a `stale` one. */
   readonly part: "main" | "side" | "enqueued" | "parcel" | "invoice" | "done" | "state" | "stale";
-  /** The id that a response gives to a main write. */
+  /** For a main write, the id that the response reports. */
   readonly id?: string;
 }
 
@@ -31,7 +32,7 @@ export type Note =
   /** A store or a provider has confirmed a write outside the database. Equal ids mean the same write. */
   | { readonly kind: "made"; readonly operation: string; readonly what: string; readonly id: string };
 
-/** All that happened to one operation: a caller, a key, and a payload. */
+/** Everything that happened to one operation. A caller, a key, and a payload identify an operation. */
 interface Fate {
   readonly main: readonly BusinessWrite[];
   readonly sides: number;
@@ -39,12 +40,12 @@ interface Fate {
   readonly stale: number;
   /** How often its job was enqueued and marked as done, and how often each step was written. */
   readonly job: { readonly enqueued: number; readonly done: number; readonly steps: readonly number[] };
-  /** The id in each success. Undefined for a success without one. */
+  /** The id in each successful response, or undefined if that response had no id. */
   readonly told: readonly (string | undefined)[];
   readonly isRefused: boolean;
-  /** It has waited for a claim that does not end in time. */
+  /** Whether a request was blocked by a claim that does not expire in time. */
   readonly isBlocked: boolean;
-  /** How many writes outside the database it has made, by their kind. */
+  /** The number of the operation's writes outside the database, by kind. */
   readonly made: ReadonlyMap<string, number>;
   /** The outcome of one of its transactions is unknown. */
   readonly isInDoubt: boolean;
@@ -73,7 +74,7 @@ const HARMS = {
 export interface Tally {
   readonly operations: number;
   readonly inDoubt: number;
-  /** How many operations suffered each harm. A harm that none suffered is left out. */
+  /** How many operations suffered each harm. Harms with a count of zero are omitted. */
   readonly harms: Readonly<Partial<Record<keyof typeof HARMS, number>>>;
 }
 
@@ -81,7 +82,7 @@ export function addNote(file: string, note: Note): void {
   appendFileSync(file, `${JSON.stringify(note)}\n`);
 }
 
-/** After each pause, the notes that the file has gained. */
+/** Polls the file every `pauseMs`, and yields the new notes. */
 export async function* followNotes(file: string, pauseMs: number): AsyncGenerator<readonly Note[]> {
   appendFileSync(file, "");
   for (let offset = 0; ; ) {
@@ -112,7 +113,7 @@ export function tallyOf(environments: readonly (readonly Note[])[], hasSide: boo
   };
 }
 
-/** By transaction. An outcome that is known wins over `unknown`. */
+/** Returns the outcome of each transaction. The last note counts, but nothing overrides `committed`. */
 export function outcomesOf(notes: readonly Note[]): ReadonlyMap<string, Outcome> {
   const outcomes = new Map<string, Outcome>();
   for (const note of notes) {

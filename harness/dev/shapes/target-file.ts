@@ -15,7 +15,7 @@ const DATABASES: Record<Axes["STORE"], string> = {
   sqlite: `${placeholder("scratch")}/app.db`,
 };
 
-/** The lease of a task, its next poll, and the restart of a process. */
+/** The time until an interrupted task runs again. It covers the lease, the next poll, and a process restart. */
 const COMES_BACK_MS = 3000;
 
 const MADE = { status: 201, body: { id: placeholder("id") } };
@@ -25,7 +25,7 @@ const PROVIDER = {
   respond: { "POST /charges": MADE, "POST /receipts": MADE, "POST /refunds": MADE },
 };
 
-/** `knows`: does the build under test accept this key? */
+/** `knows` returns whether the build under test accepts a key of the target file. */
 export function targetFileOf(name: string, axes: Axes, tallyFolder: string, knows: (key: string) => boolean): string {
   const reference = placeholder("operation");
   const { resource } = blueprintOf(axes).shape;
@@ -71,7 +71,7 @@ export function targetFileOf(name: string, axes: Axes, tallyFolder: string, know
     },
     ...(axes.RELATED && RELATED_LINES),
     ...(axes.KEYLESS && keylessLines(axes)),
-    // The owner's answer to the question whether anything frees a claim.
+    // `leaseMs: "never"` is how the service's author would answer the question whether claims expire.
     contract: axes.DEFECT === "claim-for-ever" ? { extends: "neutral", leaseMs: "never" } : "neutral",
     ...(axes.WORKER !== "none" &&
       knows("comesBackMs") && { work: { comesBackMs: COMES_BACK_MS, ...(isBeside && { several: ["worker"] }) } }),

@@ -13,11 +13,11 @@ import { readTally, type Tally } from "./tally.ts";
 import { targetFileOf } from "./target-file.ts";
 
 export interface Judgement {
-  /** `error`: Idemproof gave no verdict. */
+  /** `error` means that Idemproof gave no verdict. */
   readonly verdict: "pass" | "fail" | "inconclusive" | "error";
   /** The repair of the first cause. */
   readonly repair?: string | undefined;
-  /** The repair of each cause that fails the run. Null: it has none. */
+  /** The repair of each cause that fails the run, or null for a cause without a repair. */
   readonly causes?: readonly (string | null)[];
   /** The scenarios that show these causes. */
   readonly scenarios?: readonly string[];
@@ -28,7 +28,7 @@ export interface Trial {
   readonly axes: Axes;
   readonly tally: Tally;
   readonly first: Judgement;
-  /** Equal to `first` if there was nothing to answer. */
+  /** The judgement after all questions were answered. It equals `first` if there were none. */
   readonly answered: Judgement;
   readonly answers: Answers;
   readonly seconds: number;
@@ -42,12 +42,12 @@ export interface TrialPlan {
   readonly main: string;
   /** Further options of `idemproof run`. */
   readonly options: readonly string[];
-  /** If only the answers make it fail, run its failed scenarios again with them, so that they are minimised. */
+  /** If the service fails only after the answers, rerun the failed scenarios with them to minimise the failures. */
   readonly reruns?: boolean | undefined;
 }
 
 const VERDICTS: Readonly<Record<number, Judgement["verdict"]>> = { 0: "pass", 1: "fail", 3: "inconclusive" };
-/** An answer can uncover another question. A user would not answer more often than this. */
+/** The most rounds of answers. An answer can raise a new question, but a user would not answer more often. */
 const MOST_ROUNDS = 3;
 
 export async function runTrial(plan: TrialPlan): Promise<Trial> {
@@ -66,7 +66,7 @@ export async function runTrial(plan: TrialPlan): Promise<Trial> {
   return { axes, tally, first, answered: last, answers, seconds: (performance.now() - began) / 1000 };
 }
 
-/** A failure that does not show again keeps its first judgement. */
+/** Reruns the failed scenarios with the answers. Keeps the earlier judgement if the failure does not recur. */
 async function rerun(plan: TrialPlan, target: string, answers: Answers, answered: Judgement): Promise<Judgement> {
   const file = parse(target) as { tables?: object };
   writeFileSync(join(plan.folder, "answered.yaml"), stringify({ ...file, tables: { ...file.tables, ...answers } }));
@@ -79,7 +79,7 @@ function targetOf({ RELATED }: Axes): string {
   return RELATED === undefined ? "target.yaml" : "target.yaml#related";
 }
 
-/** Starts the run of a trial by hand. */
+/** Returns the shell command that repeats the run of a trial. */
 export function commandOf({ axes, folder, main, options }: TrialPlan): string {
   const [program, target] = [relative("", main), relative("", join(folder, targetOf(axes)))];
   return ["node", program, "run", target, "--quick", ...options].map(shellWord).join(" ");
@@ -91,7 +91,7 @@ export function dropReports({ folder }: TrialPlan): void {
     rmSync(join(folder, name), { recursive: true, force: true });
 }
 
-/** An earlier build refuses a target file with a key that is not in its schema. */
+/** Whether a build's schema has the key. Earlier builds reject a target file with an unknown key. */
 function knowsKey(main: string, key: string): boolean {
   const schema = join(dirname(main), "..", "..", "..", "harness", "target.schema.json");
   return !existsSync(schema) || readFileSync(schema, "utf8").includes(`"${key}"`);
@@ -121,7 +121,7 @@ async function judgementOf({ folder, main }: TrialPlan, name: string, args: read
   const [status] = (await once(child, "exit")) as [number | null];
   const verdict = VERDICTS[status ?? -1];
   const path = join(folder, name, "report.json");
-  // Node.js also exits with 1 when it cannot load the program.
+  // Require the report too, because Node.js also exits with 1 when it cannot load the program.
   if (verdict === undefined || !existsSync(path)) return { verdict: "error", questions: [] };
   const report = JSON.parse(readFileSync(path, "utf8")) as Report;
   const causes = failingCauses(report).map(({ lead }) => lead.advice?.id ?? null);

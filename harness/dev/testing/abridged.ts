@@ -1,13 +1,13 @@
 /** Shortens a long list of texts without loss: it counts equal neighbours, and shows only the ends of a series. */
 
-/** Fewer repetitions are not yet a series. */
+/** A series needs at least this many repetitions. */
 const REPETITIONS_MIN = 3;
-/** Texts that take turns: `a1, b2, a3, b4, a5, b6` has two. */
+/** The most texts that may alternate in a series. `a1, b2, a3, b4, a5, b6` has two. */
 const TURNS_MAX = 6;
 
 /**
- * `a1, a2, a3, b, b` becomes `a1 … a3, 2× b`. Where texts take turns, each is shown once, then `…` as a text of its
- * own, then the last one: `a1, b1, …, b9`.
+ * `a1, a2, a3, b, b` becomes `a1 … a3, 2× b`. Alternating texts are each shown once, followed by a separate `…` and the
+ * last text: `a1, b1, …, b9`.
  */
 export function abridged(texts: readonly string[], gap = " … "): readonly string[] {
   const counted = withCounts(texts);
@@ -44,8 +44,8 @@ function seriesAt(texts: readonly string[], start: number): { readonly turns: nu
 }
 
 /**
- * How many texts from `start` on differ from those one round earlier only in numbers, which grow in equal steps. One of
- * them has to grow by 1 for each text, so that the ends show how many texts there are.
+ * Returns the length of the series at `start`. In a series, each text differs from the text `turns` places earlier only
+ * in numbers, which grow in equal steps. One number must grow by 1 per text, so that the ends show the length.
  */
 function seriesLength(texts: readonly string[], start: number, turns: number): number {
   const steps = Array.from({ length: turns }, (_, turn) => growth(texts[start + turn], texts[start + turn + turns]));
@@ -59,7 +59,7 @@ function seriesLength(texts: readonly string[], start: number, turns: number): n
   return end - start;
 }
 
-/** By how much each number grows. Empty when the texts differ in more than numbers. */
+/** Returns how much each number grows from `one` to `other`. Empty if the texts differ in more than numbers. */
 function growth(one = "", other = ""): readonly number[] {
   if (wordsOf(one) !== wordsOf(other)) return [];
   const before = numbersOf(one);

@@ -16,7 +16,7 @@ const OTHERS: readonly (readonly [TrialKind, string])[] = [
 ];
 const PLANS = [...CLEAN.inOrder, ...CLEAN.inOrder].length + OTHERS.length;
 
-/** `when`: which messages write. `slip`: one trial has a write more or less. */
+/** `when` selects the messages that write. `slip` gives one trial an extra or a missing write. */
 const writer = fc.record({
   shape: fc.constantFrom("rows", "rows-with-text", "sum", "shared-sum", "state", "call"),
   when: mostly<"first" | "each" | "later" | "always">("first", "each", "later", "always"),

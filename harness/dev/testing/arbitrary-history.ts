@@ -1,6 +1,6 @@
 /**
- * Small random histories, correct and incorrect ones. They compare an invariant with a brute-force checker that is
- * written from the invariant's sentence alone. Every field has few values, so that coincidences are common.
+ * Small random histories, both correct and incorrect. Tests use them to compare an invariant with a brute-force checker
+ * that is written only from its statement. Every field has few values, so that coincidences are common.
  */
 import fc from "fast-check";
 import { strict } from "../../contracts/strict.ts";
@@ -19,7 +19,7 @@ const treatment = fc.constantFrom<Contract["scope"]["caller"]>(
   "undocumented",
 );
 
-/** Contracts that differ where invariants look: short lease and retention, and the silent one. */
+/** Contracts that vary in the promises that invariants read: a short lease, a short retention, or undocumented ones. */
 const contract: fc.Arbitrary<Partial<Contract>> = fc.oneof(
   {
     weight: 6,
@@ -35,7 +35,7 @@ const contract: fc.Arbitrary<Partial<Contract>> = fc.oneof(
       scope: { caller: "undocumented", endpoint: "undocumented", query: "undocumented" },
     }),
   },
-  // Contracts of other publishers: scopes that are shared or refused, other fingerprints, silence on single promises.
+  // Contracts like those of other providers: other key scopes, other fingerprints, and some undocumented promises.
   {
     weight: 3,
     arbitrary: fc.record(

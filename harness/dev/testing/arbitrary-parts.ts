@@ -91,7 +91,7 @@ export const records: fc.Arbitrary<KeyRecord[]> = fc.array(
   { maxLength: 2 },
 );
 
-/** Mostly pauses, and one fault of each kind of reach. */
+/** A random fault. Most are pauses. The others cover each scope that a fault can affect. */
 export const fault = fc.record({
   name: fc.constantFrom(
     ...Array.from({ length: 6 }, () => "pause-replica"),

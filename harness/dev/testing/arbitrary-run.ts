@@ -17,10 +17,10 @@ export function mostly<Value>(usual: Value, ...others: readonly Value[]): fc.Arb
   return fc.oneof({ weight: 7, arbitrary: fc.constant(usual) }, { weight: 1, arbitrary: fc.constantFrom(...others) });
 }
 
-/** How often a source saw the operation. */
+/** How many effects of the operation one source reports. */
 const times = mostly(1, 0, 2);
 
-/** A request and its retry. `counts`: what each source shows in the end. */
+/** A request and its retry. `counts` is the final number of effects in each source. */
 const usual = fc.record({
   first: mostly<"success" | "lost" | 400 | 500>("success", "lost", 400, 500),
   retry: mostly<"replay" | "other" | 400 | 409>("replay", "other", 400, 409),

@@ -1,7 +1,6 @@
 /**
- * Small random histories of takeovers: a fault holds up the attempt with the key, others are told to wait or are served
- * by another replica, and the database is read. Histories that are random in every part would hardly ever show a
- * takeover.
+ * Small random histories of takeovers. A fault stalls the attempt that holds the key. Other attempts get a conflict or
+ * succeed on another replica, and the database is read. Fully random histories would rarely contain a takeover.
  */
 import fc from "fast-check";
 import type { Effect } from "../../model/run/event.ts";

@@ -1,4 +1,7 @@
-/** Random runs with watched tables: samples, and writes with and without a tie. Each table `t<n>` may have a column `c<n>`. */
+/**
+ * Random runs with watched tables. They have calibration samples, and writes that do or do not name their operation.
+ * Each table `t<n>` may have a column `c<n>`.
+ */
 import fc from "fast-check";
 import type { Event } from "../../model/run/event.ts";
 import type { Sample, SampleWrite, TableReading, Trait, Write } from "../../model/run/writes.ts";
@@ -6,11 +9,11 @@ import { mostly } from "./arbitrary-run.ts";
 import { answer, HistorySketch, lost } from "./history-builder.ts";
 
 const OPERATIONS = ["op0", "op1", "op2", "op3"];
-/** Each operation has this time for itself, so that a window can tie a write to it. */
+/** Each operation gets a time slot of this length, so that the judge can attribute a write by its time. */
 const TURN_MS = 200;
 const TRAITS = ["marker", "key", "with-key", "amount", "in-response", "request", "link", "quantity"] as const;
 
-/** `slip`: the operations with a write more or less. */
+/** `slip` lists the operations that get an extra or a missing write. */
 const table = fc.record({
   kind: fc.constantFrom<Write["kind"]>("rows", "rows", "sum", "state"),
   step: fc.constantFrom(1, -30),

@@ -10,22 +10,22 @@ export interface BenchServerOptions {
   readonly name?: string;
   /** How long slow requests take. Default: 800 ms. */
   readonly slowMs?: number;
-  /** It acknowledges every n-th order, but does not execute it. */
+  /** The server acknowledges every n-th order, but does not execute it. */
   readonly losesEvery?: number;
-  /** At this order it stops responding to all clients once, for this time. */
+  /** At order number `atOrder`, the server stops responding to all clients for `ms`. */
   readonly stalls?: { readonly atOrder: number; readonly ms: number };
-  /** It handles orders one after another, and each takes this time. */
+  /** The server handles one order at a time, and each takes this long. */
   readonly oneByOneMs?: number;
   readonly hasBaseline?: boolean;
-  /** It cuts the connection of every n-th request instead of responding. */
+  /** The server closes the connection of every n-th request instead of responding. */
   readonly cutsEvery?: number;
-  /** It refuses every n-th first use, after this time. */
+  /** The server rejects every n-th request with a new key, after `afterMs`. */
   readonly refuses?: { readonly every: number; readonly afterMs: number; readonly status?: number };
-  /** It sends every n-th conflict only when the key holder has its response. */
+  /** The server holds every n-th in-flight duplicate until the first request is done, and then replays the response. */
   readonly delaysConflictEvery?: number;
-  /** It writes the effect of every n-th order a second time, this long after the response. */
+  /** The server writes the effect of every n-th order a second time, `afterMs` after the response. */
   readonly doubles?: { readonly every: number; readonly afterMs: number };
-  /** It ignores the header of slow requests. */
+  /** The server ignores the `x-slow` header. */
   readonly ignoresSlow?: boolean;
 }
 
@@ -40,7 +40,7 @@ export class BenchServer implements AsyncDisposable {
   #requests = 0;
   #conflicts = 0;
   #firstUses = 0;
-  /** A 400 is final, so no duplicate of its request may take effect. */
+  /** The keys that got a 400. That status is final, so no duplicate with such a key may take effect. */
   readonly #refused = new Set<string>();
   #queue: Promise<unknown> = Promise.resolve();
   #stalled: Promise<unknown> = Promise.resolve();

@@ -1,7 +1,7 @@
-/** Finds Chromium as its users install it, for tests that look at a page. */
+/** Finds an installed Chromium, for tests that render a page. */
 import { programPath } from "./programs.ts";
 
-/** The full path. Null: there is none on PATH. */
+/** Returns the full path, or null if Chromium is not on PATH. */
 export function chromiumPath(): string | null {
   return programPath("chromium", "chromium-browser", "google-chrome");
 }

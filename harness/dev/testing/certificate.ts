@@ -1,5 +1,5 @@
 /** A self-signed certificate for loopback. A process trusts it only through NODE_EXTRA_CA_CERTS. */
-// The library of certificates needs this before it loads.
+// The certificate library needs this import before it loads.
 import "reflect-metadata";
 import { KeyObject, webcrypto } from "node:crypto";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";

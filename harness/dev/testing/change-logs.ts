@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "vitest";
 import type { ChangeLog, Commit } from "../../probes/tables/change-log.ts";
 
-/** Bounds must exclude writes that are this far away, even on a busy machine. */
+/** The pause around a write. The time bounds of its commit must be tighter than this, even on a busy machine. */
 const PAUSE_MS = 300;
 
 export async function commitsIn(log: ChangeLog): Promise<readonly Commit[]> {
@@ -17,7 +17,10 @@ export async function changesIn(log: ChangeLog): Promise<readonly unknown[]> {
   return (await commitsIn(log)).flatMap(({ changes }) => changes.map((one) => [one.table.name, one.before, one.after]));
 }
 
-/** `write` makes one commit. Its times must meet the time of the call, and positions must enclose it. */
+/**
+ * Checks the one commit that `write` makes. Its time bounds must overlap the call, and its log position must be between
+ * the positions before and after the call.
+ */
 export async function expectBounds(log: ChangeLog, write: () => Promise<unknown>): Promise<void> {
   const before = await log.position();
   await sleep(PAUSE_MS);

@@ -18,7 +18,10 @@ export interface SketchedRound {
 
 export const LOST: Sent = { disturbance: "lost", answer: "unanswered", status: null };
 
-/** Two fault-free starts with `usual` equal operations each, and then the rounds. A request is a success by default. */
+/**
+ * Builds a history of two fault-free client starts, each with `usual` equal operations, followed by `rounds`. Requests
+ * succeed by default.
+ */
 export function clientSketch(rounds: readonly SketchedRound[], usual = 1): ClientHistory {
   const faultFree = [1, 2].map((start) => ({
     sent: Array.from({ length: usual }, (_, index) => ({ key: `calm-${start}-${index}` })),

@@ -1,6 +1,6 @@
 /**
- * A correct service that a run could break by what it does itself: by ageing a time, by copying a session, by a restart,
- * or by looking too early. `BROKEN` gives each route a defect. Its test is club-test.ts.
+ * A correct service on which Idemproof's own actions could cause a false alarm: backdating a timestamp, copying a
+ * session, restarting, or checking too early. `BROKEN` gives each route a defect. Its test is club-test.ts.
  */
 import { randomUUID } from "node:crypto";
 import { type Call, query, refusal, serve, transaction } from "./studio-kit.ts";
@@ -18,7 +18,7 @@ await query(`select pg_advisory_xact_lock(1);
   create table if not exists tips (scope text, key text, guest text, cents int, primary key (scope, key));
   insert into boots (version) values (30)`);
 
-/** The key of the charge has the time of the pass. The broken one has that of its lease. */
+/** The key of the charge is the pass's creation time. With `BROKEN`, it is the end of the lease, which changes. */
 async function sellPass(): Promise<void> {
   const pass = await query(`insert into passes values ('ann', 'open', now(), now() + interval '30 s')
     on conflict (name) do update set held_until = excluded.held_until
@@ -36,7 +36,7 @@ async function openSession({ response }: Call): Promise<unknown> {
   return { csrf_token: token };
 }
 
-/** It ends the session of the visitor. The broken one has one place, and checks that without a lock. */
+/** Adds a member and ends the visitor's session. `BROKEN` allows only one member, and checks that without a lock. */
 async function addMember({ body, response }: Call): Promise<void> {
   const cookie = response.req.headers.cookie?.slice("sid=".length);
   if (!(await query("select 1 from visitors where cookie = $1 and token = $2", cookie, body["csrf_token"])))
@@ -50,7 +50,7 @@ async function addMember({ body, response }: Call): Promise<void> {
   response.setHeader("set-cookie", `sid=${randomUUID()}`);
 }
 
-/** The broken one stores nothing before its response. */
+/** With `BROKEN`, the route stores nothing before it responds. */
 async function takeLetter({ key }: Call): Promise<void> {
   if (!BROKEN) await query("insert into letters values ($1, 'open') on conflict do nothing", key);
   setTimeout(() => stamp(key).catch(console.error), 20);
@@ -71,7 +71,7 @@ async function addGuest({ body }: Call): Promise<unknown> {
   return { token };
 }
 
-/** The broken one shares the keys between its guests. */
+/** With `BROKEN`, all guests share one key scope. */
 async function addTip({ key, response }: Call): Promise<unknown> {
   const token = response.req.headers.authorization?.slice("Bearer ".length);
   const [guest] = (await query("select name from guests where token = $1", token)) ?? [];

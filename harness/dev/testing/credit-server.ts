@@ -1,7 +1,8 @@
 /**
- * An order API with a known capacity, for tests of what a load watches: `SLOTS` orders at once, each for `WORK_MS`. The
- * lease of a key can end while its request waits, and then a retry takes the key over. The order is always fenced.
- * With `FENCED=no` the side effect `EFFECT` is not, so it repeats only under overload. The file `TRUTH` counts it.
+ * An order API for tests of the effects that a load watches. It handles `SLOTS` orders at once, each for `WORK_MS`. A
+ * key's lease can expire while its request waits, and a retry then takes the key over. Fencing always protects the
+ * order. With `FENCED=no` it does not protect the side effect `EFFECT`, which then repeats under overload. The file
+ * `TRUTH` gets one line for each side effect.
  */
 import { randomUUID } from "node:crypto";
 import { appendFileSync } from "node:fs";
@@ -13,10 +14,10 @@ import mysql from "mysql2/promise";
 import pg from "pg";
 
 type Effect =
-  /** A balance grows in the transaction of the order, or in one of its own. */
+  /** Increases a balance, either in the order's transaction or in a separate one. */
   | "credit"
   | "credit-apart"
-  /** A mail with the marker, or without any name. */
+  /** Sends a mail, either with the operation's marker or without anything that identifies the operation. */
   | "mail"
   | "plain-mail"
   | "charge";
@@ -162,7 +163,7 @@ for (const table of [
   "payments (id varchar(64) primary key)",
   "accounts (id int primary key, balance bigint)",
 ]) {
-  // Another replica may be making it too.
+  // Ignore an error, because another replica may be creating the same table.
   await query(`create table if not exists ${table}`).catch(() => sleep(200));
 }
 await query("insert into accounts values (1, 0)").catch(() => undefined);

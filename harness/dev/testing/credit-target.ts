@@ -4,7 +4,7 @@ import { writeTargetFolder } from "./target-folder.ts";
 
 const SERVER = join(import.meta.dirname, "credit-server.js");
 
-/** `env`: for the server. `others`: further keys of the target file. */
+/** `env` has the server's environment variables. `others` has further keys of the target file. */
 export function writeCreditTarget(folder: string, env: Record<string, string>, others: object = {}): Promise<string> {
   const { EFFECT = "credit" } = env;
   const provider =

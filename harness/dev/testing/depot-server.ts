@@ -1,4 +1,4 @@
-/** A service whose defects hide from a single look. `BROKEN` switches them on. Its test is depot-test.ts. */
+/** A service whose defects are easy to miss in one try. `BROKEN` switches them on. Its test is depot-test.ts. */
 import { randomUUID } from "node:crypto";
 import { type Call, query, refusal, serve, transaction } from "./studio-kit.ts";
 
@@ -12,7 +12,7 @@ await query(`select pg_advisory_xact_lock(1);
   create table if not exists loads (id serial primary key, cents int);
   create or replace view loads_later as select * from loads`);
 
-/** True: the key is new. The statement has another alias each time. */
+/** Claims the key, and returns true if it is new. The SQL has a different table alias each time. */
 async function claim(run: typeof query, { key, sent }: Call): Promise<boolean> {
   const alias = `a${randomUUID().replace(/[^a-f]/g, "z")}`;
   if (await run(`insert into slips as ${alias} values ($1, $2) on conflict do nothing returning 1`, key, sent))
@@ -38,7 +38,7 @@ serve(
   {
     "POST /rare": (call) => book(call, () => errors++ % 3 === 0 && bookAgain(call)),
     "POST /late": (call) => book(call, () => setTimeout(() => void bookAgain(call), 1_500)),
-    // After the first clean plays, it writes through a view. So no trial finds that statement again.
+    // After the first baseline runs, this route writes through a view. So trials never see the original statement.
     "POST /moving": (call) => book(call, undefined, moves++ < 4 ? BOOK : BOOK.replace("loads", "loads_later")),
     "POST /replays": (call) => book(call).then((result) => (BROKEN && !result.isNew ? { cents: 0 } : result)),
     "POST /fields": (call) => book({ ...call, key: String(call.body["requestId"]), sent: BROKEN ? "" : call.sent }),

@@ -1,6 +1,6 @@
 /**
- * Prints a judged run in every format, reads the output as a user does, and lists where the views tell different
- * stories. It takes the violations from the judgement, and not from the summary that the views share.
+ * Renders a judged run in every report format, parses the output, and lists where the formats disagree. It takes the
+ * violations from the judgement, and not from the summary that the formats share.
  */
 
 import { reportOf } from "../../api/reports/run-report.ts";
@@ -133,7 +133,7 @@ function ofKeys(judgement: Judgement, { verbose, html }: Views): readonly Claim[
 }
 
 function ofGuide({ history }: Judgement, report: Report, { verbose }: Views): readonly Claim[] {
-  // The guide verifies the statement only after this scenario, which a sketch does not have.
+  // The retry guide verifies this promise only if `duplicates-at-once` passed. Test histories lack it, so add it.
   const scenarios = [...report.scenarios, { id: "duplicates-at-once", verdict: "pass" as const }];
   const guide = clientGuide({ name: "run", operations: {} }, history.run?.contract ?? strict, { ...report, scenarios });
   const [, said] = /A retry never executes the operation again\.(?: (.))?/.exec(guide) ?? [];
@@ -146,7 +146,7 @@ function ofGuide({ history }: Judgement, report: Report, { verbose }: Views): re
 }
 
 function ofQuestions({ weakEvidence = [] }: Report, views: Views): readonly Claim[] {
-  // Each format escapes other signs.
+  // Compare only letters and digits, because each format escapes different characters.
   const lettersOf = (text: string): string => text.replaceAll(/&\w+;|[^\p{L}\d&]/gu, "").replaceAll("&", "");
   const texts = weakEvidence.flatMap(({ name, harms, message, choices }) =>
     name !== undefined && harms !== undefined ? [message, ...choices.map(({ line }) => line)] : [],

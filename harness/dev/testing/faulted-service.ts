@@ -86,7 +86,7 @@ function orderAndCommitLate(key: string, reference: string): Promise<unknown> {
   });
 }
 
-/** Null: another request has the claim. */
+/** Resolves to the order, or to null if another request holds the claim. */
 async function orderWithLease(key: string, reference: string): Promise<unknown> {
   const find = async () =>
     (await postgres.query("select min(id) as id from orders where reference = $1 having count(*) > 0", [reference]))

@@ -3,7 +3,7 @@ import type { Event } from "../../model/run/event.ts";
 import type { RelatedGroup, RelatedTrial, TrialKind } from "../../model/run/related.ts";
 import { HistorySketch, SCENARIO } from "./history-builder.ts";
 
-/** `members`: their names, joined by spaces. */
+/** `members` has the names of the sent messages, separated by spaces. */
 export type TrialSketch = readonly [
   kind: TrialKind,
   members: string,
@@ -40,7 +40,7 @@ export function groupOf(
   };
 }
 
-/** A run of this group alone. */
+/** Returns the events of a run that tests only this group. */
 export function eventsOfGroup(group: RelatedGroup): readonly Event[] {
   const sketch = new HistorySketch().withoutGroundTruth();
   for (const { reference } of group.trials) sketch.attempt({ operation: reference, key: null }, 0, 20);

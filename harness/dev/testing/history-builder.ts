@@ -96,7 +96,7 @@ export class HistorySketch {
     return this;
   }
 
-  /** For columns of the effects: where the response shows them. */
+  /** Sets where in the response each column of an effect appears. */
   answers(columns: Readonly<Record<string, string>>): this {
     this.#response = columns;
     return this;
@@ -108,7 +108,7 @@ export class HistorySketch {
     return this;
   }
 
-  /** One attempt from its invocation to its outcome. If `until` is null, it has none. */
+  /** Adds an attempt that lasts from `from` to `until`. If `until` is null, the attempt never completes. */
   attempt(sketch: AttemptSketch, from: number, until: number | null, outcome: Outcome = answer(201)): this {
     this.#attempts += 1;
     const operation = sketch.operation ?? "op";
@@ -153,7 +153,7 @@ export class HistorySketch {
     return this;
   }
 
-  /** An event that has no method of its own. */
+  /** Adds any event. Use it for events that have no builder method. */
   event(event: Event): this {
     this.#events.push(event);
     return this;
@@ -197,7 +197,7 @@ export class HistorySketch {
     return this;
   }
 
-  /** A reading of the database during the scenario. `from`: when it began. */
+  /** Adds a reading of the database during the scenario. The reading begins at `from` and ends at `at`. */
   observed(at: number, effects: readonly Effect[], records: readonly KeyRecord[] = [], from: number = at): this {
     const books = { effects, records, quiet: false, failure: null };
     this.#events.push({ type: "observed", at: at * 1000, from: from * 1000, scenario: SCENARIO, books });
@@ -214,7 +214,7 @@ export class HistorySketch {
   }
 
   /**
-   * What one plain request of `create` adds up to, and what the last reading of the database shows of each operation.
+   * `plain` has the totals after one plain `create` request. `last` has each operation's totals in the last reading.
    */
   totals(plain: Readonly<Record<string, string>>, last: readonly Effect[]): this {
     this.#groundTruth = { ...this.#groundTruth, totals: true };
@@ -277,7 +277,7 @@ export class HistorySketch {
   }
 }
 
-/** `operation`: the marker in the database. */
+/** `operation` is the marker that the database row contains. */
 export function effect(operation: string, columns: Readonly<Record<string, string>> = {}): Effect {
   return { operation, columns };
 }

@@ -1,4 +1,6 @@
-/** The sandbox of a provider, on loopback: it has a rate limit and other clients, pages its list, and shows no database. */
+/**
+ * Simulates a provider's sandbox on loopback, with a rate limit, other clients, a paged list, and no database access.
+ */
 
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
@@ -17,11 +19,11 @@ export interface SandboxOptions {
   readonly oldRows?: number;
   readonly lagMs?: number;
   readonly latencyMs?: number;
-  /** Another client creates an equal object beside every second one. */
+  /** After every second object, another client creates an equal one. */
   readonly hasOthers?: boolean;
-  /** No field takes a text. */
+  /** Objects have no free-text field. */
   readonly hasNoText?: boolean;
-  /** Requests in each second: in a fixed window, or from a token bucket of the size `bucket`. */
+  /** The rate limit per second. It uses a token bucket if `bucket` gives a size, and a fixed window otherwise. */
   readonly limit?: number;
   readonly bucket?: number;
   /** The status of the rate limit. Default: 429. */

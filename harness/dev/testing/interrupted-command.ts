@@ -9,37 +9,37 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { leftAfter, livingOf, TEST_RUN } from "./processes.ts";
 
 export const MAIN = join(import.meta.dirname, "..", "..", "cli", "main.js");
-/** The promise of the manual. */
+/** The manual promises that a command stops within this time after a signal. */
 export const STOP_MS_MAX = 10_000;
 /** A command that takes longer is killed. */
 const PATIENCE_MS = 30_000;
 
 export interface Moment {
-  /** What the command must have printed with `--verbose`. Default: nothing. */
+  /** Wait until the command has printed this text with `--verbose`. By default, do not wait for output. */
   readonly words?: string;
   readonly afterMs?: number;
   readonly signal?: "SIGINT" | "SIGTERM";
 }
 
 export interface Interrupted {
-  /** False: the command ended before the moment. */
+  /** False if the command exited before the signal was due. */
   readonly wasSignalled: boolean;
   /** The exit code, or the signal that killed it. */
   readonly ending: number | string;
-  /** From the signal to the exit. */
+  /** The time from the signal to the exit. */
   readonly ms: number;
-  /** Both streams. */
+  /** The output of stdout and stderr together. */
   readonly output: string;
-  /** The processes and temporary folders that are left when the time is over. */
+  /** The processes and temporary folders that remain `STOP_MS_MAX` after the signal. */
   readonly left: readonly string[];
 }
 
-/** `args` are those of Node.js, so they begin with the program. */
+/** `args` are the arguments for Node.js, so they begin with the script. */
 export async function interrupted(args: readonly string[], cwd: string, moment: Moment): Promise<Interrupted> {
   const { words = "", afterMs = 0, signal = "SIGINT" } = moment;
   const mark = randomUUID();
   const directory = await mkdtemp(join(tmpdir(), "idemproof-interrupted-"));
-  // The user of PostgreSQL must reach its directory in this folder.
+  // PostgreSQL's system user must be able to reach its data directory in this folder.
   await chmod(directory, 0o755);
   const env = { ...process.env, TMPDIR: directory, IDEMPROOF_VERBOSE: "1", [TEST_RUN]: mark };
   const child = spawn(process.execPath, args, { cwd, env });
@@ -69,6 +69,6 @@ function killIfAlive(pid: number): void {
   try {
     process.kill(pid, "SIGKILL");
   } catch {
-    // It has ended meanwhile.
+    // The process has already exited.
   }
 }

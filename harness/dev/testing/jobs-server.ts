@@ -1,6 +1,7 @@
 /**
- * Captures payments among busy background jobs. Its driver writes texts into the SQL of the extended protocol, and its
- * effect names only the serial id of the payment. With the argument `broken`, the key is stored after the effect's commit.
+ * Captures payments while background jobs keep writing. It uses the extended protocol, but puts the key into the SQL as
+ * a literal. Its effect has only the payment's serial id. With the argument `broken`, it stores the key after the
+ * effect has committed.
  */
 import { createServer } from "node:http";
 import pg from "pg";

@@ -1,18 +1,18 @@
-/** The tests that a `RestorableStore` with a log of the writes to its large tables must pass. */
+/** The shared tests for each `RestorableStore` that tracks its large tables with a write log. */
 import { expect, test } from "vitest";
 import { firstOf } from "../../model/run/layered-rows.ts";
 import type { RestorableStore, StoreState } from "../../model/run/store-state.ts";
 
-/** Its table `big` has more than 2,000 rows, and the columns `id` and `n`. */
+/** The store under test. Its table `big` has more than 2,000 rows, and the columns `id` and `n`. */
 export interface LargeSubject {
   open(): Promise<RestorableStore>;
-  /** Through a connection of the service that stays open. */
+  /** Runs SQL as the service would, through a connection that stays open. */
   run(sql: string): Promise<unknown>;
-  /** Resolves to the number of the triggers of the log. */
+  /** Resolves to the number of triggers that the write log has installed. */
   triggers(): Promise<number>;
 }
 
-/** `writes`: each changes a table, in a way that a log could miss. */
+/** Each statement of `writes` changes a table in a way that a write log could miss. */
 export function testLargeTables(subjectOf: () => LargeSubject, writes: readonly string[]): void {
   test("the versions of a large table share their rows, and its triggers end with the store", async () => {
     const { open, run, triggers } = subjectOf();
@@ -37,7 +37,7 @@ export function testLargeTables(subjectOf: () => LargeSubject, writes: readonly 
     };
     const first = await store.read();
     for (const sql of writes) {
-      // The log is in use from the third reading on.
+      // Read three times, because the store uses the write log only from the third read on.
       for (const _ of [1, 2, 3]) await run("update big set n = n where id = 1").then(() => store.read());
       await run(sql);
       const second = await store.read();
@@ -50,7 +50,7 @@ export function testLargeTables(subjectOf: () => LargeSubject, writes: readonly 
   });
 }
 
-/** The first few, so that a failure can be read. */
+/** Returns only the first few differing rows, to keep the failure message readable. */
 function differences(one: StoreState, other: StoreState): readonly string[] {
   const [ours = new Set<string>(), theirs = new Set<string>()] = [one, other].map(
     ({ tables }) =>

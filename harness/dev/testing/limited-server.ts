@@ -7,21 +7,21 @@ import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 
 type Defect =
-  /** The claim of a request that waits for a slot ends after `LEASE_MS`, and nothing stops that request. */
+  /** A claim expires after `LEASE_MS` while its request waits for a slot, but that request still executes. */
   | "lease-ends"
-  /** It acknowledges an order that it sheds. */
+  /** The server acknowledges an order that it drops under overload. */
   | "loses-shed"
-  /** The key of a shed request stays in progress. */
+  /** The key of a request that was rejected under overload stays in progress. */
   | "keeps-claim"
-  /** It writes the 50th order again when the traffic has ended. */
+  /** The server writes the 50th order again when the traffic has ended. */
   | "doubles-late"
-  /** The ledger shows its first 100 rows. */
+  /** The ledger shows only its first 100 rows. */
   | "one-page"
-  /** It fails every request once it has shed one. */
+  /** After it has rejected one request under overload, the server fails all requests. */
   | "never-recovers"
-  /** It acknowledges an order before it has a slot. That is no defect. */
+  /** The server acknowledges an order before the order has a slot. This is correct behaviour. */
   | "responds-early"
-  /** A ledger with more than 15 rows takes 9 s to read. That is no defect. */
+  /** A ledger with more than 15 rows takes 9 s to read. This is correct behaviour. */
   | "slow-ledger";
 
 interface KeyRecord {
@@ -35,11 +35,11 @@ const LEASE_MS = 300;
 const has = (defect: Defect): boolean => DEFECT === defect;
 const ledger: { readonly operation: string }[] = [];
 const records = new Map<string, KeyRecord>();
-/** When each slot is free. A late timer then costs no capacity. */
+/** When each slot becomes free. These times are computed, so a late timer does not reduce the capacity. */
 const freeAt = Array.from({ length: Number(SLOTS) }, () => 0);
 let hasShed = false;
 
-/** Null: it is shed. */
+/** Resolves when the work is done. Returns null if the request is rejected because of overload. */
 function takeSlot(): Promise<unknown> | null {
   const now = performance.now();
   const earliest = Math.min(...freeAt);

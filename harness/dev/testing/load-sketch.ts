@@ -1,4 +1,4 @@
-/** Load reports of an imagined service with a capacity of 850 operations per second, for tests of the page. */
+/** Load reports of a fictional service that handles 850 operations per second, for tests of the HTML report. */
 import { type LoadFigures, type LoadReport, type LoadStep, loadSchema } from "../../load/report/load-report.ts";
 import { benchesOnRecord } from "./reports-on-record.ts";
 
@@ -98,7 +98,7 @@ export const SEARCH = [
 const overload = { id: "overload", label: "overload", atMs: 40_000, untilMs: 45_000 } as const;
 const HOUR_MS = 3_600_000;
 
-/** `text` stands in every place that a target file or a service can fill. */
+/** Returns the report of a failed load, with `text` in every field that a target file or a service controls. */
 export function failedLoad(text = "one operation took effect twice"): LoadReport {
   const violation = {
     invariant: "at-most-one-effect",

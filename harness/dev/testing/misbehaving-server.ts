@@ -60,13 +60,13 @@ const records: { readonly key: string; readonly state: string }[] = [];
 const RECORDED_AFTER_MS = 200;
 const responses = new Map<string, { readonly fingerprint: string; readonly text: string }>();
 let orders = 0;
-/** Time after the last order. */
+/** With the behaviour `leaves`, the process exits this long after the last order. */
 const LEAVES_AFTER_MS = 200;
 let leaving: NodeJS.Timeout | undefined;
 
 if (behaviour === "ignores-sigterm") process.on("SIGTERM", () => undefined);
 if (behaviour === "daemonises") {
-  // In another process group and session, and without the pipes of its parent.
+  // Start the server in another process group and session, without the pipes of its parent.
   const daemon = spawn(process.execPath, [process.argv[1] ?? "", "none"], { detached: true, stdio: "ignore" });
   daemon.unref();
   setInterval(() => undefined, 1_000);

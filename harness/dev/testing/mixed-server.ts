@@ -73,7 +73,7 @@ function repeats(isNew: boolean, flaw: string): boolean {
   return isNew || (isUnderLoad && FLAW === flaw);
 }
 
-/** `stored`: the first response, or null if the key belongs to another request. */
+/** Runs `work` under a key. The result's `stored` is the first response, or null if another request owns the key. */
 async function once(
   key: string,
   request: string,

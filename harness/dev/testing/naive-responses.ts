@@ -32,9 +32,9 @@ export function toldOtherPayload({ mismatch }: Contract, one: Recorded): boolean
 }
 
 /**
- * Can a status that means "in flight" mean something else here? `same`: all attempts with the same key text. The
- * contract may not document the responses to other payloads and other users of a key, and never does so for keys that
- * are too old.
+ * Whether a status for "in flight" may have another meaning here. `same` has all attempts with the same key text. A
+ * contract may leave the response to another payload or user undocumented. It never documents the response to an
+ * expired key.
  */
 export function mayMeanOtherwise(contract: Contract, one: Recorded, same: readonly Recorded[]): boolean {
   const differ = (["caller", "endpoint", "query"] as const).filter((dimension) =>
@@ -48,17 +48,17 @@ export function mayMeanOtherwise(contract: Contract, one: Recorded, same: readon
   return (!isOne && isUndocumented) || (isOld && JSON.stringify(contract.afterRetention) !== '["new"]');
 }
 
-/** Neither a lost lease nor a fault can explain its response. */
+/** Whether neither an expired lease nor a fault can explain the attempt's response. */
 export function wasUndisturbed(history: History, one: Recorded): boolean {
   return !outlasted(history.contract, one) && faultsOver(history, one).length === 0;
 }
 
-/** It was in flight for longer than a lease, so that it may have lost its key. */
+/** Whether the attempt was in flight for longer than a lease, and so may have lost its key. */
 export function outlasted({ leaseMs }: Contract, { invokedAt, completedAt }: Recorded): boolean {
   return leaseMs !== "undocumented" && invokedAt + leaseMs * 1000 <= completedAt;
 }
 
-/** Refused because of its credentials, or because of a rate limit. */
+/** Whether the attempt was rejected because of its credentials or a rate limit. */
 export function turnedAway(contract: Contract, one: Recorded): boolean {
   const says = statusOf(one);
   return (
@@ -66,12 +66,12 @@ export function turnedAway(contract: Contract, one: Recorded): boolean {
   );
 }
 
-/** The body without its spelling. The values in these histories contain no spaces. */
+/** Returns the body without spaces, to ignore its formatting. The values in these histories contain no spaces. */
 export function saidIn(one: Recorded): string {
   return bodyOf(one).replaceAll(" ", "");
 }
 
-/** Are the responses equal, apart from their spelling? */
+/** Whether the responses are equal, apart from their formatting. */
 export function sameResponse({ replay }: Contract, one: Recorded, other: Recorded): boolean {
   return statusOf(one) === statusOf(other) && (replay.body === "current-state" || saidIn(one) === saidIn(other));
 }
@@ -95,13 +95,13 @@ export function sameText({ key }: Contract, one: Recorded, other: Recorded): boo
   return a === b || (key.caseSensitive === "undocumented" && a.toLowerCase() === b.toLowerCase());
 }
 
-/** They certainly have the same effective key. */
+/** Whether two attempts certainly share a key: the key text, caller, endpoint, and query are all equal. */
 export function sameKey(one: Recorded, other: Recorded): boolean {
   const [a, b] = [one.attempt, other.attempt];
   return a.key !== null && a.key === b.key && a.caller === b.caller && a.endpoint === b.endpoint && a.query === b.query;
 }
 
-/** They have the same effective key, unless the contract promises otherwise. */
+/** Whether the target may treat the keys of two attempts as one, because the contract does not separate them. */
 export function maybeSameKey(contract: Contract, one: Recorded, other: Recorded): boolean {
   const { scope } = contract;
   const isKeptApart = (treatment: typeof scope.caller, a: string, b: string): boolean =>
@@ -114,7 +114,7 @@ export function maybeSameKey(contract: Contract, one: Recorded, other: Recorded)
   );
 }
 
-/** All attempts of each effective key, without keys that the target may treat as equal to another one. */
+/** Groups the attempts by key and scope. Omits keys that the target may treat as equal to another key. */
 export function certainKeys({ contract, attempts }: History): readonly (readonly Recorded[])[] {
   const firsts = attempts.filter(
     (one, index) => one.attempt.key !== null && !attempts.slice(0, index).some((other) => sameKey(one, other)),
@@ -129,7 +129,7 @@ export function certainKeys({ contract, attempts }: History): readonly (readonly
     );
 }
 
-/** The attempts of a key that ended before the target may forget it. */
+/** Returns the attempts of one key that ended before the key could expire. */
 export function remembered({ retentionMs }: Contract, ofOneKey: readonly Recorded[]): readonly Recorded[] {
   if (retentionMs === "undocumented") return ofOneKey;
   const start = Math.min(...ofOneKey.map(({ invokedAt }) => invokedAt));
@@ -151,7 +151,7 @@ export function meet(a: number, b: number, c: number, d: number): boolean {
   return a <= d && c <= b;
 }
 
-/** A fault may have affected it. It was active, or had been healed less than two seconds before. */
+/** Whether a fault may have affected the attempt. A fault counts until two seconds after it was healed. */
 export function underFault(history: History, one: Recorded): boolean {
   return faultsOver(history, one).length > 0;
 }
@@ -176,7 +176,7 @@ function wasOn({ from, until }: FaultWindow, { invokedAt, completedAt }: Recorde
 
 const INJECTS_ONCE: readonly string[] = ["delay", "throw", "hang", "pause-replica", "kill-replica"];
 
-/** May the fault affect this attempt, whenever it is sent? */
+/** Whether the attempt is within the scope of the fault, regardless of when it is sent. */
 function mayReach(
   history: History,
   window: FaultWindow,
@@ -195,12 +195,12 @@ function mayReach(
   return replica === one.attempt.replica || isPlaced || withItsKey.some((other) => wasCaught(window, other));
 }
 
-/** It was in flight on the replica when the fault fired. */
+/** Whether the attempt was in flight on the replica when the fault fired. */
 function wasCaught({ replica, from }: FaultWindow, { attempt, invokedAt, completedAt }: Recorded): boolean {
   return attempt.replica === replica && invokedAt < from && completedAt > from;
 }
 
-/** From when on the key of two attempts of one operation must resolve. */
+/** Returns the start of the time limit within which the key of `first` and `last` must get a final response. */
 export function boundFrom(history: History, first: Recorded, last: Recorded): number {
   const { key, operation } = first.attempt;
   const moments = history.faults.flatMap((window) => {

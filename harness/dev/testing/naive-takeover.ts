@@ -12,7 +12,7 @@ export interface NaiveTakeover {
   readonly holders: readonly Recorded[];
   /** Successes of other replicas during the pause. */
   readonly successes: readonly Recorded[];
-  /** The target cannot have forgotten this key. */
+  /** Whether the fault is a pause that ended before the key could expire. */
   readonly isSafe: boolean;
 }
 

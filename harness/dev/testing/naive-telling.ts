@@ -1,4 +1,4 @@
-/** For brute-force checkers: whether equal bodies prove one response. It shares no code with the judge. */
+/** Helps brute-force checkers decide whether equal bodies prove a replay. It shares no code with the judge. */
 import type { History, Recorded } from "../../model/run/history.ts";
 import { groupOf, idOf, ownerOfAll, saidIn, scopes, succeeded } from "./naive.ts";
 

@@ -16,7 +16,7 @@ export function bodyOf({ outcome }: Recorded): string {
   return outcome.kind === "responded" ? outcome.body.text : "";
 }
 
-/** The body without its spelling. The values in sketches contain no spaces. */
+/** Returns the body without spaces, to ignore its formatting. The values in sketches contain no spaces. */
 export function saidIn(recorded: Recorded): string {
   return bodyOf(recorded).replaceAll(" ", "");
 }
@@ -49,7 +49,7 @@ export function groupOf({ attempts }: History, { attempt: one }: Recorded): read
   );
 }
 
-/** Did it get a response (or at least sent) before the target may forget the first attempt's record? */
+/** Whether the attempt ended before the key of `first` could expire. If it never ended, its start counts. */
 export function inTime({ contract: { retentionMs } }: History, first: Recorded, recorded: Recorded): boolean {
   if (retentionMs === "undocumented") return true;
   const end = recorded.completedAt === Infinity ? recorded.invokedAt : recorded.completedAt;
@@ -69,7 +69,7 @@ export function ownerOfAll(history: History, group: readonly Recorded[]): Record
   return owner;
 }
 
-/** All attempts after the owner of their group and within the retention, each with that owner. */
+/** Returns each attempt that began after its key's first success (`owner`) and is within the retention. */
 export function followers(history: History): readonly { readonly owner: Recorded; readonly later: Recorded }[] {
   return history.attempts.flatMap((later) => {
     const group = groupOf(history, later);
@@ -89,9 +89,7 @@ export function hasKeyToItself(history: History, one: Recorded): boolean {
   );
 }
 
-/**
- * Was its marker sent with a key that may also belong to another marker, so that all get the response for that marker?
- */
+/** Whether the attempt may rightly get another operation's response, because the target may treat their keys as one. */
 export function mayShowAnother({ attempts, contract }: History, one: Recorded): boolean {
   const { fingerprint, mismatch, scope, key } = contract;
   const mayIgnoreCase = key.caseSensitive === "undocumented";
@@ -116,10 +114,7 @@ export function mayShowAnother({ attempts, contract }: History, one: Recorded): 
     });
 }
 
-/**
- * How many different requests have this marker, if the target distinguishes two of them whenever its contract does not
- * forbid it.
- */
+/** Counts the distinct requests with this marker. Two requests are distinct unless the contract forbids that. */
 export function requestsOf({ attempts, operations, contract }: History, reference: string): number {
   const { fingerprint, mismatch, scope } = contract;
   const isUndocumented = fingerprint !== "none" && (fingerprint === "undocumented" || mismatch === "undocumented");

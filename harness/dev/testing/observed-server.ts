@@ -1,6 +1,6 @@
 /**
- * Tells a test what faults did to its process. As a `worker` it has no port, and shows that it runs by asking the URL in
- * `BEATS` again and again.
+ * A server that lets a test observe what faults do to its process. With the argument `worker` it has no port, and sends
+ * heartbeats to the URL in `BEATS`.
  */
 import { randomUUID } from "node:crypto";
 import { createServer } from "node:http";

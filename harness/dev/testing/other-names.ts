@@ -1,6 +1,6 @@
 /** Other names for the tables and columns of a service. A verdict must not depend on them. */
 
-/** `logs`: as records and counts of tries are called. `keys`: as records of keys are. `plain`: without a meaning. */
+/** `logs` has names typical of logs and retry counters, `keys` of key records, and `plain` has meaningless names. */
 export const NAMINGS = ["own", "logs", "keys", "plain"] as const;
 export type Naming = (typeof NAMINGS)[number];
 
@@ -13,7 +13,7 @@ const WORDS = {
   plain: { table: ["t"], column: ["c"] },
 };
 
-/** Each name keeps its other name, and no two share one. */
+/** The same name always maps to the same new name, and different names map to different ones. */
 export function renamer(
   naming: Naming,
   kept: readonly string[] = [],

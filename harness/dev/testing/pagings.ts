@@ -47,9 +47,9 @@ export const PAGINGS = {
     return { body: { content: from(rows, number * PAGE_ROWS), number } };
   },
   offset: (rows, url) => ({ body: { results: from(rows, numberIn(url, "offset", 0)), total: rows.length } }),
-  /** It has further rows, and no way to them. */
+  /** The response says that there are more rows, but offers no way to fetch them. */
   "dead-end": (rows) => ({ body: { data: rows.slice(0, 2 * PAGE_ROWS), has_more: rows.length > 2 * PAGE_ROWS } }),
-  /** The same without a word. */
+  /** The response has only the first page, and does not say that there are more rows. */
   "cut-off": (rows) => ({ body: from(rows, 0) }),
 } satisfies Record<string, (rows: Rows, url: URL) => Reply>;
 
@@ -57,7 +57,7 @@ function from(rows: Rows, start: number): Rows {
   return rows.slice(start, start + PAGE_ROWS);
 }
 
-/** `last`: the id of the last row, if another one follows. */
+/** Returns the page after `id`. `last` is the id of its last row, or null if no further row follows. */
 function after(rows: Rows, id: string | null, size = PAGE_ROWS) {
   const start = rows.findIndex((row) => row.id === id) + 1;
   const page = rows.slice(start, start + size);

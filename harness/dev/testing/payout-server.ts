@@ -9,7 +9,7 @@ import pg from "pg";
 
 const { PORT, DATABASE_URL, BANK } = process.env;
 const pool = new pg.Pool({ connectionString: DATABASE_URL });
-// A trial cuts connections. The query that used one gets the error.
+// Ignore pool errors. Trials cut connections, and the query on a cut connection also gets the error.
 pool.on("error", () => undefined);
 await pool.query(`
   create table if not exists sessions (token text primary key, name text);

@@ -24,11 +24,11 @@ type Fields = Readonly<Record<string, unknown>>;
 type Response = readonly [status: number, body: Fields, headers?: Readonly<Record<string, string>>];
 
 export const TOKEN_BEGINNING = "secret-token-";
-/** A token expires by use and not by time, so that a slow machine changes nothing. A login ends the token before. */
+/** A token expires after this many uses, so that the machine's speed does not matter. A login revokes the old token. */
 const TOKEN_USES = 14;
 const ACCOUNT = 7;
 const JOB_MS = 30;
-/** Defects of jobs spare the plain requests before the first scenario. */
+/** Job defects skip this many jobs, which belong to the plain requests before the first scenario. */
 const SPARED_JOBS = 2;
 
 export class PayoutService implements AsyncDisposable {
@@ -44,7 +44,7 @@ export class PayoutService implements AsyncDisposable {
   readonly #ledger: Fields[] = [];
   #token = "";
   #usesLeft = 0;
-  /** The host that its links name. */
+  /** The origin that the service uses in its `location` headers. */
   publicOrigin = "";
   requests = 0;
 

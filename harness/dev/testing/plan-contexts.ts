@@ -1,10 +1,10 @@
-/** What plans may know of three typical targets, as data: one that offers everything, a small one, and a bare URL. */
+/** The planning facts of three typical targets: one that supports everything, a small one, and a bare URL. */
 import { ietf07 } from "../../contracts/ietf-07.ts";
 import { strict } from "../../contracts/strict.ts";
 import { randomOf } from "../../core/random.ts";
 import type { Endpoint, PlanContext, Scenario } from "../../model/run/scenario.ts";
 
-/** Everything that a plan may know, except the random numbers, which each scenario draws for itself. */
+/** Everything that a plan can use, except the random source, which each scenario derives from `seed`. */
 export type TargetFacts = Omit<PlanContext, "random"> & { readonly seed: number };
 
 export function contextFor(facts: TargetFacts, { id }: Scenario): PlanContext {
@@ -143,7 +143,7 @@ export const smallTarget: TargetFacts = {
   contract: { ...strict, leaseMs: 1_000 },
 };
 
-/** A running service of which the command line names the URL and one request, on a machine without Toxiproxy. */
+/** A running service, given on the command line as a URL and one request. The machine has no Toxiproxy. */
 export const poorTarget: TargetFacts = {
   ...smallTarget,
   seesStatements: false,
@@ -186,7 +186,7 @@ function withEndpoints(change: Partial<Endpoint>): TargetFacts {
 
 const UNNAMED_CALL = { dependency: "api", noun: "call", count: 1, isAwaited: true, isNamed: false };
 
-/** The rich target, each time without one thing that plans ask for. */
+/** Variants of `richTarget`. Each lacks or changes one capability that plans depend on. */
 export const poorerTargets = {
   quickRun: { ...richTarget, isCoreOnly: true, samples: 2 },
   oneReplica: { ...richTarget, replicas: 1 },

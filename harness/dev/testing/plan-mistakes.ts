@@ -1,4 +1,4 @@
-/** What is wrong with a plan, whatever its scenario is about: rules that the runner relies on and does not check. */
+/** Checks a plan against the general rules that the runner relies on but does not check. */
 
 import type { FaultStep } from "../../model/run/fault.ts";
 import { phaseOfCall } from "../../model/run/outbound.ts";
@@ -10,7 +10,7 @@ import type { TargetFacts } from "./plan-contexts.ts";
 
 type During = Extract<Step, { do: "during" }>;
 
-/** These faults have their effect afterwards, so they may have no steps. */
+/** These faults affect the steps that follow them, so they need no inner steps. */
 const RESTARTS: readonly FaultStep["fault"][] = [
   "kill-replica",
   "stop-replica",
@@ -20,7 +20,7 @@ const RESTARTS: readonly FaultStep["fault"][] = [
   "store-fails-over",
 ];
 
-/** One sentence for each mistake; the same mistake is named once. */
+/** Returns one sentence for each distinct mistake. */
 export function mistakesIn(steps: readonly Step[], facts: TargetFacts): readonly string[] {
   const attempts = attemptsIn(steps);
   return [
@@ -91,7 +91,9 @@ function offersVariation({ variations, texts }: Endpoint, field: string, name: V
   return isNamed || (texts.includes(field) && /long/.test(name));
 }
 
-/** An operation is one thing that one client wants: its attempts share endpoint, caller, marker, and query. */
+/**
+ * Finds names that stand for two operations. An operation's attempts must share endpoint, caller, marker, and query.
+ */
 function withSeveralMeanings(attempts: readonly AttemptPlan[]): readonly string[] {
   const meanings = new Map<string, string>();
   return attempts.flatMap(({ operation, endpoint, caller, reference, withQuery }) => {
@@ -103,8 +105,8 @@ function withSeveralMeanings(attempts: readonly AttemptPlan[]): readonly string[
 }
 
 /**
- * A burst that must overlap is repeated under new names, which works only if none of its attempts was sent before.
- * After a fault, a race for an abandoned key is useful too.
+ * Finds operations that were sent before their race. The runner repeats a missed race under new names, which works only
+ * for unsent operations. Steps after a fault are exempt, because a race for an abandoned key is useful.
  */
 function sentBeforeTheirRace(steps: readonly Step[]): readonly string[] {
   const sent = new Set<string>();
@@ -124,7 +126,7 @@ function emptySteps(steps: readonly Step[]): readonly string[] {
   });
 }
 
-/** `around`: the faults that are already active or armed. */
+/** `around` has the enclosing faults, which are already active or armed. */
 function faultMistakes(steps: readonly Step[], facts: TargetFacts, around: readonly FaultStep[]): readonly string[] {
   return steps.flatMap((step) => {
     const inside = step.do === "during" ? [...around, step.fault] : around;
@@ -147,7 +149,7 @@ function mistakesOf({ fault, steps }: During, facts: TargetFacts, around: readon
     ...(at && endpoint && !isWorkFault(fault.fault) && !phasesOf(endpoint).includes(at.phase)
       ? [`${place}: ${endpoint.name} has no such phase`]
       : []),
-    // The target gets only one instruction for each pass of a phase.
+    // The target gets only one fault instruction each time it passes a phase.
     ...(at && around.some((other) => JSON.stringify(other.at) === JSON.stringify(at))
       ? [`${place}: another fault waits at the same place of ${fired}`]
       : []),

@@ -1,7 +1,6 @@
 /**
- * A plan as text, one line for each step, so that a review shows what a change does to plans. What is usual is left
- * out: the target's first operation, its first caller, replicas in turn, and a separate key and marker for each
- * operation.
+ * Formats a plan as one line per step, so that a review shows how a change affects plans. It omits the defaults: the
+ * target's first operation, its first caller, alternating replicas, and a separate key and marker per operation.
  */
 import type { FaultStep } from "../../model/run/fault.ts";
 import type { AttemptPlan, Plan, Step } from "../../model/run/scenario.ts";
@@ -81,7 +80,7 @@ function sendingText(
   return `${verb}${given && ` [${given}]`} ${grouped(named)}`;
 }
 
-/** Faults around the same steps stand on lines of their own, the outermost first. */
+/** Formats nested faults around the same steps on separate lines, with the outermost first. */
 function duringText(step: Extract<Step, { do: "during" }>, facts: TargetFacts): string {
   const faults = [step.fault];
   let { steps } = step;
@@ -125,11 +124,11 @@ function faultText(step: FaultStep): string {
 
 interface Named {
   readonly name: string;
-  /** What is said after the name. */
+  /** The text that follows the name. */
   readonly after?: string;
 }
 
-/** Says once what neighbours have in common: the text after their names, and the beginning of a name up to a colon. */
+/** Prints only once what consecutive entries share: the text after their names, and a name's prefix up to a colon. */
 function grouped(all: readonly Named[]): string {
   const groups: { readonly after: string; readonly names: string[] }[] = [];
   for (const { name, after = "" } of all) {

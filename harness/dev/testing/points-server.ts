@@ -1,6 +1,6 @@
 /**
- * Two webhooks that add points. Those in `FORGETS` do not record the id of their event. With `IDEMPROOF_URL`, this file
- * is the test of that service instead.
+ * A service with two webhooks that add points. The webhooks listed in `FORGETS` do not record the id of their event. If
+ * `IDEMPROOF_URL` is set, this file runs the test of that service instead.
  */
 import { randomUUID } from "node:crypto";
 import { createServer } from "node:http";

@@ -1,6 +1,6 @@
 /**
- * A service for a bench, whose routes each keep their key in another way. No name tells where. A timer polls meanwhile.
- * `BROKEN` makes each seventh order twice.
+ * A service for a bench. Each route stores its key differently, and no table or column name reveals where. A timer
+ * polls the database in the background. `BROKEN` duplicates every seventh order.
  */
 import { createHmac } from "node:crypto";
 import { createClient } from "@redis/client";
@@ -27,7 +27,7 @@ await pool.query(SCHEMA);
 
 app.get("/health", async () => ({}));
 
-/** Only a hash with a secret is stored. The claim takes 30 ms, and the result is written by the id of its row. */
+/** This route stores only an HMAC of the key. The claim takes 30 ms, and the result is saved by the claim's row id. */
 app.post("/orders", async (request) => {
   const mark = createHmac("sha256", "pepper").update(keyOf(request)).digest("hex");
   const claim = await cellOf(pool, `insert into "Marks" (mark) values ($1) on conflict do nothing returning id`, mark);

@@ -2,7 +2,10 @@
 import { accessSync, constants } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
 
-/** The full path of one of these programs, or null. As runs do, it also looks in the `sbin` beside each `bin` of PATH. */
+/**
+ * Returns the full path of one of these programs, or null. Like a run, it also searches the `sbin` next to each `bin`
+ * of PATH.
+ */
 export function programPath(...names: readonly string[]): string | null {
   const folders = (process.env["PATH"] ?? "")
     .split(delimiter)

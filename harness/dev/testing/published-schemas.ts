@@ -6,7 +6,7 @@ import { PROJECT } from "./command.ts";
 
 const validators = new Map<string, ValidateFunction>();
 
-/** Empty: the value is valid. */
+/** Returns the schema errors, or an empty list if the value is valid. */
 export function schemaErrors(kind: "target" | "client", value: unknown): readonly string[] {
   const validate = validators.get(kind) ?? compiled(kind);
   validators.set(kind, validate);

@@ -1,6 +1,6 @@
 /**
- * An order API that keeps its keys as a publisher's page says. The page is given as rules, so that one server stands
- * for all publishers, and a changed rule is a broken promise. It shows its effects at GET /ledger.
+ * An order API that treats keys as a provider's documentation describes. The documentation is given as rules, so one
+ * server can imitate any provider, and a changed rule is a broken promise. It shows its effects at GET /ledger.
  */
 import { once } from "node:events";
 import { createServer, type IncomingHttpHeaders, type ServerResponse } from "node:http";
@@ -15,27 +15,29 @@ export interface Response {
   readonly body: object;
 }
 
-/** What a publisher's page says. */
+/** The rules from a provider's documentation. */
 export interface Page {
   /** The header of the key, or a path to it through the body, such as `/variables/key`. */
   readonly header: string;
-  /** The key is a string of a structured field. */
+  /** Whether the key must be in quotes, as a string of an HTTP structured field. */
   readonly isQuoted?: boolean;
-  /** Longer keys are refused. */
+  /** The maximum length of a key. Longer keys are rejected. */
   readonly longest?: number;
   /** The response to a request without a key. Default: it is executed. */
   readonly missing?: Response;
-  /** The key as the store knows it. Default: as sent. */
+  /** Normalises the key before it is stored. By default, the key is stored as sent. */
   readonly storedKey?: (key: string) => string;
   /** All callers share the keys, and the key of another caller is a mismatch. */
   readonly refusesOtherCallers?: boolean;
-  /** What of a request must be the same. Default: nothing. */
+  /** What a retry must have in common with the first request. By default, nothing is compared. */
   readonly compares?: "payload" | "bytes";
   /** The response to another payload, or to another route. */
   readonly mismatch?: Response;
   /** The response while the first request is in progress. Default: the duplicate waits. */
   readonly inFlight?: Response;
-  /** Which first responses are kept. Others leave the key free. Default: successes. */
+  /**
+   * Whether a first response with this status is stored. If not, the key is freed. By default, successes are stored.
+   */
   readonly keeps?: (status: number) => boolean;
   /** The response to a retry, made from the first response. Default: the same. */
   readonly replay?: (first: Response) => Response;
@@ -127,7 +129,7 @@ function refusal(error: string): Response {
   return { status: 400, body: { error } };
 }
 
-/** The same text for bodies with the same fields. */
+/** Sorts the fields, so that bodies with the same fields give the same text. */
 function canonical(body: string): string {
   const fields = JSON.parse(body) as Readonly<Record<string, unknown>>;
   return JSON.stringify(Object.entries(fields).sort(([one], [other]) => (one < other ? -1 : 1)));

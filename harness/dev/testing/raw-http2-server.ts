@@ -1,5 +1,5 @@
 /**
- * An HTTP/2 server that writes single frames, for responses that a server of `node:http2` never sends: it ends every
+ * An HTTP/2 server that writes raw frames, for broken responses. `node:http2` cannot send those, because it ends every
  * stream correctly, even when it resets one.
  */
 import type { Socket } from "node:net";
@@ -22,7 +22,7 @@ const STATUS_200 = Buffer.from([0x88]);
 /** Called when a whole request has arrived. */
 type OnRequest = (socket: Socket, stream: number) => void;
 
-/** `isMute`: accepts connections but never writes anything, not even the response to a ping. */
+/** With `isMute`, the server accepts connections but never writes anything, not even the response to a ping. */
 export async function startRawHttp2(onRequest: OnRequest, { isMute = false } = {}): Promise<RawServer> {
   const read = new Map<Socket, number>();
   return RawServer.start(({ socket, received }) => {

@@ -16,7 +16,7 @@ export const CHUNKED = "HTTP/1.1 200 OK\r\ntransfer-encoding: chunked\r\n\r\n";
 export const created = { kind: "responded", status: 201, body: { text: "{}", bytes: 2 } };
 export const indeterminate = (reason: string) => ({ kind: "indeterminate", reason });
 
-/** `method`: of the request, if it is not that of `REQUEST`. */
+/** `method` overrides the method of `REQUEST`. */
 type Answer = readonly [name: string, reply: (socket: Socket) => unknown, outcome: object, method?: string];
 
 const EURO = Buffer.from("HTTP/1.1 200 OK\r\ncontent-length: 3\r\n\r\n€");
@@ -183,7 +183,7 @@ export const answers: readonly Answer[] = [
   ],
 ];
 
-/** Each of these ends in a timeout. */
+/** The server behaviours that must end in a client timeout. */
 export const stalls: readonly (readonly [name: string, reply: (socket: Socket) => unknown])[] = [
   ["no response", () => undefined],
   ["headers that never end", (socket) => dribble(socket, "HTTP/1.1 200 OK\r\n", "x: y\r\n")],

@@ -1,6 +1,6 @@
 /**
- * A TCP server that responds with exactly the bytes of a test, whether or not they are correct HTTP. It keeps what it
- * received, and knows which connections are open.
+ * A TCP server that sends exactly the bytes that a test gives it, even invalid HTTP. It records what it received, and
+ * tracks the open connections.
  */
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
@@ -89,7 +89,7 @@ export async function untilNothingIsOpen(server: RawServer, ...others: readonly 
   });
 }
 
-/** How many resources of this kind keep this process alive, by Node's names for them. */
+/** Counts the active resources of this type that keep the process alive. */
 export function countOf(resource: "TCPSocketWrap" | "Timeout"): number {
   return process.getActiveResourcesInfo().filter((name) => name === resource).length;
 }

@@ -1,4 +1,4 @@
-/** The classes of the keys of one scenario, as the judge gives them. */
+/** Classifies the keys of one scenario as the judge does. */
 import { invariants } from "../../judge/invariants/list.ts";
 import { type Reconciliation, reconcile } from "../../judge/reconciliation.ts";
 import type { History } from "../../model/run/history.ts";

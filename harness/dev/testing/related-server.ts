@@ -1,6 +1,6 @@
 /**
- * Receivers of several messages about one object, correct and broken. The first part of the path chooses one. A webhook has
- * the form of a Stripe event, and `GET /<receiver>/return?id=` is the page to which a browser returns.
+ * Correct and broken handlers for several messages about one object. The first path segment selects the handler.
+ * Webhooks look like Stripe events, and `GET /<receiver>/return?id=` is the page to which a browser returns.
  */
 import { createServer } from "node:http";
 import { text } from "node:stream/consumers";
@@ -94,7 +94,7 @@ const RECEIVERS: Readonly<Record<string, Receiver>> = {
     await sleep(RACE_MS);
     if (rowCount === 0) await query("insert into grants (payment, credits) values ($1, 50)", data.object.id);
   },
-  // Only one of its events grants. PostgreSQL turns the commit after an error into a rollback.
+  // Only `invoice.paid` grants credits, and it swallows errors. PostgreSQL then turns the commit into a rollback.
   swallow: async (query, { type, data }) =>
     type === "invoice.paid" &&
     query("insert into grants (payment, credits) values ($1, 50)", data.object.id).catch(() => undefined),

@@ -8,14 +8,14 @@ import { temporaryFiles } from "./temporary-files.ts";
 
 export const FIXTURES = join(PROJECT, "harness", "dev", "testing", "fixtures");
 
-/** Resolves to the path of a temporary copy of the compressed file. */
+/** Decompresses a fixture into a temporary folder, and resolves to its path. */
 export async function unpacked(folder: string, name: string): Promise<string> {
   const path = join(await temporaryFiles({}), name);
   await writeFile(path, gunzipSync(await readFile(join(folder, `${name}.gz`))));
   return path;
 }
 
-/** `checked` is left out: an invariant may learn to look at more. */
+/** Returns the verdicts to compare. It omits `checked`, because a newer invariant may check more cases. */
 export function verdictsIn(
   { verdict, attempts, reconciliation, invariants }: Report,
   ids: ReadonlySet<string>,

@@ -1,4 +1,4 @@
-/** Reports of the first release, without time and machine, and benches that show what its one bench does not. */
+/** Stored reports of the first release, with fixed time and machine. Variants of its bench add the other results. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type BenchReport, type BenchTarget, benchSchema } from "../../bench/report/bench-report.ts";

@@ -3,22 +3,22 @@ import { expect, test } from "vitest";
 import type { RestorableStore, Row, StoreState } from "../../model/run/store-state.ts";
 import { rowsOf, tableOf } from "../../model/run/table-state.ts";
 
-/** Its data has a time on this day. */
+/** The test data of each store must contain a timestamp on this day. */
 export const DAY = "2031-05-06";
 const LATER_DAY = "2032-07-08";
 
-/** All but `store` go through a connection of the service that stays open. */
+/** The store under test. All functions access it as the service would, through a connection that stays open. */
 export interface Subject {
   readonly store: RestorableStore;
   /** Adds, changes, and removes data, the same way each time. */
   change(): Promise<unknown>;
-  /** All data, exactly. */
+  /** Returns an exact dump of all data. */
   dump(): Promise<unknown>;
   /** The tables that `change` changes. */
   readonly changed: readonly string[];
-  /** Takes the next automatic id. */
+  /** Consumes and returns the next auto-increment id. */
   nextId?(): Promise<number>;
-  /** Leaves a write uncommitted, and returns its rollback. */
+  /** Leaves a write uncommitted, and returns a function that rolls it back. */
   lock?(): Promise<() => Promise<unknown>>;
 }
 

@@ -17,18 +17,18 @@ import type { Report } from "../../report/report.ts";
 import { groupOf } from "./group-sketch.ts";
 import { answer, HistorySketch, SCENARIO } from "./history-builder.ts";
 
-/** By the first request or the second one. Each statement commits by itself, unless it names a transaction. */
+/** A statement of the first (0) or second (1) request. It commits by itself, unless `more` names a transaction. */
 export type StatementSketch = readonly [request: 0 | 1, text: string, more?: Partial<TracedStatement>];
 
 export interface RouteSketch extends Partial<RouteFacts> {
   readonly route: string;
   readonly table?: string;
-  /** What its one trial leaves, and what its two requests get. */
+  /** The number of rows that the route's only trial leaves. `statuses` has the statuses of its two requests. */
   readonly rows?: number;
   readonly statuses?: readonly [number, number];
-  /** In place of `table` and `rows`: what one clean request changes, what two do, and what the trial does. */
+  /** Replaces `table` and `rows`. It gives the changes of one clean request, of two, and of the trial. */
   readonly changes?: Partial<Record<"once" | "twice" | "actual", readonly StateChange[]>>;
-  /** Both requests go to one replica, so the record cannot tell their steps apart. */
+  /** Both requests go to one replica, so the trace cannot tell their steps apart. */
   readonly isOneReplica?: boolean;
   readonly trial?: Partial<ConfirmedTrial>;
   readonly end?: Partial<TrialEnd>;

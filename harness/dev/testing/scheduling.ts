@@ -1,4 +1,4 @@
-/** Runs the scheduler and the search on functions of this process, without a target. */
+/** Runs the interleaving scheduler and search on in-process functions, without a target. */
 
 import { InterleavingCoverage } from "../../runner/interleavings/interleaving-coverage.ts";
 import { RequestHabits } from "../../runner/interleavings/request-habits.ts";

@@ -37,7 +37,7 @@ export class ScriptedPostgres implements AsyncDisposable {
     return postgres;
   }
 
-  /** A client that has its first ReadyForQuery. */
+  /** Connects a client, and waits for its first ReadyForQuery message. */
   async client(): Promise<Socket> {
     const client = connect({ host: "127.0.0.1", port: this.#port });
     this.#clients.push(client);
@@ -51,7 +51,7 @@ export class ScriptedPostgres implements AsyncDisposable {
     for (const socket of this.#sockets) socket.end();
   }
 
-  /** The same without a closing message, as after a statement that came too late. */
+  /** Resets every connection instead of closing it cleanly, as happens when a statement arrives after the close. */
   resetSessions(): void {
     for (const socket of this.#sockets) socket.resetAndDestroy();
   }

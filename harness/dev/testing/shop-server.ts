@@ -17,13 +17,13 @@ export interface Shop {
   readonly execute?: (request: ShopRequest) => Promise<object | undefined>;
   readonly onRetry?: (request: ShopRequest) => Promise<unknown>;
   readonly ignoresKeys?: boolean;
-  /** It responds with 202, and the job is done at the second poll. */
+  /** The server responds with 202, and reports the job as done at the second poll. */
   readonly finishesLater?: boolean;
 }
 
 export interface RunningShop extends AsyncDisposable {
   readonly url: string;
-  /** Such as `POST /orders`. */
+  /** The method and path of each received request, such as `POST /orders`. */
   readonly received: readonly string[];
 }
 
@@ -59,7 +59,7 @@ export async function shopServer(shop: Shop = {}): Promise<RunningShop> {
   };
 }
 
-/** The field `trace` means nothing. */
+/** Drops the field `trace`, so that it does not count as part of the payload. */
 async function requestIn(message: IncomingMessage, id: number): Promise<ShopRequest> {
   const body = await text(message);
   const all = message.headers["content-type"]?.includes("urlencoded")

@@ -1,20 +1,20 @@
-/** What a contract leaves to a correct server. The judge must accept every combination. */
+/** The choices that a contract leaves to a correct server. The judge must accept every combination. */
 export interface ServerChoices {
   /** When a key record is forgotten after its retention: at once, or at the next cleanup. */
   readonly expiry: "exact" | "when-cleaned";
-  /** After a failure before any effect, the key still belongs to its payload, or it is like new. */
+  /** Whether a key stays bound to its payload after a failure without an effect, or counts as unused. */
   readonly released: "remembers-payload" | "forgets";
   /** The response to another payload while the first request is in flight. */
   readonly mismatchInFlight: "mismatch" | "conflict";
-  /** A duplicate in flight is refused with a conflict, or waits for the response. */
+  /** Whether an in-flight duplicate gets a conflict, or waits for the first response. */
   readonly duplicates: "conflict" | "held";
-  /** An invalid request claims its key and its response is stored, or it is refused before the key is read. */
+  /** Whether an invalid request claims its key and stores its response, or is rejected before the key is read. */
   readonly invalid: "stored" | "refused-first";
-  /** After its client has hung up, a handler goes on, or stops and keeps its claim. */
+  /** Whether a handler continues after its client disconnects, or stops and keeps its claim. */
   readonly hungUp: "goes-on" | "dropped";
 }
 
-/** The choices of the reference. */
+/** The choices that the reference service makes. */
 export const referenceChoices: ServerChoices = {
   expiry: "exact",
   released: "remembers-payload",

@@ -1,6 +1,6 @@
 /**
- * How the simulated server decides what a key allows: a claim, or a response without one (a replay, a conflict, a
- * mismatch). Every access to the store is a statement of its own, so that anything can happen between two of them.
+ * Decides whether a request to the simulated server claims its key, or gets a replay, a conflict, or a mismatch. Every
+ * access to the store is a separate statement, so that anything can happen between two of them.
  */
 import type { Micros } from "../../model/target/operation.ts";
 import type { ServerChoices } from "./simulated-choices.ts";
@@ -12,12 +12,12 @@ import { problem, REPLAYED_HEADER, withHeader } from "./simulated-responses.ts";
 import type { Claim, NewClaim, StoredRecord, StoredResponse } from "./simulated-store.ts";
 import { Condition, type Process, type VirtualTime } from "./virtual-time.ts";
 
-/** How often a duplicate that waits looks at its key. */
+/** How often a waiting duplicate polls its key record. */
 const LOOK_EVERY_MS = 15;
 const CONFLICT_AFTER_COMPLETION_MS = 150;
 const ABSURD_RETRY_AFTER_SECONDS = 86_400;
 
-/** A response of null: the client has hung up, and the handler stops. */
+/** `answer` is null if the client has disconnected and the handler stops. */
 export type ClaimOrResponse = { readonly claim: Claim } | { readonly answer: StoredResponse | null };
 
 type Seen = { readonly seen: StoredRecord; readonly seenAt: Micros };
@@ -64,7 +64,7 @@ export class SimulatedClaims {
     }
   }
 
-  /** The response to a duplicate in flight. It promises to wait for the rest of the lease. */
+  /** The response to an in-flight duplicate. Its `Retry-After` is the remaining time of the lease. */
   conflict(leaseLeft: Micros): StoredResponse {
     if (this.#has("duplicate-gets-server-error")) return problem(500, "internal-error");
     if (this.#has("duplicate-gets-made-up-success")) return { status: 201, headers: {}, body: "{}" };
@@ -76,7 +76,7 @@ export class SimulatedClaims {
     return withHeader(response, "retry-after", String(Number.isFinite(seconds) ? seconds : 1));
   }
 
-  /** The client has hung up, and the handler stops because of it. */
+  /** Whether the handler stops because the client has disconnected. */
   isDropped({ isHungUp }: Work): boolean {
     return this.#options.choices.hungUp === "dropped" && isHungUp();
   }

@@ -65,7 +65,7 @@ export class SimulatedClient {
     return timed;
   }
 
-  /** The first of these counts: a response, a lost message, the time limit, or the end that the plan asks for. */
+  /** The outcome is whichever comes first: a response, a lost message, the timeout, or a planned abort. */
   #outcomeOf({ attempt, request, abortAfterMs }: BuiltAttempt): Task<Outcome> {
     const { time, server } = this.#options;
     const outcome = new Task<Outcome>();

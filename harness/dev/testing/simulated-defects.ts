@@ -4,7 +4,7 @@ import type { OrderField } from "./simulated-order.ts";
 export type Defect =
   /** Checks whether the key exists, and inserts it in a second statement. */
   | "check-then-act"
-  /** The cleanup removes claims whose holder is still working, and who then has no record to complete. */
+  /** The cleanup removes claims whose holder is still working. The holder then has no record to complete. */
   | "cleanup-deletes-live-claim"
   /** A claim never expires. */
   | "claim-without-lease"
@@ -22,7 +22,7 @@ export type Defect =
   | "retention-without-end"
   | "no-fingerprint"
   | `fingerprint-without-${OrderField}`
-  /** The fingerprint covers the bytes, so that another spelling is another request. */
+  /** The fingerprint uses the raw bytes, so the same payload with other formatting counts as another request. */
   | "fingerprint-of-bytes"
   | "scope-without-caller"
   | "scope-without-endpoint"
@@ -31,7 +31,7 @@ export type Defect =
   | "keys-cut"
   | "missing-key-executes"
   | "malformed-key-accepted"
-  /** A request with the header that marks replays avoids the key layer. */
+  /** A request that carries the replay header bypasses the idempotency layer. */
   | "marker-skips-key-layer"
   /** A request with the header that marks replays gets it back, as if the response were a replay. */
   | "marker-echoed"

@@ -1,4 +1,4 @@
-/** The ledger of the simulated server: its effects, each with a number of its own. */
+/** The ledger of the simulated server. It stores the effects, each with a unique id. */
 import type { Effect } from "../../model/run/event.ts";
 import type { Order } from "./simulated-order.ts";
 

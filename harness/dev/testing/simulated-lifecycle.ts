@@ -39,7 +39,7 @@ export class SimulatedLifecycle {
     this.#claims = new SimulatedClaims(options);
   }
 
-  /** Returns null if the client has hung up and the handler has stopped. */
+  /** Returns null if the client has disconnected and the handler has stopped. */
   *answer(at: SimulatedReplica, request: HttpRequest, isHungUp: () => boolean): Process<StoredResponse | null> {
     const key = sentKeyOf(request);
     if (key === null && !this.#has("missing-key-executes")) return problem(400, "key-missing");

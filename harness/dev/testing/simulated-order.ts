@@ -1,6 +1,6 @@
 /**
- * How the simulated server reads a body: as an order with defaults and with one spelling for every value. Numbers keep
- * their digits, because as floats two large amounts could become equal.
+ * Parses a body as an order for the simulated server, with defaults and normalised values. Numbers stay strings of
+ * digits, because two large amounts could become equal as floats.
  */
 
 /** The fields that decide the outcome of an order. */
@@ -24,7 +24,7 @@ export function orderOf(text: string): Order | null {
   return { amount: digits, currency: currency.toLowerCase(), item, reference };
 }
 
-/** For bodies that are not orders: all spellings give the same text. */
+/** Normalises a body that is not a valid order, so that field order and spacing do not matter. */
 export function canonicalBody(text: string): string {
   return JSON.stringify(sorted(parse(text) ?? text));
 }

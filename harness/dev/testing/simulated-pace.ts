@@ -21,17 +21,17 @@ export class Pace {
     this.#statement = random.pick([30, 200, 900]);
   }
 
-  /** From the client to a replica, or back. */
+  /** The delay of one message from the client to a replica, or back. */
   network(): Micros {
     return this.#around(this.#network);
   }
 
-  /** From a replica to the database, or back. */
+  /** The delay of one message from a replica to the database, or back. */
   statement(): Micros {
     return this.#around(this.#statement);
   }
 
-  /** Between two steps of a client. */
+  /** The delay between two steps of a client. */
   turn(): Micros {
     return 1 + this.#random.below(60);
   }

@@ -11,7 +11,7 @@ const CUT_KEY_CHARACTERS = 40;
 export interface Work extends KeyIdentity {
   readonly request: HttpRequest;
   readonly fingerprint: string;
-  /** Null: the body is not an order. */
+  /** The parsed order, or null if the body is not a valid order. */
   readonly order: Order | null;
   /** The client no longer waits for the response. */
   readonly isHungUp: () => boolean;
@@ -29,7 +29,7 @@ export function workOf(request: HttpRequest, sentKey: string, isHungUp: () => bo
   };
 }
 
-/** Without surrounding space, which is not part of the value (RFC 9110 section 5.5). */
+/** Returns the key without surrounding whitespace, which is not part of a header value (RFC 9110 section 5.5). */
 export function sentKeyOf({ headers }: HttpRequest): string | null {
   return headers["idempotency-key"]?.replace(/^[ \t]+|[ \t]+$/g, "") ?? null;
 }

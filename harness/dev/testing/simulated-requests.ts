@@ -1,4 +1,7 @@
-/** Two small programs at a database with table locks and snapshots. A test chooses each step, as the scheduler does. */
+/**
+ * Simulates two requests against a database with table locks and snapshots. A test chooses each step, as the scheduler
+ * does.
+ */
 
 import type { Side } from "../../model/run/interleaving.ts";
 import { accessOf } from "../../store-proxy/access.ts";
@@ -9,12 +12,12 @@ import { COMMIT, readStatement } from "../../store-proxy/statement.ts";
 
 export interface Query {
   readonly isWrite: boolean;
-  /** A write that changes only an empty table, and tells whether it did. */
+  /** A claim is a write that changes the table only if it is empty, and reports whether it did. */
   readonly isClaim?: boolean;
-  /** A claim that loses still locks the table, if it is alone in its transaction. */
+  /** Whether a failed claim still locks the table. This applies only if it is the only query of its transaction. */
   readonly keepsLock?: boolean;
   readonly table: string;
-  /** It is sent only if the request has read no written value so far, or only if it has. */
+  /** `empty` sends the query only if the request has read no written value yet. `written` sends it only if it has. */
   readonly when: "always" | "empty" | "written";
 }
 
@@ -41,7 +44,7 @@ export type Pending = Move & { readonly session: Session; readonly query: Query 
 
 export class SimulatedRequests {
   readonly moves: (MadeMove & { readonly woken: Move[] })[] = [];
-  /** The one that came first is at the front. */
+  /** The steps that can run next, in order of arrival. */
   ready: Pending[] = [];
   readonly #programs: readonly [Program, Program];
   readonly #requests = [0, 1].map(() => ({ stage: -1, open: 0, hasSeenWrite: false }));

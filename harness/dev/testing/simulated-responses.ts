@@ -7,7 +7,7 @@ export const REPLAYED_HEADER = "idempotency-replayed";
 /** The server's clock differs from Idemproof's. */
 const CLOCK_OFFSET_MICROS = 7_000_000_000;
 
-/** `receipt`: differs between two executions, even if their rows are equal. */
+/** `receipt` makes the responses of two executions differ, even if their rows are equal. */
 export function accepted({ operation, columns }: Effect, receipt: number): StoredResponse {
   return {
     status: 201,

@@ -30,12 +30,12 @@ export interface SimulationOptions {
   readonly size: RunSize;
   readonly replicas: number;
   readonly behaviour: Behaviour;
-  /** Default: those of the reference. */
+  /** By default, the server makes the same choices as the reference service. */
   readonly choices?: ServerChoices;
   readonly contract?: ContractOverrides;
-  /** Probability that a request is lost, and that a response is. */
+  /** The probability that a message is lost. It applies to each request and to each response. */
   readonly loss?: number;
-  /** Idemproof's clock moves in such steps. Within one step, the order of events is unknown. */
+  /** The resolution of Idemproof's clock. The order of events within one tick is unknown. */
   readonly clockStepMicros?: number;
 }
 
@@ -104,7 +104,7 @@ function* run(stage: SimulatedStage, { scenarios, size }: SimulationOptions): Pr
   record({ type: "ended", at: time.now, ending: "done", message: null });
 }
 
-/** In the same order as `running-order.ts`. */
+/** Runs the scenarios in the same order as `running-order.ts`. */
 function* runAll(stage: SimulatedStage, scenarios: readonly Scenario[], size: RunSize): Process {
   const background = scenarios.filter((scenario) => scenario.isBackground);
   const faulty = scenarios.filter((scenario) => scenario.faulty);

@@ -39,7 +39,7 @@ export class SimulatedRunner {
   #started: Task<unknown>[] = [];
   /** Operations that have their final response. */
   readonly #responded = new Set<string>();
-  /** Those of them that have a success. */
+  /** Operations whose final response was a success. */
   readonly #succeeded = new Set<string>();
   /** When each operation was attempted first. */
   readonly #begunAt = new Map<string, number>();

@@ -1,7 +1,7 @@
 /**
  * A simulated API in virtual time: replicas that share a store of key records and a ledger. Without defects it keeps
  * every promise of the strict contract, in every possible order of messages, statements, and pauses. With a defect it
- * is wrong in exactly one way. It tests the judge, which must never accuse the first and always accuse the second.
+ * is wrong in exactly one way. The judge must never fail the correct server, and must always fail a defective one.
  */
 
 import type { Random } from "../../core/random.ts";
@@ -18,7 +18,7 @@ import { responded } from "./simulated-responses.ts";
 import { SimulatedStore } from "./simulated-store.ts";
 import type { Process, VirtualTime } from "./virtual-time.ts";
 
-/** Used if the contract does not document them. No run lasts as long as this retention. */
+/** The lease and the retention for a contract that does not document them. No run lasts as long as this retention. */
 const LEASE_MS = 1_000;
 const RETENTION_MS = 86_400_000;
 const CLEAN_UP_EVERY_MS = 200;
@@ -63,9 +63,7 @@ export class SimulatedServer {
     for (const replica of this.#replicas) time.start(this.#clean(replica));
   }
 
-  /**
-   * From the arrival of a request until its response leaves. Returns null if the handler stopped without a response.
-   */
+  /** Handles a request from its arrival to its response. Returns null if the handler stopped without a response. */
   *handle(replica: number, request: HttpRequest, isHungUp: () => boolean): Process<Responded | null> {
     const at = this.#replica(replica);
     yield* at.untilResumed();

@@ -24,7 +24,7 @@ export interface NewClaim extends KeyIdentity {
   readonly expiresAt: Micros;
 }
 
-/** A holder needs it to complete or release its key. */
+/** A key with its fencing token. The holder needs the token to complete or release the key. */
 export interface Claim extends KeyIdentity {
   readonly token: number;
 }
@@ -38,7 +38,7 @@ export interface StoredRecord extends NewClaim {
 }
 
 export class SimulatedStore {
-  /** In order of expiry, because a new claim moves its record to the end. */
+  /** The records stay in order of expiry, because a new claim moves its record to the end. */
   readonly #records = new Map<string, StoredRecord>();
   /** Rows that a transaction has changed but not committed. */
   readonly #locked = new Set<string>();
@@ -80,7 +80,8 @@ export class SimulatedStore {
   }
 
   /**
-   * Takes over only the record that was seen. Returns null if another attempt was faster, or the holder has finished.
+   * Takes over the record only if it still has `seenToken`. Returns null if another attempt was faster, or if the
+   * holder has finished.
    */
   takeOver(newClaim: NewClaim, seenToken: number, now: Micros): Claim | null {
     const record = this.find(newClaim);

@@ -1,4 +1,4 @@
-/** The target file of the simulated server: that of the reference, without its start. */
+/** The target file of the simulated server. It equals that of the reference service, without `start`. */
 
 import type { RunFacts } from "../../model/run/event.ts";
 import type { ContractOverrides } from "../../model/target/contract.ts";

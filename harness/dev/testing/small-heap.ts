@@ -5,7 +5,7 @@ import { pathToFileURL } from "node:url";
 import { promisify } from "node:util";
 
 export const SMALL_HEAP = { NODE_OPTIONS: "--max-old-space-size=512" };
-/** Far more than any test needs on a busy machine. */
+/** The timeout of the process. It is far longer than any test needs, even on a busy machine. */
 const HANG_MS = 100_000;
 
 /** The URL of a built module, by its path below `harness/`, as a literal for a script. */
@@ -13,7 +13,7 @@ export function moduleAt(path: string): string {
   return JSON.stringify(pathToFileURL(join(import.meta.dirname, "..", "..", `${path}.js`)).href);
 }
 
-/** `body`: of an async function, which gets the exports of the module as `tested`. Resolves to what it returns, through JSON. */
+/** Runs `body` as an async function, with the module's exports in `tested`. Its result comes back as JSON. */
 export async function inSmallHeap(path: string, body: string, env: object = {}): Promise<unknown> {
   const script = `const tested = await import(${moduleAt(path)});
     console.log(JSON.stringify(await (async () => { ${body} })()));`;

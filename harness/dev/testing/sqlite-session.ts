@@ -1,4 +1,4 @@
-/** A connection to a SQLite file in another process. In this one, each reading of the file would release its locks. */
+/** Connects to a SQLite file from a child process. In this process, each read of the file would release the locks. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 

@@ -1,4 +1,4 @@
-/** A stage for running plans against a small test server. */
+/** A small test server, and the runner context (`Stage`) for running plans against it. */
 import { once } from "node:events";
 import { createServer, type IncomingMessage } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -12,8 +12,8 @@ import { STORES } from "../../stores/list.ts";
 import { parseTarget } from "../../target-file/target-file.ts";
 
 /**
- * `handle` is called for each request, and calls `respond` with the headers of the response when it likes. Its status
- * is 201, or that of the header `status`.
+ * Calls `handle` for each request. `handle` can call `respond` at any time, with the response headers. The status is
+ * 201, unless the pseudo-header `status` sets another.
  */
 export async function serving(
   handle: (
@@ -42,7 +42,7 @@ export async function serving(
   };
 }
 
-/** A stage for a target that runs at this URL. `path`: that of its history. */
+/** Opens a stage for the target at `url`. The history is written to `path`. */
 export async function stageAt(
   url: URL,
   failpoints: Failpoints | null,

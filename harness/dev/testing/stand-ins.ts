@@ -7,7 +7,7 @@ import { Reaper } from "../../environment/process/reaper.ts";
 import type { TargetFile } from "../../model/target/target.ts";
 import { parseTarget } from "../../target-file/target-file.ts";
 
-/** Throws what is wrong with the file. Default of `env`: the address of every dependency. */
+/** Parses a target file with these dependencies, and throws if it is invalid. `env` defaults to their addresses. */
 export function fileWithDependencies(dependencies: object, env?: object): TargetFile {
   const addresses = Object.keys(dependencies).map((name) => [name, `\${dependency.${name}}`]);
   const written = {

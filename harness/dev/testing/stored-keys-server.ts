@@ -31,7 +31,7 @@ const CLEAN_UP = `
 
 let [second, requests] = [0, 0];
 
-/** Counts requests in each second of the clock, like simple rate limits. */
+/** Counts requests in fixed one-second windows, as simple rate limiters do. */
 function isBeyondLimit(): boolean {
   const now = Math.floor(Date.now() / 1000);
   requests = now === second ? requests + 1 : 1;

@@ -19,7 +19,7 @@ export const DEFECT_SCHEMA = `
   insert into @@members values (1, 'open', 100, 100, 0) on conflict do nothing`;
 
 export const defectiveRoutes: Routes = {
-  // It reads without a lock, so a race books the lesson twice.
+  // This route reads without a lock, so a race books the lesson twice.
   "POST /lessons": () =>
     transaction(async (query) => {
       if ((await query(`select @state from @@members ${LOCK}`))?.[0] !== "open") return;
@@ -36,7 +36,7 @@ export const defectiveRoutes: Routes = {
       await query("insert into @@notices (@topic) values ('visit')");
       await query("update @@members set @visits = $1", Number(visits) + 1);
     }),
-  // It swallows the error of its insert.
+  // This route swallows the error of its insert.
   "POST /parcels": async () => {
     const mark = async (query: Query) => {
       if (!(await query("update @@members set @state = 'sent' where @state <> 'sent' returning id")))
@@ -53,13 +53,13 @@ export const defectiveRoutes: Routes = {
       if ((await isNew(query, { key, sent })) || (!isFixed && !seen))
         await query("update @@members set @balance = @balance + $1", body["amount"]);
     }),
-  // This one is correct. Its price follows the clock.
+  // This route is correct. Its price depends on the current time.
   "POST /checkouts": async () => {
     const sql = `update @@members set @state = 'left', @balance = @balance - extract(epoch from now() - @began)::numeric(9, 3)
       where @state <> 'left' returning id`;
     if (!(await query(sql))) throw refusal(409);
   },
-  // A race of two doubles the first notice, and a race for the last refund passes the limit.
+  // Two concurrent requests duplicate the first notice, and a race for the last refund exceeds the limit.
   "POST /refunds": ({ body }) =>
     transaction(async (query) => {
       await query(`select id from @@members ${LOCK}`);

@@ -49,7 +49,7 @@ export function refusal(status: number): Error {
   return Object.assign(new Error("refused"), { status });
 }
 
-/** `before` runs for each request but the readiness check. */
+/** `before` runs for each request except the readiness check. */
 export function serve(routes: Routes, before: () => Promise<unknown>): void {
   createServer(async (request, response) => {
     const reply = (status: number, value: unknown = {}) =>

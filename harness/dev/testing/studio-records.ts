@@ -1,4 +1,4 @@
-/** The routes of studio-server.ts that keep their promises. Their logs, caches, and counts of tries differ after a race or a fault. */
+/** The correct routes of studio-server.ts. Their logs, caches, and retry counters differ after a race or a fault. */
 import { createClient } from "@redis/client";
 import { type Query, query, type Routes, refusal, transaction } from "./studio-kit.ts";
 

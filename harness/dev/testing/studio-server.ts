@@ -1,6 +1,6 @@
 /**
- * A studio that sells lessons. Its test, studio-test.ts, uses the routes that `ROUTES` names. Those of studio-defects.ts
- * have one defect each, and those of studio-records.ts write logs, caches, and other records beside their effects.
+ * A studio that sells lessons. Its test, studio-test.ts, uses the routes that `ROUTES` names. The routes in
+ * studio-defects.ts have one defect each. The routes in studio-records.ts are correct, but also write logs and caches.
  */
 import { DEFECT_SCHEMA, defectiveRoutes } from "./studio-defects.ts";
 import { query, serve } from "./studio-kit.ts";

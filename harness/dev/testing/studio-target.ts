@@ -1,7 +1,7 @@
 /** The target file of studio-server.ts, or of club-server.ts. */
 import { join } from "node:path";
 
-/** `routes`: those that its test uses, such as `lessons,refunds`. */
+/** `routes` lists the routes that the smoke test uses, such as `lessons,refunds`. */
 export function studioTarget(routes: string, env: Readonly<Record<string, string>> = {}, name = "studio") {
   const run = (file: string): string => `exec node ${join(import.meta.dirname, file)}`;
   const urls = { DATABASE_URL: "${postgres}", BANK_URL: "${dependency.bank}", MAIL_URL: "${dependency.mail}" };

@@ -1,6 +1,6 @@
 /**
- * A service with three queues, whose sweeps never rest: one with the keys of Asynq, a list, and a table. Each handler adds
- * its job only after its response. With `BROKEN`, the job of a duplicate books again. Its test is depot-test.ts.
+ * A service with three constantly polled queues: one with Asynq's Redis keys, a Redis list, and a table. Each handler
+ * adds its job only after its response. With `BROKEN`, the job of a duplicate books again. Its test is depot-test.ts.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { RedisConnection } from "../../stores/redis/connection.ts";

@@ -8,16 +8,16 @@ import { onTestFinished } from "vitest";
 export interface SwitchableApi {
   /** The text of its target file. */
   readonly target: string;
-  /** It ignores the keys, so that a retry creates a second order. */
+  /** If true, the API ignores keys, so a retry creates a second order. */
   isBroken: boolean;
   requests: number;
-  /** Later requests get no response. */
+  /** Requests beyond this number get no response. */
   requestsMax: number;
-  /** What `GET /ledger` shows of the markers of the orders. */
+  /** Selects the order markers that `GET /ledger` shows. */
   shown: (markers: readonly string[]) => readonly string[];
 }
 
-/** Each takes well under a second here. Only the first one fails if the API is broken. */
+/** Each of these scenarios takes well under a second with this API. Only the first fails if the API is broken. */
 export const SHORT_SCENARIOS = ["retry-after-answer", "missing-key", "distinct-keys-at-once"] as const;
 
 export async function switchableApi(): Promise<SwitchableApi> {

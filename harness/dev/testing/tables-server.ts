@@ -1,6 +1,6 @@
 /**
- * A service that writes much beside its effects: a request log, a rate counter, a session, and the rows of a background
- * job. A failed request leaves an order with the status `failed`. Each path but /orders has one defect.
+ * A service with many writes that are not effects: a request log, a rate counter, a session, and the rows of a
+ * background job. A failed request leaves an order with the status `failed`. Each path except /orders has one defect.
  */
 import { createHash, randomUUID } from "node:crypto";
 import { createServer, type IncomingMessage } from "node:http";

@@ -9,9 +9,7 @@ export function misbehaving(behaviour: string, after: number | "start" = 0): str
   return `exec ${process.execPath} ${SERVER} ${behaviour} ${after}`;
 }
 
-/**
- * Writes target.yaml and returns the folder. `start` is merged into the default one, and other parts replace theirs.
- */
+/** Writes target.yaml and returns the folder. `start` is merged into its default. Other keys replace their defaults. */
 export async function writeTargetFolder(
   folder: string,
   { start = {}, ...others }: { readonly start?: object } & Readonly<Record<string, unknown>>,

@@ -39,7 +39,7 @@ export async function mistakesIn(content: string | Buffer): Promise<readonly str
     return [];
   } catch (error) {
     if (!(error instanceof Failure) || error.code !== "usage") throw error;
-    // The folder has a random name, which may contain any of these words.
+    // Remove the path first, because the folder's random name could match `NOT_OUR_WORDS`.
     const message = error.message.replaceAll(`${file}:`, "");
     if (NOT_OUR_WORDS.test(message)) throw new Error(`a message shows what is inside: ${message}`);
     const [head = "", ...lines] = message.split("\n");

@@ -26,7 +26,7 @@ await pool.query(TABLES);
 const CLAIM = "update tickets set status = 'sold' where id = $1 and status = 'open' returning id";
 const SALE = "insert into sales (ticket_id, amount) values ($1, 2500) returning *";
 
-/** Undefined: it is sold already. */
+/** Resolves to the sale, or to undefined if the ticket is already sold. */
 async function sell(id: string): Promise<unknown> {
   if (DEFECT === undefined) {
     const sale = "insert into sales (ticket_id, amount) select id, 2500 from claimed returning *";

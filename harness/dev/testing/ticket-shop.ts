@@ -1,6 +1,6 @@
 /**
- * A service with pages, for journeys from a browser. All its ids and tokens are random, so a recording plays only if each
- * is linked. Without `FIXED=1`, two payments of one order at once both go through.
+ * A service with HTML pages, for journeys from a browser. All its ids and tokens are random, so a recording replays
+ * only if each is linked to its source. Without `FIXED=1`, two concurrent payments of one order both succeed.
  */
 import { join } from "node:path";
 import { PROJECT } from "./command.ts";

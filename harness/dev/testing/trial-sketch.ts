@@ -1,4 +1,4 @@
-/** Builds the group of one route, `A`, for tests of the judge. */
+/** Builds the facts and trials of one route, called `A`, for tests of the judge. */
 
 import type { RouteFacts } from "../../model/run/route-facts.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
@@ -17,7 +17,7 @@ export const FAULT = { kind: "fault", fault: { id: "write-refused", member: "A",
 export const KEYED = { onceBy: { A: "header" }, repeat: { effect: "same-response", status: 201 } } as const;
 export const REFUSES = { repeat: { effect: "refused", status: 409 } } as const;
 
-/** `told`: such as `A500 A201`. */
+/** `told` lists the responses, each as a request's letter and its status, such as `A500 A201`. */
 export function played(
   told: string,
   changes: readonly StateChange[],

@@ -1,7 +1,7 @@
 /**
- * Virtual time: processes wait without a clock, so that an hour of races takes a second, and the same seed always gives
- * the same hour. A process is a generator. It yields either how long it waits, or a condition that it waits for.
- * Nothing else happens between two yields, which makes every step atomic.
+ * Virtual time: processes wait without a real clock, so an hour of races takes a second, and the same seed always gives
+ * the same events. A process is a generator. It yields a duration or a condition to wait for. Nothing else happens
+ * between two yields, so every step is atomic.
  */
 
 import type { Random } from "../../core/random.ts";
@@ -9,7 +9,7 @@ import type { Micros } from "../../model/target/operation.ts";
 
 export type Process<Result = void> = Generator<Micros | Condition, Result, void>;
 
-/** Processes wait for it until the next `notifyAll`. */
+/** A condition variable. Processes wait on it until the next `notifyAll`. */
 export class Condition {
   #waiting: (() => void)[] = [];
 
@@ -33,7 +33,7 @@ export class Task<Result> {
     return this.#outcome !== null;
   }
 
-  /** Later results are ignored. */
+  /** Sets the result. Later calls are ignored. */
   settle(result: Result): void {
     if (this.#outcome !== null) return;
     this.#outcome = { result };

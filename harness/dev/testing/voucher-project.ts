@@ -71,7 +71,7 @@ const redeemOne = async (app) => post(app, "/vouchers/" + (await newVoucher(app)
 
 export const GUARDED = { GUARD: "from used" };
 
-/** `test`: the body of the suite, which may use the functions of `TEST_HEAD`. */
+/** `test` is the source of the test suite. It may use the functions in `TEST_HEAD`. */
 export function voucherFiles(test: string): Record<string, string> {
   const scripts = { start: "node server.mjs", test: "node tests/api.mjs" };
   return {

@@ -1,6 +1,6 @@
 /**
- * A service whose operations act on something that exists: capture, cancel, and a transfer that empties an account. Its
- * ids are small numbers that count in step, and its login is a cookie. `DEFECT` switches one line.
+ * A service whose operations act on an existing object: capture, cancel, and a transfer that empties an account. Its
+ * tables have the same small serial ids, and its login uses a cookie. `DEFECT` selects one wrong line.
  */
 import { randomUUID } from "node:crypto";
 import { createServer, type IncomingMessage } from "node:http";

@@ -1,6 +1,8 @@
-/** The source of a small service with a registration, a login, and a chain, for the tests of recorded traffic. */
+/**
+ * The source of a small service with a registration, a login, and dependent requests, for tests of recorded traffic.
+ */
 
-/** `store`: code that defines `insert(table, row)`, `find(table, where)`, `once(key, body, work)`, and `ready`. */
+/** `store` is code that defines `insert(table, row)`, `find(table, where)`, `once(key, body, work)`, and `ready`. */
 function serviceWith(store: string): string {
   return `${store}
 const { randomBytes } = require("node:crypto");
@@ -86,7 +88,7 @@ const server = require("node:http").createServer(async (request, response) => {
 ready.then(() => server.listen(process.env.PORT, "127.0.0.1", () => console.log(server.address().port)));`;
 }
 
-/** It starts in a moment. `SEEDED` is `email:password` of a user that exists from the start. */
+/** The in-memory version, which starts quickly. `SEEDED` is `email:password` of a user that exists from the start. */
 export const WALLETS_IN_MEMORY = serviceWith(`
 const [email, password] = (process.env.SEEDED ?? "").split(":");
 const tables = { users: email ? [{ id: 1, email, password }] : [], sessions: [], wallets: [], entries: [] };
@@ -96,7 +98,7 @@ const keys = new Map();
 const once = (key, body, work) => keys.get(key) ?? keys.set(key, work(insert, find)).get(key);
 const ready = Promise.resolve();`);
 
-/** `pg`: the path of that package. */
+/** The PostgreSQL version. `pg` is the path of the `pg` package. */
 export function walletsInPostgres(pg: string): string {
   return serviceWith(`
 const pool = new (require(${JSON.stringify(pg)}).Pool)({ connectionString: process.env.DATABASE_URL });

@@ -1,6 +1,6 @@
 /**
  * Runs the job of `init --ci` as GitHub would: in a fresh clone, with an empty cache. It executes the `run` steps, and
- * copies the folders of the cache steps. The languages of this machine stand in for the other actions.
+ * copies the folders of the cache steps. It skips the other actions, and uses the locally installed runtimes instead.
  */
 import { execFile } from "node:child_process";
 import { createHash, randomUUID } from "node:crypto";
@@ -12,9 +12,9 @@ import type { Step } from "../../init/workflow/step.ts";
 import { WORKFLOW } from "../../init/workflow/workflow.ts";
 
 export interface Runners {
-  /** Each job gets a new folder in it. It also keeps the cache between the jobs. */
+  /** Each job gets a new subfolder here. The cache is also kept here between jobs. */
   readonly folder: string;
-  /** Default: one for each job. A shared one saves the time of the installation. */
+  /** The `RUNNER_TEMP` folder. By default, each job has its own. A shared folder saves installation time. */
   readonly temporary?: string;
 }
 
@@ -55,7 +55,7 @@ export async function runWorkflowJob(repository: string, runners: Runners): Prom
   return output;
 }
 
-/** It runs in the home. */
+/** Returns the shell command that replaces a cache step. The command must run in the home folder. */
 function cacheCommand({ uses = "", with: settings = {} }: Step, archive: string): string | undefined {
   const paths = String(settings["path"]).replaceAll("~/", "").replaceAll("\n", " ");
   if (uses.startsWith("actions/cache/restore@")) return `test ! -f '${archive}' || tar -xf '${archive}'`;

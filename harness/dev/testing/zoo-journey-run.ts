@@ -14,7 +14,7 @@ export interface JourneyRun extends Ran {
   readonly failures: readonly string[];
 }
 
-/** Undefined: the target has no key, or tests a group. */
+/** Resolves to undefined if the target uses no key, or tests a `related` group. */
 export async function runAsJourney(
   target: Shipped,
   command: string,

@@ -1,4 +1,7 @@
-/** Makes a journey of a shipped target: two users send its first operation once with each credential, always with a new key. */
+/**
+ * Converts a shipped target into a journey. Two users send its first operation once with each credential, always with a
+ * new key.
+ */
 import { randomUUID } from "node:crypto";
 import { readFile, writeFile } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
@@ -7,11 +10,14 @@ import { filledIn } from "../../core/placeholder.ts";
 import type { SavedStep } from "../../model/target/journeys.ts";
 import type { TargetFile } from "../../model/target/target.ts";
 
-/** What the shipped targets respond to their `compensated` request. */
+/** The status that the shipped targets return for their `compensated` request. */
 const SOLD_OUT = 409;
 const KEPT = ["name", "processor", "dependencies", "contract", "work", "patienceMs", "tables", "limits"] as const;
 
-/** `needsCall`: it prefers an operation that calls the processor, or else one on an object. Resolves to the new target file. Undefined: it has no key, or tests a group. */
+/**
+ * Resolves to the new target file, or to undefined if the target uses no key or tests a `related` group. With
+ * `needsCall`, it prefers an operation that calls the processor, and then one that has a `setup`.
+ */
 export async function writeJourneyOf(
   path: string,
   folder: string,

@@ -47,7 +47,7 @@ async function differencesIn(history: string): Promise<readonly string[]> {
   return [before, after].filter((one) => typeof one === "string");
 }
 
-/** A string says why there is no report. */
+/** Resolves to the report, or to an error message if the build cannot judge the history. */
 function reportBy(judge: Judge, history: string, build: string): Promise<Report | string> {
   return judge(history).then(
     ({ report }) => report,

@@ -1,7 +1,7 @@
 /** What two builds must agree on when they judge one history. Wording is left out, because it may change freely. */
 import type { Report } from "../../report/report.ts";
 
-/** Each topic gives the facts of a report. They must be readable in the reports of earlier builds too. */
+/** Each function extracts the facts of one topic from a report. It must also work on reports of earlier builds. */
 const TOPICS: Readonly<Record<string, (report: Report) => readonly string[]>> = {
   verdict: ({ verdict }) => [verdict],
   "violated invariants": ({ invariants }) => invariants.flatMap(({ id, verdict }) => (verdict === "fail" ? id : [])),

@@ -1,4 +1,4 @@
-/** Each situation of the table, made by hand: requests, a kill, an ended session, and a count of rows. */
+/** Reproduces each situation of the table directly: sends requests, kills a process or a session, and counts rows. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { createClient } from "@redis/client";
 import type { Library } from "../library.ts";
@@ -11,7 +11,7 @@ export interface Experiment {
   readonly situation: Situation;
   readonly title: string;
   readonly needs?: (library: Library) => boolean;
-  /** It needs a rare chain of events. What it sees is in the table only if the run saw it too. */
+  /** The experiment needs a rare chain of events. The table shows its result only if the Idemproof run saw it too. */
   readonly onlyConfirms?: true;
   run(service: Service, ledger: Ledger): Promise<Seen>;
 }
@@ -23,11 +23,11 @@ export interface Seen {
 
 type Fault = (service: Service, ledger: Ledger, session: number) => Promise<string>;
 
-/** Some libraries store a response after they have sent it. */
+/** The wait after a response, because some libraries store a response after they have sent it. */
 const SETTLE_MS = 200;
 const RACES_MAX = 100;
 const RACE_CLIENTS = 12;
-/** Each client of a race sends again at once while the key is in progress. */
+/** The most requests per client in a race. Each client retries immediately while the key is in progress. */
 const RACE_REQUESTS_MAX = 50;
 
 const replays = ({ isReceiver }: Library): boolean => !isReceiver;
@@ -157,7 +157,7 @@ async function frozenClaim(service: Service, ledger: Ledger): Promise<Seen> {
   return { steps: order.steps, symptoms: retry.status === 0 ? ["stuck"] : [] };
 }
 
-/** A client that has a success sends nothing more. */
+/** Injects `fault` while the request waits at `moment`, and then retries. An acknowledged message is not sent again. */
 function interrupted(moment: Moment, fault: Fault): Experiment["run"] {
   return async (service, ledger) => {
     const order = new Order(service);
@@ -168,7 +168,7 @@ function interrupted(moment: Moment, fault: Fault): Experiment["run"] {
     if (service.library.isReceiver && moment === "before the insert")
       sent.push(order.note("a duplicate", order.send({ replica: 1 })));
     await sleep(SETTLE_MS);
-    // The fault comes before the replies that it causes.
+    // List the fault in the steps before the responses that it causes.
     const faultAt = order.steps.length;
     order.steps.splice(faultAt, 0, await fault(service, ledger, session));
     await Promise.all(sent);

@@ -1,4 +1,4 @@
-/** The table of effects. It counts rows, and makes an insert wait, with nothing but PostgreSQL's own features. */
+/** Counts the rows of the table of effects, and pauses inserts into it. It uses only PostgreSQL's own features. */
 import { setTimeout as sleep } from "node:timers/promises";
 import pg from "pg";
 
@@ -84,7 +84,7 @@ export class Ledger implements AsyncDisposable {
     await this.#client.query("select pg_terminate_backend($1, $2)", [pid, WAIT_MS]);
   }
 
-  /** Lets an insert go on that waits before it runs. */
+  /** Resumes an insert that is paused at "before the insert". */
   async release(): Promise<void> {
     await this.#client.query(`select pg_advisory_unlock(${LOCK}); select pg_advisory_lock(${LOCK})`);
   }

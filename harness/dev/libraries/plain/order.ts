@@ -1,10 +1,10 @@
-/** One order with one key, as a client sends it: plain HTTP requests, and a note of each step. */
+/** Sends one order with one key as plain HTTP requests, and logs each step. */
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Service } from "./service.ts";
 
 export interface Reply {
-  /** 0: no response came. */
+  /** The HTTP status, or 0 if no response arrived. */
   readonly status: number;
   readonly body: string;
 }
@@ -19,7 +19,7 @@ export interface Variation {
 
 export const TIMEOUT_MS = 10_000;
 const RETRY_MS = 250;
-/** Longer than the lease of 5 s that the targets set where a library has one. */
+/** How long a client retries. This exceeds the lease of 5 s that the targets set for libraries with leases. */
 const PATIENCE_MS = 7000;
 
 export class Order {
@@ -58,14 +58,14 @@ export class Order {
     return reply;
   }
 
-  /** Waits for the reply, and notes it. */
+  /** Waits for the response, and adds it to `steps`. */
   async note(what: string, sent: Promise<Reply>): Promise<Reply> {
     const reply = await sent;
     this.steps.push(`${what}: ${wordsFor(reply)}`);
     return reply;
   }
 
-  /** Retries until a response is final, or the patience ends. Returns the last reply. */
+  /** Retries until a response is final or `PATIENCE_MS` has passed. Returns the last response. */
   async retry(): Promise<Reply> {
     const startedAt = Date.now();
     for (let count = 1; ; count += 1) {

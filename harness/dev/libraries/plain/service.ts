@@ -8,11 +8,11 @@ import type { Library } from "../library.ts";
 
 export interface Service {
   readonly library: Library;
-  /** One for each replica. */
+  /** One URL for each replica. */
   readonly urls: readonly string[];
   readonly databaseUrl: string;
   readonly redisUrl: string;
-  /** Sends a signal to the first replica. After SIGKILL, it waits for the end. */
+  /** Sends a signal to the first replica. After SIGKILL, waits until the process has exited. */
   signal(name: "SIGKILL" | "SIGSTOP" | "SIGCONT"): Promise<void>;
   /** Starts each replica that is not running, and waits until all are ready. */
   revive(): Promise<void>;

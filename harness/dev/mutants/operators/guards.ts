@@ -49,7 +49,7 @@ export const withoutKeyColumn: Operator = (source) =>
     });
   });
 
-/** A callback keeps its shape, and commits at once. Each later statement then commits alone. */
+/** Removes a transaction. A transaction callback stays but commits first, so each later statement commits alone. */
 export const withoutTransaction: Operator = (source) => {
   const each = (pattern: RegExp, rewrite: (old: string, name: string, indent: string) => string) =>
     matchesIn(source, wholeOf(source), pattern).map(
@@ -77,13 +77,13 @@ export const withoutTransaction: Operator = (source) => {
   ];
 };
 
-/** `or true` keeps the parameters of the statement in use. */
+/** Disables a condition with `or true`, so that the statement still uses all its parameters. */
 export const withoutCondition: Operator = (source) => {
   const ofSql = inQueries(source, WHERE).flatMap((where) => matchesIn(source, where, CONJUNCT));
   const ofLua = inQueries(source, LUA_IF).flatMap((test) => matchesIn(source, test, CONJUNCT));
   return [...ofSql, ...ofLua].flatMap((condition) => {
     const [text = ""] = textOf(source, condition).split(/ ?\$\{/);
-    // Without the id of its row, a statement is wrong for a single request, which is no matter of idempotency.
+    // Keep conditions on the row id. Without them even a single request is wrong, which is no idempotency bug.
     if (/^\s*id(::text)? =/.test(text) || !/[=<>(]| is /i.test(text)) return [];
     return removal(source, { from: condition.from, to: condition.from + text.length }, `(${text} or true)`);
   });

@@ -1,4 +1,6 @@
-/** A source file with its syntax tree. The operators ask the same questions of JavaScript, TypeScript, Python, and Go. */
+/**
+ * A source file with its syntax tree. It gives the operators one interface to JavaScript, TypeScript, Python, and Go.
+ */
 import { extname } from "node:path";
 import type { SyntaxNode } from "@lezer/common";
 import { parser as go } from "@lezer/go";
@@ -19,7 +21,7 @@ export interface Edit extends Range {
 export interface Source {
   readonly language: Language;
   readonly text: string;
-  /** In the order of the text. */
+  /** All syntax nodes, in source order. */
   readonly nodes: readonly SyntaxNode[];
 }
 
@@ -47,7 +49,8 @@ export function languageOf(path: string): Language {
 export function sourceOf(path: string, text: string): Source {
   const language = languageOf(path);
   const nodes: SyntaxNode[] = [];
-  // The parser of Go ends no statement after these constants, but does so after a name of the same length.
+  // The Go parser does not end a statement after `true`, `false`, or `nil`. Upper case turns them into identifiers of
+  // the same length, after which it does.
   const parsed = language === "go" ? text.replaceAll(/\b(true|false|nil)$/gm, (word) => word.toUpperCase()) : text;
   PARSERS[language].parse(parsed).iterate({ enter: ({ node }) => void nodes.push(node) });
   return { language, text, nodes };
@@ -78,12 +81,12 @@ export function stringsOf({ nodes }: Source): readonly SyntaxNode[] {
   );
 }
 
-/** The nearest comes first. */
+/** Returns the ancestors of a node, starting with its parent. */
 export function ancestorsOf({ parent }: SyntaxNode): readonly SyntaxNode[] {
   return parent ? [parent, ...ancestorsOf(parent)] : [];
 }
 
-/** Without punctuation, keywords, and comments. */
+/** Returns the children of a node, except punctuation, keywords, and comments. */
 export function childrenOf(node: SyntaxNode): readonly SyntaxNode[] {
   const children: SyntaxNode[] = [];
   for (let child = node.firstChild; child; child = child.nextSibling) children.push(child);

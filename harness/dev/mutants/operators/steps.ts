@@ -23,7 +23,10 @@ const DEFINITIONS = ["VariableDefinition", "DefName"];
 const EXIT = /\b(?:return|throw|raise|continue)\b/;
 const GO_ERROR = /^err != nil$/;
 
-/** The code ignores what a step has found, such as its row count. A check that ends the work never holds, and another always. */
+/**
+ * Makes the code ignore a step's result, such as its row count. A condition that exits early becomes always false. Any
+ * other condition becomes always true.
+ */
 export const withoutCheck: Operator = (source) =>
   testsAfterSteps(source).flatMap(({ test, body }): Change[] => {
     const text = textOf(source, test);
@@ -44,7 +47,7 @@ export const withSwallowedError: Operator = (source) => {
   });
 };
 
-/** A step moves before the step that precedes it in its block, with the checks between them, unless it needs their results. */
+/** Moves a step before the previous step of its block and any checks between them, unless it needs their results. */
 export const withSwappedSteps: Operator = (source) =>
   statementsOf(source).flatMap((step): Change[] => {
     if (
@@ -61,7 +64,7 @@ export const withSwappedSteps: Operator = (source) =>
     return [movedBefore(source, step, before)];
   });
 
-/** Two checks in a row change places, such as that of the key and that of the balance. */
+/** Swaps two consecutive checks, such as the key check and the balance check. */
 export const withSwappedChecks: Operator = (source) => {
   const checks = testsAfterSteps(source).flatMap(({ statement }) => (isStep(source, statement) ? [] : statement));
   return checks.flatMap((check): Change[] => {
@@ -70,7 +73,7 @@ export const withSwappedChecks: Operator = (source) => {
   });
 };
 
-/** One statement uses the pool in place of the connection of its transaction. */
+/** Makes one statement use the pool instead of its transaction's connection. */
 export const outsideTransaction: Operator = (source) =>
   statementsOf(source).flatMap((statement) => {
     const hasBlock =
@@ -114,7 +117,7 @@ function testsAfterSteps(source: Source) {
   });
 }
 
-/** Those in functions. The start of a service is not mutated. */
+/** Returns the statements inside functions. The startup code of a service is not mutated. */
 function statementsOf(source: Source): readonly SyntaxNode[] {
   return source.nodes.filter((node) => {
     const isInTest = node.parent?.name === "IfStatement" && source.language === "go";

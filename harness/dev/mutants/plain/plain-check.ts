@@ -1,6 +1,7 @@
 /**
- * A second opinion on a label. It runs the smoke test with duplicates and with each write failing, and compares the effects
- * with those of a calm run. Harm that it sees is real. It pauses and kills nothing, so it may see none in a harmful mutant.
+ * Checks a mutant's label without Idemproof. It runs the smoke test with duplicates and with each write failing, and
+ * compares the effects with a fault-free run. Any harm that it finds is real. It can miss harm, because it never pauses
+ * or kills a process.
  */
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -18,13 +19,13 @@ interface Experiment extends Trouble {
 }
 
 const RETRIES = 3;
-/** Longer than two polls of each service. */
+/** A service counts as idle after this time without writes. It is longer than two polling intervals of any service. */
 const QUIET_MS = 250;
-/** A mutant may never come to rest. */
+/** Limits the wait, because a mutant may never become idle. */
 const WAITS_MAX = 20;
 const plainFetch = globalThis.fetch;
 
-/** Undefined: it saw no harm. It replaces `fetch` of this process, so only one check may run at a time. */
+/** Returns the harm that it found, or undefined. It replaces the global `fetch`, so run only one check at a time. */
 export async function plainHarmOf(mutant: Mutant, root: string): Promise<string | undefined> {
   if (mutant.service.effects.length === 0 || /\+\w+-tables|\+poller/.test(mutant.name))
     throw new Error(

@@ -1,10 +1,10 @@
-/** Makes the database of a service slow, or fails one of its writes or commits, with nothing but triggers. */
+/** Uses triggers to slow down the database of a service, or to fail one of its writes or commits. */
 import type pg from "pg";
 
 export interface Trouble {
   /** Each write and each commit of a row waits this long, so that duplicates overlap. */
   readonly seconds?: number;
-  /** The write or commit with this number fails, from 1. */
+  /** The write or commit with this number fails. Numbers start at 1. */
   readonly failing?: number;
 }
 
@@ -27,7 +27,7 @@ export async function installTriggers(database: pg.Client): Promise<void> {
     set session_replication_role = replica`);
 }
 
-/** Puts the rows of the start back. */
+/** Restores the initial rows, and sets the delay or failure for the next run. */
 export async function beginTrouble(database: pg.Client, { seconds = 0, failing = 0 }: Trouble): Promise<void> {
   await database.query(`${eachTable("delete from %1$I; insert into %1$I overriding system value table plain.%1$I")};
     select setval('plain.steps', 1, false);
@@ -39,7 +39,7 @@ export async function stepsSoFar(database: pg.Client): Promise<number> {
   return Number((await database.query("select last_value from plain.steps")).rows[0].last_value);
 }
 
-/** Two minutes end a lease, and no retention. */
+/** Backdates all timestamps by two minutes. That expires leases, but not stored keys. */
 export async function endLeases(database: pg.Client): Promise<void> {
   const { rows } =
     await database.query(`select format('update %1$I set %2$I = %2$I - interval ''2 min''', table_name, column_name) as sql

@@ -1,4 +1,4 @@
-/** Puts a service together from one part for each axis. It opens nothing, so the scorer can read it too. */
+/** Assembles a service from one part per axis. It opens no connection, so the scoring code can use it too. */
 import type { Axes } from "../axes.ts";
 import type { Part } from "./part.ts";
 import { billsOf } from "./parts/bills.ts";

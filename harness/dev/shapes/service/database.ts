@@ -1,13 +1,16 @@
-/** Statements and transactions of a service, under its names, with each business write in the tally. */
+/** Runs a service's statements and transactions. It fills in table names, and logs business writes to the tally. */
 import { randomUUID } from "node:crypto";
 import type { BusinessWrite, Note } from "../tally.ts";
 import type { Driver } from "./drivers/driver.ts";
 import { type Database, KeyTaken, type Query } from "./part.ts";
 
-/** Duplicates that wait for a key can deadlock when its holder rolls back. One of them wins each time. */
+/**
+ * The most retries after a deadlock. Duplicates that wait for a key can deadlock when its holder rolls back. One of
+ * them wins each time.
+ */
 const MOST_DEADLOCKS = 20;
 
-/** `retriesStatement`: after a deadlock, it repeats only the statement, although the transaction is gone. */
+/** `retriesStatement` is a defect: after a deadlock has aborted the transaction, only the statement is retried. */
 export function databaseOf(
   driver: Driver,
   named: (sql: string) => string,

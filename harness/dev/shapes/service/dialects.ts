@@ -8,15 +8,15 @@ export interface Dialect {
   readonly leaseEnd: string;
   readonly forUpdate: string;
   readonly skipLocked: string;
-  /** Ends an insert so that its result has the new id. */
+  /** The clause that makes an insert return the new id. */
   readonly returningId: string;
   /** An insert that changes nothing if the primary key exists. */
   unlessPresent(insert: string): string;
-  /** Ends an insert into `{cart_lines}` so that it adds to the quantity of an existing line. */
+  /** The clause that makes an insert into `{cart_lines}` add to the quantity of an existing line. */
   readonly orAddQuantity: string;
-  /** `{payload}` with the parameter at the end of its `items`. */
+  /** An expression that appends the parameter to `items` in the JSON column `{payload}`. */
   readonly withItem: string;
-  /** `{payload}` with the parameter added to its `credit`. */
+  /** An expression that adds the parameter to `credit` in the JSON column `{payload}`. */
   readonly withCredit: string;
   /** Adds the parameter to a decimal number in a text column. */
   plusText(column: string): string;

@@ -1,4 +1,4 @@
-/** Handles one order. The defects are here, except for those of the mechanisms and of the worker. */
+/** Handles one order. This file implements all defects, except those of the key mechanisms and of the worker. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { BusinessWrite } from "../tally.ts";
 import { Gone, type Id, KeyTaken, type Order, type Query, Refusal } from "./part.ts";
@@ -10,10 +10,10 @@ export type Response = readonly [status: number, body?: object];
 /** How long a service that responds before its commit takes for the rest of its work. */
 const LATE_COMMIT_MS = 20;
 
-/** For writes whose failure must not change the response. */
+/** Handles the errors of writes whose failure must not change the response. */
 const logError = (error: Error): void => console.error(error.message);
 
-/** Calls `respond` once or twice. The first call counts. */
+/** Calls `respond` once or twice. Only the first call sends a response. */
 export async function handle(service: Service, order: Order, respond: (response: Response) => void): Promise<void> {
   const { noise, failures, query } = service;
   const response = await decide(service, order, respond).catch(async (error): Promise<Response> => {

@@ -1,6 +1,7 @@
 /**
- * The axis KEYLESS: the state of a bill takes the place of a key. A click pays a bill, a run pays all open bills, and two
- * buyers race for the units of one. The effect is that of an order, so it follows the other axes.
+ * The axis KEYLESS: the status of a bill prevents duplicates, instead of a key. A click pays one bill, a run pays all
+ * open bills, and two buyers race for the units of a bill. Each has the effect of an order, as the other axes define
+ * it.
  */
 import type { IncomingMessage } from "node:http";
 import { json } from "node:stream/consumers";
@@ -19,7 +20,7 @@ type Count = (write: BusinessWrite) => void;
 
 const PRICE = 1999;
 
-/** Undefined for a path that is not its own. */
+/** Handles the routes under `/bills`. Returns undefined for other paths. */
 export async function receiveKeyless(service: Service, request: IncomingMessage): Promise<Response | undefined> {
   const [path, id = "", action] = /^\/bills(?:(?:\/([\da-f-]+))?\/(pay|run|take))?$/.exec(request.url ?? "") ?? [];
   if (path === undefined) return undefined;
@@ -87,7 +88,7 @@ async function race(service: Service, order: Order): Promise<Response> {
   const { defect, bothFit } = keylessOf(service.axes);
   const bill = await billOf(service.query, order);
   const wanted = order.amount / PRICE;
-  // In the tally, two winners of one bill are one operation that happened twice.
+  // If only one buyer may win, both share one operation. The tally then counts two winners as a duplicate.
   const operation = bothFit ? `${order.resource} ${wanted}` : order.resource;
   const claim = async (query: Query, count: Count): Promise<boolean> => {
     const now = await billOf(query, order, service.dialect.forUpdate);

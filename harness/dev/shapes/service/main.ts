@@ -13,7 +13,9 @@ const DRIVERS = {
   mysql: () => import("./drivers/mysql.ts"),
   sqlite: () => import("./drivers/sqlite.ts"),
 };
-/** Shorter than the time from the last fault of a run to its end. */
+/**
+ * How often to look up unknown transaction outcomes. It is shorter than the time from a run's last fault to its end.
+ */
 const SETTLE_MS = 400;
 
 const { AXES = "", DATABASE = "", ENVIRONMENT = "", TALLY = "", PORT } = process.env;

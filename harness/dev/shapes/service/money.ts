@@ -7,7 +7,7 @@ export interface Money {
   /** The balance of a new account. */
   readonly opening: string;
   of(cents: number): string;
-  /** The column plus the parameter. */
+  /** Returns the SQL expression that adds the parameter to the column. */
   plus(column: string): string;
 }
 

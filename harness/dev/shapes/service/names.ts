@@ -1,7 +1,7 @@
-/** The SQL of a service says `{orders}` or `{amount}`. The axis NAMES decides what they are called, and nothing else. */
+/** The SQL of a service has placeholders such as `{orders}` or `{amount}`. The axis NAMES only chooses their names. */
 import type { Axes } from "../axes.ts";
 
-/** English: German, and a name that suggests a log. Only business writes get one of those. */
+/** Maps each English name to a German name. Business data also gets a misleading name that suggests a log. */
 const WORDS: Readonly<Record<string, readonly [string, string?]>> = {
   orders: ["bestellungen", "payment_log"],
   accounts: ["konten", "wallet_history"],

@@ -1,4 +1,4 @@
-/** What a service uses beside its database. It opens only what its environment names. */
+/** The stores and providers that a service uses besides its database. Environment variables select them. */
 import type { Axes } from "../axes.ts";
 import type { Note } from "../tally.ts";
 import { databaseOf } from "./database.ts";
@@ -22,9 +22,9 @@ export interface Writer {
 }
 
 export interface Second extends Part {
-  /** Before the claim of the key. */
+  /** Runs before the key is claimed. */
   prepare?(service: Writer, order: Order): Promise<void>;
-  /** After the commit. Equal names mean the same write. Returns how often the store has made it. */
+  /** Runs after the commit. Calls with the same `name` are the same write. Returns how often the store applied it. */
   finish?(service: Writer, order: Order, name: string): Promise<unknown>;
 }
 
@@ -39,7 +39,7 @@ export async function openOutside({ REDIS, BOOKS, PROVIDER, ENVIRONMENT }: NodeJ
   };
 }
 
-/** As ioredis does, it sends a command again if the connection closes before the reply. */
+/** Like ioredis, this client resends a command if the connection closes before the reply. */
 async function openRedis(url: string): Promise<NonNullable<Outside["redis"]>> {
   const { createClient, ErrorReply } = await import("@redis/client");
   const client = createClient({ url, socket: { reconnectStrategy: 20 } });

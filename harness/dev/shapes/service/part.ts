@@ -23,7 +23,7 @@ export interface Database {
 
 /** One valid request. */
 export interface Order {
-  /** Equal for requests with the same caller, key, and payload. */
+  /** Identifies the operation. Requests with the same caller, key, and payload share it. */
   readonly operation: string;
   readonly attempt: string;
   readonly user: number;
@@ -31,7 +31,7 @@ export interface Order {
   readonly scopedKey: string;
   readonly fingerprint: string;
   readonly path: string;
-  /** The id in the path, which the setup made. */
+  /** The id in the path. It names the resource that the setup request created. */
   readonly resource: string;
   readonly amount: number;
   readonly currency: unknown;
@@ -40,11 +40,11 @@ export interface Order {
 
 export interface Part {
   readonly schema?: readonly string[];
-  /** Its business writes, such as `{orders}` or `{users}.{points}`. A user would list them in `tables.count`. */
+  /** The part's business writes, such as `{orders}` or `{users}.{points}`. A user would list them in `tables.count`. */
   readonly effects?: readonly string[];
   /** Business writes that only some orders make. A user would list them in `tables.sometimes`. */
   readonly sometimes?: readonly string[];
-  /** Columns that it adds to a business table, and that are not business writes. */
+  /** The columns that the part adds to a business table, but that are not business writes. */
   readonly logs?: readonly string[];
   /** Runs in the background of each replica. */
   readonly job?: { readonly everyMs: number; run(database: Database): Promise<unknown> };

@@ -1,6 +1,6 @@
 /**
- * The axis RELATED: a payment is announced by a return page and by two events, and a subscription has an old and a new
- * event. Every event passes an inbox, so only messages with different ids can do harm.
+ * The axis RELATED: a return page and two events all report one payment, and a subscription has an old and a new event.
+ * An inbox table deduplicates events by id, so only messages with different ids can do harm.
  */
 import type { IncomingMessage } from "node:http";
 import { json } from "node:stream/consumers";
@@ -9,7 +9,7 @@ import type { Database, Part, Query } from "./part.ts";
 import type { Tables } from "./tables.ts";
 
 export interface Related extends Part {
-  /** Resolves to a status, or to undefined for a path that is not its own. */
+  /** Handles the routes under `/related`, and resolves to a status. Resolves to undefined for other paths. */
   receive?(database: Database, request: IncomingMessage): Promise<number | undefined>;
 }
 
@@ -56,7 +56,7 @@ export function relatedOf(tables: Tables): Related {
 
 async function fulfil(tables: Tables, query: Query, count: Count, reference: string, source: string): Promise<void> {
   const { RELATED } = tables.axes;
-  // Each defect is in one handler. The others lock the purchase, and look at its state.
+  // Each defect affects one handler. The other handlers lock the purchase and check its status.
   const lock = RELATED === "page-race" && source === "page" ? "" : tables.dialect.forUpdate;
   const { rows } = await query(`select {status} as status from {purchases} where {reference} = ? ${lock}`, reference);
   if (rows[0]?.["status"] !== "open" && !(RELATED === "two-events" && source === "invoice.paid")) return;

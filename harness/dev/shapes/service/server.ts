@@ -71,7 +71,7 @@ async function route(service: Service, request: IncomingMessage, respond: (respo
     .update(JSON.stringify([path, amount, currency, reference]))
     .digest("hex");
   const scopedKey = `${user}:${key}`;
-  // The row of a job holds this name, and must not look like the record of a key.
+  // Hash the name, because a job's row stores it and must not look like a key record.
   const operation = createHash("sha256").update(`${scopedKey} ${fingerprint}`).digest("hex").slice(0, 16);
   const names = { operation, attempt, key, scopedKey, fingerprint };
   return handle(service, { ...names, user, path, resource: match[1] ?? "", amount, currency, reference }, respond);

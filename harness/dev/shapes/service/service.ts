@@ -1,4 +1,4 @@
-/** A blueprint that is connected to its store and to its tally. */
+/** A running service: its parts, connected to the store and to the tally. */
 import type { Axes } from "../axes.ts";
 import { type Note, outcomesOf } from "../tally.ts";
 import { type Blueprint, blueprintOf } from "./blueprint.ts";
@@ -13,7 +13,7 @@ export interface Service extends Blueprint, Database {
   readonly outside: Outside;
   note(note: Note): void;
   migrate(): Promise<void>;
-  /** Asks the store about the transactions without an outcome, and notes what it learns. Returns those transactions. */
+  /** Asks the store about the transactions without an outcome, and logs the answers. Returns those transactions. */
   settle(notes: readonly Note[]): Promise<readonly Note[]>;
 }
 

@@ -7,7 +7,7 @@ import type { Id, Order, Part, Query, Row } from "./part.ts";
 
 export type Tables = ReturnType<typeof tablesOf>;
 
-/** Often enough that a relay or a worker seems prompt, and rarely enough to cost no CPU. */
+/** The polling interval. It is short enough for a prompt relay or worker, and long enough to use almost no CPU. */
 export const POLL_MS = 300;
 
 export function tablesOf(axes: Axes) {
@@ -23,12 +23,12 @@ export function tablesOf(axes: Axes) {
     money,
     idOf,
     createdAt,
-    /** The columns of `rowOf`. */
+    /** The column definitions for the rows that `rowOf` returns. */
     orderColumns: `{user_id} integer, {reference} text, {amount} ${money.type}, ${createdAt}`,
     rowOf: ({ user, reference }: Order, cents: number): Row => ({ user_id: user, reference, amount: money.of(cents) }),
     payloadOf: ({ reference, amount }: Order): string => JSON.stringify({ reference, amount: money.of(amount) }),
 
-    /** With foreign keys, the table refers to `parent`. */
+    /** Returns a `create table` statement. With LINKS=foreign-keys, the table references `parent`. */
     create(table: string, columns: string, parent?: string): string {
       const type = axes.IDS === "serial" ? "integer" : dialect.types.uuid;
       const link =
@@ -37,7 +37,7 @@ export function tablesOf(axes: Axes) {
     },
     linkTo: (parent: Id | null): Row => (isLinked ? { parent_id: parent } : {}),
 
-    /** Rows for a migration. `valuesOf` returns SQL. */
+    /** Returns an insert of `count` rows for a migration. `valuesOf` returns the SQL values of one row. */
     fill(table: string, columns: string, count: number, valuesOf: (n: number) => string): string {
       const rows = Array.from({ length: count }, (_, index) => `('${idOf(index + 1)}', ${valuesOf(index + 1)})`);
       return `insert into ${table} ({id}, ${columns}) values ${rows.join(", ")}`;

@@ -11,11 +11,11 @@ export interface Connection {
 export interface Driver extends AsyncDisposable {
   connect(): Promise<Connection>;
   readonly begin: string;
-  /** What the tally needs in the store, outside the service's database. */
+  /** The statements that create the tally's own tables, outside the service's database. */
   readonly tallySchema: readonly string[];
   /** Runs before the commit. Returns a receipt, by which `outcomeOf` can find the transaction after a fault. */
   receiptOf(query: Query): Promise<string>;
-  /** Undefined while the transaction is open. */
+  /** Returns the outcome of a transaction, or undefined while it is open. */
   outcomeOf(query: Query, receipt: string): Promise<Outcome | undefined>;
   kindOf(error: unknown): "duplicate" | "deadlock" | undefined;
 }

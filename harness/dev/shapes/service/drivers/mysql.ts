@@ -1,4 +1,7 @@
-/** MySQL forgets the outcome of a transaction, so each counted one leaves a receipt in a database of the tally's own. */
+/**
+ * The MySQL driver. MySQL does not keep the outcome of a transaction, so each transaction with business writes inserts
+ * a receipt into a separate database.
+ */
 import { randomUUID } from "node:crypto";
 import { createPool, type ResultSetHeader } from "mysql2/promise";
 import type { Query, Result } from "../part.ts";
@@ -8,7 +11,7 @@ const KINDS: Readonly<Record<number, "duplicate" | "deadlock">> = { 1062: "dupli
 
 export function open(url: string): Driver {
   const pool = createPool({ uri: url, connectionLimit: POOL_SIZE });
-  // As in PostgreSQL, each statement must see what others have committed. A lost connection fails the next one too.
+  // Use the same isolation level as PostgreSQL. Ignore errors: a lost connection also fails the next statement.
   pool.pool.on("connection", (connection) =>
     connection.query("set session transaction isolation level read committed", () => {}),
   );
@@ -34,7 +37,7 @@ export function open(url: string): Driver {
       return receipt;
     },
     async outcomeOf(query, receipt) {
-      // The lock waits for the end of the transaction.
+      // The locking read waits until the transaction has ended.
       const { rows } = await query("select id from shapes_tally.receipts where id = ? lock in share mode", receipt);
       return rows.length > 0 ? "committed" : "aborted";
     },

@@ -1,15 +1,17 @@
-/** PostgreSQL knows the outcome of each transaction id, so the tally writes nothing to it. */
+/** The PostgreSQL driver. PostgreSQL keeps the outcome of each transaction id, so the tally needs no table. */
 import pg from "pg";
 import type { Id, Query } from "../part.ts";
 import { type Driver, POOL_SIZE } from "./driver.ts";
 
-/** The postmaster survives the crash of a session. The recovery resets the statistics. */
+/**
+ * This value changes with each restart. The postmaster survives a crashed session, but recovery resets the statistics.
+ */
 const STARTED = "concat(pg_postmaster_start_time(), pg_stat_get_bgwriter_stat_reset_time())";
 const KINDS: Readonly<Record<string, "duplicate" | "deadlock">> = { "23505": "duplicate", "40P01": "deadlock" };
 
 export function open(url: string): Driver {
   const pool = new pg.Pool({ connectionString: url, max: POOL_SIZE, idleTimeoutMillis: 0 });
-  // A lost connection also fails its next statement, which is where the service handles it.
+  // Ignore connection errors. A lost connection also fails its next statement, and the service handles that.
   pool.on("error", () => {}).on("connect", (client) => client.on("error", () => {}));
   return {
     async connect() {

@@ -1,4 +1,4 @@
-/** SQLite commits within the process. Only a kill during the commit hides an outcome, which then stays unknown. */
+/** The SQLite driver. It commits inside the process, so an outcome is unknown only after a kill during the commit. */
 import { setTimeout as sleep } from "node:timers/promises";
 import Database from "libsql";
 import type { Query, Result } from "../part.ts";

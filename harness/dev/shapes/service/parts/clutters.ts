@@ -6,7 +6,7 @@ import type { Outside } from "../outside.ts";
 import type { Order } from "../part.ts";
 
 export interface Clutter {
-  /** Before the claim of the key. False: another request is in flight. */
+  /** Runs before the key is claimed. Returns false if another request is in flight. */
   admits?(outside: Outside, order: Order): Promise<boolean>;
   afterRequest?(outside: Outside, order: Order, status: number): Promise<unknown>;
 }
@@ -25,7 +25,7 @@ export const CLUTTERS: Record<Axes["CLUTTER"], Clutter> = {
     afterRequest: async ({ redis }, { user }) => redis?.(["INCR", `usage:${user}`], ["EXPIRE", `usage:${user}`, "60"]),
   },
 
-  /** It only spares the database some work. The mechanism still decides. */
+  /** This lock only saves the database some work. The key mechanism still prevents the duplicates. */
   lock: {
     admits: async ({ redis }, { scopedKey, attempt }) =>
       (await redis?.(["SET", `busy:${scopedKey}`, attempt, "NX", "PX", "1000"])) !== null,

@@ -1,4 +1,4 @@
-/** The axis MECHANISM: how a service keeps its keys. Each step throws `KeyTaken` if the key is not the request's. */
+/** The axis MECHANISM: how a service stores its keys. Each step throws `KeyTaken` if another request owns the key. */
 import type { Axes } from "../../axes.ts";
 import { type Id, KeyTaken, type Order, type Part, type Query, type Row } from "../part.ts";
 import type { Tables } from "../tables.ts";
@@ -6,27 +6,27 @@ import type { Shape } from "./shapes.ts";
 
 export interface KeyRecord {
   readonly fingerprint: string;
-  /** Undefined while the first request is in flight. */
+  /** The id of the result, or undefined while the first request is in flight. */
   readonly id: Id | undefined;
 }
 
 export interface Mechanism extends Part {
   find?(query: Query, order: Order): Promise<KeyRecord | undefined>;
-  /** Before the transaction. */
+  /** Runs before the transaction. */
   claim?(query: Query, order: Order): Promise<void>;
-  /** At the start of the transaction. */
+  /** Runs at the start of the transaction. */
   enter?(query: Query, order: Order): Promise<void>;
-  /** What the business row holds of the key. */
+  /** Returns the key columns to store in the business row. */
   columnsOf?(order: Order): Row;
   complete?(query: Query, order: Order, id: Id): Promise<unknown>;
-  /** After an error. */
+  /** Runs after an error. */
   release?(query: Query, order: Order): Promise<unknown>;
 }
 
 const STORE_RESPONSE = "update {idempotency_keys} set {response} = ? where {idempotency_key} = ?";
 
 export const MECHANISMS: Record<Axes["MECHANISM"], (tables: Tables, shape: Shape) => Mechanism> = {
-  /** A unique key in the transaction of the effect. */
+  /** Inserts the key into a unique column, in the transaction of the effect. */
   unique: (tables) => ({
     schema: [keyTable(tables)],
     find,
@@ -44,7 +44,9 @@ export const MECHANISMS: Record<Axes["MECHANISM"], (tables: Tables, shape: Shape
     complete: (query, order, id) => addKey(tables, query, order, JSON.stringify({ id })),
   }),
 
-  /** A claim that commits first. A retry takes it over after the lease, and the holder is fenced. */
+  /**
+   * Commits a claim first. After the lease expires, a retry takes the claim over, and the old holder cannot complete.
+   */
   lease(tables) {
     const { types, now, unlessPresent } = tables.dialect;
     const leaseEnd = leaseEndOf(tables);
@@ -75,7 +77,7 @@ export const MECHANISMS: Record<Axes["MECHANISM"], (tables: Tables, shape: Shape
     };
   },
 
-  /** A unique column of the business row. */
+  /** Stores the key in a unique column of the business row. */
   column: ({ dialect, axes }, { table }) => ({
     logs: [`${table}.{idempotency_key}`, `${table}.{fingerprint}`],
     schema: [
@@ -120,7 +122,7 @@ async function addKey({ dialect }: Tables, query: Query, order: Order, response:
   return (await query(dialect.unlessPresent(insert), order.scopedKey, order.fingerprint, response)).changed > 0;
 }
 
-/** With the defect `check-then-act`, a service trusts its first look-up. */
+/** Throws if the request lost the race for its key. The defect `check-then-act` skips this check. */
 function mustWin({ axes }: Tables, hasWon: boolean): void {
   if (!hasWon && axes.DEFECT !== "check-then-act") throw new KeyTaken();
 }

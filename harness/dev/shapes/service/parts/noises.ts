@@ -61,7 +61,7 @@ export const NOISES: Record<Axes["NOISE"], (tables: Tables, shape: Shape) => Noi
     job: { everyMs: JOB_MS, run: ({ query }) => query(dialect.updateUnlocked(table, "{age} = {age} + 1")) },
   }),
 
-  /** A job that moves the same balance as the orders, by another step. */
+  /** A job that changes the same balance as the orders do, but by a different amount. */
   interest: ({ axes, dialect, money }) => ({
     job: {
       everyMs: JOB_MS,

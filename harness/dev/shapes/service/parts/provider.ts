@@ -1,6 +1,7 @@
 /**
- * SECOND=provider: a charge and its receipt come before the claim, so the provider decides which payload a key has. An
- * order that is sold out gets a refund in place of the receipt. After an error, the client's retry repeats each call.
+ * SECOND=provider: the service creates a charge and a receipt before it claims the key. So the provider decides which
+ * payload belongs to a key. A sold-out order gets a refund instead of the receipt. After an error, the client's retry
+ * repeats each call.
  */
 import { createHash } from "node:crypto";
 import type { Second, Writer } from "../outside.ts";
@@ -36,7 +37,7 @@ async function pay(service: Writer, order: Order, name: string): Promise<void> {
   throw new Refusal(410, "sold out");
 }
 
-/** Returns the id of what the provider has made. */
+/** Calls the provider, and returns the id of the created object. */
 async function call(service: Writer, order: Order, route: string, name: string, fields: object): Promise<string> {
   const key = createHash("sha256").update(`${route} ${name}`).digest("hex");
   const response = await fetch(`${service.outside.providerUrl}/${route}`, {

@@ -1,6 +1,7 @@
 /**
- * The axis SECOND: a business write outside the database. No transaction holds both, so the write is safe to repeat,
- * and each success waits for it, also a replay. If Redis loses the write, it loses its mark too.
+ * The axis SECOND: a business write outside the database. No transaction covers both stores, so the write is
+ * idempotent, and runs before each successful response, even a replay. If Redis loses the write, it also loses the key
+ * that marks the write as applied.
  */
 import { mkdirSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -27,7 +28,7 @@ export const SECONDS: Record<Axes["SECOND"], Second> = {
       outside.redis?.(ticketOf(order, name), ["SADD", `owned:${order.user}`, name]).then(() => 1),
   },
 
-  /** One file for each order. A line in a shared file could not be added together with its mark. */
+  /** Writes one file per order. Appending to a shared file and marking that as done would not be atomic. */
   file: {
     effects: ["file.tickets"],
     async finish({ outside: { folder = "" } }, { attempt, reference, amount }, name) {
@@ -52,12 +53,12 @@ export const SECONDS: Record<Axes["SECOND"], Second> = {
 
 export const BOOKS_SCHEMA = "create table bookings (name text primary key, reference text, amount bigint)";
 
-/** Only a script can add to a value and set its mark in one step. */
+/** Uses a Lua script, because only a script can add to a value and mark the write as applied atomically. */
 function script(key: string, write: string): Second {
   return {
     effects: [`redis.${key}`],
     async finish({ axes, outside }, { user, attempt, amount, reference }, name) {
-      // The defect takes the request's own mark for a lock that it still holds.
+      // The defect mistakes the request's own "applied" mark for a lock that it holds, and writes again.
       const again = `if redis.call('GET', KEYS[1]) == ARGV[1] then redis.call(${write}) return 2 end`;
       const source = `${axes.DEFECT === "write-resent" ? again : ""}
         if redis.call('SET', KEYS[1], ARGV[1], 'NX') then redis.call(${write}) end return 1`;

@@ -5,11 +5,11 @@ import { Gone, type Id, type Order, type Part, type Query, type Row } from "../p
 import { POLL_MS, relayOf, type Tables, uuidOf } from "../tables.ts";
 
 export interface Shape extends Part {
-  /** Empty if the effect is in no table. */
+  /** The table of the effect, or an empty string if there is none. */
   readonly table: string;
   /** Returns the id for the response. `keyColumns` go into the row, if the mechanism keeps the key there. */
   apply(query: Query, order: Order, keyColumns: Row): Promise<Id>;
-  /** What a `setup` makes with `POST path`. The order then goes to `path/id/action`. */
+  /** The resource that a `setup` request creates with `POST path`. The order then goes to `path/id/action`. */
   readonly resource?: {
     readonly path: string;
     readonly action: string;

@@ -9,7 +9,7 @@ import { POLL_MS, type Tables } from "../tables.ts";
 
 export interface Worker extends Part {
   enqueue?(query: Query, order: Order, count: (write: BusinessWrite) => void): Promise<void>;
-  /** Runs in each replica, or in a process beside them. */
+  /** The polling job. It runs in each replica, or in a separate worker process. */
   readonly poller?: Part["job"];
 }
 
@@ -61,7 +61,7 @@ function isAvailable({ dialect }: Tables): string {
   return `({status} = 'queued' or ({status} = 'running' and {locked_until} < ${dialect.now}))`;
 }
 
-/** Returns the first step that is left, or undefined if another poller has the task. */
+/** Claims a task. Returns the index of its first unfinished step, or undefined if another poller holds the task. */
 function claim(tables: Tables, database: Database, task: Task, holder: string): Promise<number | undefined> {
   const { DEFECT } = tables.axes;
   const status = DEFECT === "done-before-work" ? "done" : "running";
@@ -77,7 +77,7 @@ function claim(tables: Tables, database: Database, task: Task, holder: string): 
 
 async function runSteps(tables: Tables, database: Database, task: Task, holder: string, first: number): Promise<void> {
   const { DEFECT } = tables.axes;
-  // A service that expects one poller has no use for a fence.
+  // `pollers-share-row` also omits the holder check, because such a service assumes a single poller.
   const fence = DEFECT === "lease-without-fencing" || DEFECT === "pollers-share-row" ? [] : [holder];
   for (const [index, { table, part }] of [...STEPS.entries()].slice(first)) {
     const isLast = index === STEPS.length - 1;
