@@ -85,7 +85,9 @@ test.each([richTarget, ordinary])("a default run has every fault of a quick run 
   expect(placedFaultsOf({ ...facts, isCoreOnly: true }).filter((one) => !all.has(one))).toEqual([]);
 });
 
-/** They test a promise about keys that no well-behaved client sends, or wait for the end of the retention. */
+/**
+ * These scenarios need a documented promise. They send keys that no correct client sends, or wait for keys to expire.
+ */
 const NEED_A_PROMISE = [
   "cleanup-against-held-key",
   "cleanup-during-bursts",
@@ -114,8 +116,9 @@ test.each(runs)(
     const changed = Object.entries(plansOf({ ...facts, contract: documented })).flatMap(([id, plan]) =>
       NEED_A_PROMISE.includes(id) || JSON.stringify(plan) === JSON.stringify(silent[id]) ? [] : id,
     );
-    // Which keys differ depends on the promises about case and length. A slow commit is shorter than the lease.
-    // Without a lease, the kill after the commit also ends a request that holds only its claim.
+    // Three plans depend on the contract. `look-alike-keys` follows the promises about case and length. A slow commit
+    // must be shorter than the lease. Without a lease, `fault-after-commit` also kills a request that has only its
+    // claim.
     const byLease = ["work-slow-commit", "fault-after-commit"];
     expect(changed.filter((id) => !byLease.includes(id))).toEqual(["look-alike-keys"]);
     expect(silent).toHaveProperty("look-alike-keys");

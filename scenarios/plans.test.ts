@@ -86,7 +86,7 @@ test("an operation that writes nothing gets none of the errors that the database
 
 const { severalStores } = poorerTargets;
 
-/** The faults that the store proxy injects, or that hit one database, each once. */
+/** Returns the distinct faults that the store proxy injects, or that target one database. */
 function aimedFaults(id: string, facts: Partial<TargetFacts>): readonly string[] {
   const scenario = scenarios.find((one) => one.id === id) ?? expect.fail();
   const plan = planIfPossible(scenario, contextFor({ ...severalStores, ...facts }, scenario));

@@ -1,4 +1,4 @@
-/** In each scenario with a fault, our own attempts must not repair a loss, and must still find a forgotten key. */
+/** In each fault scenario, our own retries must not hide a lost effect, and must still detect a forgotten key. */
 import { expect, test } from "vitest";
 import { loadScenarios } from "../harness/api/scenarios.ts";
 import { grouped } from "../harness/core/grouped.ts";
@@ -39,9 +39,9 @@ test.each(scenarios.filter(({ id }) => id !== AFTER_SUCCESS))(
   },
 );
 
-/** The places at which every client stops, by scenario. Each needs a reason. */
+/** For each scenario, the fault locations where every client stops after its success. Each entry needs a reason. */
 const ALL_STOP: Readonly<Record<string, RegExp>> = {
-  // `each-write-refused` has twins at each write.
+  // `each-write-refused` covers each write with a twin, a second operation that retries after its success.
   "acknowledged-once": / write /,
   "retries-after-failure": / write /,
   // No client retries: the service must finish alone.
@@ -50,7 +50,7 @@ const ALL_STOP: Readonly<Record<string, RegExp>> = {
   "database-crash": / claimed$/,
   "resumed-after-call": / reconciling$/,
   "zombie-wakes-beside-new-holder": / reconciling$/,
-  // Only at a target that allows one such key at a time. `processor-faults` has twins at this call.
+  // This applies only if a target allows one such key at a time. `processor-faults` has twins at this call.
   "changed-fingerprint-algorithm": / call$/,
   "late-failure": / call$/,
   "reconciler-against-retry": / call$/,
@@ -58,7 +58,7 @@ const ALL_STOP: Readonly<Record<string, RegExp>> = {
   "zombie-wakes-after-takeover": / (intent-recorded|downstream-called|before-commit)$/,
 };
 
-// The client of a job has its response before the fault, so a later attempt would add nothing to a plain retry.
+// Skip job scenarios. Their client has its response before the fault, so a later attempt is only a plain retry.
 test.each(scenarios.filter(({ usesWork }) => !usesWork))(
   "in $id an operation continues at each place of a fault",
   ({ id, plans }) => {
@@ -79,7 +79,9 @@ test.each(scenarios.filter(({ exercises }) => exercises.includes("replay-is-iden
   },
 );
 
-/** Without warm-ups and invalid requests, which no fault can lose. */
+/**
+ * Splits operations by whether they stop at a success. Omits warm-ups and invalid requests, which no fault can lose.
+ */
 function operationsOf(plan: readonly Step[]): { stopping: readonly string[]; continuing: readonly string[] } {
   const valid = requestsIn(plan).filter(({ payload }) => payload?.kind !== "invalid");
   const names = [...new Set(valid.map(({ operation }) => operation))].filter((name) => !name.startsWith("warm-up"));

@@ -92,7 +92,7 @@ test("a host that is not known as loopback is refused unless allowHost names it"
   const target = { ...shop(), urls: [url.origin] };
   await expect(run(target, { ...SMALL, cwd })).rejects.toThrow(/not on this machine.*option allowHost/s);
   expect(await readdir(cwd)).toEqual([]);
-  // The scenarios are checked after the hosts.
+  // Scenarios are validated after hosts, so this error shows that the host was accepted.
   await expect(run(target, { cwd, allowHost: [url.hostname], only: ["nope"] })).rejects.toThrow("found nope");
 });
 

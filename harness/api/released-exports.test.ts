@@ -1,4 +1,4 @@
-/** Programs of users import what earlier releases exported. */
+/** The exports of earlier releases must remain, because users' programs import them. */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";

@@ -27,7 +27,7 @@ afterAll(() => rm(folder, { recursive: true, force: true }));
 
 const TIMEOUT_MS = 10_000;
 const LOAD: Load = { rate: 150, durationMs: 1_200, pace: "exponential", seed: 11 };
-/** The machine may be busy with other work. Only the test of lateness is about lateness. */
+/** Lets requests start late, because the machine may be busy. Only the lateness test uses a real limit. */
 const ANY_LATENESS = 600_000_000;
 
 async function benchOf(
@@ -64,15 +64,15 @@ function classIn({ targets }: BenchReport, name: BenchClass, target = 0) {
 }
 
 test("every class is measured, every request is judged, and the report matches its schema", async () => {
-  // On a busy machine, conflicts would come too late for key holders that take less.
+  // Key holders must be this slow, or on a busy machine they would finish before their duplicates arrive.
   const report = await benchWith({ slowMs: 3_000 });
   expect(report.targets[0]).toMatchObject({ verdict: "pass", comparedWith: "baseline", violations: [] });
-  // One A/A in twenty finds a difference by chance.
+  // An A/A test compares a target with itself. One in twenty finds a difference by chance, so ignore that reason.
   expect(report.reasons.filter((reason) => !reason.includes("A/A"))).toEqual([]);
   const classes = report.targets[0]?.classes ?? [];
   for (const { samples, strayed, unanswered, figures } of classes) {
     expect({ samples, strayed, unanswered }).toEqual({ samples: 30, strayed: 0, unanswered: 0 });
-    // A p90 takes 40 samples, a p99 400, and a p99.9 takes 10,000.
+    // Only p50 is reported: p90 needs 40 samples, p99 needs 400, and p99.9 needs 10,000.
     expect(figures.map(({ quantile }) => quantile)).toEqual(["p50"]);
   }
   expect(classIn(report, "baseline").figures[0]?.difference).toBeNull();
@@ -144,7 +144,7 @@ test("a stall counts for every request that should have started during it", asyn
   expect(Math.max(...(report.targets[0]?.classes ?? []).map(({ maxMicros }) => maxMicros ?? 0))).toBeGreaterThan(
     900_000,
   );
-  // One of the 2.5 s was a stall, so that a fifth of all requests waited for more than a fifth of a second.
+  // The target stalled for 1 s of the 2.5 s, so a fifth of all requests waited for more than 200 ms.
   expect(late?.some(({ share, micros }) => share <= 0.85 && micros > 200_000)).toBe(true);
 });
 
@@ -170,7 +170,7 @@ test("a bench at a rate that the service cannot keep up with is inconclusive", a
 });
 
 test("a target that pauses right before the end still kept up with the rate", async () => {
-  // The pause begins a fifth of a second before the last start.
+  // The pause begins 200 ms before the last request starts.
   const report = await benchWith({ stalls: { atOrder: 648, ms: 400 } }, { rate: 300, durationMs: 4_000 });
   expect(classIn(report, "first-use").maxMicros).toBeGreaterThan(200_000);
   expect(report.reasons.join()).not.toContain("did not keep up");
@@ -189,7 +189,7 @@ test("a target whose slow request is not slow is reported before the load", asyn
 });
 
 test("a bench whose target ends during the load is inconclusive, and keeps what was measured", async () => {
-  // The target ends after 100 orders, some time before the load does.
+  // The target exits after 100 orders, before the load ends.
   const directory = await writeTargetFolder(join(folder, "ends"), { start: { command: misbehaving("exits", 100) } });
   const report = await benchOf([await readTarget(directory)], { durationMs: 6_000, rate: 50 });
   expect(report.result).toBe("inconclusive");

@@ -31,7 +31,7 @@ test.each([
   [0, 0, 0],
   [3.5, 5_250_000_000, 0],
   [7, 10_500_000_000, 0],
-  // A day after the first retention a seventh of all has died.
+  // One day after the first records expire, the dead rows take a seventh of the size of the live rows.
   [8, 10_500_000_000, 1_500_000_000],
   [8.75, 10_500_000_000, 2_625_000_000],
   [100, 10_500_000_000, 2_625_000_000],

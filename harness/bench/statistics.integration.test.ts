@@ -5,7 +5,7 @@ import { compare, type Estimate, quantile, type Sample } from "./statistics.ts";
 const BLOCKS = 40;
 const SEEDS = Array.from({ length: 20 }, (_, index) => index + 1);
 
-/** Latencies like real ones: skewed, and every block is slower or faster for all classes alike. */
+/** Generates realistic latencies. They are skewed, and each block slows all request classes by the same amount. */
 function classesOf(seed: number, shifts: readonly number[], perBlock = 25, blocks = BLOCKS): readonly Sample[] {
   const random = randomOf(seed);
   const samples = shifts.map(() => ({ values: [] as number[], blocks: [] as number[] }));
@@ -112,6 +112,6 @@ test.each([
     const [found] = compare({ values, blocks }, null, [share], { blocks: BLOCKS, random, resamples: 200 });
     return found !== undefined && found.absolute.high < -Math.log(1 - share);
   });
-  // By definition 2.5 % are above it; the rest is room for chance.
+  // The expected share is 2.5 % by definition. The limit is higher to allow for chance.
   expect(beyond.length / 400).toBeLessThan(0.045);
 });

@@ -30,7 +30,7 @@ interface Parts {
   readonly hasLarge?: boolean;
 }
 
-/** PostgreSQL cannot compress it, because no four bytes of it repeat soon. */
+/** PostgreSQL cannot compress this text, because no four-byte sequence repeats nearby. */
 const NOTE = Array.from({ length: NOTE_BYTES / 5 }, (_, index) => String((index * 7_919) % 100_000).padStart(5, "0"));
 
 function targetOf({ name, env = {}, records = { sql: SELECT, on: "postgres" }, hasLarge = true }: Parts) {
@@ -63,7 +63,7 @@ function benchOf(targets: readonly Parts[], directory: string, expired: number |
     expired,
     choices: { again: false },
     thresholds: [],
-    // The machine may be busy with other work.
+    // Let requests start late, because the machine may be busy with other work.
     lateMicrosMax: 600_000_000,
     timeoutMs: 10_000,
     directory,
@@ -176,7 +176,7 @@ test("refused requests have no costs and no records, and the report says so", as
   expect(target?.costsNote).toContain("the costs of one first-use request were not measured");
   expect(target?.costsNote).toContain("one got 429");
   expect(target?.storageNote).toMatch(/storage was not measured: after \d+ of 600 requests .* one got 429/);
-  // Shed load is a figure, and no failure.
+  // Requests that the service rejects under load are counted, but do not fail the bench.
   expect(report.result).not.toBe("fail");
   expect(target?.classes.find((one) => one.class === "first-use")?.shed).toBeGreaterThan(0);
 });
@@ -198,7 +198,7 @@ describe("while expired records are cleaned up", () => {
     for (const { cleanup } of report.targets) {
       expect(cleanup).toMatchObject({ expired: EXPIRED, removed: EXPIRED, others: 0, isOverrun: false });
       expect(cleanup?.tookMs).not.toBeNull();
-      // A busy machine sends fewer requests, so that their number is not checked.
+      // A busy machine sends fewer requests, so their exact number is not checked.
       expect(cleanup?.before.samples).toBeGreaterThan(0);
       expect(cleanup?.during.samples).toBeGreaterThan(0);
     }

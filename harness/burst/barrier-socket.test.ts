@@ -96,13 +96,13 @@ async function settledReceipt(server: RawServer): Promise<string> {
   do {
     before = server.received;
     await sleep(50);
-    // After a stall, the timer fires before the sockets are read.
+    // Let the sockets be read. After a stall, the timer fires before that happens.
     await setImmediate();
   } while (server.received !== before);
   return before;
 }
 
-/** Where each barrier must hold the request back. */
+/** Returns the offset from which the barrier must hold the request back. */
 function heldFrom(request: string, barrier: Barrier): number {
   if (barrier === "none") return 0;
   if (barrier === "last-header-byte") return request.indexOf("\r\n\r\n") + 3;

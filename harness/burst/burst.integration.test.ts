@@ -7,7 +7,7 @@ import type { HttpRequest } from "../model/target/operation.ts";
 import { type BurstOptions, type BurstRequest, burst, type Completion } from "./burst.ts";
 
 const CREATED = "HTTP/1.1 201 Created\r\ncontent-length: 2\r\n\r\n{}";
-/** A busy machine responds in this time. */
+/** This timeout is long enough for a response on a busy machine. */
 const TIMEOUT_MS = 1_500;
 const BARRIERS: readonly Barrier[] = ["last-body-byte", "last-header-byte", "none"];
 
@@ -124,7 +124,7 @@ test("the time until a client gives up can count from a later event", async () =
     { barrier: "last-body-byte", urls: [server.url] },
   );
   expect(completions.map(({ outcome }) => summary(outcome))).toEqual(["aborted", "201", "aborted"]);
-  // Timers keep whole milliseconds.
+  // Allow 1 ms less, because timers have a resolution of whole milliseconds.
   expect(completions[0]?.completedAt).toBeGreaterThanOrEqual(happenedAt + 49_000);
   await untilNothingIsOpen(server);
   expect(countOf("Timeout")).toBeLessThanOrEqual(timers);

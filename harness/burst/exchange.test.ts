@@ -42,7 +42,7 @@ test("an oversized response is read up to the limit, and the connection closes",
   });
   expect(await fired(server.url, LONG_MS)).toEqual(indeterminate("oversized"));
   await untilNothingIsOpen(server);
-  // Four are read; kernel buffers on both sides hold a few more.
+  // The client reads four chunks. Kernel buffers on both sides hold a few more.
   expect(taken).toBeLessThan(30);
 });
 
@@ -195,7 +195,7 @@ async function tlsTarget(): Promise<{ url: URL } & AsyncDisposable> {
   return { ...server, url: new URL(`https://127.0.0.1:${server.url.port}`) };
 }
 
-/** Node reads the trusted certificates when a process starts, so this takes a new process. */
+/** Sends from a new process, because Node reads the trusted certificates only at startup. */
 async function firedByTrustingProcess(url: URL): Promise<unknown> {
   const program = `
     import { openExchange } from ${JSON.stringify(new URL("./exchange.js", import.meta.url).href)};

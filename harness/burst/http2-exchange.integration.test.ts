@@ -22,7 +22,7 @@ afterAll(() => certificate[Symbol.dispose]());
 
 const indeterminate = (reason: string) => ({ kind: "indeterminate", reason });
 
-/** What a server that writes single frames does with a request, and the expected outcome. */
+/** Each case has the raw frames with which the server responds, and the expected outcome. */
 const responses: readonly [name: string, reply: (socket: Socket, stream: number) => unknown, outcome: object][] = [
   [
     "a whole response",
@@ -41,7 +41,7 @@ const responses: readonly [name: string, reply: (socket: Socket, stream: number)
   ],
   ["a reset with an error", (socket, id) => send(socket, frames.reset(id, 2)), indeterminate("reset")],
   ["a reset without an error", (socket, id) => send(socket, frames.reset(id, 0)), indeterminate("reset")],
-  // The target has not looked at streams after the last one that it names (RFC 9113 section 8.7).
+  // A server has not processed the streams after the last stream id in its GOAWAY (RFC 9113 section 8.7).
   [
     "GOAWAY that leaves the stream out",
     (socket) => send(socket, frames.goAway(0, 0)),
@@ -364,7 +364,7 @@ async function listening(server: Server): Promise<Listening> {
   };
 }
 
-/** Node reads the trusted certificates when a process starts, so this takes a new process. */
+/** Sends from a new process, because Node reads the trusted certificates only at startup. */
 async function firedByTrustingProcess(url: URL): Promise<unknown> {
   const program = `
     import { burst } from ${JSON.stringify(new URL("./burst.js", import.meta.url).href)};
@@ -387,6 +387,6 @@ test("a connection that is closed while it connects has not settled, and causes 
   const isSettled = connection.settle();
   connection[Symbol.dispose]();
   expect(await isSettled).toBe(false);
-  // Node also reports "connect" for a destroyed session.
+  // Wait, because Node also emits "connect" for a destroyed session.
   await sleep(SHORT_MS);
 });

@@ -20,7 +20,7 @@ function flight(from: number, until: number, changes: Partial<Flight> = {}): Fli
   };
 }
 
-/** A flight whose response has the target's times. */
+/** Builds a request whose response headers have the target's own arrival and response times. */
 function timed(from: number, until: number, arrived: string, answered: string, changes: Partial<Flight> = {}): Flight {
   const headers = { "arrived-micros": arrived, "answered-micros": answered };
   return flight(from, until, { outcome: answer(201, {}, headers), ...changes });
@@ -120,7 +120,7 @@ test("a raced key without arrival times stays in the receipt", () => {
 });
 
 test("requests that queue at the service do not overlap, although their clients wait together", () => {
-  // Released together, taken up one by one: the target's clock is 1000 ahead.
+  // The requests are released together, but handled one by one. The target's clock is 1000 µs ahead.
   const flights = [timed(0, 20, "1000", ""), timed(0, 40, "1020", ""), timed(0, 60, "1040", "")];
   expect(receipt(flights, ARRIVED_ONLY)).toMatchObject({ measuredBy: "target", inFlight: 1 });
   const together = [timed(0, 22, "1001", ""), timed(0, 23, "1002", ""), timed(0, 24, "1003", "")];

@@ -31,7 +31,7 @@ test("a failure shows its trace, and `again --keep` prints lines that make it ha
   });
   await vi.waitUntil(() => text.includes(`kill ${kept.pid}`), { timeout: 100_000 });
   const script = text.match(/^(\. |curl |sleep |wait).*/gm)?.join("\n") ?? "";
-  // The key may be claimed until its lease ends.
+  // Retry, because the key may stay claimed until its lease expires.
   const send = async () => (await runProcess("sh", ["-c", script], {})).stdout;
   await vi.waitUntil(async () => (await send()).includes(" 201 "), { timeout: 60_000, interval: 500 });
   await vi.waitFor(() => expect(text).toMatch(/^call to .*: executed$/m), 30_000);

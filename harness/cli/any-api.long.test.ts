@@ -48,7 +48,7 @@ function fileOf(url: string, traits: readonly Trait[], pending: object): object 
   };
 }
 
-/** Also checks that no output has a token, and that the host which the links name gets no request. */
+/** Runs the service. Also checks that no output has a token, and that the other host in its links gets no request. */
 async function run(traits: readonly Trait[], only: string, pending: object = {}) {
   await using service = new PayoutService(traits);
   await using otherHost = new PayoutService([]);

@@ -1,4 +1,4 @@
-/** Walks the table of docs/reference/operations.md. A row or a column without a case here fails. */
+/** Tests each cell of the table in docs/reference/operations.md. A row or a column without a case here fails. */
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -33,11 +33,11 @@ interface Defect {
   readonly file: object;
   /** The part of the file that has the defect. */
   readonly part: string;
-  /** Further flags of a command. They leave out what cannot show the defect. */
+  /** Extra flags for each command. They skip the work that cannot reveal the defect. */
   readonly flags: Readonly<Record<string, string>>;
 }
 
-/** A duplicate of an event would repair a loss. */
+/** Sends no duplicates or retries, because a second delivery of an event would repair the lost write. */
 const REFUSALS = "--mix duplicates=0,retries=0 --fault write-refused";
 
 const DEFECTS: Readonly<Record<string, Defect>> = {

@@ -13,7 +13,7 @@ const RUN = ["run", "--quick", "--only", "retry-after-answer", "--report-dir", "
 const BUG = "this is a bug in Idemproof, please report it: planted with [redacted]";
 const ERROR = 'new Error("planted with alice-token")';
 
-/** A script for `--import`. It runs `bug` right after the first response is recorded, long before that is written. */
+/** A script for `--import`. It runs `bug` right after the first response is recorded, before it reaches the disk. */
 function afterFirstResponse(bug: string): string {
   return `import { Journal } from ${moduleAt("history/journal")};
     const { record } = Journal.prototype;

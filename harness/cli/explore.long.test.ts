@@ -16,7 +16,7 @@ test("explore finds a race in an early interleaving, repeats it, and replay runs
   const explored = await idemproof([
     "explore",
     "targets/zoo/check-then-act",
-    // A busy machine repeats the interleaving only if there is time.
+    // The large budget lets a busy machine finish repeating the interleaving.
     "--budget",
     "90s",
     "--report-dir",

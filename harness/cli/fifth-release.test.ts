@@ -1,4 +1,4 @@
-/** Users keep the target files, histories, and reports of groups, of Redis, and of calls. These come from commit 87ffe7fe. */
+/** Target files, histories, and reports from commit 87ffe7fe must still work. They cover groups, Redis, and calls. */
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -23,7 +23,7 @@ test.each(RUNS)("the history in %s gets the verdicts of 87ffe7fe", async (folder
   expect(report.verdict).toBe(folder.startsWith("broken") ? "fail" : "pass");
   expect(verdictsIn(report, ids)).toEqual(verdictsIn(before, ids));
   expect(differencesBetween(before, report)).toEqual([]);
-  // A line that cannot be used would add a note.
+  // An unreadable history line would add a note.
   expect(report.notes).toHaveLength(before.notes.length);
   expect(report.watched?.tables).toEqual(before.watched?.tables);
 });

@@ -1,4 +1,4 @@
-/** Users keep target files, histories, reports, and scripts. These come from the first release (format 1). */
+/** Target files, histories, reports, and scripts from the first release (format 1) must still work. */
 import { readdirSync, readFileSync } from "node:fs";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -63,7 +63,7 @@ describe("a target file of the first release means what it meant:", () => {
     };
     // Keys that came later are allowed. The description of a contract is not a promise, so it may change.
     const description = { title: expect.any(String), source: expect.any(String), asOf: expect.any(String) };
-    // `strict` accused correct services by this rule. Now only a file that asks for it has it.
+    // `strict` no longer includes this rule, because it failed correct services. A file must ask for it explicitly.
     const { "no-blind-reexecution": _, ...inherited } = before.contract.levels;
     const levels = { ...inherited, ...file.contract.levels };
     expect({ file, contract }).toMatchObject({ ...before, contract: { ...before.contract, ...description, levels } });

@@ -18,7 +18,7 @@ let releases: Server;
 beforeEach(async () => {
   folder = await mkdtemp(join(tmpdir(), "idemproof-first-run-"));
   await mkdir(join(folder, "bin"));
-  // These hide the programs of this machine.
+  // Failing scripts hide the programs that are installed on this machine.
   for (const name of ["toxiproxy-server", "go", "docker"]) await program(name, "exit 1");
   releases = createServer().listen(0, "127.0.0.1");
   await once(releases, "listening");
@@ -44,7 +44,7 @@ function firstRun(...args: readonly string[]): Promise<Ran> {
   return idemproof(["run", "--quick", "--seed", "1", ...only, "--report-dir", join(folder, "out"), ...args], { env });
 }
 
-/** Lets the download fail once the scenarios without links are over. */
+/** Fails the download after the scenarios that need no Toxiproxy have finished, and returns the verdicts. */
 async function verdictsAfterWaiting(): Promise<Record<string, string>> {
   const running = firstRun();
   const history = (): Promise<string> => readFile(join(folder, "out", "history.ndjson"), "utf8");
@@ -58,7 +58,7 @@ async function verdictsAfterWaiting(): Promise<Record<string, string>> {
 test("scenarios without links run before Toxiproxy is available, and the others afterwards", {
   tags: "toxiproxy",
 }, async () => {
-  // The "build" copies the server of this machine, which this start fetches if there is none.
+  // The fake `go` build copies the real Toxiproxy server. Start that server once, which fetches it if it is missing.
   await using reaper = new Reaper();
   const { signal } = new AbortController();
   await startToxiproxy(reaper, folder, { secrets: [], signal, choice: "embedded", onStep: () => undefined });

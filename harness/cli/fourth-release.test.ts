@@ -1,4 +1,4 @@
-/** Users keep the histories of groups and of Stripe's events. These come from commit 508454c6. */
+/** Histories from commit 508454c6 must still work. They cover groups and Stripe's events. */
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

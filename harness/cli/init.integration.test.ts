@@ -7,7 +7,7 @@ import { idemproof } from "../dev/testing/command.ts";
 import { temporaryFiles } from "../dev/testing/temporary-files.ts";
 import type { Report } from "../report/report.ts";
 
-/** A charge passes its key on to the bank. A payout forgets it. */
+/** In this project, a charge passes its key on to the bank, but a payout does not. */
 const PROJECT = {
   "package.json": '{ "name": "broken-payouts", "scripts": { "start": "node server.js" } }',
   "server.js": `

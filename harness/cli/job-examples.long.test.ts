@@ -1,4 +1,4 @@
-/** Each example with a job passes the scenario that catches its copy in the zoo. */
+/** Each example with a job must pass the scenario that catches its broken copy in the zoo. */
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { idemproof } from "../dev/testing/command.ts";
 import { temporaryFiles } from "../dev/testing/temporary-files.ts";
 
-/** It stores a tip under its key. It compares only the fields in COMPARES with those of a later request. */
+/** This server stores a tip under its key. When the key is reused, it compares only the fields in COMPARES. */
 const SERVER = `
 const pool = new (require(${JSON.stringify(createRequire(import.meta.url).resolve("pg"))}).Pool)({ connectionString: process.env.DB });
 pool.on("error", () => {});

@@ -120,7 +120,7 @@ test.each([
 ])("a killed shard of an API with isBroken $isBroken merges to $alone", async ({ isBroken, alone, afterRerun }) => {
   const { api, shard, merged, directory } = await project();
   api.isBroken = isBroken;
-  // A whole run says about how many requests there are. The API then holds the last few.
+  // Count the requests of a complete run first. In the next run, the API leaves the last few unanswered.
   await shard("1/1", "measured");
   api.requestsMax = 2 * api.requests - 6;
   const args = [join(PROJECT, "dist/harness/cli/main.js"), ...RUN, "--shard", "1/1", "--report-dir", "shard"];
@@ -206,7 +206,7 @@ test("the shards of a load add up, and the harm in the histories of a killed one
   await rm(join(directory, "s/2/load.json"));
   expect((await merged("s")).code).toBe(3);
 
-  // Its first requests are correct, so that the load begins.
+  // The API stays correct for the first requests, so that the load can begin.
   const alone = [...load.slice(0, 6), ...options, "--seed", "1", "--shard", "1/1", "--report-dir", "broken"];
   const running = command(...alone);
   await expect

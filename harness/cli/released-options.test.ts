@@ -1,4 +1,4 @@
-/** Scripts of users call the commands and flags of earlier releases. */
+/** The commands and flags of earlier releases must remain, because users' scripts call them. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -19,7 +19,7 @@ test.each([...new Set(releases.flatMap(Object.keys))])("%s has every flag that a
   const help = await helpOf(command);
   for (const option of releases.flatMap((release) => release[command] ?? [])) {
     const [name = "", value] = option.split(" <");
-    // Two spaces end the column: the option takes no value.
+    // In the help, two spaces follow an option that takes no value.
     expect(help).toContain(`  ${name}${value === undefined ? "  " : " <"}`);
   }
 });

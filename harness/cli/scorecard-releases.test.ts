@@ -1,4 +1,4 @@
-/** Users keep known failures with trials, journeys with contracts, and tools that read our schemas.  */
+/** Known-failure files, journeys with contracts, and published schemas must stay compatible with earlier releases. */
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";

@@ -1,4 +1,4 @@
-/** Users keep histories and reports. These come from commit 9567da2. */
+/** Histories and reports from commit 9567da2 must still work. */
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { readReport } from "../api/reports/report-file.ts";

@@ -1,4 +1,4 @@
-/** Users keep the target files, snapshots, histories, and reports of journeys. These come from commit 4f3c183b. */
+/** Target files, snapshots, histories, and reports of journeys from commit 4f3c183b must still work. */
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -23,7 +23,7 @@ test.each(RUNS)("the target file in %s is read with its snapshot", async (folder
   expect(file.journeys?.["smoke"]).toHaveProperty("saved");
 });
 
-/** The routes whose pass was not true. No failure changes, and none is new. */
+/** The routes that wrongly passed in that release, with their results today. All failures stay the same. */
 const CORRECTED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   records: { "POST /payouts": "inconclusive", "POST /logins": "skip", "GET /schedule": "skip" },
   counts: { "PUT /nicks": "inconclusive", "POST /logins": "skip" },

@@ -1,4 +1,4 @@
-/** Users keep histories, reports, and the folders of shards. These come from commit 2ce031bd. */
+/** Histories, reports, and shard folders from commit 2ce031bd must still work. */
 import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
@@ -32,7 +32,10 @@ async function jsonIn(...path: readonly string[]): Promise<object> {
 }
 
 const VERSION_QUESTION = "open questions: (none) -> tables.count: [accounts.version]";
-/** What differs on purpose. A key with an open question is not called exactly once, and a column's name settles nothing. */
+/**
+ * The intended differences. A key with an open question no longer counts as exactly-once, and a column's name no longer
+ * answers a question.
+ */
 const CHANGED: Readonly<Record<string, readonly string[]>> = {
   "tables-warning": ["keys: 6 exactly-once -> 2 exactly-once, 4 undecided"],
   "tables-failure": [VERSION_QUESTION],
@@ -54,7 +57,7 @@ test.each([...RUNS, LOAD_WINDOW])("the history in %s gets the verdicts of 2ce031
   const before = await readReport(join(directory, folder, "report.json"));
   const { report } = await storedRun(join(directory, folder, "history.ndjson"));
   expectSameVerdicts(before, report, CHANGED[folder]);
-  // A line that cannot be used would add a note.
+  // An unreadable history line would add a note.
   expect(report.notes).toHaveLength(before.notes.length);
   expect(report.books).toMatchObject(before.books);
   expect(report.watched?.tables).toEqual(expect.arrayContaining(before.watched?.tables ?? []));

@@ -1,4 +1,4 @@
-/** What a new user types first. */
+/** Tests the commands that a new user is likely to type first. */
 import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

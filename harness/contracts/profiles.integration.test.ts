@@ -38,7 +38,7 @@ const replayed = (header: string) => (first: Response) => ({ ...first, headers: 
 
 interface Published {
   readonly page: Page;
-  /** One rule of the page that the server breaks, and the invariant that says so. */
+  /** `broken` has the one documented rule that the server breaks. `caughtBy` is the invariant that detects it. */
   readonly broken: Partial<Page>;
   readonly caughtBy: string;
 }
@@ -297,14 +297,14 @@ function brokenIn({ invariants: found }: Judgement): readonly string[] {
   return found.filter(({ result }) => result === "fail").map(({ invariant }) => invariant.id);
 }
 
-/** `webhook` promises nothing beyond harm; broken receivers are in the zoo. */
+/** The profiles without a server here. `webhook` only forbids harm, and the zoo has broken receivers for it. */
 const LATER = ["webhook", "strict", "mollie", "square-payments", "checkout-com", "paypal-orders-v2", "klarna-om"];
 
 test("every profile that was added or corrected since the first release has a page here", () => {
   expect([...Object.keys(pages), ...LATER].sort()).toEqual(contracts.map(({ id }) => id).sort());
 });
 
-// Each run mostly waits.
+// The runs are concurrent, because they mostly wait.
 describe.concurrent.each(Object.entries(pages))("%s", (id, { page, broken, caughtBy }) => {
   test("a server that follows the page passes", async () => {
     const { result, reasons, scenarios, invariants: found } = await judged(id, page, "right");

@@ -16,13 +16,13 @@ import { Reaper } from "./process/reaper.ts";
 
 const MAIN = join(PROJECT, "dist", "harness", "cli", "main.js");
 const REFERENCE = join(PROJECT, "targets", "reference");
-/** This long after the end of its harness, nothing of a run may be left. */
+/** Everything that a run started must be gone this long after Idemproof exits. */
 const GONE_WITHIN_MS = 30_000;
 
 let folder = "";
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), "idemproof-killed-"));
-  // The user of PostgreSQL must reach its directory in this folder.
+  // PostgreSQL's system user must be able to reach its data directory in this folder.
   await chmod(folder, 0o755);
 });
 afterAll(() => rm(folder, { recursive: true, force: true }));
@@ -88,7 +88,7 @@ async function start(...args: readonly string[]): Promise<ObservedRun> {
   return new ObservedRun(directory, join(place, "report"), args);
 }
 
-/** Ends the run with `strike`, and returns what is left of it when nothing should be. */
+/** Ends the run with `inject`, and returns the processes, folders, and ports that it leaves behind. */
 async function leftOf(run: ObservedRun, inject: () => Promise<void> | void): Promise<readonly string[]> {
   const ports = await portsOf(await livingOf(run.mark, run.directory));
   await inject();
@@ -120,7 +120,7 @@ describe.concurrent("a harness that is killed", () => {
   });
 });
 
-// dev/benchmarks/interrupt.ts limits how long the exit takes.
+// These tests do not time the exit. dev/benchmarks/interrupt.ts does that.
 describe.concurrent("a harness that is interrupted", () => {
   test.each(["SIGINT", "SIGTERM"] as const)(
     "by %s during a run keeps its history, judges it, and exits with 130",

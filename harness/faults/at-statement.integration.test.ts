@@ -19,7 +19,7 @@ import { ask } from "../stores/redis/faults.ts";
 
 type Request = (key: string) => Promise<unknown>;
 
-/** `url` leads through the store proxy. */
+/** Starts a store. The returned `url` connects to it through the store proxy. */
 async function serverOf(name: string) {
   const folder = await mkdtemp(join(tmpdir(), "idemproof-at-statement-"));
   const reaper = new Reaper();

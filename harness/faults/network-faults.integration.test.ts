@@ -23,7 +23,10 @@ interface Seen {
   readonly arrived: number;
   readonly returned: number;
   readonly end: "whole" | "cut" | "silence";
-  /** Until the server had the request, from then until the client had the response, and until the server saw it close. */
+  /**
+   * `requestMs` is the time until the server had the request, and `responseMs` from then until the client had the
+   * response. `closeMs` is the time until the server saw the connection close.
+   */
   readonly requestMs: number;
   readonly responseMs: number;
   readonly closeMs: number;

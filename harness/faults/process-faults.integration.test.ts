@@ -16,12 +16,12 @@ import { STORES } from "../stores/list.ts";
 import { readTarget } from "../target-file/target-file.ts";
 
 const SERVER = `exec ${process.execPath} ${join(import.meta.dirname, "../dev/testing/observed-server.js")}`;
-/** How long a test waits for a sign of life that must not come. */
+/** How long a test waits to confirm that a process stays silent. */
 const SILENCE_MS = 300;
 const PATIENCE = { timeout: 30_000 };
 const DAY_MS = 24 * 3_600_000;
 
-/** What the processes have told, in the form `/beat/<id of the start>`. */
+/** The messages from the processes, such as the heartbeat `/beat/<id of the process start>`. */
 const told: string[] = [];
 const listener = createServer(({ url = "" }, response) => response.end(() => told.push(url)));
 let folder = "";
@@ -84,7 +84,7 @@ async function ends(step: FaultStep, isAsked: boolean): Promise<void> {
   expect(told.includes(`/asked-to-end/${start}`)).toBe(isAsked);
 }
 
-/** The tests of the failpoints show that a process obeys each directive. */
+/** Checks only the directive that a fault sends. The failpoint tests show that a process obeys each directive. */
 function directs(step: FaultStep, expected: Directive): () => Promise<void> {
   return () => fired(step, ({ directive }) => expect(directive).toEqual(expected));
 }
@@ -103,7 +103,7 @@ const TESTS: Record<ProcessFault, () => Promise<void>> = {
     const ofChild = await vi.waitUntil(() => beats().findLast((beat) => !earlier.has(beat)), PATIENCE);
     await fired({ fault: "kill-command" }, () => undefined);
     expect(await run?.outcome).toEqual({ kind: "indeterminate", reason: "killed", detail: "SIGKILL" });
-    // Beats that were on their way still arrive.
+    // Wait for the heartbeats that were already sent.
     await sleep(SILENCE_MS);
     const { length } = beats();
     await vi.waitUntil(() => beats().length > length + 2, PATIENCE);
@@ -132,7 +132,7 @@ const TESTS: Record<ProcessFault, () => Promise<void>> = {
   async "pause-worker"() {
     const before = await nextBeat();
     const fallsSilent = async (): Promise<void> => {
-      // Beats that were on their way still arrive.
+      // Wait for the heartbeats that were already sent.
       await sleep(SILENCE_MS);
       const { length } = beats();
       await sleep(SILENCE_MS);

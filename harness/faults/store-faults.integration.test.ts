@@ -15,7 +15,7 @@ import { startPostgres } from "../stores/postgres/postgres.ts";
 import { ask } from "../stores/redis/faults.ts";
 import { startRedis } from "../stores/redis/redis.ts";
 
-/** How long a test waits for a write that must not end. */
+/** How long a test waits to confirm that a write stays blocked. */
 const SILENCE_MS = 300;
 const PATIENCE = { timeout: 30_000 };
 

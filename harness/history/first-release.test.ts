@@ -9,7 +9,7 @@ type FaultEvent = Extract<Event, { type: "fault" }>;
 
 const refused = { type: "fault", scenario: "each-write-refused", fault: "write-refused", replica: null } as const;
 
-/** What the database does when the first release refuses one write after the other. */
+/** Builds the first release's events for a series of refused writes. `fired` says which faults hit a write. */
 function inTurn(fired: readonly boolean[]): readonly FaultEvent[] {
   return fired.flatMap((hasFired, at): readonly FaultEvent[] => [
     { ...refused, at, state: "injected" },

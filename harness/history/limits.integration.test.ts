@@ -10,7 +10,7 @@ beforeAll(async () => {
 });
 afterAll(() => rm(directory, { recursive: true, force: true }));
 
-/** A file with a hole takes no place on the disk. */
+/** Creates a sparse file, which uses no disk space. */
 async function fileOf(gibibytes: number): Promise<string> {
   const path = join(directory, `${gibibytes}.ndjson`);
   await (await open(path, "w")).close();

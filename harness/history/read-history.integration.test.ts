@@ -65,12 +65,12 @@ describe("a history that was cut", () => {
 
   test("is never a pass, wherever it was cut, and the reasons say that it was cut", async () => {
     const whole = await written(correct);
-    // Without its last byte the history is still whole.
+    // Cut at least two bytes, because the history is still complete without its final newline.
     const places = [1, whole.length - 2, ...Array.from({ length: 60 }, () => 1 + random.below(whole.length - 2))];
     for (const place of places) {
       const judgement = await judgeFile(whole.subarray(0, place)).catch((error: unknown) => error);
       if (judgement instanceof Error) {
-        // It was cut within the first line.
+        // The history was cut within its first line.
         expect(judgement.message).toContain("found no event that starts a run, expected a history.ndjson");
         continue;
       }

@@ -14,7 +14,7 @@ afterAll(() => rm(folder, { recursive: true, force: true }));
 
 const place = (name: string): string => join(folder, name);
 
-/** A process of ours that claims the directory and keeps it. */
+/** Starts a child process that claims the directory and holds it. */
 async function holderOf(path: string): Promise<{ pid: number; kill: () => Promise<void> }> {
   const module = JSON.stringify(join(import.meta.dirname, "report-directory.js"));
   const script = `const { ReportDirectory } = await import(${module});

@@ -53,6 +53,6 @@ test.each([
     await appendFile(output, "patienceMs: 5000\n");
     expect(await page()).not.toContain("✓");
   },
-  // It starts five commands, and shares the cores with the tests of load.
+  // The timeout is long, because the test starts five commands and shares the CPU with the load tests.
   300_000,
 );

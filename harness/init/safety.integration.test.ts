@@ -54,7 +54,9 @@ test("a destructive operation, and one on an invented id, are not sent to a runn
   });
 });
 
-/** It keeps its keys in memory. `DEFECT` chooses a defect, and `LOCK` is a folder that only one process can make. */
+/**
+ * This service keeps keys in memory. `DEFECT` selects a defect. `LOCK` is a folder that only one process can create.
+ */
 const SERVICE = `
 const { DEFECT, LOCK, PORT } = process.env;
 if (LOCK) require("node:fs").mkdirSync(LOCK);

@@ -9,7 +9,7 @@ const once = () => new HistorySketch().attempt({}, 0, 20);
 const twice = () => once().books([effect("op", { id: "1" }), effect("op", { id: "2" })]);
 const lost = () => once().books([]);
 
-/** The sketch runs in the environment `calm`. */
+/** `stage` is the environment whose restart failed. The scenario itself runs in `calm`. */
 function resultOf(sketch: HistorySketch, stage: StageName, isFinished = true) {
   const events = sketch.events().flatMap((event): Event[] => {
     if (event.type === "ended") return [{ ...event, ending: "target-lost", failedRestarts: [stage] }];

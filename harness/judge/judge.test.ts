@@ -20,7 +20,7 @@ const verdicts = {
   excused: { result: "skip", reason: "the service has no books", excused: true },
 } as const satisfies Record<string, Verdict>;
 
-/** An invariant that gives one verdict on every history. */
+/** Returns an invariant that gives the same verdict for every history. */
 function fixed(verdict: Verdict, { id = "fixed", level = "must" }: { id?: string; level?: Level } = {}): Invariant {
   return { id, level, statement: "It holds", check: () => verdict };
 }
@@ -53,7 +53,7 @@ describe("verdicts combine by the table fail > inconclusive > pass > skip", () =
     for (const [results, expected] of table) {
       const judgement = judgeSketch(results.map((result) => fixed(verdicts[result])));
       expect(judgement.scenarios[0]?.result, JSON.stringify(results)).toBe(expected);
-      // A run in which every scenario was skipped looked at nothing.
+      // A run in which every scenario was skipped has checked nothing, so it is inconclusive.
       expect(judgement.result).toBe(expected === "skip" ? "inconclusive" : expected);
     }
   });
@@ -118,7 +118,7 @@ describe("a scenario must have looked at what it exercises", () => {
   test("a skip that the target file excuses is not inconclusive", () => {
     const judgement = judgeSketch([fixed(verdicts.excused), other], exercising());
     expect(judgement.result).toBe("pass");
-    // The scenario did not see what its title says.
+    // The scenario records why it could not check what its title promises.
     expect(judgement.scenarios[0]?.excuse).toBe("the service has no books");
   });
 
@@ -213,7 +213,7 @@ describe("an incomplete run is not a pass", () => {
       result: "inconclusive",
       reasons: [expect.stringContaining("a second execution would look like a replay")],
     });
-    // It repeats what it was sent, and says no more.
+    // A response that only echoes the request cannot reveal a second execution.
     expect(told((operation) => ({ reference: operation })).result).toBe("inconclusive");
     expect(told((operation) => ({ id: operation.length + operation.charCodeAt(0) })).result).toBe("pass");
   });

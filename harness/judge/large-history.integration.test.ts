@@ -4,7 +4,7 @@ import { historyOf } from "../history/history-builder.ts";
 import { invariants } from "./invariants/list.ts";
 import { judge } from "./judge.ts";
 
-/** Half of them use one key, which a check that compares all pairs cannot handle. */
+/** Half of the attempts use one key. A check that compares all pairs would be too slow for that. */
 test("200,000 attempts are judged in one pass, 100,000 of one key among them", () => {
   const each = 100_000;
   const sketch = new HistorySketch();

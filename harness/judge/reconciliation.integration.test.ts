@@ -140,7 +140,7 @@ test("without ground truth nothing is compared, and the reason is given", () => 
   expect(together([blind, seeing])).toMatchObject({ reason: null, counts: { "exactly-once": 1 } });
 });
 
-/** Every class that says that a promise was broken, and an invariant that then must have failed. */
+/** Maps each key class that means a broken promise to the invariants of which at least one must then fail. */
 const broken: Partial<Record<KeyClass, readonly InvariantId[]>> = {
   duplicated: ["at-most-one-effect", "one-downstream-operation", "single-takeover", "zombie-is-fenced"],
   lost: ["acknowledged-effect-exists"],

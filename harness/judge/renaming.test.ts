@@ -16,7 +16,7 @@ const NAMES = [
 ];
 /** The tables, columns, and routes of the random histories. */
 const PLACES = ["t0", "t1", "t2", "c0", "c1", "c2", "r0", "orders", "notes", "send"];
-/** The path `/orders` stays, because a sample holds only the shape of its request. */
+/** Matches the names to replace. It skips the path `/orders`, because a sample holds only the shape of its request. */
 const PLACE = new RegExp(`\\b(${PLACES.join("|")})\\b(?<!/orders)`, "g");
 
 const naming = fc.shuffledSubarray(NAMES, { minLength: PLACES.length });

@@ -7,8 +7,8 @@ test("after the faults, clients retry until they get a final response", () => {
   const scenario = faultsAt({ id: "tried", phases: ["claimed"], when: "in a test", cells: [failing] });
   const steps = scenario.plan(contextFor(poorerTargets.oneEndpoint, scenario));
   const operation = "create-order claimed: the handler fails";
-  // For two seconds after a fault a server error is excused. A client that asked only once would take it for its
-  // response.
+  // The clients must keep retrying, because server errors are excused for two seconds after a fault. A single retry
+  // could end with such an error.
   expect(Array.isArray(steps) && steps.slice(-2)).toMatchObject([
     { do: "persist", attempts: [{ operation }, { operation: `${operation}, twin` }] },
     { do: "observe" },

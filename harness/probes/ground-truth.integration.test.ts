@@ -159,7 +159,7 @@ describe.concurrent("ground truth in SQL", () => {
   });
 
   test("when effects come late, the last reading also waits for one that the service did not acknowledge", async () => {
-    /** The number of effects that a last reading finds, if the second one follows two equal readings. */
+    /** Returns how many effects the final reading finds, if a second effect appears only after two equal readings. */
     const foundIf = async (isLate: boolean) => {
       let readings = 0;
       const base = await listen((_, response) => {

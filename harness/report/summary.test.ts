@@ -62,7 +62,7 @@ test("the exit code, the summary, the keys, every format, the matrix, and the re
     }),
     { numRuns: 120, seed: 1 },
   );
-  // Agreement means little if only one story was told.
+  // Agreement means little unless the random runs covered each kind of result.
   const ofDuplicates = ["held", "partial", "unchecked", "question", "broken"].map((state) => `twice ${state}`);
   expect([...seen]).toEqual(
     expect.arrayContaining(["pass", "fail", "inconclusive", ...ofDuplicates, "lost broken", "promises broken"]),

@@ -11,7 +11,7 @@ import { ask } from "../stores/redis/faults.ts";
 import { readTarget } from "../target-file/target-file.ts";
 import { openEnvironments } from "./environments.ts";
 
-/** They need two environments. */
+/** These two scenarios need separate environments. */
 const scenarios = (await loadScenarios()).filter(({ id }) => ["retry-after-answer", "holder-killed"].includes(id));
 let folder = "";
 let warnings: string[] = [];
@@ -68,7 +68,7 @@ test("install and migrate run once, and prepare and seed in each environment", a
 });
 
 test("the first environment is handed over while another still starts, whose failure then follows", async () => {
-  // Only the folder of its log tells a command which environment it is in.
+  // A command can tell which environment it is in only from the folder of its log.
   const seed = [
     "name=$(mktemp -u); echo $name; until grep -rq $name logs; do sleep 0.05; done",
     "grep -rq $name logs/faulty-1 || exit 0; until test -e go; do sleep 0.05; done; exit 3",

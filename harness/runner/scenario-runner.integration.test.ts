@@ -57,7 +57,7 @@ test("an attempt that fails on its way to the phase at which a fault waits for i
     await play(stage, SCENARIO, [{ ...step, steps: [{ do: "send", attempts: [patient] }] }]);
     expect(asked).toHaveLength(3);
     expect(new Set(asked).size).toBe(1);
-    // Where no fault waits for it, a failure is its response.
+    // If no fault is armed for the operation, its failed request is not retried.
     asked.length = 0;
     await play(stage, SCENARIO, [{ do: "send", attempts: [{ ...patient, operation: "unplaced" }] }]);
     expect(asked).toHaveLength(1);
@@ -181,7 +181,7 @@ test("a fault that the service's own reconciler forestalled is reported, and cau
 
 test("a race in a repeat makes up for a burst on a used key that never overlapped", async () => {
   await using failpoints = await Failpoints.open();
-  // By its own clock the target has one request after another, and from the fourth on all of them at once.
+  // The target's timestamps show the first three requests one after another, and all later ones overlapping.
   let requests = 0;
   await using target = await serving((_, respond) => {
     requests += 1;
@@ -230,10 +230,7 @@ test.each([
   }
 });
 
-/**
- * A server that asks the environment at its only phase from the given request on, as one that was late for the fault
- * before.
- */
+/** Starts a server that reaches its only failpoint from request number `from` on. Earlier requests miss the fault. */
 async function asking(
   failpoints: Failpoints,
   { from }: { readonly from: number },

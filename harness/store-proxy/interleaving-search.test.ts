@@ -12,7 +12,7 @@ import { moveWithId } from "./move.ts";
 
 type Pair = readonly [Program, Program];
 
-/** Runs the search up to a level. After its plan, an interleaving stays with the request that made the last move. */
+/** Runs the search up to `levelMax`. After its planned moves, an interleaving continues the request that moved last. */
 function searched(pair: Pair, { levelMax = Infinity, symmetry = "none" as Symmetry } = {}) {
   const search = new InterleavingSearch(symmetry);
   const runs: SimulatedRequests[] = [];
@@ -31,7 +31,7 @@ function searched(pair: Pair, { levelMax = Infinity, symmetry = "none" as Symmet
   return { runs, outcomes: new Set(runs.map(({ outcome }) => outcome)) };
 }
 
-/** Tries every choice at every point, without any merging. */
+/** Finds all outcomes by brute force, without merging equivalent interleavings. */
 function allOutcomes(pair: Pair, switchesMax = Infinity): Set<string> {
   const outcomes = new Set<string>();
   const open = [{ choices: [] as number[], switches: 0 }];

@@ -39,7 +39,7 @@ test("a pool that releases all locks after each use makes no step, unless there 
   await once(client, "data");
   expect(proxy.held).toEqual([]);
   const lock = await heldAfter(proxy, client, message("Q", "select pg_advisory_lock(1)"));
-  // The statement, and its commit.
+  // Release two steps: the statement and its commit.
   for (let steps = 2; steps > 0; steps -= 1) {
     await lock?.session.release();
     lock?.session.deliver();

@@ -13,7 +13,7 @@ import { ask } from "./redis/faults.ts";
 
 const { signal } = new AbortController();
 
-/** `proxied`: the URL of the second server, as the replica got it. */
+/** In the result, `proxied` is the URL that the replica got for the second server. */
 async function environmentWithTwo(store: string) {
   const folder = await mkdtemp(join(tmpdir(), "idemproof-several-"));
   onTestFinished(() => rm(folder, { recursive: true, force: true }));

@@ -17,7 +17,7 @@ afterAll(() => rm(folder, { recursive: true, force: true }));
 const run = (target: string) => [MAIN, "run", target, "--only", "retry-after-answer", "--report-dir", `${target}/out`];
 
 test.concurrent("a command that computes for ever ends with 130, and says how to judge its history", async () => {
-  // It blocks the main thread when the run begins to judge.
+  // This script blocks the main thread when the run begins to judge.
   const blocker = join(folder, "blocker.mjs");
   const target = await writeTargetFolder(join(folder, "blocked"), {});
   await writeFile(

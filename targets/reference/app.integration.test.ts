@@ -132,7 +132,7 @@ describe("a service that closes", () => {
       return complete(...given);
     },
   });
-  /** Ends a test before an idle connection closes by itself. */
+  /** This timeout is short enough to fail a test before an idle connection closes by itself. */
   const PATIENCE = { timeout: 30_000 };
 
   test("finishes requests in flight, and then closes the connection (HTTP/1.1)", PATIENCE, async () => {

@@ -17,7 +17,7 @@ afterAll(async () => {
 
 const deployments: [FingerprintVersion, FingerprintVersion][] = [
   [1, 2],
-  // A rollback.
+  // This deployment rolls back to the older version.
   [2, 1],
 ];
 

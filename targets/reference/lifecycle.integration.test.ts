@@ -23,7 +23,7 @@ async function effectsOf(reference: string): Promise<number> {
   return rows.length;
 }
 
-/** The timeout for events that come soon, on a busy machine. */
+/** A generous timeout for expected events, because the machine may be busy. */
 const PATIENCE = { timeout: 30_000 };
 
 const statusesOf = (answers: readonly Answer[]): number[] => [...new Set(answers.map(({ status }) => status))].sort();
@@ -32,7 +32,7 @@ const times = <Value>(count: number, make: (index: number) => Value): Value[] =>
   Array.from({ length: count }, (_, index) => make(index));
 
 describe.each(stores)("with $name", (store: Store) => {
-  /** Tests for claims with a lease, which can be taken over. one-transaction.integration.test.ts has those without. */
+  /** Defines a test only for stores with leases. one-transaction.integration.test.ts tests claims without a lease. */
   const leased = (name: string, body: () => Promise<void>, timeoutMs?: number): void => {
     if (store.hasLease) test(name, body, timeoutMs);
   };
@@ -189,7 +189,7 @@ describe.each(stores)("with $name", (store: Store) => {
   });
 
   test("an invalid request never equals a valid one with similar fields", async () => {
-    // The fields of a valid order have the amount as a text. In a request, a text is invalid.
+    // A parsed order holds its amount as a string. In a request body, a string amount is invalid.
     const lookalike = (key: string) => orderNamed(key, { amount: "1999" });
     const validFirst = randomUUID();
     expect((await one.send({ key: validFirst, body: orderNamed(validFirst) })).status).toBe(201);
@@ -282,7 +282,7 @@ describe.each(stores)("with $name", (store: Store) => {
     gate.open();
     expect(await late).toMatchObject({ status: 409, headers: { "retry-after": "1" } });
     expect(await effectsOf(key)).toBe(1);
-    // It does not hold the key either, so the next request starts a new operation.
+    // The late holder does not keep the key either, so the next request starts a new operation.
     expect(await other.send(sent)).toMatchObject({ status: 201, isReplay: false });
   });
 

@@ -3,12 +3,9 @@ import { expect, test } from "vitest";
 import { openPool } from "./pool.ts";
 import { Database } from "./testing/database.ts";
 
-/**
- * The kernel's list of connections shows which timer runs. Here it is the one that checks whether the server still
- * exists.
- */
+/** The code of the keep-alive timer in the kernel's list of TCP connections. */
 const KEEP_ALIVE = "02";
-/** An earlier connection with the same port may still be in the list. */
+/** The state code of an open connection. The list may still have an earlier connection with the same port. */
 const ESTABLISHED = "01";
 
 test("a connection notices that its server is gone without a word", { tags: "linux" }, async () => {

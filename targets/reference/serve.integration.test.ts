@@ -9,7 +9,7 @@ import { TestFailpoints } from "./testing/failpoints.ts";
 import { Processor } from "./testing/processor.ts";
 import { headersOf, orderNamed } from "./testing/service.ts";
 
-/** The timeout for events that come soon, on a busy machine. */
+/** A generous timeout for expected events, because the machine may be busy. */
 const PATIENCE = { timeout: 30_000 };
 
 let database: Database;

@@ -6,12 +6,12 @@ import { readTarget } from "../../harness/target-file/target-file.ts";
 
 /** The build does not copy target files, so they are read from the sources. */
 const TARGETS = join(import.meta.dirname, "..", "..", "..", "targets");
-/** Their key records cannot be read. */
+/** The targets whose key records cannot be read. */
 const WITHOUT_RECORDS: readonly string[] = ["process-local-store"];
 
-/** Their defect is in a reconciler of their own. */
+/** The targets whose defect is in their own reconciler. */
 const WITH_RECONCILER: readonly string[] = ["reconciler-completes-anyway", "reconciler-guesses"];
-/** Their defect shows without a processor and without failpoints, so their files have neither. */
+/** The targets whose defect needs no processor and no failpoints, so their files have neither. */
 const WITHOUT_FAULTS: readonly string[] = [
   "amount-rounded",
   "busy-store-skips-key",
@@ -37,10 +37,10 @@ const WITHOUT_FAULTS: readonly string[] = [
   "total-per-delivery",
   "validation-error-blocks-key",
 ];
-/** Its clock depends on the number of the replica. */
+/** The targets whose clock depends on the number of the replica. */
 const WITH_REPLICA_ONLY: readonly string[] = ["lease-on-app-clock"];
 
-/** Differences that the defect needs. */
+/** The changes to the correct target file that each defect needs. */
 const OWN_DIFFERENCES: Readonly<Record<string, (file: TargetFile) => TargetFile>> = {
   "busy-store-skips-key": withSmallPool,
   "lease-ends-in-pool-queue": withSmallPool,
@@ -53,7 +53,7 @@ const OWN_DIFFERENCES: Readonly<Record<string, (file: TargetFile) => TargetFile>
     ...file,
     contract: { ...file.contract, internalHeaders: ["idempotency-replayed", "x-replay"] },
   }),
-  // Its responses are short otherwise.
+  // Without `large`, the responses are too short to show the defect.
   "long-answer-cut": (file) => ({
     ...file,
     operations: Object.fromEntries(
@@ -67,7 +67,7 @@ const OWN_DIFFERENCES: Readonly<Record<string, (file: TargetFile) => TargetFile>
     ...file,
     start: { ...startOf(file), env: { ...startOf(file).env, RECEIPTS: "${scratch}/receipts" } },
   }),
-  // Its ledger is correct, so only a total shows the defect.
+  // This target's ledger is correct, so only a total shows the defect.
   "total-per-delivery": (file) => ({
     ...file,
     totals: {
@@ -83,9 +83,9 @@ const OWN_DIFFERENCES: Readonly<Record<string, (file: TargetFile) => TargetFile>
     ...file,
     start: { ...startOf(file), env: { ...startOf(file).env, REDIS_URL: "${redis}" } },
   }),
-  // The change stream alone shows its defect.
+  // This target has no `effects` query. The database's change stream shows its defect.
   "outbox-per-delivery": ({ effects: _, ...file }) => file,
-  // Its defect needs a second endpoint.
+  // This defect needs a second endpoint.
   "inbox-shared-by-endpoints": (file) => ({
     ...file,
     deliveries: { ...file.deliveries, "invoice-paid": expect.objectContaining({ webhook: "POST /hooks/invoices" }) },
@@ -110,7 +110,7 @@ const reference = withoutBenchParts(
   withoutCapture(withoutRedeploy((await readTarget(join(TARGETS, "reference"))).file)),
 );
 const zoo = await zooTargets();
-/** They have one operation and no reconciler, so that the search spends its time on their defect. */
+/** These targets have one operation and no reconciler, so that `fuzz` spends its time on their defect. */
 const FOR_FUZZ = zoo.filter(({ fuzzSeed }) => fuzzSeed !== undefined).map(({ id }) => id);
 
 const inboxes = {
@@ -129,7 +129,7 @@ test.each(zooFiles.filter(isReceiver))(
   },
 );
 
-/** Their defects are in other stores. Each has the file of the correct target, with its own name and command. */
+/** The targets with a defect in another store. Each has the correct target's file, with its own name and command. */
 const OF_STORES: Readonly<Record<string, string>> = {
   "scope-without-resource": "../reference/capture.yaml",
   "state-checked-before-key": "../reference/capture.yaml",
@@ -149,13 +149,13 @@ test.each(zooFiles.filter(({ id }) => id in OF_STORES))(
   async ({ id, file }) => {
     const correct = (await readTarget(join(TARGETS, "stores", OF_STORES[id] ?? ""))).file;
     const start = { ...startOf(correct), command: `exec node ../../../dist/targets/zoo/${id}/server.js` };
-    // The defect is in the number of databases of its second version.
+    // This target's defect is that its second version has a different number of databases.
     const own = id === "resharded-between-retries" ? { redeploy: { env: { SHARDS: "1" } } } : {};
     expect(file).toEqual({ ...correct, name: id, start: { ...start, ...own } });
   },
 );
 
-/** Their defects show under the faults that the store proxy injects at statements. */
+/** The targets whose defect needs a fault that the store proxy injects at a statement. */
 const OF_STATEMENTS: Readonly<Record<string, string>> = {
   "redis-write-resent": "redis-wallet",
   "second-database-skipped": "two-databases",
@@ -196,7 +196,7 @@ test("the file of claim-lasts-a-day differs from that of the correct target only
   expect(file).toEqual({ ...correct, name: "claim-lasts-a-day", start: { ...startOf(correct), env } });
 });
 
-/** They are copies of the box office. */
+/** The targets without keys are copies of the box office example. */
 const isKeyless = ({ file }: (typeof zooFiles)[number]): boolean => file.related !== undefined;
 
 test.each(zooFiles.filter(isKeyless))(
@@ -245,12 +245,12 @@ test.each(
   },
 );
 
-/** A low rate is enough to overload it. */
+/** Shrinks the connection pool, so that a low rate overloads the target. */
 function withSmallPool(file: TargetFile): TargetFile {
   return { ...file, load: { env: { POOL_SIZE: "2", RETENTION_MS: "600000" }, retentionMs: 600_000 } };
 }
 
-/** The targets whose defect needs a setup have the file capture.yaml. */
+/** Removes the operation `capture`. Targets whose defect needs a setup are based on capture.yaml instead. */
 function withoutCapture({ operations: { capture: _, ...operations }, ...file }: TargetFile): TargetFile {
   return { ...file, operations };
 }
@@ -275,7 +275,7 @@ function ofKind(id: string): TargetFile {
   return { ...reference, start: { ...startOf(reference), beside } };
 }
 
-/** The reference without what only fault scenarios need. `kept`: settings that stay. */
+/** Returns the reference's file without the parts for fault scenarios. `kept` lists the settings to keep. */
 function withoutFaults(kept: readonly string[]): TargetFile {
   const { "create-charge": _, ...operations } = reference.operations;
   const start = startOf(reference);

@@ -13,11 +13,11 @@ const directory = await mkdtemp(join(tmpdir(), "idemproof-deadline-"));
 afterAll(() => rm(directory, { recursive: true, force: true }));
 let count = 0;
 
-/** The service needs 50 s for the orders of two seconds. */
+/** With these settings, the service needs 50 s to handle two seconds of traffic. */
 const QUEUES = { SLOTS: "1", WORK_MS: "250" };
 
 interface Course {
-  /** The progress line at which Ctrl-C comes. */
+  /** The test simulates Ctrl-C when a progress line matches this pattern. */
   readonly interruptAt?: RegExp;
   readonly endsWithinMs?: number;
 }
@@ -58,7 +58,8 @@ describe.concurrent("the deadline of a load", { timeout: 120_000 }, () => {
   });
 
   test("keeps the duplicates of such a service, and every view names what was not judged", async () => {
-    // Open keys hold their window until the wait for the service ends. The judge needs some seconds after that.
+    // Unresolved keys keep their window open until the wait for the service ends. Judging then takes a few more
+    // seconds.
     const env = { SLOTS: "1", DEFECT: "lease-ends" };
     const { report, gaps, file } = await loaded(env, { durationMs: 3_000 }, { endsWithinMs: 20_000 });
     expect(report.violations[0]?.harm, gaps).toBe("twice");

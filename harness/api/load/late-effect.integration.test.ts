@@ -10,10 +10,10 @@ import { storedRun } from "../stored-run.ts";
 import { loadTarget } from "./load-target.ts";
 
 const OPERATIONS = 20;
-/** A load has sent one operation before its traffic. */
+/** The number of the last operation. A load sends one extra operation before its traffic. */
 const LAST = OPERATIONS + 1;
 
-/** It books the last operation of the traffic again, two seconds after its response. */
+/** Starts a service that books the last operation of the traffic again, two seconds after its response. */
 async function startService(): Promise<string> {
   const [ledger, keys] = [[] as { operation: string }[], new Set<unknown>()];
   const server = createServer(async (request, response) => {

@@ -23,11 +23,11 @@ interface Defects {
   readonly keepsLastKey?: true;
   readonly races?: true;
   readonly ignoresCaller?: true;
-  /** It forgets the key of one retry in its whole life. */
+  /** The service forgets the key of exactly one retry. */
   readonly forgetsOnce?: true;
-  /** It fails a request while one with another key runs, as two transactions on one connection do. */
+  /** The service fails a request while another key is in flight, as if both shared one database connection. */
   readonly sharesConnection?: true;
-  /** Its rate limit is reached when the trials begin. */
+  /** The service reaches its rate limit when the minimisation trials begin. */
   readonly limitsTrials?: true;
 }
 
@@ -48,7 +48,7 @@ async function serviceWith(defects: Defects, hasBegun: () => boolean, isMinimisi
     if (forgetsOnce && !hasForgotten && hasBegun()) hasForgotten = keys.delete(key);
     const known = keys.get(key);
     if (known !== undefined) return respond(201, known.order);
-    // The first request of a scenario meets one that its plan does not have.
+    // Fail the first request of a scenario, as if it collided with a request from outside the plan.
     const meetsStranger = sharesConnection && !hasMetStranger && hasBegun();
     hasMetStranger ||= hasBegun();
     if (meetsStranger || (busyWith !== null && busyWith !== key && hasBegun())) return respond(500, {});

@@ -8,7 +8,7 @@ const TWICE = { kind: "extra-effect", harm: "twice" } as const;
 const LOST = { kind: "missing-effect", harm: "lost" } as const;
 const FRESH = { operation: "fresh", key: "fresh" };
 
-/** For a violation that the first two attempts prove. */
+/** Returns from when a violation is certain. The first two attempts are its evidence. */
 function from(history: History, found: Pick<Proof, "kind" | "harm">, circumstances: Partial<Circumstances> = {}) {
   const proved = violation(history.attempts.slice(0, 2), { ...found, message: "", expected: "", actual: "" });
   return certainFrom(history, proved, { hasLateEffects: false, isRetrying: false, ...circumstances });

@@ -9,7 +9,7 @@ import { type Progress, run } from "../index.ts";
 
 const RUN = ["run", "target.yaml", "--quick", "--seed", "7", "--only", SHORT_SCENARIOS.join(",")];
 const EFFECTS = { http: "GET /ledger", rows: "", columns: { operation: "/operation" } };
-/** The first scenario reads the ledger once itself. The next reading is the one after it. */
+/** The index of the first ledger read after the first scenario. That scenario reads the ledger once itself. */
 const FIRST_LOOK = 1;
 
 async function project(more: object = {}) {

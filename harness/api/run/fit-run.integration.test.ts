@@ -7,7 +7,10 @@ import { idemproof } from "../../dev/testing/command.ts";
 import { serving } from "../../dev/testing/stage.ts";
 import type { Report } from "../../report/report.ts";
 
-/** Runs against a correct service that handles one request at a time. `msOf` gets the number of a request with its key. */
+/**
+ * Runs against a correct service that handles one request at a time. `msOf(n)` is the duration of the n-th request with
+ * a key.
+ */
 async function runAgainst(msOf: (number: number) => number, ...args: readonly string[]) {
   const directory = await mkdtemp(join(tmpdir(), "idemproof-fit-run-"));
   onTestFinished(() => rm(directory, { recursive: true }));
@@ -47,7 +50,7 @@ test("scenarios together keep --concurrency", async () => {
 test("a burst that times out does not make a service count as lost", async () => {
   const args = ["--only", "duplicates-at-once", "--rounds", "1", "--concurrency", "8", "--timeout", "1500"];
   let fresh = -Infinity;
-  // The pair has four requests. The next key is that of the large burst.
+  // The burst of two uses four requests in total. The next new key belongs to the large burst.
   const msOf = (number: number): number => {
     fresh = number === 4 && fresh < 0 ? 0 : fresh + Number(number === 1);
     return number === 1 && fresh === 1 ? 2_000 : 1;

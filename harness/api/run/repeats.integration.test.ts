@@ -23,7 +23,7 @@ const SCENARIO: Scenario = {
   plan: () => [{ do: "send", attempts: copies(2, plan) }],
 };
 
-/** `statusOf` gets the number of each request of the scenario, from 1. Null: the server resets the connection. */
+/** `statusOf` gets the number of each request of the scenario, from 1. If it returns null, the connection is reset. */
 async function runAgainst(statusOf: (request: number) => number | null) {
   const directory = await mkdtemp(join(tmpdir(), "idemproof-repeats-"));
   onTestFinished(() => rm(directory, { recursive: true }));

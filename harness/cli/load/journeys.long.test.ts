@@ -1,4 +1,4 @@
-/** `load` and `bench` on the wallet, whose file has only a journey. Its test has a fixed owner and counted ids. */
+/** Tests `load` and `bench` on the wallet, which has only a journey. That uses a fixed owner and sequential ids. */
 import { join } from "node:path";
 import { test } from "vitest";
 import { idemproof, PROJECT } from "../../dev/testing/command.ts";

@@ -1,4 +1,4 @@
-/** `load` on an operation with `once`. The cell "click and load" of coverage.long.test.ts has its race. */
+/** Tests `load` on an operation with `once`. The case "click and load" in coverage.long.test.ts tests its race. */
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

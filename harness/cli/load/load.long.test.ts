@@ -19,7 +19,7 @@ function targetWith(env: Record<string, string> = {}, others = {}): Promise<stri
   return writeLimitedTarget(join(directory, String(++count)), env, others);
 }
 
-/** A busy machine may make the generator late, and these tests are not about that. */
+/** Runs a load with a high `--lateness`, because a busy machine may delay the load generator. */
 async function loaded(target: string, args: string) {
   const reports = join(target, "reports");
   const ran = await idemproof(["load", target, ...args.split(" "), "--lateness", "60s", "--report-dir", reports]);
@@ -30,7 +30,7 @@ async function loaded(target: string, args: string) {
 
 const OVERLOAD = "--rate 80 --duration 3 --timeout 500";
 
-// The longest come first.
+// The longest tests come first.
 describe.concurrent("a load", { timeout: 240_000 }, () => {
   test("finds the capacity, goes beyond it, and sees the service recover", async () => {
     const { code, report } = await loaded(
@@ -39,7 +39,7 @@ describe.concurrent("a load", { timeout: 240_000 }, () => {
     );
     expect(report).toMatchObject({ result: "pass", disruptions: [{ id: "overload", recovery: "recovered" }] });
     expect(code).toBe(0);
-    // A pause of the machine can only lower the rate.
+    // The lower bound is loose, because a stalled machine can only lower the rate.
     expect(report.figures.offeredRate).toBeLessThan(46);
     expect(report.figures.offeredRate).toBeGreaterThan(20);
   });

@@ -12,7 +12,7 @@ const directory = await mkdtemp(join(tmpdir(), "idemproof-traffic-"));
 afterAll(() => rm(directory, { recursive: true, force: true }));
 let count = 0;
 
-/** Zero and negative amounts must not look like lost effects, and 29,99 is no mismatch. */
+/** Zero and negative amounts must not look like lost effects, and 29,99 must not count as a payload mismatch. */
 const AMOUNTS = ["19,99", "0", "-5", "1.250,00", "29,99", "39,98", "7"];
 const ROWS = ["Token;Amount", ...AMOUNTS.map((amount, index) => `token-of-${index + 1};${amount}`)].join("\r\n");
 const MIX = "--operation order=60,capture=20,refund=20 --rate 25 --duration 4";
@@ -46,7 +46,7 @@ async function shopWith(flaw: string, others = {}): Promise<string> {
   return folder;
 }
 
-/** A busy machine may make the generator late and the service slow, and these tests are not about that. */
+/** Runs a load with generous time limits, because a busy machine may slow the generator and the service. */
 async function loaded(target: string, args: string) {
   const reports = join(directory, `reports-${++count}`);
   const patient = "--lateness 60s --timeout 30s --seed 1 --mix duplicates=20,retries=20,mismatches=20";
@@ -64,7 +64,7 @@ describe.concurrent("a load with real traffic", { timeout: 240_000 }, () => {
     expect(report.weakEvidence).toBeUndefined();
     const { order, capture, refund } = report.total.byOperation ?? {};
     expect([order, capture, refund].map((one) => one?.operations)).toEqual([60, 20, 20]);
-    // With its setup, each would have at least two.
+    // Setup requests must not count. With them, each of the 20 captures would have at least two requests.
     expect(capture?.requests).toBeLessThan(40);
     expect(stdout).toMatch(/^capture +5 /m);
     expect(await readFile(join(reports, "load.html"), "utf8")).toContain('id="operations"');

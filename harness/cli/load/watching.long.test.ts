@@ -11,11 +11,11 @@ const directory = await mkdtemp(join(tmpdir(), "idemproof-watching-"));
 afterAll(() => rm(directory, { recursive: true, force: true }));
 let count = 0;
 
-/** Twice the capacity of the service. A busy machine may make the generator late, and these tests are not about that. */
+/** Sends twice the service's capacity. `--lateness` is high, because a busy machine may delay the generator. */
 const OVERLOAD = "--rate 40 --duration 2 --timeout 500 --lateness 60s --json";
 const SQLITE = { DATABASE_URL: "${scratch}/credit.db" };
 
-/** `repeated`: the service's own count of the keys whose side effect happened again. */
+/** In the result, `repeated` is the service's own count of the keys whose side effect happened again. */
 async function overloaded(env: Record<string, string>, ...args: string[]) {
   const folder = join(directory, String(++count));
   const [TRUTH, reports] = [join(folder, "truth"), join(folder, "reports")];
@@ -68,7 +68,7 @@ describe.concurrent("a load without an effects query", { timeout: 240_000 }, () 
 
 describe.concurrent("a load that refuses the write of a handler of Stripe's events", { timeout: 240_000 }, () => {
   const server = join(import.meta.dirname, "..", "..", "dev", "testing", "top-up-server.js");
-  /** A duplicate of an event would repair a loss. */
+  /** Sends no duplicates or retries, because a second delivery of an event would repair the lost write. */
   const load = "--rate 5 --duration 5 --mix duplicates=0,retries=0 --fault write-refused --timeout 30s --lateness 60s";
 
   test.each([

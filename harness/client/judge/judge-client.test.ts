@@ -10,7 +10,7 @@ const OUTAGE: Sent = { answer: "error", status: 503, hasEffect: false };
 const CONFLICT: Sent = { answer: "conflict", status: 409 };
 const KILLED: Sent = { ...LOST, disturbance: "kill-after-effect" };
 
-/** The keys of a sketch are short, so their randomness is left out. */
+/** Returns the invariants with this result. Omits `key-is-unguessable`, because the test keys are short. */
 function withResult(result: string, rounds: readonly SketchedRound[], usual?: number) {
   const { findings } = judgeClient(clientSketch(rounds, usual));
   const ids = findings.filter(({ verdict }) => verdict.result === result).map(({ invariant }) => invariant.id);

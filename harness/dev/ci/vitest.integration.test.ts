@@ -29,7 +29,7 @@ async function vitest(files: Readonly<Record<string, string>>, skips = "", seed 
   return { ...ran, results: lines.filter((line) => !line.startsWith("file ")) };
 }
 
-/** A test that does this and fails, and would pass a second time. */
+/** Returns the source of a flaky test. It runs `action` and fails, but would pass on a retry. */
 const flaky = (action: string, options = "{}"): string => `
   import { test } from "vitest";
   import { idemproof } from ${urlOf("../testing/command.js")};
@@ -69,7 +69,7 @@ test("a test is retried and named, unless a judge in any process accused a corre
 
 const HIDDEN = ["mysql", "redis", "rabbitmq", "chromium", "go", "toxiproxy"];
 const NEEDY = {
-  // In two parts, or vitest would give the tag to this file.
+  // The tag is written in two parts, or vitest would apply it to this file.
   "dist/file.test.js": `// @module${"-tag"} mysql
     import { beforeAll, test } from "vitest";
     beforeAll(() => { throw new Error("no server"); });

@@ -1,6 +1,6 @@
 /**
- * The target files and client files in the manual have no mistakes, for the reader and for the published schemas.
- * `README.md` in this folder says how a block is told apart.
+ * Checks the manual's target files and client files with our parser and with the published schemas. `README.md` in this
+ * folder says how the kind of a code block is recognised.
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -20,7 +20,7 @@ const pages = readdirSync(join(PROJECT, "docs"), { recursive: true, encoding: "u
   .map((path) => ({ path, text: readFileSync(join(PROJECT, path), "utf8") }));
 
 const BLOCK = /^( *)```ya?ml\b.*\n([\s\S]*?)^\1```/gm;
-/** Keys that a workflow or a compose file has at its top, and no file of ours. */
+/** Top-level keys that workflows and compose files have, but our own files do not. */
 const FOREIGN_KEYS = ["jobs", "services"];
 
 const examples = pages.flatMap(({ path, text }) =>
@@ -29,7 +29,7 @@ const examples = pages.flatMap(({ path, text }) =>
     .filter(({ yaml }) => !isForeign(parse(yaml))),
 );
 
-/** A list holds steps of a workflow. */
+/** Whether the YAML belongs to another tool. A top-level list holds the steps of a workflow. */
 function isForeign(value: Keys): boolean {
   return Array.isArray(value) || FOREIGN_KEYS.some((key) => key in value);
 }
@@ -54,7 +54,7 @@ test.each(examples)("example $number of $path has no mistakes", async ({ yaml })
   await expect((isClient ? readClient : readTarget)(join(directory, "file.yaml"))).resolves.toBeDefined();
 });
 
-/** Adds what a part of a target file leaves out. */
+/** Completes an excerpt of a target file with the keys that it omits. */
 function completed(part: Keys): Keys {
   if ("urls" in part) return part;
   const { start = {}, operations = {}, dependencies = {} } = part as Record<string, Keys | undefined>;

@@ -8,7 +8,7 @@ import { PROJECT } from "../testing/command.ts";
 
 const PAGE = "docs/start/exit-codes.md";
 const MAP = "harness/dev/docs/exit-code-tests.yaml";
-/** Zero is left out, because pages also use it for the success of the user's own programs. */
+/** Matches a statement about an exit code. It ignores 0, because pages also use that for the user's own programs. */
 const PROMISE = /\bexit(s|ed)?( with)?( codes?)?( is)? `?[1-9].*/gi;
 
 const read = (path: string): string => readFileSync(join(PROJECT, path), "utf8");

@@ -7,7 +7,7 @@ import { PROJECT, runProcess } from "../testing/command.ts";
 const UNSHIPPED = ["dev"];
 const TOP = ["cli", "init", "api"];
 const FEATURES = ["bench", "load", "recordings", "journeys", "client"];
-/** Several have a part with the name of a shared folder, which a pattern may let through. */
+/** Files of features. Some are in a subfolder named like a shared folder, which an import rule could wrongly allow. */
 const FEATURE_FILES = [
   "bench/report/bench-report.ts",
   "load/report/load-report.ts",

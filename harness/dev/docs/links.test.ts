@@ -29,7 +29,7 @@ async function documentsIn(folder: string): Promise<readonly string[]> {
   return (await Promise.all(found)).flat();
 }
 
-/** GitHub's names of headings: lower case, without punctuation, with dashes for spaces. */
+/** Returns GitHub's anchors for the headings: lower case, without punctuation, with dashes for spaces. */
 async function anchorsIn(path: string): Promise<readonly string[]> {
   const headings = (await readFile(path, "utf8")).matchAll(/^#+ (.*)$/gm);
   return [...headings].map(([, heading = ""]) =>

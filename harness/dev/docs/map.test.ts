@@ -13,7 +13,7 @@ test("the map of the harness names every folder", () => {
   expect(layers.toSorted()).toEqual(entries.flatMap((entry) => (entry.isDirectory() ? entry.name : [])).sort());
 });
 
-// The import rules see only the text of an import, in which `../load/` may be a layer or a subfolder.
+// The import rules cannot check this. They see only an import's text, where `../load/` may also be a subfolder.
 test("no folder imports one that stands above it in the map", () => {
   const rankOf = (path: string): number => layers.indexOf(path.split(sep)[0] ?? "");
   const upward = readdirSync(HARNESS, { recursive: true, encoding: "utf8" })

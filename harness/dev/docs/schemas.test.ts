@@ -23,7 +23,7 @@ test.each(schemas)("$path is up to date", async ({ path, text }) => {
   expect(await readFile(join(PROJECT, path), "utf8"), "run `npm run schemas`").toBe(text);
 });
 
-/** Without installed packages, and without the reports of earlier runs. */
+/** Lists the YAML files, except those of installed packages and in the reports of earlier runs. */
 async function yamlFilesIn(folder: string): Promise<string[]> {
   const entries = await readdir(join(PROJECT, folder), { withFileTypes: true });
   const own = entries.filter(({ name }) => !/^(\.|node_modules$|reports$)/.test(name));
@@ -56,7 +56,7 @@ test("the published schema accepts every file that the reader accepts", () => {
       const old = String(holder[name]);
       const values = [...others, old, old.toLowerCase(), old.toUpperCase(), [holder[name]].flat()[0]];
       holder[name] = values[pick % values.length];
-      // The reader also has rules across several keys, so it may refuse more.
+      // Check only one direction. Our parser also has rules across several keys, so it may reject more than the schema.
       const isMarked = !isValid(changed) && isTarget(changed);
       expect(isMarked, `${name}: ${JSON.stringify(holder[name])}`).toBe(false);
     }),
@@ -97,7 +97,7 @@ test("the published schema refuses an unknown name at every level", () => {
   }
 });
 
-/** Null: it is another file, such as a compose file or a workflow. */
+/** Returns null for any other file, such as a compose file or a workflow. */
 function kindOfFile(file: unknown): "target" | "client" | null {
   if (!isMap(file) || "mutate" in file) return null;
   if (["operations", "deliveries", "start", "urls"].some((key) => key in file)) return "target";
@@ -114,7 +114,7 @@ function isTarget(input: unknown): boolean {
   }
 }
 
-/** Every place in a document: what holds it, and its name there. */
+/** Returns the parent and the key of every value in a document. */
 function placesIn(value: object): [object, PropertyKey][] {
   return Object.entries(value).flatMap(([name, inner]): [object, PropertyKey][] => [
     [value, name],

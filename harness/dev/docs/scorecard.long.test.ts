@@ -1,5 +1,5 @@
 // @module-tag toxiproxy
-/** Runs each example of docs/start/scorecard.md alone, so that the examples can take turns in CI. */
+/** Runs each example of docs/start/scorecard.md as a separate test, so that CI can spread them over its runs. */
 import { expect, test } from "vitest";
 import type { Report } from "../../report/report.ts";
 import { readGuide, SCORECARD, shownIn, stepsOf } from "./guide.ts";

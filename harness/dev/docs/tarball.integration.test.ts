@@ -5,7 +5,7 @@ import { PROJECT, runProcess } from "../testing/command.ts";
 import { temporaryFiles } from "../testing/temporary-files.ts";
 import { linksIn } from "./links.ts";
 
-/** Large, or written by tests that run at the same time. */
+/** These folders are large, or concurrent tests write to them. */
 const NOT_COPIED = ["node_modules", "dist", "latest", "target", ".git", ".venv", ".idemproof"];
 
 test("the tarball has the manual, and every file that its pages link to", async () => {

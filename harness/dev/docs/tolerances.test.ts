@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { packageRoot } from "../../api/package.ts";
 
-/** Limits on how much is printed, an HTTP status, the size from which an index is faster, and the defaults of ledger entries. */
+/** Constants that are not tolerances: output limits, an HTTP status, a size threshold, and ledger defaults. */
 const NO_MARGIN = /NAMED|SHOWN|LISTED|WITNESSES|EXAMPLES|^FORBIDDEN$|^FEW_EFFECTS$|^PART$|^ONCE$/;
 const CONSTANT = /\bconst ([A-Z][A-Z_\d]*)(?:: \w+)? = (?:-?\d|\{[^}]*: -?\d)/g;
 /** A share or a tolerance without a name, such as `0.05` or `1e-9`. */

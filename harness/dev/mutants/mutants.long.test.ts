@@ -1,4 +1,4 @@
-/** Mutants that once got a wrong verdict. Each stands for one rule. */
+/** Regression tests for mutants that once got a wrong verdict. Each covers one rule. */
 
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

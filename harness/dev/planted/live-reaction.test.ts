@@ -6,7 +6,7 @@ import { type LiveRun, outcomeOf } from "./live-reaction.ts";
 const ORDERS: LivePlace = { verb: "insert", name: "orders" };
 const SUCCESS_AT_MS = 10;
 
-/** One operation, with the fate of its insert at each time. */
+/** Builds a run with one operation. `fates` says what happened to its insert at each time, in milliseconds. */
 function runOf(fates: Readonly<Record<number, Fate>>, report: object = {}): LiveRun {
   const entries = Object.entries(fates).map(([atMs, fate]) => ({ place: ORDERS, fate, atMs: Number(atMs) }));
   const operation = { endpoint: "pay", attempts: ["race#1"], acknowledgedAtMs: SUCCESS_AT_MS, entries };

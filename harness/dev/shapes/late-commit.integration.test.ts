@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from "vitest";
 import type { Axes } from "./axes.ts";
 import { runTrial } from "./trial.ts";
 
-// The response names no new row, the effect names no request, and the process of the tally could be a worker.
+// A hard case: the response has no row id, the effect names no request, and the tally process looks like a worker.
 const axes = {
   ...{ STORE: "postgres", MECHANISM: "lease", SHAPE: "voucher", SIDE: "none", MONEY: "integer", IDS: "serial" },
   ...{ LINKS: "none", FAILURES: "none", NAMES: "english", NOISE: "none", RESPONSE: "empty", WORKER: "none" },

@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from "vitest";
 import type { Axes } from "./axes.ts";
 import { runTrial } from "./trial.ts";
 
-// SQLite shows no transactions, so no change of the balance names its operation.
+// Idemproof cannot see SQLite's transactions, so it cannot link a change of the balance to its operation.
 const axes = {
   ...{ STORE: "sqlite", MECHANISM: "unique", SHAPE: "balance", SIDE: "none", MONEY: "integer", IDS: "serial" },
   ...{ LINKS: "none", FAILURES: "none", NAMES: "english", NOISE: "none", RESPONSE: "echo", WORKER: "none" },

@@ -1,4 +1,4 @@
-/** Inputs that are huge or just beyond a limit, each with 512 MB of heap. */
+/** Tests inputs that are huge or slightly over a limit, each with 512 MB of heap. */
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { idemproof } from "./command.ts";

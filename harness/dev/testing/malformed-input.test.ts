@@ -1,4 +1,4 @@
-/** Whatever bytes arrive, our readers give a result or say that they cannot. */
+/** For any input bytes, our protocol parsers must return a result or report malformed input. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { openExchange } from "../../burst/exchange.ts";
@@ -28,7 +28,7 @@ function holds<Value>(sentence: string, values: fc.Arbitrary<Value>, check: (val
   test(sentence, () => fc.assert(fc.property(values, check), RUNS));
 }
 
-/** A `RangeError` is how a reader says that a message is malformed. */
+/** A parser reports a malformed message with a `RangeError`. Any other error fails the test. */
 function expectReadOrRefused(read: () => void): void {
   try {
     read();
@@ -172,7 +172,7 @@ test("a statement of MySQL that fills several packets is one command", () => {
 test("the store proxy closes a connection that it cannot read, says so, and serves the next", async () => {
   const warnings: string[] = [];
   using _redirect = redirectWarnings((text) => warnings.push(text));
-  // A process warns once for each name, and test files share processes.
+  // Use a unique name, because a process warns only once per name, and test files share processes.
   const name = crypto.randomUUID();
   await using postgres = await ScriptedPostgres.start(() => [], name);
   const client = await postgres.client();

@@ -18,10 +18,10 @@ beforeAll(async () => {
 });
 afterAll(() => rm(folder, { recursive: true, force: true }));
 
-/** More orders than the plain request and the first bursts. */
+/** This many orders take a run past its plain request and its first bursts. */
 const MID_RUN = 30;
 
-/** CI takes a violation for a false alarm, unless the name says that the target is broken. */
+/** CI treats a violation as a false alarm, unless the target's name says that it is broken. */
 const nameOf = (behaviour: string): string => (behaviour === "none" ? "correct" : "broken");
 
 /** A run on the command line. */

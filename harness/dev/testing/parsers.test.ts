@@ -1,4 +1,4 @@
-/** Properties of our small parsers. The large ones have theirs beside them. */
+/** Property tests of our small parsers. The large parsers have their own test files. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { thresholdOf } from "../../bench/threshold.ts";

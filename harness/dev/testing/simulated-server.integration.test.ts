@@ -1,6 +1,6 @@
 /**
- * Tests the judge: it must never accuse a correct server, in any order of messages, statements, and pauses, and it must
- * accuse a server with one defect under every seed.
+ * Tests the judge. It must never fail a correct server, in any order of messages, statements, and pauses. It must fail
+ * a server with one defect under every seed.
  */
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
@@ -15,7 +15,7 @@ import type { ServerChoices } from "./simulated-choices.ts";
 import type { Defect } from "./simulated-defects.ts";
 import { type SimulationOptions, simulate } from "./simulated-run.ts";
 
-/** The same cases in every run of the tests. Another number gives other cases. */
+/** A fixed seed gives the same cases in every test run. Change it to try other cases. */
 const PROPERTY_SEED = 20261201;
 const PROPERTY_RUNS = 50;
 const SEEDS_PER_DEFECT = 6;
@@ -107,7 +107,7 @@ const correctRuns = fc.record({
   only: fc.oneof(fc.subarray(ids, { maxLength: 2 }), fc.constant(ids)),
 });
 
-/** Some choices need a contract that names them. */
+/** Returns the contract changes that allow these server choices. */
 function contractOf({ duplicates, invalid }: ServerChoices): ContractOverrides {
   return {
     ...(duplicates === "held" ? { inFlight: { answers: [], retryAfter: "optional" } } : {}),
@@ -162,7 +162,7 @@ test("a correct server is never accused", () => {
         ...(loss > 0 ? [NO_RESPONSE] : []),
         ...(isUncertain ? [NOTHING_CHECKED] : []),
       ];
-      // The pause of `mixed` can outlast the retention. Its clients then do not retry, and a late holder claims anew.
+      // The pause in `mixed` can outlast the retention. Clients then stop retrying, and a late holder claims again.
       const afterPause = /^no request got a final|1 effect, record failed_retryable/;
       const shipped = judgement.scenarios.filter(
         ({ history, reasons }) =>
@@ -300,7 +300,7 @@ describe("a server is not accused of what its contract allows", () => {
   );
 });
 
-/** Defects that harm clients, and a contract that does not document the matter. */
+/** Defects that harm clients, so they must fail even if the contract leaves the behaviour undocumented. */
 const harmful: readonly (readonly [Defect, ContractOverrides, invariant: string])[] = [
   ["scope-without-caller", { scope: { caller: "undocumented" } }, "scopes-are-isolated"],
   ["scope-without-endpoint", { scope: { endpoint: "undocumented" } }, "scopes-are-isolated"],

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { configProblem } from "./config-problem.ts";
 
-// What Compose 5 prints.
+// Each case begins with an error message that Compose 5 prints.
 test.each([
   [
     'failed to read /shop/.env: line 3: unterminated quoted value "hunter2',

@@ -1,5 +1,5 @@
 // @module-tag docker
-/** Whole runs on a real engine. `.ci/docker.sh` makes the images, and names them in the variables of the example. */
+/** Whole runs on a real Docker engine. `.ci/docker.sh` builds the images, and sets the example's image variables. */
 import { execFileSync } from "node:child_process";
 import { cp, readdir, readFile, writeFile } from "node:fs/promises";
 import { basename, join } from "node:path";
@@ -47,7 +47,7 @@ test("the example passes beside its running copy, which keeps its rows, containe
   const compose = (...args: string[]) => docker("compose", "--project-directory", folder, ...args);
   onTestFinished(() => {
     compose("down", "--volumes", "--timeout=0");
-    // `--rmi` removes images with shared layers at the same time, which can fail.
+    // Avoid `down --rmi`. It removes images with shared layers concurrently, which can fail.
     docker("rmi", ...["api", "migrate", "worker"].map((service) => `${basename(folder).toLowerCase()}-${service}`));
   });
   compose("up", "--detach");
@@ -143,7 +143,7 @@ test.for([
       "init/schema.sql": "create table from_script (id int)",
     },
   );
-  // The images of CI do not start as root, so they cannot take over a folder as the official ones do.
+  // Unlike the official images, the CI images do not start as root, so they cannot change the folder's owner.
   if (process.getuid?.() === 0) execFileSync("chown", ["999:999", join(folder, "data")]);
   const files = await readdir(folder, { recursive: true });
   const signal = new AbortController().signal;
@@ -167,7 +167,7 @@ test.for([
   const network = docker("network", "ls", "--quiet", `--filter=label=${LABEL}`);
   expect(docker("network", "inspect", "--format={{.Internal}}", network)).toBe("true");
   const session = await PostgresSession.open(databases["postgres"] ?? "");
-  // More than any buffer on the way holds.
+  // The result is larger than any buffer between the database and the client.
   const { rows } = await session.query<{ text: string }>(
     "select repeat('x', 9000000) as text, count(*) from from_script",
   );
@@ -271,7 +271,7 @@ start: { compose: { file: compose.yaml, service: api }, ready: GET /, replicas: 
 journeys: { pay: { file: pay.journey.yaml } }`,
   });
   const { stdout, stderr } = await idemproof(runIn(folder));
-  // Another user cannot reach the volume.
+  // Only root can access the volume.
   if (process.getuid?.() !== 0)
     return void expect(stderr).toContain("is not restored, because it is inside a container");
   expect(stdout, stderr).toMatch(/✗ POST \/payments.*file:invoice-\*\.txt/);

@@ -1,4 +1,4 @@
-/** The real testcontainers, with engines that only respond to its first question. */
+/** Tests the real testcontainers library against fake Docker engines, which only respond to `/info`. */
 import { once } from "node:events";
 import { createServer } from "node:http";
 import { join } from "node:path";
@@ -7,8 +7,8 @@ import { inSmallHeap } from "../../dev/testing/small-heap.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
 
 /**
- * The process believes that it is in a container. It notes every address that it asks for, and connects only to sockets
- * in its home, so it cannot reach a real engine.
+ * This script pretends to run in a container. It records every address that it tries, and connects only to sockets in
+ * its home folder, so it cannot reach a real engine.
  */
 const SEARCH = `
   const [{ Socket }, { default: fs }] = [await import("node:net"), await import("node:fs")];
@@ -23,7 +23,7 @@ const SEARCH = `
   const found = await tested.engine().then(({ modem }) => modem.socketPath, ({ message }) => message);
   return { found, tried: [...tried] };`;
 
-/** It has no network, and so no default bridge. */
+/** Starts a fake engine. It has no networks, and so no default bridge. */
 async function fakeEngine(path: string): Promise<void> {
   const server = createServer(({ url }, response) =>
     response.writeHead(url?.endsWith("/info") ? 200 : 404, { connection: "close" }).end('{"OperatingSystem":"fake"}'),
@@ -36,7 +36,7 @@ async function search(hasEngine: boolean) {
   const home = await temporaryFiles({ ".testcontainers.properties": "tc.host=tcp://127.0.0.1:1" });
   const named = join(home, "named.sock");
   if (hasEngine) await fakeEngine(named);
-  // The place of an engine without root, which testcontainers would try.
+  // This is the socket path of rootless Docker, which testcontainers would try.
   await fakeEngine(join(home, "docker.sock"));
   const env = {
     HOME: home,

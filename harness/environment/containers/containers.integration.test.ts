@@ -18,7 +18,7 @@ import { LABEL, startContainer } from "./container.ts";
 const NODE_IMAGE = process.env["IDEMPROOF_NODE_IMAGE"] ?? "";
 /** A process that nothing keeps alive ends within this time. */
 const LONGER_THAN_A_START_MS = 1_000;
-/** This long after the end of its harness, nothing of a run may be left. */
+/** Everything that a run started must be gone this long after Idemproof exits. */
 const GONE_WITHIN_MS = 30_000;
 
 let logs = "";
@@ -34,7 +34,7 @@ async function containers(): Promise<readonly string[]> {
   return (await promisify(execFile)("docker", args)).stdout.split("\n").filter((id) => id !== "");
 }
 
-/** The containers that are left when none should be. */
+/** Waits for all containers to disappear, and returns those that remain after the time limit. */
 async function leftOfContainers(): Promise<readonly string[]> {
   const end = performance.now() + GONE_WITHIN_MS;
   for (;;) {

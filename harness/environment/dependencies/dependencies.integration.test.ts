@@ -210,7 +210,7 @@ test("a script ends after Stripe's SDK has retried an error", async () => {
   const { hostname: host, port } = standIns.urlOf("stripe");
   const options = JSON.stringify({ host, port, protocol: "http", telemetry: false, maxNetworkRetries: 1 });
   const program = `require("stripe")("sk_test_local", ${options}).customers.create({}).catch((e) => console.log(e.statusCode))`;
-  // An open connection would last for two minutes.
+  // If a connection stayed open, it would keep the process alive for two minutes, beyond this timeout.
   const { stdout } = await promisify(execFile)(process.execPath, ["-e", program], { cwd: PROJECT, timeout: 30_000 });
   expect([stdout.trim(), standIns.results().length]).toEqual(["500", 2]);
 });

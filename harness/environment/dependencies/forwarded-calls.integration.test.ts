@@ -9,7 +9,7 @@ import { openStandIns } from "../../dev/testing/stand-ins.ts";
 type Body = Record<string, string | number>;
 type Answer = readonly [status: number, body: Body];
 
-/** A payment is refunded up to its amount. All payouts come from one balance. */
+/** Starts a fake bank. It refunds a payment up to its amount, and pays all payouts from one balance. */
 async function teamsBank({ honoursKeys = true, settings = {} } = {}) {
   const payments = new Map<string, { amount: number; refunded: number }>();
   const keys = new Map<string, { readonly request: string; readonly answer: Answer }>();

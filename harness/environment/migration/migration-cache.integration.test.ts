@@ -10,7 +10,7 @@ import { readTarget } from "../../target-file/target-file.ts";
 import { Environment } from "../environment.ts";
 import { Preparation } from "../start/preparation.ts";
 
-/** Its result says what it has read, and when. */
+/** This migration records what it has read, and when. */
 const MIGRATE = `import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 const { DATA, FLAVOUR = "", SLOW_MS, EXTRA, STORES_PORT, PORT } = process.env;
 if (!existsSync(DATA)) {
@@ -37,7 +37,7 @@ beforeEach(async () => {
 });
 afterEach(() => vi.unstubAllEnvs());
 
-/** Resolves to a function that starts environments in turn. It resolves to their schemas, with `!` after a new migration. */
+/** Returns a function that starts environments in turn, and resolves to their schemas. `!` marks a new migration. */
 function starter(env: Record<string, string>, more: object) {
   const seen = new Set<number>();
   return async (environments = 1): Promise<string> => {

@@ -14,14 +14,14 @@ import { startToxiproxy } from "../toxiproxy/toxiproxy.ts";
 import { LinkRelay } from "./link-relay.ts";
 import { Links } from "./links.ts";
 
-/** A machine without Toxiproxy builds it first. */
+/** The timeout is long, because a machine without Toxiproxy must build it first. */
 const BUILD_MS = 300_000;
 
 let folder = "";
 let reaper: Reaper;
 let toxiproxy: Toxiproxy;
 let links: Links;
-/** Says "hello" and closes. */
+/** Both servers send "hello" and close the connection. */
 let onPort: Server;
 let onSocket: Server;
 beforeAll(async () => {

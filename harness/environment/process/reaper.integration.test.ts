@@ -65,7 +65,7 @@ test("a process that cannot be started is an error in words", async () => {
   const start = { args: [], env: {}, log: join(folder, "x.log"), secrets: [], stopSignal: "SIGTERM" } as const;
   await expect(reaper.start({ ...start, file: "/no/such/file", directory: "/" })).rejects.toThrow("ENOENT");
   await expect(reaper.start({ ...start, file: "a\0b", directory: "/" })).rejects.toThrow("null bytes");
-  // The keeper still works.
+  // The reaper still works after these errors.
   expect(await (await shell(reaper, "exit 0")).process.exited).toMatchObject({ code: 0 });
 });
 

@@ -40,7 +40,7 @@ async function open(
   return { lab, logs };
 }
 
-/** The message when a lab cannot open. It must be a `Failure`, which the user can correct. */
+/** Returns the error of an environment that cannot open. It must be a `Failure`, which the user can correct. */
 async function failureOf(parts: Parameters<typeof writeTargetFolder>[1]): Promise<string> {
   const error: unknown = await open(parts).then(
     async ({ lab }) => {
@@ -228,7 +228,7 @@ describe.concurrent("a lab", () => {
     const { stop, restart, redeployed } = lab.target.controls;
     await stop?.(0);
     await expect(fetch(new URL("/health", url))).rejects.toThrow();
-    // The test ended it.
+    // The test stopped the replica on purpose, so it does not count as ended.
     expect(lab.target.ended()).toBeNull();
     await restart?.(0, redeployed);
     expect((await fetch(new URL("/health", url))).status).toBe(200);

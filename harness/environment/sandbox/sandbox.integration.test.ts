@@ -10,7 +10,7 @@ import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
 const SQLITE = "SQLite format 3\0 the developer's rows";
 const WITHOUT_SANDBOX = `--import ${join(import.meta.dirname, "../../dev/testing/without-sandbox.js")}`;
 
-/** Tries each action, and writes down what happened. It ends with 1, so that the run ends too. */
+/** This migration tries each action, and records the result. It exits with 1, so that the run ends too. */
 const MIGRATION = `
 const fs = require("fs"), net = require("net"), { once } = require("events"), config = require("./config.json");
 const connect = (...to) => once(net.connect(...to), "connect");

@@ -70,7 +70,7 @@ function requestOf(): Request {
   return request;
 }
 
-/** The claim is a write of its own. The effect is in a transaction. */
+/** Places an order. The claim commits by itself, and the effect follows in a transaction. */
 async function place({ key, reference }: Request): Promise<void> {
   await pool.query("insert into keys values ($1)", [key]);
   const client = await pool.connect();
@@ -90,7 +90,7 @@ async function rowsIn(table: string): Promise<number> {
   return (await pool.query(`select from ${table}`)).rowCount ?? 0;
 }
 
-/** The request, struck at its phase, beside another one that nothing strikes. */
+/** Starts a request with a fault at `phase`, and completes a second request without a fault. */
 async function fired(phase: string, directive: Directive): Promise<{ heal: () => void; placed: Promise<void> }> {
   const request = requestOf();
   const heal = failpoints.arm({ key: request.key, phase, pass: 1 }, async () => directive);
@@ -164,7 +164,7 @@ test("a duplicate that makes the same statement is not held too", async () => {
     return performance.now() - from;
   };
   expect(await took()).toBeGreaterThanOrEqual(LONG_MS - 1);
-  // A busy machine can slow one duplicate, but a hold slows each.
+  // Poll, because a busy machine can delay one duplicate. An active hold would delay all of them.
   await expect.poll(took).toBeLessThan(LONG_MS - 1);
 });
 

@@ -14,7 +14,7 @@ import { type Link, linksOf, type Toxiproxy, versionAt } from "./client.ts";
 import { startToxiproxy } from "./toxiproxy.ts";
 
 const RESPONSE = "x".repeat(5_000);
-/** A machine without Toxiproxy builds it first. */
+/** The timeout is long, because a machine without Toxiproxy must build it first. */
 const BUILD_MS = 300_000;
 
 let folder = "";
@@ -74,8 +74,8 @@ interface Seen {
 let asked = 0;
 
 /**
- * Sends one request over a new connection, and gives up after a while. The request asks to keep the connection.
- * Otherwise the target would close it after its answer, and that would end a black hole for the answer.
+ * Sends one request over a new connection, and gives up after `giveUpMs`. It uses keep-alive. Otherwise the target
+ * would close the connection after its response, which would end a toxic that drops the response.
  */
 async function ask(link: Link, giveUpMs = 60_000): Promise<Seen> {
   asked += 1;
@@ -143,7 +143,7 @@ test.each(EFFECTS.map((effect, number) => [`${effect[0].toxic} ${effect[0].direc
     await heal();
     const healed = await ask(link);
     expect(healed).toMatchObject({ client: PLAIN, isAtTarget: true });
-    // A busy machine can slow one request, but a toxic slows each.
+    // Poll, because a busy machine can delay one request. An active toxic would delay all of them.
     if (ms > 0) await expect.poll(async () => (await ask(link)).ms).toBeLessThan(ms);
     await link.close();
     expect(await accepts(link.port)).toBe(false);

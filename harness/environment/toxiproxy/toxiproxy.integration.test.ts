@@ -17,7 +17,7 @@ import { RELEASES, type Releases } from "./download.ts";
 import { cachedServer } from "./server.ts";
 import { startToxiproxy } from "./toxiproxy.ts";
 
-/** A machine without Toxiproxy builds it first. */
+/** The timeout is long, because a machine without Toxiproxy must build it first. */
 const BUILD_MS = 300_000;
 
 let folder = "";
@@ -41,7 +41,7 @@ const NO_RELEASES: Releases = { ...RELEASES, url: "http://127.0.0.1:1/releases" 
 const DOWNLOADING = "downloading Toxiproxy 2.12.0 (10 MB), once";
 const BUILDING = "building Toxiproxy with Go, once: this takes about half a minute";
 
-/** Stands for a machine with an empty PATH and an empty cache. */
+/** Simulates a machine with an empty PATH and an empty cache. */
 class Machine {
   readonly path: string;
   readonly cached: string;
@@ -74,7 +74,7 @@ class Machine {
     return startToxiproxy(by, this.logs, options, { env: { ...this.env, ...env }, releases: this.releases });
   }
 
-  /** What is in the cache beside a finished server. */
+  /** Lists the files in the cache, except the finished server. */
   async unfinished(): Promise<readonly string[]> {
     return (await readdir(dirname(this.cached))).filter((name) => name !== "toxiproxy-server");
   }
@@ -85,7 +85,7 @@ async function writeScript(place: string, script: string): Promise<void> {
   await chmod(place, 0o755);
 }
 
-/** Answers as Toxiproxy 2.5 did. */
+/** A fake server that reports the old Toxiproxy version 2.5.0. */
 const OLD = `require("http").createServer((_, answer) => answer.end("2.5.0")).listen(process.argv[1], "127.0.0.1")`;
 
 /** Replaces Go: it copies the real server, because a build takes half a minute. */
@@ -172,7 +172,7 @@ test("a build that fails leaves no file, and the error has its last lines", asyn
   expect(await readdir(dirname(machine.cached))).toEqual([]);
 });
 
-/** Runs in a process of its own, which can be killed. */
+/** This script starts Toxiproxy in a separate process, which the test can kill. */
 const RUN = `
   import { Reaper } from ${JSON.stringify(import.meta.resolve("../process/reaper.js"))};
   import { startToxiproxy } from ${JSON.stringify(import.meta.resolve("./toxiproxy.js"))};
@@ -187,7 +187,7 @@ function run(machine: Machine): ChildProcess {
   return spawn(process.execPath, args, { stdio: ["ignore", "ignore", "pipe"] });
 }
 
-/** The keeper ends and removes everything within this time. */
+/** The reaper stops and removes everything within this time. */
 const GONE_WITHIN_MS = 30_000;
 
 test("a run that is killed during a build leaves nothing of it", async () => {
@@ -228,7 +228,7 @@ async function pidIn(place: string): Promise<number> {
   throw new Error(`nothing was written to ${place}`);
 }
 
-/** An archive like those of the releases. */
+/** Packs the file as a Toxiproxy release archive. */
 async function archiveOf(file: string): Promise<Buffer> {
   const place = await mkdtemp(join(folder, "release-"));
   await copyFile(file, join(place, "toxiproxy-server"));
@@ -426,6 +426,6 @@ test("a server logs no connections, and is gone when its keeper ends", async () 
   await own[Symbol.asyncDispose]();
   expect(await accepts(link.port)).toBe(false);
   expect(await accepts(Number(new URL(url).port))).toBe(false);
-  // The log may have errors of connections that the end of the server closed.
+  // The log need not be empty. It may have errors from connections that the server's shutdown closed.
   expect(await readFile(join(machine.logs, "toxiproxy-cached.log"), "utf8")).not.toMatch(/Accepted|Starting|Started/);
 });

@@ -17,7 +17,7 @@ import { readHistory } from "../read-history.ts";
 const directory = mkdtempSync(join(tmpdir(), "idemproof-attempt-lines-"));
 afterAll(() => rmSync(directory, { recursive: true }));
 
-/** Few requests and few responses, each many times, as in a run. */
+/** Events that repeat a few requests and responses many times, as a real run does. */
 const events: fc.Arbitrary<readonly Event[]> = fc
   .tuple(fc.array(attempts, { minLength: 1, maxLength: 3 }), fc.array(outcomes, { minLength: 1, maxLength: 3 }))
   .chain(([someAttempts, someOutcomes]) =>
@@ -44,7 +44,7 @@ const events: fc.Arbitrary<readonly Event[]> = fc
 
 const IDS: readonly Attempt["id"][] = ["s#1", "s#2", "s#3", "s#40", "s#40", "s#05", "other"];
 
-/** Inserted into a line, they make it almost the same line. */
+/** Fragments to insert into a history line, so that it differs only slightly from the original. */
 const PIECES = [
   ...['"', "\\", ",", ":", "{", "}", " ", "0", "1", "-", ".", "a", "#", "\n", "\r", "\t", "\0", "\u00ff", "}}", '","'],
   ...[
@@ -62,7 +62,7 @@ const PIECES = [
 
 interface Edit {
   readonly place: number;
-  /** The edit is moved to where the next member may begin. */
+  /** Whether to move the edit to where the next JSON property may begin. */
   readonly isMember: boolean;
   readonly removed: number;
   readonly piece: string;
@@ -78,7 +78,7 @@ const edits: fc.Arbitrary<readonly Edit[]> = fc.array(
   { maxLength: 4 },
 );
 
-/** A space before a line makes sure that `JSON.parse` reads it. */
+/** A leading space disables the fast path for a line, so that `JSON.parse` reads it. */
 test("comparing bytes gives the same history as JSON.parse, even for lines that were edited", async () => {
   await fc.assert(
     fc.asyncProperty(events, edits, async (list, changes) => {
@@ -130,7 +130,7 @@ test("no line of an attempt or a response has to be parsed whole, if a journal w
     builder.add(JSON.parse(line.bytes.toString("utf8", line.from, line.until)));
     return false;
   });
-  // The first two are the run and the beginning of the scenario.
+  // The first two lines are not attempts. They start the run and the scenario.
   expect(added).toEqual([false, false, true, true, true, true, true, true]);
   expect(builder.build().scenarios[0]?.attempts).toHaveLength(3);
 });
@@ -151,7 +151,7 @@ function edited(content: string, { place, isMember, removed, piece }: Edit): str
 
 async function resultsOf(content: string): Promise<unknown> {
   const path = join(directory, "history.ndjson");
-  // An inserted piece need not be valid UTF-8.
+  // Write as latin1, so that an inserted fragment can be invalid UTF-8.
   writeFileSync(path, content, "latin1");
   const history = await readHistory(path);
   const { result, reasons, invariants: verdicts, scenarios } = judge(history, invariants);
@@ -170,7 +170,7 @@ function facts({ scenarios, attempts: count, ending, hasGaps, notes, durationMs 
   return { count, ending, hasGaps, notes, durationMs, attempts: scenarios.map((one) => one.attempts.map(plain)) };
 }
 
-/** Messages of `JSON.parse` name a position on the line and quote it. */
+/** Removes the details of `JSON.parse` errors, because they include a position and a quote of the line. */
 function withoutPositions(texts: readonly string[]): readonly string[] {
   return texts.map((text) => text.replace(/(line \d+: ).*/s, "$1"));
 }

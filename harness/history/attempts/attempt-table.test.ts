@@ -38,7 +38,7 @@ test("a table gives back every attempt with its outcome, however much they have 
           outcome: outcome === null ? { kind: "indeterminate", reason: "open" } : seen(outcome, keepsAll),
         });
       }
-      // Of attempts that began together, those without an end come last.
+      // If attempts began at the same time, the unfinished ones come last.
       const isOpen = (one: Recorded): number => (one.completedAt === Infinity ? 1 : 0);
       expected.sort((one, other) => one.invokedAt - other.invokedAt || isOpen(one) - isOpen(other));
       expect(table.size).toBe(list.length);

@@ -85,7 +85,7 @@ require("node:http").createServer(({ method }, response) => {
 }).listen(process.env.PORT, "127.0.0.1");`,
   });
   const start = ["--start", "node server.js", "--env", "REDIS_URL=${redis}", "--ready", "GET /"];
-  // This test fails if the file names its snapshot during the survey, at which init may be interrupted.
+  // The command fails if target.yaml already names the routes snapshot, because init may still be interrupted then.
   const command = `curl -s -d a $IDEMPROOF_URL && ! grep -s 'routes[.]yaml' ${directory}/target.yaml`;
   const { code, stdout, stderr } = await idemproof(
     ["init", "--yes", "--verbose", ...start, "--record-command", command],

@@ -10,7 +10,7 @@ import { RUN_REQUESTS, RUN_REQUESTS_SPARE, shortRun } from "./run.ts";
 
 vi.setConfig({ testTimeout: 240_000 });
 
-/** It keeps its keys in a table. Each request adds to `meters.used`, and a retry to /twice makes another order. */
+/** This service stores keys in a table. Each request adds to `meters.used`, and a retry to /twice orders again. */
 const SERVICE = `
 const pool = new (require(${JSON.stringify(join(import.meta.dirname, "..", "..", "..", "..", "node_modules", "pg"))}).Pool)({ connectionString: process.env.DATABASE_URL });
 pool.on("error", () => {}).on("connect", (db) => db.on("error", () => {}));

@@ -1,4 +1,4 @@
-/** These run the proposed commands, which need sed and awk. */
+/** These tests run the proposed commands, which need sed and awk. */
 import { execSync } from "node:child_process";
 import { expect, test } from "vitest";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";

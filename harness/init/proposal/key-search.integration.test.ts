@@ -18,7 +18,7 @@ type Handler = (body: Fields, headers: IncomingHttpHeaders, path: string) => rea
 
 let made = 0;
 
-/** It replays the response to a key that it knows. */
+/** Returns a handler that replays the stored response for a known key. */
 function keyed(keyOf: (...request: Parameters<Handler>) => unknown, handle?: Handler): Handler {
   const responses = new Map<unknown, ReturnType<Handler>>();
   return (...request) => {
@@ -35,7 +35,7 @@ function withUniqueReference(): Handler {
   return ({ reference }) => (used.size < used.add(reference).size ? [201, { id: made++ }] : [409, {}]);
 }
 
-/** It refuses a used id with another student. */
+/** Returns a handler that rejects a used id if the student differs. */
 function withOwnId(): Handler {
   const students = new Map<unknown, unknown>();
   return ({ id, student }) => {
@@ -175,7 +175,7 @@ test("seats that a conflict quotes get the marker, and that conflict is no promi
     if (seat !== undefined) return responses.get(id) ?? [409, { message: `seat ${seat} is taken` }];
     for (const one of seats) taken.add(one);
     const response = [201, { id: made++ }] as const;
-    // It stores the response late, so a duplicate runs the handler again.
+    // The response is stored late, so a duplicate runs the handler again.
     setTimeout(() => responses.set(id, response), 50);
     return response;
   };

@@ -27,7 +27,7 @@ interface Shape {
   readonly body?: object;
   /** The `setup` of the first operation, and its path. */
   readonly prepared?: Pick<Sample, "ownSetup" | "path">;
-  /** It ignores keys, and all its responses are equal. */
+  /** Whether the service ignores keys and always sends the same response. */
   readonly isKeyless?: boolean;
 }
 

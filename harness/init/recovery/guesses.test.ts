@@ -36,7 +36,7 @@ async function changes(failure: Failure, files = {}, options: InitOptions = {}) 
   return retractions(failure, given, service);
 }
 
-/** The `start` of each try. */
+/** Returns the `start` section that each recovery attempt uses. */
 async function tries(...all: Parameters<typeof changes>) {
   return (await changes(...all)).map((one) => mapIn(one.given.place, ["start"]));
 }

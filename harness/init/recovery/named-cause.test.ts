@@ -20,7 +20,7 @@ function failedTest(status: number): Failure {
   return new FailedTest("it failed", "", [recorded({ method: "POST", url: "/a", headers: [], body: "", reply })]);
 }
 
-/** The variables of each start of a service that always fails in this way. */
+/** Returns the environment variables of each attempt to start a service that always fails with `failure`. */
 async function starts(failure: Failure, code: string, sample = "", env: string[] = []) {
   const manifest = { scripts: { start: "node server.js", dev: "node dev.js" }, dependencies: { express: "5" } };
   const directory = await temporaryFiles({

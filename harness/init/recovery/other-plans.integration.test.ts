@@ -22,7 +22,7 @@ const ended = (facts: Partial<Failure> = {}) =>
 const ENDED = ended({ exitCode: 0 });
 const NO_DATABASE = ended({ log: 'FATAL: database "shop" does not exist' });
 
-/** The first `start`, and that of each try. */
+/** Returns the original `start` section, and that of each recovery attempt. */
 async function plans(failure: Failure, files: Readonly<Record<string, string>>, own = {}) {
   const directory = await temporaryFiles(files);
   const project = projectAt(directory);

@@ -17,7 +17,7 @@ async function shop() {
   return projectAt(directory);
 }
 
-/** The `start.env` of each try. */
+/** Returns the `start.env` of each recovery attempt. */
 async function tried(facts: Partial<Failure>, env: object, sent: object = {}, headers = {}) {
   const given = { name: "shop", place: { start: { env } }, caller: { headers: sent } };
   const recorded = [{ method: "POST", path: "/orders", headers, body: "" }];

@@ -17,7 +17,7 @@ const SHOP = {
   "tables.js": `${POOL} ${CREATES}.then(() => pool.end());`,
   "app.js": serverAfter('pool.query("select * from orders")'),
 };
-/** The test ends with 1, so that `init` stops after the start. */
+/** This text shows that the service started. The recorded test exits with 1, so `init` stops there. */
 const STARTED = "the test of the journey";
 
 async function init(files: Readonly<Record<string, string>>, ...args: readonly string[]) {
@@ -51,7 +51,7 @@ test("a service whose error names a variable of init starts with the options alo
   const app = `if (process.env.SHOP_DB_URL) throw new Error("SHOP_DB_URL is obsolete");\n${serverAfter('pool.query("select 1")').replace("SHOP_DB_URL", "DATABASE_URL")}`;
   const { code, start, stderr } = await init({ "app.js": app }, "--record-command", "curl -s $IDEMPROOF_URL");
   expect(start.env, stderr).not.toHaveProperty("SHOP_DB_URL");
-  // Its test only reads.
+  // The recorded test only reads, so there is no route to test.
   expect([code, stderr]).toEqual([2, expect.stringContaining("no route can be tested")]);
 }, 120_000);
 

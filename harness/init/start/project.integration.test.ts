@@ -22,7 +22,7 @@ const DOCUMENT = {
   },
 };
 
-/** It loads .env as dotenv does, and refuses to work with a value from there. */
+/** This service loads .env as dotenv does, and fails if it gets a value from that file. */
 const SHOP = `
 const { createHmac } = require("node:crypto");
 for (const [, name, value] of require("node:fs").readFileSync(".env", "utf8").matchAll(/(\\w+)=(.*)/g)) process.env[name] ??= value;
@@ -107,7 +107,7 @@ test("init alone shows its plan, signs up, and writes a file that passes without
   expect(ran.code, ran.stdout + ran.stderr).toBe(0);
 });
 
-/** Its prefix, a header, and a field show only in its responses. It has no health check. */
+/** Only this service's responses reveal its path prefix, a header, and a field. It has no health check. */
 const BANK = `
 const routes = new Map(), [balances, responses] = [new Map(), new Map()];
 const app = { post: (path, handle) => routes.set(["", "api", "v1"].join("/") + path, handle) };
@@ -151,7 +151,7 @@ test("without a document, init learns the path and the request from the service,
   expect(ran.stdout, ran.stderr).toMatch(/ 0 violated, /);
 });
 
-/** It opens its SQLite file at the first order. */
+/** This service opens its SQLite file only at the first order. */
 const LAZY = `
 let db;
 require("node:http").createServer(({ method, headers }, response) => {

@@ -15,7 +15,9 @@ const WITHOUT_SANDBOX = {
 };
 const ORDER = ["--request", "POST /orders", "--body", '{"amount":5}', "--ready", "GET /"];
 
-/** It lets .env win, prints a secret of that file, and calls the developer's server for each order. */
+/**
+ * This service prefers .env to its environment, prints a secret from it, and calls the developer's server per order.
+ */
 const SERVICE = `
 const { appendFileSync, readFileSync } = require("node:fs");
 const own = require("node:util").parseEnv(readFileSync(".env", "utf8"));
@@ -37,7 +39,7 @@ async function shop(scripts: Readonly<Record<string, string>>) {
   await once(server.listen(0, "127.0.0.1"), "listening");
   onTestFinished(() => void server.close());
   const { port } = server.address() as AddressInfo;
-  // The copy of the project would take the log with it.
+  // Keep the log outside the project, or it would be deleted with the project's temporary copy.
   const log = join(await temporaryFiles(), "steps.log");
   const directory = await temporaryFiles({
     "package.json": JSON.stringify({ scripts }).replace("steps.log", log),

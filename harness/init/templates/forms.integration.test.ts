@@ -1,4 +1,4 @@
-/** From a recording or a request to the text of the file, at small services in this process. */
+/** Tests how a recording or a request becomes a target file, with small in-process services. */
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { createServer, type IncomingMessage } from "node:http";
@@ -93,7 +93,7 @@ function entry(url: string, headers: Record<string, string>, body: string | null
 const PASSWORD = "hunter2-Secret";
 const page = (token: string): string => `<form><input type="hidden" name="csrf_token" value="${token}"></form>`;
 
-/** As Django: a login renews the token, and a refused form is shown again with 200. */
+/** Behaves like Django: a login renews the CSRF token, and a rejected form is shown again with 200. */
 function formService(password: string): Handler {
   const sessions = new Set<string>();
   return ({ method, url, headers }, body) => {
@@ -290,7 +290,7 @@ test("a slug whose repeat writes nothing gets the marker, and so does the subjec
   expect(operations.campaigns.request.body).toEqual({ slug: "${operation}", subject: "${operation}" });
 });
 
-/** Its replay is shorter than its first response, and `/events` knows no key. */
+/** This handler's replay is shorter than its first response. Its route `/events` rejects a key. */
 function topUps(): Handler {
   const ids = new Map<unknown, string>();
   return ({ url }, body) => {
@@ -336,7 +336,7 @@ test("a key that the service issues for a header comes from a step, and its oper
   });
 });
 
-/** A seat can be booked once, and a booking confirmed once. `isSeat`: the seats that exist. */
+/** A seat can be booked once, and a booking confirmed once. `isSeat` decides which seats exist. */
 function cinema(isSeat: (seat: string) => boolean): Handler {
   const [taken, open, stored] = [new Set<string>(), new Set<string>(), new Map<unknown, Answer>()];
   return ({ url = "", headers }, body) => {

@@ -52,7 +52,7 @@ function post(url: string, body: object | null, headers = {}, answer: object = {
   });
 }
 
-/** With the ids of another database. */
+/** Returns a recorded transfer whose ids come from another database. */
 function transferWith(headers: object): readonly Recorded[] {
   return [
     post("/wallets", null, headers, { id: 71 }),
@@ -283,7 +283,7 @@ test.each([
   expect(unfinished.find(({ line }) => line.endsWith("/off"))?.reason).toContain("refuses POST /open/card/loads");
 });
 
-/** It locks a room for good, and confirms only the keys that it has issued. */
+/** This service locks a room permanently, and confirms only the keys that it has issued. */
 const ROOMS = `
 const [rooms, keys] = [new Set(), new Set()];
 const server = require("node:http").createServer(async (request, response) => {

@@ -13,7 +13,7 @@ import { RecordingProxy } from "../../recordings/recording-proxy.ts";
 const PASSWORD = "hunter2-Secret";
 const COOKIE = "c00k1e-0f-the-browser";
 
-/** It counts the requests that reach it. */
+/** Starts a server that records the paths of the requests that reach it. */
 async function otherHost(): Promise<{ readonly url: string; readonly paths: readonly string[] }> {
   const paths: string[] = [];
   const server = createServer((request, response) => void response.end(String(paths.push(request.url ?? ""))));

@@ -8,10 +8,10 @@ import { idemproof } from "../../dev/testing/command.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
 import { runWorkflowJob } from "../../dev/testing/workflow-job.ts";
 
-/** The test installs the package. */
+/** The timeout is long, because the test installs the package. */
 const BUSY_MACHINE_MS = 300_000;
 
-/** It is slow enough for the cache. */
+/** This migration is slow enough for its result to be cached. */
 const MIGRATE = `import os, pathlib, sqlite3, time
 with sqlite3.connect(os.environ["DATA"]) as db:
     for file in sorted(pathlib.Path("migrations").iterdir()):

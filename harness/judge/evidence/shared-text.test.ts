@@ -6,7 +6,7 @@ import { scopesAreIsolated } from "../invariants/scopes-are-isolated.ts";
 
 const memo = "ip01234567-0123456789abcdef";
 
-/** A plain operation, and then one key and one body on two resources. The query finds only the plain one's marker. */
+/** Judges a plain operation, and then one key and body on two resources. Only the plain operation's marker is found. */
 function resultOf(plain: object, first: object, second: Outcome): string {
   const shared = { payload: SHARED_TEXT, body: JSON.stringify({ memo }) };
   const history = new HistorySketch()

@@ -21,7 +21,7 @@ function rows(table: string, net = 1, more: Partial<Write> = {}): Write {
   return { table, kind: "rows", net, commits: net, states: { usual: net }, ...more };
 }
 
-/** A write of the samples. `isPerAttempt`: their retry made it again. */
+/** A write in the calibration samples. `isPerAttempt` means that the sample's retry repeated it. */
 type Learned = SampleWrite & { readonly isPerAttempt?: boolean };
 
 function learned(table: string, traits: readonly Trait[], more: Partial<Learned> = {}): Learned {
@@ -39,7 +39,7 @@ function crashed(): HistorySketch {
   return sketch.attempt({ key: KEY }, 0, 1, lost).attempt({ key: KEY }, 2, 3);
 }
 
-/** The operation `op` of a target without queries. */
+/** Builds the history of the operation `op`, on a target without effect queries. */
 function recorded(
   sketch: HistorySketch,
   footprint: readonly Learned[],
@@ -173,7 +173,7 @@ test("work that never stops in one table hides no duplicate in another, and lose
     return judged(retried(), footprint, writes, { quiet: false, busy, rules }).failed;
   };
   expect(failedWith(twice, ["jobs"])).toEqual(["totals-count-once"]);
-  // In its own table, only the target file can tell a backlog from a job that runs for ever.
+  // In the busy table itself, a backlog looks like an endless job. So a duplicate fails only with `tables.count`.
   expect(failedWith(twice, ["shipments"], [])).toEqual([]);
   expect(failedWith(twice, ["shipments"])).toEqual(["totals-count-once"]);
   expect(failedWith([rows("orders")], ["shipments"])).toEqual([]);
@@ -548,7 +548,7 @@ test("if two payloads race for one key, the amount of either is right, but only 
   expect(failedWith(51, 1)).not.toContain("totals-count-once");
   expect(failedWith(100, 1)).not.toContain("totals-count-once");
   expect(failedWith(101, 2)).toContain("totals-count-once");
-  // A payload that came after the success, or was refused, cannot have won.
+  // A payload that was sent after the success, or was rejected, cannot be the one that took effect.
   expect(failedWith(51, 1, 6)).toContain("totals-count-once");
   expect(failedWith(51, 1, 1, answer(422))).toContain("totals-count-once");
 });

@@ -13,7 +13,7 @@ const KEY = "3f1c0a52-7d1e-4c57-9a55-0d6a4f6b1e0";
 const REFUSAL = answer(402, { status: "rejected" });
 const UNSTORED = { result: "declined", cut: "before", isUnstored: true } as const;
 
-/** What an operation leaves after so many debits and refunds. */
+/** Returns the writes of an operation with these numbers of debits and refunds. */
 function writesOf(debits: number, refunds: number, status: string): readonly Write[] {
   const commits = debits + refunds;
   return [
@@ -30,12 +30,12 @@ function writesOf(debits: number, refunds: number, status: string): readonly Wri
 }
 
 interface Options {
-  /** Of `op`. 1: its retry leaves the debit out. */
+  /** The number of debits of `op`. With 1, its retry skips the debit. */
   readonly debits: number;
   readonly refunds?: number;
   readonly isReplayed?: boolean;
   readonly hasBalance?: boolean;
-  /** Refunds are no rows of the ledger. */
+  /** Whether refunds add no rows to the ledger. */
   readonly hasOnlyDebitRows?: boolean;
   /** What else `op` writes. */
   readonly more?: readonly Write[];

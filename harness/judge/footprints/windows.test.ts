@@ -12,7 +12,7 @@ const BALANCE = { table: "x1", column: "x2", kind: "sum", net: 50, commits: 1 } 
 /** The times of the attempts of each operation. One with a retry lost its first response. */
 type Traffic = Readonly<Record<string, readonly (readonly [from: number, until: number])[]>>;
 
-/** `a` and `d` are clean. */
+/** `a` and `d` have no retry. */
 const TRAFFIC: Traffic = {
   a: [[0, 5]],
   b: [
@@ -146,7 +146,7 @@ test("a write that grows with each attempt is settled by evidence or by the targ
   expect(each({ traits: [] })).toEqual(ASKS);
   expect(each({ traits: ["amount"] }).harms).toEqual(twice);
   expect(each({ traits: [], rules: { count: ["x1.x2"] } }).harms).toEqual(twice);
-  // Then nothing is left that shows an effect.
+  // In these cases no write counts as an effect any more, so the result is undecided.
   for (const options of [{ isByOthers: true }, { rules: { ignore: ["x1"] } }]) {
     expect(each({ traits: [], ...options })).toEqual({ ...CLEAN, isUndecided: true });
   }

@@ -24,7 +24,7 @@ interface Run {
   readonly sent: readonly (readonly [operation: string, key: string])[];
   /** How often each operation wrote the tables. */
   readonly tied?: Readonly<Record<string, number>>;
-  /** When the tables were written without a tie. */
+  /** The times of writes that cannot be linked to an operation. */
   readonly untiedMs?: readonly number[];
   /** The tables that the retry of a sample wrote again. */
   readonly repeated?: readonly string[];

@@ -122,7 +122,7 @@ test("after its retention, a key may still belong to its first operation if the 
   expect(check(sketch(["kept"])).result).toBe("pass");
   expect(check(sketch("undocumented")).result).toBe("pass");
   expect(check(sketch(["new"])).result).toBe("fail");
-  // A different clock decides when it ends.
+  // The target's own clock decides when the retention ends, so there is a margin.
   expect(check(sketch(["new"], 355)).result).toBe("pass");
 });
 
@@ -208,7 +208,7 @@ test("a success whose id is in no row is lost, even if its retry made another ro
   expect(check(sketch("1"))).toMatchObject({ result: "fail", violations: [{ harm: "lost", attempts: ["a1"] }] });
 });
 
-/** Do both use one key, as far as the contract promises to tell keys apart? */
+/** Whether the target may treat both keys as one, because the contract does not promise to separate them. */
 function mayBeOne({ contract }: History, one: Attempt, other: Attempt): boolean {
   if (one.key === null || other.key === null) return false;
   const isSameText =

@@ -21,7 +21,7 @@ import { distinctKeysStayDistinct } from "./distinct-keys-stay-distinct.ts";
 
 const check = (sketch: HistorySketch) => distinctKeysStayDistinct.check(sketch.build());
 const replayed = { "idempotency-replayed": "true" };
-/** An operation with its own key, in addition to the sketched one. */
+/** Builds a successful operation, and then a second operation with its own key that gets `outcome`. */
 const beside = (outcome: Outcome, sketch: AttemptSketch = {}) =>
   new HistorySketch()
     .attempt({ operation: "first", key: "k1" }, 0, 10, answer(201, { of: "first" }))
@@ -140,7 +140,7 @@ test("keys that a target may take for one are not judged", () => {
   expect(check(cased(true, "K1")).result).toBe("fail");
   expect(check(cased("undocumented", "K1")).result).toBe("skip");
   expect(check(cased("undocumented", "k2")).result).toBe("fail");
-  // Blanks at the end of a header are no part of its value; in a body they are.
+  // Trailing spaces are not part of a header's value, but they are part of a value in the body.
   expect(check(beside(answer(422), { key: "k1 " })).result).toBe("skip");
   const inBody = { ...strict.key, placement: { body: "/key" } };
   expect(check(beside(answer(422), { key: "k1 " }).contract({ key: inBody })).result).toBe("fail");

@@ -158,7 +158,7 @@ test("a fault excuses no more than it can reach", () => {
   for (const fault of ["pause-replica", "kill-replica", "link-down", "latency"]) {
     expect(failing(fault, { replica: 0 }, { replica: 1 }), fault).toBe("fail");
     expect(failing(fault, { replica: 0 }, {}), fault).toBe("skip");
-    // Its holder was there, and may have left locks behind.
+    // This key's holder was on the faulty replica, and may have left locks behind.
     expect(failing(fault, { replica: 0 }, { operation: "struck", key: "struck", replica: 1 }), fault).toBe("skip");
   }
   expect(failing("deadlock", {}, { replica: 1 })).toBe("skip");
@@ -228,7 +228,7 @@ test("a timeout does not prove a hang if other requests were slow too", () => {
   const beside = (slowest: number) =>
     new HistorySketch()
       .attempt({}, 0, 10_000, hung)
-      // They wait for the same key, or failed.
+      // The next two slow attempts do not count: one waits for the same key, and the other failed.
       .attempt({}, 0, 9_000)
       .attempt({ operation: "failed", key: "failed", endpoint: "charge" }, 0, 9_000, answer(503))
       .attempt({ operation: "other", key: "other" }, 0, slowest)
@@ -243,7 +243,7 @@ test("errors of a bench that bypasses the idempotency layer are not blamed on du
   const sketch = new HistorySketch().attempt(around, 0, 10, answer(500));
   expect(check(sketch).result).toBe("skip");
   expect(check(sketch.attempt({ operation: "keyed" }, 20, 30, answer(500))).result).toBe("fail");
-  // A target that does not keep up may refuse some, and let others wait.
+  // An overloaded target may reject some requests, and let others wait.
   expect(check(sketch.attempt(around, 0, 10_000, hung))).toMatchObject({
     result: "inconclusive",
     reason: expect.stringContaining("requests without a key timed out too"),
@@ -254,7 +254,9 @@ function isTurnedAway({ outcome }: Recorded): boolean {
   return outcome.kind === "responded" && [429, 503].includes(outcome.status) && "retry-after" in outcome.headers;
 }
 
-/** Throttled three times, although a new key succeeded after the second, and no throttled key ever succeeds. */
+/**
+ * Whether a key was throttled three times, a new key succeeded after the second time, and no throttled key ever did.
+ */
 function neverEnds({ attempts, contract }: History, one: Recorded): boolean {
   const triesOf = ({ attempt: { operation } }: Recorded) =>
     attempts.filter(({ attempt }) => attempt.operation === operation);

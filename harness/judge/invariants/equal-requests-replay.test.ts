@@ -51,7 +51,7 @@ test("the plain request after a spelling, and one spelling after another, are eq
     new HistorySketch().attempt(one, 10, 20, first).attempt(two, 30, 40, answer(422));
   expect(check(from(spaced, {}))).toMatchObject({ violations: [{ attempts: ["a1", "a2"] }] });
   expect(check(from(spaced, reordered)).result).toBe("fail");
-  // The same spelling twice is a plain retry, and shows nothing of spellings.
+  // The same formatting twice is a plain retry, which this invariant does not check.
   expect(check(from(spaced, spaced)).result).toBe("skip");
   expect(check(from({}, {})).result).toBe("skip");
 });

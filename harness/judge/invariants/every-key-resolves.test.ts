@@ -155,7 +155,7 @@ test("a paused holder keeps its key for a lease, and explains no later response 
     expect(check(held(fault, 1)).result, fault).toBe("fail");
     expect(check(held(fault, 0)).result, fault).toBe("skip");
   }
-  // Connections that are cut do not end at the database, and go on holding locks there.
+  // The database does not notice that connections were cut, so they keep their locks.
   expect(check(held("link-down", 1)).result).toBe("skip");
 });
 

@@ -44,7 +44,7 @@ test("an empty key may be refused as a missing one, another malformed key may no
   const key = { ...strict.key, missing: [{ status: 428 }], malformed: [{ status: 400 }] };
   expect(check(sent(answer(428), empty).contract({ key })).result).toBe("pass");
   expect(check(sent(answer(428), long).contract({ key })).result).toBe("fail");
-  // That a request without a key executes does not mean that an empty key is none.
+  // A contract may allow requests without a key, but an empty key is still malformed.
   const lenient = { ...strict.key, missing: "executes" as const };
   expect(check(sent(answer(201), empty).contract({ key: lenient })).result).toBe("fail");
 });

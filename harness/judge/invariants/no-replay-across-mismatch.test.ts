@@ -22,7 +22,7 @@ import { noReplayAcrossMismatch } from "./no-replay-across-mismatch.ts";
 
 const check = (sketch: HistorySketch) => noReplayAcrossMismatch.check(sketch.build());
 const other: AttemptSketch = { payload: { kind: "other" } };
-/** The owner from 10 to 20, then another payload. */
+/** The first request runs from 10 to 20 ms. Another payload arrives after it, or during it. */
 const after = (outcome: Outcome, sketch = other) =>
   new HistorySketch().attempt({}, 10, 20).attempt(sketch, 30, 40, outcome);
 const during = (outcome: Outcome, sketch = other) =>
@@ -44,7 +44,7 @@ test("two payloads that succeed under one key are a violation", () => {
     ],
   });
   expect(check(during(answer(201))).result).toBe("fail");
-  // A success that shows the other marker is a replay, and told as one.
+  // A success with the first operation's marker is a replay, and is reported as one.
   const replay = after(answer(201, { of: "op" }), { operation: "second" });
   expect(check(replay)).toMatchObject({ violations: [{ expected: "422", actual: '201 {"of":"op"}' }] });
 });

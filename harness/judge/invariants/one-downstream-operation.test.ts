@@ -89,7 +89,7 @@ test("a key that expires while its charge is unresolved leaves a charge without 
     );
   expect(again(1, answer(201))).toMatchObject({ result: "fail", violations: [{ expected: "at most 1 charge" }] });
   expect(again(2, answer(201))).toEqual({ result: "pass", checked: 1 });
-  // Its second charge may be open, too.
+  // If the retry's response is lost, the second charge may be unresolved too.
   expect(again(1, lost).result).toBe("skip");
 });
 

@@ -37,7 +37,7 @@ test("a replay with the status of another success is another response", () => {
     .attempt({}, 0, 10, answer(201, { id: 1 }))
     .attempt({}, 20, 30, answer(200, { id: 1 }));
   expect(check(sketch)).toMatchObject({ violations: [{ expected: "201", actual: "200" }] });
-  // Before the response was there it may mean that the request is running.
+  // While the first request is in flight, another status may mean "still running".
   const atWork = new HistorySketch().attempt({}, 0, 100, answer(201, { id: 1 })).attempt({}, 10, 15, answer(202));
   expect(check(atWork).result).toBe("skip");
 });

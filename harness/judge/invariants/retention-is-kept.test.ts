@@ -28,7 +28,7 @@ const first = answer(201, { reference: "op" });
 const own = answer(201, { reference: "later" });
 const later = { operation: "later" };
 
-/** Acknowledged at 20 ms under a retention of 1000 ms: surely forgotten at 1270 ms. */
+/** The key is acknowledged at 20 ms with a retention of 1000 ms, so it has certainly expired at 1270 ms. */
 function kept(afterRetention: Contract["afterRetention"] = ["new"]): HistorySketch {
   return new HistorySketch().contract({ retentionMs: 1000, afterRetention }).attempt({}, 0, 20, first);
 }

@@ -25,7 +25,7 @@ import { scopesAreIsolated } from "./scopes-are-isolated.ts";
 const check = (sketch: HistorySketch) => scopesAreIsolated.check(sketch.build());
 const replayed = { "idempotency-replayed": "true" };
 const bob: AttemptSketch = { operation: "of-bob", caller: "bob" };
-/** Alice's success, then the same key elsewhere. */
+/** Alice succeeds, and then the same key is used in another scope. */
 const after = (outcome: Outcome, sketch = bob, first = answer(201, { of: "op" })) =>
   new HistorySketch().attempt({}, 0, 10, first).attempt(sketch, 20, 30, outcome);
 const scope = (caller: Treatment) => ({ scope: { ...strict.scope, caller } });
@@ -92,7 +92,7 @@ test("a replay marker on the first response of a scope is a violation, and one o
   expect(check(after(own(replayed)).contract({ replay: { ...strict.replay, marker: null } })).result).toBe("pass");
 });
 
-/** Alice's success and bob's, with equal bodies, and one more of alice's. */
+/** Alice and Bob both get the body `first`. Another operation of Alice gets the body `second`. */
 const bodies = (first: unknown, second: unknown, more: AttemptSketch = { operation: "more", key: "more" }) =>
   after(answer(201, first), bob, answer(201, first)).attempt(more, 0, 10, answer(201, second));
 
@@ -257,7 +257,7 @@ test("where the contract is silent on all that keys were tried with, it is excus
     result: "fail",
     violations: [{ harm: "wrong-answer", permit: "contract.scope.caller: [shared]" }],
   });
-  // Another query was tried too, of which the contract does speak, and it came too early to be judged.
+  // This skip is not excused: the contract does cover another query, but that attempt came too early to be judged.
   expect(check(onCaller().attempt({ query: "q=1" }, 5, 40))).toMatchObject({ result: "skip", excused: false });
   expect(check(new HistorySketch().attempt({}, 0, 10))).toMatchObject({ result: "skip", excused: false });
   const silent = { caller: "undocumented", endpoint: "undocumented", query: "undocumented" } as const;
@@ -294,7 +294,7 @@ test("agrees with a brute-force checker", () => {
   );
 });
 
-/** One attempt by the sentence alone; null where it cannot be judged. */
+/** Judges one attempt directly from the invariant's statement. Returns null if it cannot be judged. */
 function judged(history: History, b: Recorded): "right" | "wrong" | null {
   const { contract, attempts } = history;
   const taken = (one: Recorded) =>

@@ -10,7 +10,7 @@ function worstOf(told: Told, tallies: readonly Tally[]) {
   return harmsOf({ told, must: told.startsWith("success") ? 1 : 0, may: 1, accepted: 0, tallies })[0] ?? "fine";
 }
 
-/** No effect, a part of one, one, and more. */
+/** The counts of an operation's two writes: no effect, a partial effect, one effect, and a duplicate. */
 const WORLDS = [
   [0, 0],
   [1, 0],

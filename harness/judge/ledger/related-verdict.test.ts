@@ -6,7 +6,7 @@ import type { RelatedGroup, RelatedTrial } from "../../model/run/related.ts";
 import { invariants } from "../invariants/list.ts";
 import { judge } from "../judge.ts";
 
-/** By the members of each clean trial: what the user's query shows after it. */
+/** The result of the user's query after each clean trial, keyed by the messages that the trial sends. */
 const CLEAN = { same: { "": 0, a: 1, b: 1, "a b": 1 }, inOrder: { "": 0, a: 10, b: 20, "a b": 20 } };
 
 /** The result of an invariant after a trial that sends `b` before `a`. */

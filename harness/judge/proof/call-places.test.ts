@@ -53,7 +53,7 @@ function recorded(sites: CallSite[], calls = sites.flatMap(callsAt), sketch = se
   return historyOf([...events, { type: "calls", at: 0, stage: "calm", outbound }]);
 }
 
-/** What becomes of a second call, a missing one, and a wrong amount. */
+/** Returns how the judge reacts to a planted duplicate call, missing call, and wrong amount. */
 function outcomesIn(run: RunHistory, route = "POST /x at api") {
   const judgement = judge(run, [acknowledgedEffectExists, oneDownstreamOperation]);
   expect(judgement.invariants.flatMap(({ violations }) => violations)).toEqual([]);

@@ -10,7 +10,7 @@ import { addTable, type Site } from "./sums.ts";
 const EVIDENCE = { holdsKey: [], keyRecords: [], polled: [], transient: [], caches: [], numbers: {} };
 const ORDER = row("orders", { price: "40", status: "paid", receipt: "sent" });
 
-/** What a load says about one more such row, on a keyed route that writes an order and `usual`. */
+/** Returns how a load judges an extra `usual` row, on a keyed route that writes an order and one such row. */
 function resultOf(usual: StateChange, more: Partial<RouteFacts> = {}, cells = {}, isDisturbed = false) {
   const route = "POST /orders";
   const facts = { route, onceBy: { [route]: "header" }, varying: {}, unread: [], faultMay: {}, evidence: EVIDENCE };

@@ -24,12 +24,12 @@ import { verdictOf, verdictOfWindow } from "./window-verdict.ts";
 
 const RUN_ID = "ip00000000";
 const KEY = "00000000-6e16-4ccb-8fd4-a35bb48381a0";
-/** More than the samples of any check. */
+/** This is more operations than any check takes as samples. */
 const OPERATIONS = 220;
 const VICTIM = 211;
 const REPLAYED = { "idempotency-replayed": "true" };
 
-/** What a service did for one operation. Null: the request is still in flight. */
+/** What a service did for one operation. A null outcome means that the request is still in flight. */
 interface Served {
   readonly outcomes: readonly (Outcome | null)[];
   readonly effects: readonly Effect[];
@@ -121,7 +121,7 @@ describe("a folded window", () => {
   });
 });
 
-/** Expects that short lines and folding give the verdict of full lines and the full judge. */
+/** Expects that the compact history and the summarising judge give the same verdict as the full history and judge. */
 async function judgedBothWays(serve: (number: number) => Served, hasEffects: boolean, contract = strict) {
   const folder = await temporaryFiles();
   const [path, fullPath] = [join(folder, "short.ndjson"), join(folder, "full.ndjson")];

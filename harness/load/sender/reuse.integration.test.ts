@@ -103,7 +103,7 @@ test("while the service closes connections at any moment, no request arrives twi
   await using server = await keepAliveServer(({ socket }) => {
     turn += 1;
     socket.write(CREATED);
-    // About when the client sends the next request.
+    // Close the connection at about the time when the client sends its next request.
     if (turn % 3 === 0) setTimeout(() => (turn % 2 ? socket.resetAndDestroy() : socket.end()), turn % 4);
   });
   using sender = new Sender(TIMEOUT_MS);

@@ -54,7 +54,7 @@ test("an oversized answer is read up to the size limit, and closes the connectio
   using sender = new Sender(LONG_MS);
   expect(await sender.send(server.url, REQUEST)).toEqual(indeterminate("oversized"));
   await untilClosed(server);
-  // The sender reads four; kernel buffers on both sides hold a few more.
+  // The sender reads four chunks. Kernel buffers on both sides hold a few more.
   expect(taken).toBeLessThan(30);
 });
 

@@ -43,7 +43,7 @@ async function tlsTarget(): Promise<{ url: URL; connections: () => number } & As
   };
 }
 
-/** Node reads the trusted certificates when a process starts, so that this takes a process of its own. */
+/** Sends from a new process, because Node reads the trusted certificates only at startup. */
 async function sendFromTrustingProcess(url: URL): Promise<unknown> {
   const program = `
     import { Sender } from ${JSON.stringify(new URL("./sender.js", import.meta.url).href)};

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { type LoopClock, openLoop } from "./open-loop.ts";
 
-/** Its time passes only during waits. Timers are late by `timerMicros`, and a turn takes 10 µs. */
+/** This clock advances only during waits. Timers are late by `timerMicros`, and an event loop turn takes 10 µs. */
 class FakeClock implements LoopClock {
   micros = 0;
   turns = 0;

@@ -8,7 +8,7 @@ const request = () => ({ method: "POST", path: "/", headers: {}, body: "" });
 const named = (name: string, caller: string | null = null): FollowUp => ({ name, ids: [], caller, request });
 const ALL = { ordered: [named("created"), named("paid")], returns: [named("back", "alice")] };
 
-/** `statuses`: by name, what its deliveries get before they get 200. */
+/** `statuses` lists, for each message name, the statuses that its deliveries get before they get 200. */
 async function sentBy(sender: FollowUpSender, statuses: Record<string, number[]>, timing: Timing = "events-first") {
   const names: string[] = [];
   const send = async ({ name }: FollowUp) => {

@@ -1,4 +1,4 @@
-/** One table of awkward responses for all our senders: of a run, of a bench or an open loop, and of a closed loop. */
+/** Runs one table of unusual responses against all our HTTP senders: for runs, for open loops, and for closed loops. */
 import { describe, expect, test } from "vitest";
 import { sendOnce } from "../../burst/send-once.ts";
 import { keepAliveServer, untilClosed } from "../../dev/testing/keep-alive-server.ts";
@@ -12,7 +12,7 @@ const LONG_MS = 60_000;
 const SHORT_MS = 500;
 const NEXT = "HTTP/1.1 202 Accepted\r\ncontent-length: 4\r\n\r\nnext";
 
-/** Sends each request when the one before has its outcome. */
+/** Sends each request after the previous one has completed. */
 type SendInTurn = (url: URL, requests: readonly HttpRequest[], timeoutMs: number) => Promise<Outcome[]>;
 
 const SENDERS: Readonly<Record<string, SendInTurn>> = {

@@ -107,7 +107,8 @@ describe("changes that name no operation", () => {
   });
 
   test("come from fewer operations than there are changes, if most retries repeat them", () => {
-    // Of 1,000 operations with two retries, half of which execute, 750 do so by chance, and 500 at least.
+    // 1,000 operations have two retries each, and half of all retries execute. That affects 750 operations if it
+    // happens at random, and at least 500.
     expect(balanceOf([{ second: 1, retried: 1_000 }], [[2, 1_000]]).operations).toBe(625);
   });
 

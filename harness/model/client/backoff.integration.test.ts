@@ -5,7 +5,7 @@ import { CHAINS_MAX, growthIn, jitterIn, pauseIn, type Sign, type Waits } from "
 const RUNS = 100;
 type Policy = (attempt: number, chance: number) => number;
 
-/** Repeats chains until there is a result, as a run does. Counts the runs that end with each sign. */
+/** Adds retry chains until there is a result, as a run does. Counts how many runs end with each result. */
 function signsOf(signIn: (chains: readonly Waits[]) => Sign, policy: Policy, retries: number, noiseMs = 1) {
   const counts = { present: 0, absent: 0, open: 0, unseen: 0 };
   for (let seed = 0; seed < RUNS; seed += 1) {

@@ -16,7 +16,7 @@ function sent(operation: TargetOperation, payload: Payload): string {
   return renderBody(operation, payload, "ref-1");
 }
 
-/** Parsing this and writing it again would change numbers and spellings. */
+/** Parsing and serialising this body would change its numbers and escapes. */
 const DELICATE =
   '{"amount":9007199254740993,"rate":1.0,"item":"b\\u006fok","lines":[{"n":1e2}],"reference":"${operation}"}';
 

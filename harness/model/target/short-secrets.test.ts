@@ -8,7 +8,7 @@ beforeEach(forgetSecrets);
 
 const json = (value: unknown, url = "/pay"): HttpMessage => ({ url, body: JSON.stringify(value) });
 
-/** What the history gets of a message. */
+/** Returns a message as the history stores it, with its secrets redacted. */
 function shown(message: HttpMessage): string {
   keepSecretsOf(message);
   const headers = redactedHeaders((message.headers ?? {}) as Record<string, string>, {}, "", []);

@@ -19,7 +19,7 @@ function change(name: string, before: Values | null, after: Values | null): RowC
 
 const insert = (table: string, values: Values): RowChange => change(table, null, values);
 
-/** By marker: what is left of each of its writes. */
+/** Returns the net result of each write, keyed by the operation's marker. */
 function written(transactions: readonly (readonly RowChange[])[], names = new OperationNames("ip0")) {
   const commits = transactions.map(
     (changes, index): Commit => ({ position: BigInt(index), fromMs: 0, atMs: 0, changes }),

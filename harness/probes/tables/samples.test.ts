@@ -6,7 +6,7 @@ import { summedWrites } from "./summed-writes.ts";
 
 const table: TableShape = { name: "users", columns: { points: "number" }, primaryKey: ["id"], references: {} };
 
-/** One transaction that adds to the points of a user, before the response and without a name unless `how` differs. */
+/** A transaction that adds to a user's points. By default, it commits before the response and names no operation. */
 function added(points: number, how: Partial<SampleChange> = {}): SampleChange {
   const after = { id: "1", points: String(points) };
   const change: RowChange = { table, kind: "update", before: { id: "1", points: "0" }, after };

@@ -7,7 +7,7 @@ import { timersOf, timerTest } from "./timers.ts";
 
 const table: TableShape = { name: "orders", columns: {}, primaryKey: ["id"], references: {} };
 
-/** An order that is inserted at 0. Each column is then updated at its times. */
+/** Builds an order that is inserted at 0 ms. `updates` lists when each column is updated afterwards. */
 function order(id: string, updates: Readonly<Record<string, readonly number[]>>): readonly Commit[] {
   const commit = (atMs: number, change: RowChange): Commit => ({ position: 0n, fromMs: atMs, atMs, changes: [change] });
   const later = Object.entries(updates).flatMap(([column, times]) =>
@@ -16,7 +16,7 @@ function order(id: string, updates: Readonly<Record<string, readonly number[]>>)
   return [commit(0, { table, kind: "insert", before: null, after: { id } }), ...later];
 }
 
-/** How many updates of each order count as its work. */
+/** Returns how many updates of each order count as its own work, and not as that of a timer. */
 function updatesOf(orders: readonly (readonly Commit[])[], untilMs: number) {
   const lives = livesIn(orders.flat());
   const owned = orders.map((commits) =>

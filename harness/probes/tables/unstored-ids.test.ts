@@ -4,7 +4,7 @@ import { unstoredIn } from "./unstored-ids.ts";
 
 const table = { name: "seats", columns: { id: "number" }, primaryKey: ["id"], references: {} } as const;
 
-/** The operation `a` was told the ids 1 and 2, and has row 2. `first`: who wrote row 1, and when. */
+/** Operation `a` got the ids 1 and 2 in its responses, and wrote row 2. `first` says who wrote row 1, and when. */
 function unstored(first?: readonly [owner: string, atMs: number]) {
   const rows = [["2", "a", 19] as const, ...(first ? [["1", ...first] as const] : [])].map(([id, owner, atMs]) => {
     const change: RowChange = { table, kind: "insert", before: null, after: { id } };

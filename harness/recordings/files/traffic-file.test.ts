@@ -53,7 +53,7 @@ test("a HAR file loses its mark, pseudo-headers, preflights, assets, and other h
   expect(() => ownRequests(requests, () => false, "x.example")).toThrow("expected one of shop.example, stats.example");
 });
 
-/** As Playwright writes it with `content: "attach"`. */
+/** Returns the files of a HAR recording, as Playwright writes them with `content: "attach"`. */
 function attaching(body: string): Record<string, string> {
   const posted = { mimeType: "application/json", text: "", params: [], _file: body };
   const entries = [entry("POST", "http://localhost/orders", { "Content-Length": "7" }, posted, { _file: "b.json" })];

@@ -10,7 +10,7 @@ import { Names, type Step } from "./step.ts";
 const STALE = "recorded-0123456789";
 const hidden = (name: string, value: string): string => `<input type="hidden" name="${name}" value="${value}">`;
 
-/** The values that a request takes from pages with these responses in the replay. `saved`: their recorded body. */
+/** Returns the values that a replayed request takes from the responses in `pages`. `saved` is their recorded body. */
 function taken(raw: Partial<RawRequest>, pages: readonly Partial<Reply>[], saved = ""): readonly (string | null)[] {
   const names = new Names();
   const steps = pages.map((page): Step => {

@@ -14,7 +14,7 @@ function post(path: string, body: object | string, answer: object | string = {},
   return { request, response: { kind: "responded", status: 200, headers: given, body: { text, bytes: 0 } } } as const;
 }
 
-/** Records runs 1 and 2. Each call of the result is a user who gets the responses of run 3. */
+/** Builds a script from runs 1 and 2. The returned function plays it as one user, with the responses of run 3. */
 function usersOf(journey: Test, secrets: readonly string[] = []): () => readonly (HttpRequest | null)[] {
   const all = journey(2).map((one, at) => ({
     ...one,

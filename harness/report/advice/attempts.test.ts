@@ -4,7 +4,7 @@ import { historyOf } from "../../history/history-builder.ts";
 import type { Event } from "../../model/run/event.ts";
 import { hasOtherCredential } from "./attempts.ts";
 
-/** Of three attempts in a row: does the second, and does the third have another credential than the first? */
+/** Returns whether the second and the third of three attempts use a different credential than the first. */
 function differences(scenario: string, credentials: readonly (number | undefined)[]): readonly boolean[] {
   const sketch = new HistorySketch().attempt({}, 0, 1).attempt({}, 2, 3).attempt({}, 4, 5);
   const left = [...credentials];

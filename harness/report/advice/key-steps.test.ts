@@ -27,7 +27,9 @@ type Step = readonly [ms: number, replica: number, text: string, rows: number | 
 
 const resultOf = (rows: Step[3]): string => (typeof rows === "string" ? rows : `DONE ${rows}`);
 
-/** Each statement commits by itself. `commits`: those of the claim, the order, and the completion in a clean request. */
+/**
+ * Each statement commits by itself. `commits` numbers the commits of a clean request's claim, order, and completion.
+ */
 function eventsOf(sketch: HistorySketch, given: readonly Step[], commits = [1, 2, 2], beside: readonly string[] = []) {
   const steps = given.map(([ms, replica, text, rows]): TracedStatement => {
     const [, table] = /^(?:insert into|update|delete from) (\w+)/.exec(text) ?? [];

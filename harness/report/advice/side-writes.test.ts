@@ -22,7 +22,10 @@ const rows = (table: string, net: number) => ({
   states: { usual: net },
 });
 
-/** A request writes a job and an order, and the job writes a parcel. `jobCommit`: 1 is before the order, 2 with it. */
+/**
+ * A request writes a job and an order, and the job writes a parcel. With `jobCommit` 1, the job commits before the
+ * order. With 2, both commit together.
+ */
 function causesFor(
   sketch: HistorySketch,
   counts: Record<string, number>,

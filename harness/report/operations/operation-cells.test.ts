@@ -34,7 +34,7 @@ function reportAs(scenario: string, events = sketchWith().events()): Report {
   return reportOf(judge(historyOf(JSON.parse(text) as Event[]), [atMostOneEffect]));
 }
 
-/** For each route, its cells that are tested or open. */
+/** Returns the scorecard cells of each route that are tested or undecided. */
 function testedIn({ routes = [] }: Report): readonly string[] {
   return routes.map(({ cells = [] }) =>
     cells

@@ -8,7 +8,7 @@ import { firstOperationRemarks } from "./first-operation.ts";
 
 const first = (): HistorySketch => new HistorySketch().attempt({}, 0, 10).books([effect("op")]);
 
-/** `statements`: by operation, the statement with which it writes its key. */
+/** `statements` has the SQL with which each operation writes its key. */
 function remarks(sketch: HistorySketch, statements: Readonly<Record<string, string>> = {}) {
   const events = sketch.events().map((event) => {
     if (event.type !== "run") return event;

@@ -95,7 +95,7 @@ test("JUnit has failures, and errors for inconclusive verdicts, and stays XML wh
 test("responses cannot break Markdown tables", () => {
   const markdown = markdownReport({ ...failed, reasons: ["a | b\n<script>"] });
   expect(markdown).toContain("because a \\| b\\\\n&lt;script>");
-  // GitHub takes two backslashes for one, and the bar behind them for the end of the cell.
+  // GitHub reads two backslashes as one, and would then treat the following bar as the end of the cell.
   expect(markdownReport({ ...failed, reasons: ["a \\| b"] })).toContain("a \\\\\\| b");
 });
 

@@ -18,7 +18,7 @@ const PAY = { route: "POST /pay" };
 const passed = reportOfRoutes([PAY]);
 const ONE_USER = { state: "limit", reason: "the test has one user" } as const;
 
-/** It has a tick in each column but `user`. */
+/** Builds a route that passes in every column except `user`. */
 function routeWith(route: string, user: Partial<ScoreCell> = ONE_USER): ReportedRoute {
   const cells = SITUATION_IDS.map(
     (situation): ScoreCell => ({ situation, state: "pass", trials: [], ...(situation === "user" && user) }),

@@ -11,7 +11,7 @@ import { traceLines } from "../reporters/failures/trace-text.ts";
 import { traceOf } from "./make-trace.ts";
 import { takesLock } from "./timeline.ts";
 
-/** A statement at a millisecond. By default it is a transaction of its own, on replica 0. */
+/** Builds a statement at the time `ms`. By default it runs in its own transaction, on replica 0. */
 function sql(ms: number, text: string, result: string, more: Partial<TracedStatement> = {}): TracedStatement {
   const [, written] = /^(?:insert (?:ignore )?into|update|delete from) (\w+)/.exec(text) ?? [];
   const [, read] = /from (\w+)/.exec(text) ?? [];

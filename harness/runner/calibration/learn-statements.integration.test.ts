@@ -38,7 +38,7 @@ test("statements with inline values or a serial id are recognised, and backgroun
   expect(writes).toMatchObject([{ isEffect: true }, { hasKey: true }]);
   const refused = ["an insert into captures", "an insert into keys", "a commit, after a write to captures"];
   const deadlocked = ["`insert into captures` in postgres", "`insert into keys` in postgres"];
-  // Each hits an operation and its twin.
+  // Each fault appears twice, because it hits an operation and its twin operation.
   expect(places).toEqual([...refused, ...deadlocked].flatMap((place) => [place, place]));
   expect(report.verdict).toBe("pass");
 });

@@ -88,7 +88,7 @@ test("a slow request that fails, or has to wait, is not taken for a fast one", a
   await using busy = await slowly({ status: "409" });
   await using stage = await stageAt(busy.url, null, join(directory, "busy"), { slow });
   await checkPlainRequests(stage);
-  // No matter how it responds in the end, a fault can interrupt it.
+  // A slow request is accepted even if it ends with 409, because a fault can still interrupt it.
   await using losing = await serving(async (_, respond, { headers }) => {
     await sleep(Number(headers["work-ms"] ?? 0));
     respond(headers["work-ms"] === undefined ? {} : { status: "409" });

@@ -1,4 +1,4 @@
-/** Real services under faults: what they did is their failure, and what we did is not. */
+/** Tests real services under faults. Their own errors must fail a run, and errors that Idemproof caused must not. */
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

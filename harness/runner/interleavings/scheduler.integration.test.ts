@@ -1,4 +1,4 @@
-/** Interleavings at a real database, with the habits of real services: timers, polls, time limits, and stored functions. */
+/** Tests interleavings on a real database, with the timers, polls, timeouts, and stored functions of real services. */
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -147,7 +147,7 @@ test.each([
 });
 
 test("a Sync that follows the response of a write is its commit, and a step", async () => {
-  // With a limit of rows, this client sends a Flush first.
+  // With a row limit, this client sends a Flush before the Sync.
   const flushed = { text: CLAIM, rows: 2 };
   const { steps } = await run((client) => client.query(flushed));
   expect(steps.map(({ statement }) => statement.kind)).toEqual(["write", "commit"]);

@@ -10,7 +10,7 @@ import { runInterleaving } from "./scheduler.ts";
 
 const start = () => ScriptedPostgres.start(() => [message("C", "SELECT 0"), READY]);
 
-/** Two requests of the same statements, with a key of their own. */
+/** Builds two requests that send the same statements with this key. */
 async function requestsOf(replicas: readonly [ScriptedPostgres, ScriptedPostgres], key: string, statements = 3) {
   const clients = await Promise.all(replicas.map((postgres) => postgres.client()));
   return clients.map((client, side): Request => {

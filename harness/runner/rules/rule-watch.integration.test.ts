@@ -1,4 +1,4 @@
-/** The owner's rules on real databases, and in a whole run. */
+/** Tests the `rules` of a target file on real databases, and in a whole run. */
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -15,7 +15,7 @@ const payment = { request: { path: "/payments" }, value: "/id" };
 const post = (path: string, body?: object) => ({ method: "POST", path, body });
 
 const FILES = {
-  // Accounts and payments get the same numbers.
+  // Accounts and payments get the same serial ids.
   capture: {
     operations: {
       capture: { setup: { account, payment }, request: post("/accounts/${account}/payments/${payment}/capture") },
@@ -26,7 +26,7 @@ const FILES = {
     operations: { cancel: { setup: { payment }, request: post("/payments/${payment}/cancel") } },
     effects: sql("select id as operation from payments where status = 'cancel'"),
   },
-  // The deposit of the setup is in both queries.
+  // Both queries also return the deposit that the setup makes.
   transfer: {
     operations: {
       transfer: {

@@ -53,7 +53,7 @@ test("logs, counters, sessions, jobs, and failed orders fail no run, also across
     traffic: "log",
     sessions: "unclear",
   });
-  // A counter or a session that comes with every request could be a bill too.
+  // A counter or a session that every request writes could also be a charge, so the run asks about it.
   expect(report.weakEvidence?.map(({ choices }) => choices.map(({ line }) => line)).sort()).toEqual([
     ["tables.count: [quotas.used]", "tables.ignore: [quotas.used]"],
     ["tables.count: [sessions]", "tables.ignore: [sessions]"],

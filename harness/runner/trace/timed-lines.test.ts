@@ -6,7 +6,10 @@ import { withTimedLines } from "./timed-lines.ts";
 const STATEMENT = { kind: "read", reads: [], writes: [] } as const;
 const STEP = { ...STATEMENT, type: "statement", connection: 1, transaction: 1, result: "", names: [] } as const;
 
-/** In the order of time. `a:3` is a note of line 3, `a` a step, and `a^` a step that is held until the end. Capitals are of replica 1. */
+/**
+ * `story` lists events in time order. `a:3` reports source line 3, `a` is a step, and `a^` is a step that is held until
+ * the end. Capital letters belong to replica 1.
+ */
 function linesOf(story: string): string {
   const [heard, sent]: [Heard[], NotedSent[]] = [[], []];
   for (const [at, word] of story.split(" ").entries()) {

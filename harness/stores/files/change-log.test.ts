@@ -26,7 +26,7 @@ function watched(files: Readonly<Record<string, string>> = {}, ignored: readonly
   const log = new FileLog([{ root, isShared: false, skipped: [join(root, "reports")], ignored }], false);
   onTestFinished(() => log[Symbol.asyncDispose]());
   const commits: Commit[] = [];
-  /** Reads after each step, and returns what all steps so far have left at each place. */
+  /** Reads the log after each step, and returns the net change of each place so far. */
   const after = async (...steps: readonly (() => void)[]): Promise<Record<string, number>> => {
     for (const step of steps) {
       step();

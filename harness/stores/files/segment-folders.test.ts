@@ -5,7 +5,7 @@ import { SegmentFolders } from "./segment-folders.ts";
 
 const CONTENTS: Record<string, string> = { pdf: "%PDF\0", txt: "paid\n" };
 
-/** The number 0 stands for a file of the project that was deleted. */
+/** A file named 0 stands for a project file that was deleted. */
 function filesOf(names: string) {
   return new Map(
     names.split(" ").map((name) => {

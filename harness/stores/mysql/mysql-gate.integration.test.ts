@@ -150,7 +150,7 @@ test("a request whose statements are refused can still unlock its tables", async
 
 type Handler = (client: Connection, key: string) => Promise<unknown>;
 
-/** Runs the floor with clients that may send batches. */
+/** Runs the minimum set of interleavings, with clients that may send batches. */
 async function floor(handler: Handler, { isOnce = false, multipleStatements = true } = {}) {
   await using beside = await MysqlSession.open(url);
   await beside.query("create table if not exists ledger (id serial, name varchar(99))");

@@ -19,7 +19,7 @@ beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), "idemproof-change-log-"));
   server = await startPostgres(reaper, folder, { secrets: [], signal, showsChanges: true });
 }, 60_000);
-// A server has ten slots, and those of a run's own server stay.
+// Drop the replication slots, because a server has only ten, and a run does not drop them on its own server.
 afterEach(() => run("select pg_drop_replication_slot(slot_name) from pg_replication_slots where not active"));
 afterAll(async () => {
   await reaper[Symbol.asyncDispose]();

@@ -171,7 +171,7 @@ test("partitions may be made and dropped while triggers are", { timeout: 60_000 
       await pool.query(`drop table ${name}`);
     }
   };
-  /** PostgreSQL may end either side of a deadlock. */
+  /** Retries after a deadlock, because PostgreSQL may abort either side. */
   const stubborn = (name: string): Promise<void> =>
     comeAndGo(name).catch(async (error: { code?: unknown }) => {
       if (error.code !== "40P01") throw error;

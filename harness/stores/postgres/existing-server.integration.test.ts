@@ -11,7 +11,7 @@ import { checkVersion } from "./existing-server.ts";
 import { startPostgres } from "./postgres.ts";
 import { PostgresSession } from "./session.ts";
 
-/** This long after the end of Idemproof's process, nothing of a run may be left. */
+/** Everything that a run created must be gone this long after Idemproof exits. */
 const GONE_WITHIN_MS = 30_000;
 
 let folder = "";
@@ -115,7 +115,7 @@ test("a database that cannot be dropped is named, with the command that drops it
   await admin.query(`drop database ${name}`);
 });
 
-/** Longer than a name may be, so that no name server is asked. */
+/** The label is too long for DNS, so the lookup fails without asking a name server. */
 const NO_HOST = `${"x".repeat(64)}.invalid`;
 
 test.each<[string, () => Promise<string> | string, RegExp]>([

@@ -1,7 +1,4 @@
-/**
- * What a server given by URL can look like: sockets, TLS, other people's sessions, and what the environment then can
- * do.
- */
+/** Tests what the environment can do with a server given by URL: over sockets, with TLS, and beside other sessions. */
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

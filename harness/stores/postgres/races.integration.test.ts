@@ -1,4 +1,7 @@
-/** One race, written in many ways. The floor finds it or names what it cannot split, and each correct twin has one effect. */
+/**
+ * Tests one race, written in many ways. The minimum set of interleavings must find it, or name the statements that it
+ * cannot split. Each corrected version must have one effect.
+ */
 import { once } from "node:events";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";

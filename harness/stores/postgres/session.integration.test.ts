@@ -44,7 +44,7 @@ test("a statement that takes longer than its limit is ended by the server", asyn
 });
 
 test("a session ends although the server does not confirm it", async () => {
-  // Passes everything on until the client says goodbye, and then keeps the connection open.
+  // This relay forwards everything except the client's Terminate message, and keeps the connection open.
   const { port } = new URL(url);
   const server = createServer({ allowHalfOpen: true }, (client) => {
     const database = connect(Number(port), "127.0.0.1");

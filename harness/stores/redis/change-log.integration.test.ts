@@ -27,7 +27,7 @@ async function send(...lines: readonly (string | readonly string[])[]): Promise<
   return await Promise.all(asked.map((one) => one.catch(() => Buffer.from("refused"))));
 }
 
-/** In one packet, so that Redis executes all of them before the log can read a key. */
+/** Sends the commands in one packet, so that Redis executes all of them before the change log can read a key. */
 async function sendAtOnce(...lines: readonly string[]): Promise<void> {
   using connection = await RedisConnection.open(server.url);
   const socket = connection.handOver();

@@ -1,5 +1,5 @@
 // @module-tag redis
-/** Habits of Redis clients that once hid a race from the search. */
+/** Regression tests for behaviours of Redis clients that once hid a race from the interleaving search. */
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

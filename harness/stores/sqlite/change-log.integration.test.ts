@@ -14,7 +14,7 @@ const { signal } = new AbortController();
 const root = await mkdtemp(join(tmpdir(), "idemproof-change-log-"));
 afterAll(() => rm(root, { recursive: true, force: true }));
 
-/** The service does not wait for locks. */
+/** Opens a database as a service that does not wait for locks. */
 async function service(schema: string) {
   const folder = await mkdtemp(join(root, "service-"));
   const path = join(folder, "shop data");

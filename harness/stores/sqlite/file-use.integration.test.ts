@@ -13,7 +13,9 @@ import { WatchedFile } from "./watched-file.ts";
 const { signal } = new AbortController();
 const SLOW = "with recursive n(i) as (select 0 union all select i + 1 from n where i < 3e5) select max(i) from n";
 
-/** It writes all the time, and ends at the first lock that it meets. The ballast makes a copy slower than a write. */
+/**
+ * This service writes constantly, and exits at the first lock. The table `ballast` makes a copy slower than a write.
+ */
 const SERVICE = `
   const database = new (require(${JSON.stringify(createRequire(import.meta.url).resolve("libsql"))}))("app.db", { timeout: 0 });
   database.exec("pragma synchronous = off; pragma journal_mode = " + process.argv[2]);

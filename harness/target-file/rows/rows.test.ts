@@ -21,7 +21,7 @@ function targetWith(content: string | Buffer, request: object = { body: BODY }, 
   });
 }
 
-/** The operation as each row makes it. */
+/** Returns the operation once for each data row, with that row's values filled in. */
 function operationsOf(...given: Parameters<typeof targetWith>) {
   const { file, rows } = targetWith(...given);
   if (rows === undefined) return expect.fail("the service has no rows");

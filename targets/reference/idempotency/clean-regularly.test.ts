@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test, vi } from "vitest";
 import { cleanRegularly } from "./clean-regularly.ts";
 
-/** The timeout for events that come soon, on a busy machine. */
+/** A generous timeout for expected events, because the machine may be busy. */
 const PATIENCE = { timeout: 30_000 };
 
 test("two runs never overlap, even if they take longer than the interval", async () => {

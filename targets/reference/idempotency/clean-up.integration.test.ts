@@ -6,7 +6,7 @@ import { cleanUp } from "./clean-up.ts";
 let database: Database;
 beforeAll(async () => {
   database = await Database.start();
-  // The database reports how many rows each statement removed.
+  // A trigger records how many rows each statement removed.
   await database.pool.query(`
     create table removals (id serial, removed bigint);
     create function count_removals() returns trigger language plpgsql as $$

@@ -2,10 +2,7 @@ import { expect, test } from "vitest";
 import { type Decision, decide } from "./decide.ts";
 import type { KeyRecord } from "./record.ts";
 
-/**
- * The state, the lease left in ms, whether the retention is over, and whether the request is the same; then the
- * decision.
- */
+/** The columns: state, remaining lease in ms, whether the key has expired, whether the request is equal, decision. */
 const table: [KeyRecord["state"], number, boolean, boolean, Decision][] = [
   ["in_progress", 500, false, true, "conflict"],
   ["in_progress", 500, false, false, "mismatch"],
@@ -14,7 +11,7 @@ const table: [KeyRecord["state"], number, boolean, boolean, Decision][] = [
   ["in_progress", 0, false, true, "take-over"],
   ["in_progress", -500, false, true, "take-over"],
   ["in_progress", -500, false, false, "mismatch"],
-  // A live claim outlives its retention, and a dead one does not.
+  // After the retention, a claim counts only while its lease is valid.
   ["in_progress", 500, true, true, "conflict"],
   ["in_progress", 500, true, false, "mismatch"],
   ["in_progress", -500, true, true, "take-over"],
@@ -41,8 +38,8 @@ test.each(table)("%s, %d ms of lease left, retention over: %s, same request: %s 
 });
 
 /**
- * The processor may have been called, and the retention is over: the lease left in ms, whether the request is the same,
- * and the decision.
+ * Cases where the key has expired, but the processor may have been called. The columns: remaining lease in ms, whether
+ * the request is equal, decision.
  */
 const open: [number, boolean, Decision][] = [
   [500, true, "conflict"],
@@ -63,7 +60,7 @@ test.each(open)("outcome unknown, %d ms of lease left, same request: %s → %s",
       recoveryPoint,
     };
     expect(decide(record, isSame ? "hash" : "other")).toBe(decision);
-    // After the key was released, no outcome is unknown.
+    // A released key has no call with an unknown outcome, so another request may take it over.
     expect(decide({ ...record, state: "failed_retryable" }, "other")).toBe("take-over");
   }
 });

@@ -38,7 +38,7 @@ describe("a holder that lost its lease", () => {
   }
 
   test.each<[Phase, string[]]>([
-    // The new holder found no earlier call, and called. The late holder does not call.
+    // The new holder found no earlier call, so it charges. The late holder makes no call.
     ["claimed", ["charge"]],
     ["intent-recorded", ["query", "charge"]],
     ["downstream-called", ["charge", "query"]],

@@ -57,7 +57,7 @@ test("a request with two key headers is refused, because it is unknown which one
   expect(found).toEqual([malformed, malformed, malformed, malformed, malformed, "key a"]);
 });
 
-/** How a real server reads header lines. */
+/** Sends raw header lines to a real server, and returns how it reads each key. */
 async function keysOnTheWire(...requests: string[][]): Promise<string[]> {
   const found: string[] = [];
   const server = createServer((request, response) => {

@@ -18,11 +18,11 @@ afterAll(async () => {
   await lab[Symbol.asyncDispose]();
 });
 
-/** The timeout for events that come soon, on a busy machine. */
+/** A generous timeout for expected events, because the machine may be busy. */
 const PATIENCE = { timeout: 30_000 };
 
 describe("the reconciler", () => {
-  // Otherwise, each test would also reconcile the keys of earlier ones.
+  // Empty the table, or each test would also reconcile the keys of earlier tests.
   beforeEach(async () => {
     await lab.database.pool.query("truncate idempotency_keys");
   });
@@ -113,7 +113,7 @@ describe("the reconciler", () => {
       );
       expect(rows[0].tries).toBe(tries);
       waits.push(Math.round(rows[0].wait));
-      // The key is not due earlier.
+      // The reconciler skips the key until its next try is due.
       await lab.reconcile();
       expect(await lab.recordOf(key)).toMatchObject({ tries });
       await lab.database.pool.query("update idempotency_keys set next_look_at = clock_timestamp() where key = $1", [
@@ -124,7 +124,7 @@ describe("the reconciler", () => {
     await lab.reconcile();
     expect(await lab.recordOf(key)).toMatchObject({ tries: 3 });
     expect(await lab.listed(key)).toMatchObject({ scope: SCOPE, tries: 3, isForReview: true });
-    // A retry can still finish it.
+    // A client's retry can still complete the operation.
     expect((await lab.one.send(chargeOf(key))).status).toBe(201);
     expect(await lab.listed(key)).toBeUndefined();
   });

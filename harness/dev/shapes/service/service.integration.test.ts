@@ -1,4 +1,4 @@
-/** Checks the generator without Idemproof: its SQL runs on each store, and its tally tells the truth. */
+/** Checks the generator without Idemproof: its SQL runs on each store, and its tally of effects is accurate. */
 import { randomUUID } from "node:crypto";
 import { mkdtemp, rm } from "node:fs/promises";
 import type { IncomingMessage } from "node:http";
@@ -94,7 +94,10 @@ async function checkServices(STORE: Axes["STORE"], openEmpty: () => Promise<Driv
   errors.mockRestore();
 }
 
-/** A voucher can be redeemed only once. SQLite cannot tell what became of a commit that the test broke. It causes no deadlock and no kill. */
+/**
+ * Whether this test may fail to provoke the defect. It causes no deadlock and no kill. A voucher can be redeemed only
+ * once anyway. SQLite cannot report the outcome of a commit that the test broke.
+ */
 function mayStayHarmless({ SHAPE, STORE, DEFECT }: Axes): boolean {
   if (FAULT_DEFECTS.some((one) => one === DEFECT)) return true;
   const isInWork = WORK_DEFECTS.some((one) => one === DEFECT);

@@ -12,7 +12,7 @@ async function opened(settings: object = {}) {
   const standIns = await openStandIns({ stripe: { preset: "stripe", webhook: { ...WEBHOOK, ...settings } } });
   const { hostname: host, port } = standIns.urlOf("stripe");
   const stripe = new Stripe("sk_test_shop", { host, port, protocol: "http", telemetry: false, maxNetworkRetries: 0 });
-  /** As the official SDK verifies and reads them. */
+  /** Verifies and parses the events with Stripe's official SDK. */
   const read = (events: readonly StripeEvent[]) =>
     events.map((event) => {
       const { body, headers } = event.request();

@@ -14,7 +14,7 @@ import { withPortInCopy, withStoresInCopy } from "./edited-copy.ts";
 const POSTGRES = "postgres://run:word@127.0.0.1:41001/test";
 const OF_THE_RUN = { host: "127.0.0.1", port: 41001, password: "word" };
 
-/** What a process finds in the file `path`. The project has the port 8080. */
+/** Returns what a started process reads from the file `path`. The project's own port is 8080. */
 async function seenIn(path: string, project: Readonly<Record<string, string>>, libraries = "postgres") {
   const [directory, folder] = [await temporaryFiles(project), await temporaryFiles({})];
   const files = new ProjectFiles(directory);

@@ -13,7 +13,7 @@ import { workspaceOf } from "./workspace.ts";
 
 const API = "packages/api";
 
-/** Its package `greeter` is hoisted, and has the program `greet`. */
+/** Creates a workspace with the hoisted package `greeter`, which provides the program `greet`. */
 async function workspace(): Promise<string> {
   const root = await temporaryFiles({
     "package.json": '{ "workspaces": ["packages/*"] }',

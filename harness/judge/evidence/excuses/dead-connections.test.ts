@@ -4,7 +4,7 @@ import { historyOf } from "../../../history/history-builder.ts";
 import type { Event } from "../../../model/run/event.ts";
 import { mayBeOfDeadConnection } from "./dead-connections.ts";
 
-/** Replica 0 has lost a request. Later a request of an interleaving makes one statement, and gets a server error. */
+/** Whether a server error in an interleaving is excused, after an earlier fault cut off a request on replica 0. */
 function isExplained(replica: number, result: string): boolean {
   const events = new HistorySketch()
     .fault("lost-holder", { replica: 0, operation: "lost" }, 1, 2)

@@ -3,7 +3,7 @@ import { answer, HistorySketch } from "../../../dev/testing/history-builder.ts";
 import type { FaultWindow } from "../../../model/run/history.ts";
 import { refusalNotes } from "./refusals.ts";
 
-/** The notes about one write that the database was to refuse, and whose request got this status. */
+/** Returns the notes about one `write-refused` fault whose request got this status. */
 function notesOn(status: number, refusal: Pick<FaultWindow, "struck" | "isLastTried">): readonly string[] {
   const history = new HistorySketch().fault("write-refused", {}, 0, 30).attempt({}, 10, 20, answer(status)).build();
   const faults = history.faults.map((window) => ({ ...window, ...refusal }));

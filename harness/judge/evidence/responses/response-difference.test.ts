@@ -7,7 +7,7 @@ import { difference, otherResponse, sayOther, saySame } from "./response-differe
 const body = (text: string): Body => ({ text, bytes: Buffer.byteLength(text) });
 const answered = (text: string): Responded => ({ kind: "responded", status: 201, headers: {}, body: body(text) });
 const between = (one: string, other: string) => difference(answered(one), answered(other), strict, []);
-/** Longer than what is shown of a body. */
+/** This text is longer than the excerpt that a message shows of a body. */
 const long = "x".repeat(500);
 
 describe("of two bodies it names the first place in which they differ, and shows it", () => {

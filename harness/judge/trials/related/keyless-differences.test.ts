@@ -18,7 +18,7 @@ function measureOf(name: string): RelatedMeasure {
   return { source: "table", place, traits, kind: column ? "value" : "count", ...(column && { column }) };
 }
 
-/** The harms and the questions, or else the result. */
+/** Returns the harms and the questions, or the verdict if there are none. */
 function outcomeOf(facts: Pick<RelatedGroup, "kind"> & Partial<RelatedGroup>, all: readonly TrialSketch[]): string {
   const trials = [...all, ...all.filter(([kind]) => kind === "clean")];
   const measures = Object.fromEntries(

@@ -12,7 +12,9 @@ function measureOf(name: string): RelatedMeasure {
   return { source: "table", place, traits: ["named"], kind: column ? "value" : "count", ...(column && { column }) };
 }
 
-/** The harms and questions of a double click that leaves these values alone, when repeated, and after a fault. */
+/**
+ * Returns the harms and questions for a click, given its state after one request, after a repeat, and after a fault.
+ */
 function findingsOf(once: Values, repeated: Values, faulted: Values): readonly unknown[] {
   const measures = Object.fromEntries(Object.keys(once).map((name) => [name, measureOf(name)]));
   const group = groupOf({ kind: "once", members: ["a"], measures }, [

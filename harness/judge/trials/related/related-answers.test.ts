@@ -9,7 +9,7 @@ import { relatedFootprints, relatedTables } from "./related-footprints.ts";
 const MAIL = "POST /send at mail";
 const rows = (place: string): RelatedMeasure => ({ source: "table", kind: "count", place, traits: ["named"] });
 
-/** The harms and the lines of the questions, or else the result. */
+/** Returns the harms and the suggested answers to questions, or the verdict if there are none. */
 function outcomeOf(group: RelatedGroup): string {
   const judged = judge(historyOf(eventsOfGroup(group)), invariants);
   const harms = judged.invariants.flatMap((one) => one.violations.map(({ violation }) => violation.harm));

@@ -11,7 +11,7 @@ import { relatedFootprints } from "./related-footprints.ts";
 type Values = RelatedTrial["values"];
 const MEMBERS = ["pay", "first", "second"];
 
-/** `clean`: the state after the request, and after each of two events about its fact. */
+/** `clean` has the state after the request, and after each of two events that report the same fact. */
 function verdictOf(
   clean: readonly Values[],
   other?: readonly [TrialKind, Values],

@@ -13,7 +13,7 @@ const rows = (place: string, ...traits: RelatedTrait[]): RelatedMeasure => ({
 });
 const column = (place: string, name: string): RelatedMeasure => ({ ...rows(place), kind: "value", column: name });
 
-/** `clean`: by the members of each clean trial, such as `a b`. A repeat of `a` changes nothing, and `b a` is judged. */
+/** Judges the order `b a`. `clean` has the state after each sequence, such as `a b`. A repeated `a` changes nothing. */
 function judged(
   kind: RelatedGroup["kind"],
   measures: RelatedGroup["measures"],

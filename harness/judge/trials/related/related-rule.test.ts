@@ -24,7 +24,7 @@ function measureOf(name: string): RelatedMeasure {
   return { source, place, traits, kind: column ? "value" : "count", ...(column && { column }) };
 }
 
-/** The failures, the questions, and what is not decided. `clean`: by the members of each clean trial. */
+/** Returns the failures, questions, and undecided results. `clean` has the state after each clean sequence. */
 function outcomeOf(clean: Record<string, Values>, others: readonly TrialSketch[], facts: Partial<RelatedGroup> = {}) {
   const twins = Object.entries({ "": {}, ...clean }).map(([sent, values]): TrialSketch => ["clean", sent, values]);
   const trials = [...twins, ...twins, ...others];

@@ -12,7 +12,7 @@ const PLANS = [
   ...["b a", "b a"].map((sent) => ["order", sent] as const),
 ];
 
-/** `found`: the value of the measure in each trial of `PLANS`. */
+/** `found` has the value of the measure in each trial of `PLANS`. */
 function outcomeOf(measure: RelatedMeasure, found: readonly (number | string)[], lists: Partial<TableRules> = {}) {
   const measures = { orders: { ...ROWS, place: "orders" }, bonus: measure };
   const rules = { count: [], ignore: [], queried: [], records: [], ...lists };

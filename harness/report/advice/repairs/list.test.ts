@@ -13,7 +13,7 @@ test("every target of the zoo declares a repair that exists, unless only a rule 
   expect(zoo.filter(({ repair = "" }) => !ids.includes(repair))).toEqual([]);
 });
 
-/** Cases from outside whose expected repairs are in no file of this repository. */
+/** Repairs that only external applications need, so no file in this repository expects them. */
 const REAL_CASES = {
   "claim-before-writing": "a payment service without transactions inserts its key after the payment",
   "keep-the-promise": "django-payments under the strict contract does not mark its replays",

@@ -16,7 +16,9 @@ const rows = (table: string, net: number) => ({
   states: { usual: net },
 });
 
-/** A request commits an order in `postgres`, and then writes `table` in `database`. The operation has that `count` times. */
+/**
+ * A request commits an order in `postgres`, and then writes `table` in `database`. That write happens `count` times.
+ */
 function adviceFor(sketch: HistorySketch, table: string, database: string, count: number) {
   const learned = [
     { ...rows("orders", 1), traits: ["named", "marker", "in-response", "amount"] as const, transactions: [1] },

@@ -38,7 +38,7 @@ test.concurrent("a correct command passes its interleavings and its kills, and n
 }, 180_000);
 
 test.concurrent("a command that pays twice fails, and the report says how each of its runs ended", async () => {
-  // On busy cores, --quick would end the failed group before its faults.
+  // Avoid `--quick`. On a busy machine, it would stop the failed group before its fault trials.
   const { code, stdout, read } = await run("unguarded", `${PROGRAM} unguarded`);
   expect(code, stdout).toBe(1);
   const report: Report = JSON.parse(await read("report.json"));

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import type { Trial } from "../trial.ts";
 import { Measures } from "./measures.ts";
 
-/** What the history keeps of a column with the name of a secret, which has one of these numbers in each trial. */
+/** Returns what the history stores for a column that is named like a secret. `numbers` has its value in each trial. */
 function keptOf(numbers: readonly number[]): readonly unknown[] {
   const measures = new Measures();
   const facts = { isHours: false, isMessageId: false, isEnvelope: false, isSubstance: true };

@@ -4,7 +4,7 @@ import type { Bookings } from "./bookings.ts";
 import { Measures } from "./measures.ts";
 import { measureCalls } from "./other-measures.ts";
 
-/** What stays open after one trial has sent a mail with each of these keys. */
+/** Returns the open questions after one trial has sent a mail with each of these keys. */
 function openAfter(keys: readonly string[], atMostOnce: boolean) {
   const running = { dependencies: { facts: { mail: { atMostOnce } } } };
   const stage = { running, target: { file: { tables: { undecided: "inconclusive" } } } } as unknown as Stage;

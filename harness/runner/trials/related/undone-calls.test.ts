@@ -5,7 +5,7 @@ import { undoneCalls } from "./undone-calls.ts";
 
 const [ANN, BEN, SHOW] = ["aaaaaaaaaaaa1", "bbbbbbbbbbbb2", "cccccccccccc3"];
 
-/** The routes of the calls that count in a race. `alone`: the calls of one member without a rival. */
+/** Returns the routes of the calls that count in a race. `alone` has the calls of one request that runs alone. */
 function standing(alone: Partial<SeenCall>[], race: Partial<SeenCall>[]): readonly string[] {
   const booked = [alone, race].map((calls, index) => {
     const trial = { sentCount: index + 1, marker: "", values: { show: SHOW } };

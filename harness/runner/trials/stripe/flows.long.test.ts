@@ -19,7 +19,7 @@ async function runEvents(file: string, name: string) {
   return { code, output: stderr + stdout };
 }
 
-/** The example's first operation. `secret` replaces its secret, and may add keys. */
+/** Runs the example's first operation. `secret` replaces its webhook secret, and may add YAML keys. */
 async function runWithSecret(name: string, secret: string) {
   const example = await readFile(join(EXAMPLES, "checkout", "target.yaml"), "utf8");
   const file = join(directory, `${name}.yaml`);

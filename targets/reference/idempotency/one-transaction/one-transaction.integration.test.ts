@@ -19,7 +19,7 @@ const way = "one-transaction";
 
 let database: Database;
 let one: Service;
-/** The same table, in the two-transaction mode. */
+/** A service that uses the same table in the two-transaction mode. */
 let leasing: Service;
 beforeAll(async () => {
   database = await Database.start();

@@ -12,7 +12,7 @@ import { createPartitions, dropPartitions, inPartition, periodMsOf } from "./par
 import { takeOverPartitionedKey } from "./take-over.ts";
 
 let database: Database;
-/** Two replicas. */
+/** One pool for each of two replicas. */
 let pools: readonly [pg.Pool, pg.Pool];
 beforeAll(async () => {
   database = await Database.start();
@@ -25,7 +25,7 @@ afterAll(async () => {
 });
 beforeEach(removeAllPartitions);
 
-/** The timeout for events that come soon, on a busy machine. */
+/** A generous timeout for expected events, because the machine may be busy. */
 const PATIENCE = { timeout: 30_000 };
 const HOUR_MS = 3_600_000;
 const durations: Durations = { leaseMs: 60_000, retentionMs: 60_000 };
@@ -61,7 +61,7 @@ async function pastPartition(record: {
   pasts += 1;
   const begin = new Date(PAST.getTime() + pasts * HOUR_MS);
   const end = new Date(begin.getTime() + HOUR_MS);
-  // In one transaction, because an empty partition would be dropped at once.
+  // Create and fill the partition in one transaction, because an empty partition would be dropped at once.
   await database.pool.query(`
     create table ${name} (like idempotency_keys_by_time including all, primary key (scope, key));
     alter table idempotency_keys_by_time attach partition ${name}
@@ -242,7 +242,7 @@ describe("dropping", () => {
     const user = await pools[0].connect();
     await user.query("begin");
     await user.query("select from idempotency_keys_by_time");
-    // Waiting would take longer than the test may last.
+    // The lock timeout is longer than the test's timeout, so the test fails if the drop waits.
     const { rows } = await pools[1].query("select drop_key_partitions(600000) as dropped");
     expect(rows).toEqual([{ dropped: 0 }]);
     await user.query("rollback");
