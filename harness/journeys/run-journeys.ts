@@ -53,7 +53,7 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools, first?: 
   const runOne = async ([name, file]: (typeof journeys)[number], isWanted: (request: JourneyRequest) => boolean) => {
     if (isUsed) await target.restore(start, { restarts: true });
     const journey = new JourneyRun(tools, target, name, file, new Agenda(keyChecks, phases));
-    if (first && !isUsed) journey.adopt(first);
+    if (first?.recorded && !isUsed) journey.adopt(first);
     isUsed = true;
     for (const text of unchosenInWords(phases)) journey.omitted.add(text);
     if (chosen?.routes) journey.omitted.add(`--route left out all routes but ${chosen.routes.join(", ")}`);

@@ -15,6 +15,7 @@ import { briefReport } from "../../report/reporters/terminal/terminal-brief.ts";
 import { hasColor } from "../../terminal/color.ts";
 import { isVerbose } from "../../terminal/verbose.ts";
 import { annotationsOf } from "./annotations.ts";
+import { costHint } from "./cost-hint.ts";
 import { writeJobSummary } from "./job-summary.ts";
 import { withNotice } from "./notice.ts";
 
@@ -40,7 +41,7 @@ export function readableReport(report: Report, options: Printing & TerminalOptio
   const text = (isVerbose() ? terminalReport : briefReport)(report, options);
   // The brief report names report.html itself.
   const folder = isVerbose() && directory !== null ? `reports in ${shownPath(directory)}` : null;
-  return withNotice(text, notice, folder);
+  return withNotice(text, notice, costHint(report, options.isNarrowed), folder);
 }
 
 export function terminalOptions(judgement: Judgement | null, directory: string | null): TerminalOptions {

@@ -6,6 +6,7 @@ import { basename, dirname, join, relative, resolve } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import { orElse } from "../../core/or-else.ts";
 import type { Target } from "../../model/target/target.ts";
+import { TOOL_LIMIT } from "../machine/program.ts";
 import { holdsOnlyRuns, isSavedOutput, isTargetFile } from "../own-files.ts";
 import { extentOf } from "../sandbox/copy-extent.ts";
 import { isWithin, withParents } from "../sandbox/paths.ts";
@@ -46,7 +47,8 @@ export function checkUnbuilt(target: Target, built: string): void {
   const folder = isScript && /^(.*\/)?(dist|build|out|lib)\//.exec(built)?.[0];
   const scripts = folder ? ["*js", "*/*js", "*/*/*js", "*/*/*/*js"] : [];
   const outputs = [...programs, ...scripts.flatMap((one) => pathsMatching(directory, folder + one))];
-  const isCommitted = spawnSync("git", ["ls-files", "--error-unmatch", program], { cwd: directory }).status === 0;
+  const isCommitted =
+    spawnSync("git", ["ls-files", "--error-unmatch", program], { cwd: directory, ...TOOL_LIMIT }).status === 0;
   const builtMs = Math.max(...outputs.map((path) => statSync(path).mtimeMs)) + (isCommitted ? CHECKOUT_MS : 1);
   const isCode = (path: string): boolean => (isScript ? SCRIPT : COMPILED).test(path) && !TEST.test(path);
   const source = newerSource(target, outputs, builtMs, isCode);
@@ -120,7 +122,7 @@ function programsAt(path: string): readonly string[] {
 function ignoredByGit(root: string): readonly string[] {
   if (!existsSync(join(root, ".git"))) return [];
   const words = ["ls-files", "-z", "--others", "--ignored", "--exclude-standard", "--directory"];
-  const listed = spawnSync("git", words, { cwd: root, encoding: "utf8" }).stdout ?? "";
+  const listed = spawnSync("git", words, { cwd: root, encoding: "utf8", ...TOOL_LIMIT }).stdout ?? "";
   return listed.split("\0").flatMap((name) => (name.endsWith("/") ? resolve(root, name) : []));
 }
 
