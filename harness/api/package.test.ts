@@ -37,6 +37,6 @@ test("the built command can be executed, as `npx idemproof` in a checkout needs 
 });
 
 test("`files` has no negated glob, of which npm 12 would make a rule for each match", async () => {
-const { files } = (await read("package.json")) as { files: string[] };
-expect(files.filter((one) => /^!.*[*{]/.test(one))).toEqual([]);
+  const { files } = (await read("package.json")) as { files: string[] };
+  expect(files.filter((one) => /^!.*[*{]/.test(one))).toEqual([]);
 });

@@ -38,12 +38,24 @@ test("the build keeps a current dist, and never a stale one", async () => {
 });
 
 test("an install from Git compiles no test and no tool, and only the types that the API needs", async () => {
-const compilerOptions = { rootDir: ".", outDir: "dist", lib: ["es5"], types: [], declaration: true, sourceMap: true };
-const sources = ["cli/main", "cli/main.test", "api/index", "dev/tool"].map((name) => [`harness/${name}.ts`, "export {};"]);
-const directory = await temporaryFiles({
-"tsconfig.json": JSON.stringify({ compilerOptions, include: ["harness"] }),
-...Object.fromEntries(sources), "scenarios/README.md": "", "targets/README.md": "" });
-const env = { PATH: `${join(PROJECT, "node_modules", ".bin")}:${process.env["PATH"]}`, _PACOTE_NO_PREPARE_: "git" };
-await runProcess(process.execPath, [join(PROJECT, "harness/dev/build.mjs")], { directory, env });
-expect(readdirSync(join(directory, "dist/harness"), { recursive: true }).sort()).toEqual(["api", "api/index.d.ts", "api/index.js", "cli", "cli/main.js"]);
+  const compilerOptions = { rootDir: ".", outDir: "dist", lib: ["es5"], types: [], declaration: true, sourceMap: true };
+  const sources = ["cli/main", "cli/main.test", "api/index", "dev/tool"].map((name) => [
+    `harness/${name}.ts`,
+    "export {};",
+  ]);
+  const directory = await temporaryFiles({
+    "tsconfig.json": JSON.stringify({ compilerOptions, include: ["harness"] }),
+    ...Object.fromEntries(sources),
+    "scenarios/README.md": "",
+    "targets/README.md": "",
+  });
+  const env = { PATH: `${join(PROJECT, "node_modules", ".bin")}:${process.env["PATH"]}`, _PACOTE_NO_PREPARE_: "git" };
+  await runProcess(process.execPath, [join(PROJECT, "harness/dev/build.mjs")], { directory, env });
+  expect(readdirSync(join(directory, "dist/harness"), { recursive: true }).sort()).toEqual([
+    "api",
+    "api/index.d.ts",
+    "api/index.js",
+    "cli",
+    "cli/main.js",
+  ]);
 });

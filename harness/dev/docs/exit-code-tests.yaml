@@ -47,8 +47,7 @@
   - "a failed migration stops the run with its log"
   - "a service that does not start behind the store proxy gets the line that makes it pass"
 "The target file omits a newer migration, or nothing rebuilds an outdated `built` program":
-  - "a command that omits a newer migration is refused, unless the target file skips it"
-  - "a program without a build step is refused only if its code is newer"
+  - "a run stops before it would test an old schema or an old build"
 "The service works only while Idemproof does not watch its tables":
   - "a service that fails only while its tables are watched is not blamed"
 "Your smoke test fails, hangs, sends nothing, or exceeds a size limit":

@@ -25,7 +25,8 @@ export function isInSeries(path: string): boolean {
 /** Whether a deployment applies this file of a series. `002_drop_index.sql` is such a file, and `99_reset.sql` is not. */
 export function isForward(path: string, text: string, series: readonly string[]): boolean {
   const hasTwin = series.some((other) => other !== path && versionOf(other) === versionOf(path));
-  const isUndo = new RegExp(UNDO_NAME, "i").test(`/${path}`) || (hasTwin && /roll[_-]?back|\d[._-]down[._-]/i.test(path));
+  const isUndo =
+    new RegExp(UNDO_NAME, "i").test(`/${path}`) || (hasTwin && /roll[_-]?back|\d[._-]down[._-]/i.test(path));
   const isTeardown = TEARDOWN_NAME.test(basename(path)) && /\b(drop\s+(table|schema|database)|truncate)\b/i.test(text);
   const isQuery = /(^|\/)quer/i.test(path) && !changesSchema(text);
   return !isUndo && !isTeardown && !isQuery && !onlyRemoves(path, text);
