@@ -12,7 +12,7 @@ import { refusedInTurn } from "../harness/plan/refused-in-turn.ts";
 import { continuing } from "../harness/plan/stopping-clients.ts";
 
 const PHASE = "before-commit";
-/** Each sample is one client that retries, or one that does not. */
+/** The most clients of each kind: those that retry after a success, and those that do not. */
 const SAMPLES_MAX = 2;
 const REFUSED_WRITES = both(REFUSABLE_WRITES, SHORT_LEASE);
 
@@ -56,7 +56,7 @@ const scenario: Scenario = {
   },
 };
 
-/** Clients that got a success do not retry, except some clients of the first endpoint. */
+/** Makes the database refuse each write in turn. Only some clients of the first endpoint retry after a success. */
 function refusedSteps(context: PlanContext, endpoints: readonly Endpoint[]): readonly Step[] {
   return [
     ...endpoints.flatMap((endpoint) =>
@@ -81,7 +81,10 @@ function untilResponse(attempts: readonly AttemptPlan[], meanwhile: readonly Ste
   return [{ do: "observe" }, ...meanwhile, { do: "persist", attempts, only: "unanswered" }, { do: "observe" }];
 }
 
-/** Reads the database at once: after the lease, another request could take over the key and repair the damage. */
+/**
+ * Fails the commit, and reads the database right away. After the lease, another request could take over the key and
+ * hide the damage.
+ */
 function firedAndRead(attempts: readonly AttemptPlan[]): readonly Step[] {
   if (attempts.length === 0) return [];
   return [

@@ -13,7 +13,7 @@ const scenario: Scenario = {
   requirement: "A retry or a duplicate makes no second call to a dependency",
   exercises: ["one-downstream-operation"],
   yield: 9,
-  // It injects no fault, but needs an environment without the requests of other scenarios.
+  // This scenario injects no fault. It sets `faulty` to run in isolation from the requests of other scenarios.
   faulty: true,
   needs: [CALLS],
 

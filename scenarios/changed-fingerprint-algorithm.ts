@@ -54,7 +54,7 @@ const scenario: Scenario = {
       numbered(keysAtOnce(context, KEYS), { operation, endpoint: endpoint.name, caller: context.callers[0] });
     const otherPayloads = (attempts: readonly AttemptPlan[]): readonly AttemptPlan[] =>
       endpoint.fields.length === 0 ? [] : attempts.map(withOtherPayload);
-    // Each group lives through one restart only, so that its responses are still within their retention.
+    // Each group of operations spans only one restart, so that its stored responses do not expire during the test.
     const before = many("before");
     const respondedByNew = many("answered-by-new");
     const respondedByOld = many("answered-by-old");

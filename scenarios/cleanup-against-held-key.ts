@@ -15,14 +15,14 @@ import { isQuick } from "../harness/plan/quick-run.ts";
 import { keysAtOnce } from "../harness/plan/sizes.ts";
 import { warmUp } from "../harness/plan/warm-up.ts";
 
-/** A run does not wait for a longer retention. */
+/** The scenario is skipped if keys are retained for longer than this, because it must wait for them to expire. */
 const RETENTION_MS_MAX = 10_000;
 const KEYS = 3;
 /** The processor stays silent this long after retention, so that the cleanup runs meanwhile. */
 const SILENT_MS = 1_000;
 /** Extra time for the processor's late response to arrive. */
 const RESPONDED_MS = 300;
-/** Long enough for a reconciler with backoff. */
+/** How long to wait for the service's background recovery (reconciler), which may use backoff. */
 const RECONCILED_MS = 4_000;
 const CLIENT_TIMEOUT_MS = 3_000;
 

@@ -9,7 +9,7 @@ import { isQuick } from "../harness/plan/quick-run.ts";
 import { scaled } from "../harness/plan/sizes.ts";
 import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
 
-/** A run does not wait for a longer retention. */
+/** The scenario is skipped if keys are retained for longer than this, because it must wait for them to expire. */
 const RETENTION_MS_MAX = 30_000;
 const KEYS_AT_ONCE = 5;
 const EXPIRING_KEYS = { usual: 100, quick: 30 };
@@ -37,7 +37,7 @@ const scenario: Scenario = {
       },
       { do: "join" },
       { do: "wait", ms: retentionMs },
-      // From here on the target removes these records.
+      // The first keys have now expired, so these bursts run while the service deletes their records.
       ...times(Math.ceil(context.rounds / KEYS_AT_ONCE), (round) => [
         burstOfKeys(context, round, KEYS_AT_ONCE, (name) => copies(4, { ...plain(name), condition: "slow" as const })),
         { do: "send" as const, attempts: times(KEYS_AT_ONCE, (number) => plain(`r${round}-k${number}`)) },

@@ -36,7 +36,8 @@ const scenario: Scenario = {
 };
 
 /**
- * The clients retry after each fault: with a short retention, the first responses would expire before the last fault.
+ * Injects one network fault, and retries right after it. With a short retention, keys would expire if all retries
+ * waited for the last fault.
  */
 function underFault({ endpoints, callers }: PlanContext, fault: NetworkFault): readonly Step[] {
   const attempts = endpoints.flatMap(({ name }) =>

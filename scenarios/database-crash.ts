@@ -13,7 +13,10 @@ import { POSTGRES } from "../harness/plan/needs.ts";
 import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
 
 const PHASE = "claimed";
-/** Longer than a recovery, so that the operation continues after the database is back. */
+/**
+ * How long the running operation is delayed. It exceeds the recovery time, so the operation resumes after the database
+ * is back.
+ */
 const LATE_MS = 400;
 const LAST_RESPONDED = 5;
 
@@ -43,7 +46,8 @@ function round(context: PlanContext, fault: FaultStep, mark: string): readonly S
   const completed = endpoints.flatMap(({ name }) =>
     numbered(samples, { operation: `${name}${mark}`, endpoint: name, caller }),
   );
-  // Sent right before the crash: a commit that was acknowledged before it reached the disk is lost.
+  // These operations are sent right before the crash, to detect commits that are acknowledged before they reach the
+  // disk.
   const lastResponded = numbered(LAST_RESPONDED, {
     operation: `last-answered${mark}`,
     endpoint: endpoints[0].name,

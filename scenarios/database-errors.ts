@@ -41,7 +41,10 @@ const scenario: Scenario = {
   },
 };
 
-/** One endpoint at a time: with slow handlers, the first keys would outlive their retention before the last error. */
+/**
+ * Injects each error at the first write, one endpoint at a time. Otherwise, with slow handlers, early keys would expire
+ * before their retries.
+ */
 function firstStatements({ endpoints, callers }: PlanContext): readonly Step[] {
   return endpoints.flatMap(({ name: endpoint, writesNothing }): readonly Step[] => {
     if (writesNothing) return [];
@@ -66,7 +69,10 @@ function firstStatements({ endpoints, callers }: PlanContext): readonly Step[] {
   });
 }
 
-/** Each key is sent twice, so that a duplicate waits for a connection while the first attempt has one. */
+/**
+ * Exhausts the connection pool. Each key is sent twice, so that a duplicate waits for a connection while the first
+ * attempt holds one.
+ */
 function poolExhausted(context: PlanContext): readonly Step[] {
   const { replicas } = context;
   const attempts = atAllEndpoints(context, keysAtOnce(context, KEYS_PER_POOL * replicas), "pool");

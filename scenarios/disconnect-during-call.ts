@@ -7,9 +7,9 @@ import { processorWill, underFaults } from "../harness/plan/fault-steps.ts";
 import { needed } from "../harness/plan/need.ts";
 import { PROCESSOR } from "../harness/plan/needs.ts";
 
-/** The processor takes this long. Most callers of a processor wait longer. */
+/** The delay of the payment processor's response. It is below the timeout of most services. */
 const CALL_MS = 250;
-/** The client disconnects in the middle of the call, even if the call began late. */
+/** When the client disconnects. This falls within the processor call, even if the call starts late. */
 const CLIENT_TIMEOUT_MS = 150;
 
 const scenario: Scenario = {

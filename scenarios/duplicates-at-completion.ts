@@ -11,7 +11,7 @@ import { SLOW } from "../harness/plan/needs.ts";
 import { keysAtOnce } from "../harness/plan/sizes.ts";
 import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
 
-/** With more keys the target would be too busy to finish any of them in time. */
+/** The number of keys per round. With more, the service would be too busy to finish any of them in time. */
 const KEYS = 16;
 /**
  * One round here replaces this many rounds of an ordinary race. It tests as many keys, and takes only as long as a few
@@ -20,9 +20,11 @@ const KEYS = 16;
 const PLAIN_ROUNDS = 8;
 /** Run at least this many rounds, because on a busy machine all duplicates of one round may miss the window. */
 const ROUNDS_MIN = 2;
-/** The duplicates arrive from shortly before the first request can finish until after the last one has. */
+/**
+ * How long before the first request can finish the duplicates start. They continue until the last request has finished.
+ */
 const EARLY_MS = 10;
-/** The seed shifts the waves of each round by less than this. */
+/** The upper bound of the random offset for each round's duplicates. */
 const SHIFT_MS = 5;
 const WAVES = 5;
 const BETWEEN_WAVES_MS = 20;

@@ -5,13 +5,13 @@ import { copies, times } from "../harness/plan/attempts.ts";
 import { barrierOf } from "../harness/plan/bursts.ts";
 
 /**
- * One round of the largest burst takes as long as one round of all other sizes together, and finds more. So it gets
- * half as many rounds, but at least this many, except in a quick run of all scenarios.
+ * The minimum number of rounds for the largest burst, except in a quick run of all scenarios. That burst finds the most
+ * races, but takes as long as all other sizes together, so it gets half the rounds.
  */
 const LARGEST_ROUNDS_MIN = 10;
 /**
- * Operations usually share their idempotency layer, so those after the first get fewer bursts. Each may still have its
- * own race.
+ * Burst settings for the operations after the first. They get fewer bursts because they usually share its idempotency
+ * code, but each may still have its own race.
  */
 const OTHERS = { size: 10, share: 0.2, roundsMin: 2 };
 

@@ -70,7 +70,10 @@ function injectionsOf(context: PlanContext, endpoint: Endpoint): readonly Inject
   });
 }
 
-/** These clients do not wait for a final response: after a decline, no retry can succeed. */
+/**
+ * Makes each call be declined. The clients do not wait for a final response, because no retry can succeed after a
+ * decline.
+ */
 function declines({ callers, isCoreOnly }: PlanContext, { name, calls = [], usualCall }: Endpoint): readonly Step[] {
   return calls.flatMap((call, index) => {
     if (siteOf(call) === usualCall || (isCoreOnly && !mayBeRequired(call))) return [];

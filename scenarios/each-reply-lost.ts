@@ -26,9 +26,10 @@ const scenario: Scenario = {
     SHORT_LEASE,
   ],
 
-  /** The first attempts of all endpoints come first, so that their clients wait for one lease together. */
+  /** Sends the first attempts of all endpoints before any retry, so that their leases expire at the same time. */
   plan(context) {
-    // A quick run has only clients that stop at their success: a write that is sent again needs no retry to do harm.
+    // A quick run omits clients that retry after a success. A write that the Redis client resends does harm without any
+    // retry.
     const trials = context.isCoreOnly ? { clientsOf: (one: AttemptPlan) => [{ ...one, stopsAtSuccess: true }] } : {};
     const injections = context.endpoints.flatMap((endpoint) =>
       atStatements(context, endpoint, "reply-lost", placesFor(endpoint, "reply-lost"), trials),

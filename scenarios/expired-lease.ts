@@ -16,14 +16,14 @@ import { warmUp } from "../harness/plan/warm-up.ts";
 
 const PAUSED_REPLICA = 0;
 const OTHER_REPLICA = 1;
-/** A pause takes as long as the lease, so each one is used for several keys. */
+/** The number of keys that share one pause, because each pause lasts a whole lease. */
 const KEYS_PER_PAUSE = 8;
 /**
  * The number of concurrent duplicates per key. On a busy machine, more would make the scenario outlast a short
  * retention.
  */
 const RACERS_PER_KEY = 3;
-/** Time for the zombie to finish what it still can. */
+/** How long to wait for the resumed old holder (the zombie) to finish its remaining work. */
 const AFTERMATH_MS = 400;
 
 const scenario: Scenario = {

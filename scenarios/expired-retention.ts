@@ -1,6 +1,6 @@
 /**
- * Late in the retention, the response must still be stored. After it, the key is new, also for the processor: a
- * processor that keeps keys for longer would replay the old charge instead of making the new one.
+ * Checks that a response is still replayed shortly before its key expires, and that the key counts as new afterwards.
+ * The payment processor must see a new key too. If it keeps keys longer, it would otherwise replay the old charge.
  */
 
 import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
@@ -11,7 +11,7 @@ import { needed } from "../harness/plan/need.ts";
 import { retentionUpTo } from "../harness/plan/needs.ts";
 import { warmUp } from "../harness/plan/warm-up.ts";
 
-/** A run does not wait for a longer retention. */
+/** The scenario is skipped if keys are retained for longer than this, because it must wait for them to expire. */
 const RETENTION_MS_MAX = 30_000;
 const MARGIN_MS = 700;
 
@@ -50,7 +50,8 @@ const scenario: Scenario = {
     // Every replica must have the response, not only the one that gave it.
     const onEachReplica = times(replicas, (number) => onReplica(number - 1, retried)).flat();
     return [
-      // A cold process on a busy machine can take most of a short retention for its first response.
+      // Warms up first, because a cold process on a busy machine can use most of a short retention for its first
+      // response.
       ...warmUp(context, endpoints[0].name),
       { do: "start", attempts: [...untouched, ...retried] },
       { do: "join" },

@@ -10,7 +10,7 @@ import { either } from "../harness/plan/need.ts";
 import { FAILURE, INVALID } from "../harness/plan/needs.ts";
 
 const DUPLICATES = 10;
-/** A round is short, because nothing is executed. */
+/** The minimum number of rounds. Rounds are cheap, because the failing requests execute nothing. */
 const ROUNDS_MIN = 2;
 
 const scenario: Scenario = {
@@ -58,8 +58,8 @@ const scenario: Scenario = {
 };
 
 /**
- * An unfinished record may be free or held, and only a retry shows which. If the failure may have come after a call to
- * the processor, only a successful retry links that charge to an effect.
+ * Retries without the failure, because only a retry shows whether an unfinished key is free or still held. If the
+ * processor may have charged, it retries until a final response, because only a success links that charge to an effect.
  */
 function retried({ operation, endpoint, caller }: AttemptPlan, isDownstream: boolean): Step {
   return { do: isDownstream ? "persist" : "send", attempts: [{ operation, endpoint, caller }] };

@@ -1,6 +1,6 @@
 /**
- * The intent is recorded and the processor was not called. After a takeover the target must ask the processor before it
- * calls.
+ * The service has stored its intent to charge, but has not called the processor. A retry that takes over the key must
+ * query the processor before it charges.
  */
 import { localCells } from "../harness/plan/fault-cells.ts";
 import { faultsAt } from "../harness/plan/fault-grid.ts";

@@ -1,5 +1,6 @@
 /**
- * The outcome is recorded. After a takeover the target must finish the operation and must not call the processor again.
+ * The service has stored the processor's result. A retry that takes over the key must finish the operation without
+ * calling the processor again.
  */
 import { localCells } from "../harness/plan/fault-cells.ts";
 import { faultsAt } from "../harness/plan/fault-grid.ts";

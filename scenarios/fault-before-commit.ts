@@ -1,4 +1,4 @@
-/** Effect and record are written and not committed. Afterwards both must exist, or neither. */
+/** The effect and the key record are written but not committed. After a fault here, both must exist or neither. */
 
 import { errorAndOneCrash } from "../harness/plan/core-faults.ts";
 import { failing, localCells } from "../harness/plan/fault-cells.ts";

@@ -1,4 +1,4 @@
-/** The work is done and the transaction has begun. It must not leave half of its effect behind. */
+/** The transaction has begun, and is about to write the effect. A fault here must not leave a partial effect. */
 import { localCells } from "../harness/plan/fault-cells.ts";
 import { faultsAt } from "../harness/plan/fault-grid.ts";
 

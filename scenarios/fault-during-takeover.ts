@@ -7,7 +7,9 @@ import { localCells } from "../harness/plan/fault-cells.ts";
 import { faultsAt } from "../harness/plan/fault-grid.ts";
 import { placedAt, underFaults } from "../harness/plan/fault-steps.ts";
 
-/** Long enough for an attempt to reach the failpoint at which it hangs. */
+/**
+ * How long the client waits before it disconnects. The request needs this time to reach the failpoint where it hangs.
+ */
 const HOLDER_MS = 250;
 
 export default faultsAt({

@@ -47,7 +47,7 @@ const scenario: Scenario = {
     return [
       ...underFaults(placedAt(HOLDING, { fault: "delay", ms: leaseMs + OLD_GOES_ON_MS }, attempts), [
         { do: "start", attempts: onReplica(OLD_REPLICA, attempts) },
-        // The leases start here.
+        // Waits until each request has claimed its key, which starts its lease.
         { do: "until-fired" },
         ...underFaults(placedAt(TAKING_OVER, { fault: "delay", ms: NEW_IS_HELD_MS }, attempts), [
           { do: "wait", ms: leaseMs + TAKEOVER_MS },

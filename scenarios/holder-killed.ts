@@ -18,7 +18,7 @@ const KEYS_PER_KILL = 6;
 /** The number of operations that the leading client completes before the kill. */
 const LEAD = 2;
 
-/** The broker, and not the sender, chooses the replica of a message. */
+/** Excludes queue consumers. The broker chooses their replica, so a message cannot target the one that is killed. */
 const ONLY_REQUESTS = need(
   "no queue",
   ({ endpoints }) => endpoints.every(({ delivery }) => delivery !== "queue"),
@@ -75,8 +75,8 @@ function oneKill(attempts: readonly AttemptPlan[], slowMs: number): readonly Ste
 }
 
 /**
- * For a target whose requests cannot be made slow, as with SQLite. Several clients keep the replica busy, and it is
- * killed when one more client has its responses. So the kill hits a running request, however fast the target is.
+ * Kills a replica whose requests cannot be made slow, as with SQLite. Several clients keep it busy, and the kill comes
+ * when an extra client has finished its shorter list. So it hits a running request, however fast the service is.
  */
 function amidRequests(context: PlanContext, kill: number): readonly Step[] {
   const operationsOf = (client: number, count: number) =>

@@ -10,7 +10,7 @@ import { UNIQUE } from "../harness/plan/keys.ts";
 import { need } from "../harness/plan/need.ts";
 import { scaled } from "../harness/plan/sizes.ts";
 
-/** The most common ones come first. */
+/** The suffixes to append to a key, most common first. */
 const SUFFIXES = [
   ...SUFFIX_WORDS.map((word) => `:${word}`),
   ...["lock", "response", "result", "status"].map((word) => `-${word}`),

@@ -20,9 +20,11 @@ const TAKEOVER_MS = 100;
  * The old holder is delayed this much longer than the lease, so that the other attempt has finished before it fails.
  */
 const BEYOND_LEASE_MS = 1_000;
-/** The processor takes this long for the other attempt. Most callers of a processor wait longer. */
+/**
+ * The delay of the processor's response to the retry that takes over the key. It is below the timeout of most services.
+ */
 const CALL_MS = 400;
-/** The old holder fails in the middle of that call. */
+/** How long after its lease the old holder fails. This falls in the middle of the retry's processor call. */
 const IN_CALL_MS = TAKEOVER_MS + CALL_MS / 2;
 
 const scenario: Scenario = {

@@ -32,8 +32,8 @@ const scenario: Scenario = {
 };
 
 /**
- * Many targets echo the texts of a request in their response. Each text is tried in two lengths, because the target's
- * length limit is unknown.
+ * Builds requests that get a large response. Without a `large` request it sends long text fields, which many services
+ * echo. It tries two lengths, because the service's limit is unknown.
  */
 function withLongResponses({ endpoints, callers }: PlanContext): readonly AttemptPlan[] {
   return endpoints.flatMap(({ name: endpoint, hasLarge, texts }): readonly AttemptPlan[] => {

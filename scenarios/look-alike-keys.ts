@@ -19,7 +19,8 @@ const scenario: Scenario = {
       key,
     });
     const attempts = similarKeys(context).map((key, index) => withKey(`similar-${index + 1}`, key));
-    // No key ends in a space: some web servers keep it and some cut it, which says nothing about the idempotency layer.
+    // Keys with a trailing space are not tested. Some web servers trim it and others do not, regardless of the
+    // idempotency code.
     return [{ do: "send", attempts: [...attempts, ...attempts, ...longKeys(context)] }, { do: "observe" }];
   },
 };
@@ -47,8 +48,9 @@ function similarKeys(context: PlanContext): readonly string[] {
 const LONG_KEYS = [64, 200];
 
 /**
- * Where the contract is silent, the target may refuse a long key in any way. But if it accepts two, it must execute both.
- * Their bodies are equal, because a fingerprint would otherwise turn the collision into a refusal.
+ * Builds pairs of long keys that differ in their last character, if the contract sets no limit. The service may refuse
+ * them, but must execute both if it accepts both. The bodies are equal, because a payload check would otherwise hide
+ * the collision as a refusal.
  */
 function longKeys(context: PlanContext): readonly AttemptPlan[] {
   const {

@@ -1,4 +1,4 @@
-/** A request that should have had a key. */
+/** Sends requests without an idempotency key to a service that requires one. */
 
 import type { Scenario } from "../harness/model/run/scenario.ts";
 import { times } from "../harness/plan/attempts.ts";

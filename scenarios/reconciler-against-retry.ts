@@ -22,7 +22,9 @@ import { warmUp } from "../harness/plan/warm-up.ts";
 const KEYS = 6;
 const RECONCILING = "reconciling";
 const RACERS_PER_KEY = 3;
-/** The bursts begin before the leases expire and end when the reconciler has looked at the keys. */
+/**
+ * The number of retry bursts. They start before the leases expire, and end after the reconciler has checked the keys.
+ */
 const BURSTS = 4;
 const EARLY_MS = 100;
 const BETWEEN_BURSTS_MS = 80;
@@ -94,9 +96,9 @@ function leftOpen(
 }
 
 /**
- * The handler fails, so that only the reconciler can finish the operation. A handler that is merely waiting might still
- * query the processor itself. Runs one key at a time, because with several keys the reconciler would outlive only its
- * lease of the last one.
+ * Delays the reconciler beyond its lease. The handler is made to fail, so that only the reconciler can finish the
+ * operation; a waiting handler might query the processor itself. Use one key at a time, because with several only the
+ * last key's lease would expire.
  */
 function outlivedAt(phase: string, attempts: readonly AttemptPlan[], leaseMs: number): readonly Step[] {
   return underFaults(

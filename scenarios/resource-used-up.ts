@@ -36,7 +36,10 @@ const scenario: Scenario = {
   },
 };
 
-/** The duplicate finds no finished key, waits for the lock on the resource, and then finds it used up. */
+/**
+ * Sends a duplicate during a slow request. The duplicate finds no completed key, waits for the resource's lock, and
+ * then finds the resource used up.
+ */
 function inFlight(attempt: AttemptPlan): readonly Step[] {
   return [
     { do: "start", attempts: [{ ...attempt, condition: "slow" }] },

@@ -1,6 +1,4 @@
-/**
- * Every process of the target ends and starts again. Its earlier responses must not have existed only in its memory.
- */
+/** Restarts every process of the service, to find responses that were stored only in memory. */
 
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { numbered, onReplica, times } from "../harness/plan/attempts.ts";

@@ -34,7 +34,7 @@ const scenario: Scenario = {
       endpoint: endpoint.name,
       caller: context.callers[0],
     });
-    // The earlier call may also have been declined.
+    // Makes the processor decline every second operation, because a retry must also resume after a decline.
     const declined =
       context.hasProcessor && endpoint.usualCall === undefined ? attempts.filter((_, index) => index % 2 === 1) : [];
     const resumed = underFaults(

@@ -37,7 +37,7 @@ const scenario: Scenario = {
 
 interface Outage {
   readonly name: string;
-  /** One for each replica. */
+  /** The faults that cause the outage, one per replica. */
   readonly faults: readonly FaultStep[];
 }
 

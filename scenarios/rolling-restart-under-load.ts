@@ -9,7 +9,7 @@ import { RESTART, SHORT_LEASE } from "../harness/plan/needs.ts";
 import { keysAtOnce } from "../harness/plan/sizes.ts";
 import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
 
-/** New operations for each replica that restarts. */
+/** The number of new operations to send during each restart. */
 const KEYS_PER_WAVE = 16;
 /** How long a replica stays down. */
 const AWAY_MS = 100;

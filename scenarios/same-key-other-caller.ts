@@ -36,7 +36,10 @@ const scenario: Scenario = {
     return tested.flatMap(({ name: endpoint, repeatsReference = false }, index): readonly Step[] => {
       const sample = index + 1;
       const ofAlice = (operation: string): AttemptPlan => ({ operation, endpoint, caller: alice });
-      /** Also with the same body: a target that ignores the caller would replay the first response. */
+      /**
+       * Builds the second caller's request with the same key and body. A service that ignores the caller would replay
+       * the first response.
+       */
       const twinOf = (operation: string, first: AttemptPlan): AttemptPlan => ({
         ...ofBob(operation, first),
         ...bodyOf({ repeatsReference }, first.operation),

@@ -1,4 +1,4 @@
-/** One key on one route, with and without a query that makes it another request. */
+/** Sends one key to the same route twice: without a query string, and with one that changes the outcome. */
 
 import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
 import { rivalsInTurnAndRacing } from "../harness/plan/bursts.ts";

@@ -18,7 +18,7 @@ const WRONG_REPLICA = 1;
 const KEYS = 6;
 const RACERS_PER_KEY = 4;
 const BURSTS = 5;
-/** Long enough for a cleanup that uses the wrong clock. */
+/** How long to wait for a cleanup job, which may delete keys early if it uses the wrong clock. */
 const CLEANUP_MS = 600;
 
 const scenario: Scenario = {
@@ -71,7 +71,8 @@ const scenario: Scenario = {
           attempts: many(`raced-${round}`).flatMap((attempt) => copies(RACERS_PER_KEY, attempt)),
         }),
       ),
-      // The frozen replica leaves leases behind whose end it took from its own clock.
+      // Freezes the replica with the wrong clock while it holds keys, because it may have computed their lease expiry
+      // from that clock.
       { do: "start", attempts: onReplica(WRONG_REPLICA, slowly(frozen)) },
       { do: "wait", ms: Math.ceil(endpoint.slowMs / 2) },
       {

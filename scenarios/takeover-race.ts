@@ -17,7 +17,7 @@ import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
 const HOLDING = "claimed";
 const KEYS = 8;
 const RACERS_PER_KEY = 4;
-/** The bursts begin before the leases expire and end after that. */
+/** The number of retry bursts. They start before the leases expire, and end after the expiry. */
 const BURSTS = 4;
 const EARLY_MS = 120;
 const BETWEEN_BURSTS_MS = 20;
@@ -65,7 +65,10 @@ function hungHolders(attempts: readonly AttemptPlan[], leaseMs: number): readonl
   ]);
 }
 
-/** The killed replica is back before the leases expire, so that all replicas take part in the race. */
+/**
+ * Kills the replica that holds the keys. It restarts before the leases expire, so that all replicas take part in the
+ * race.
+ */
 function killedHolders(attempts: readonly AttemptPlan[], slowMs: number, leaseMs: number): readonly Step[] {
   return [
     { do: "start", attempts: onReplica(KILLED_REPLICA, slowly(attempts)) },

@@ -8,7 +8,7 @@ import { atAllEndpoints, numbered } from "../harness/plan/attempts.ts";
 import { scaled, wavesOf } from "../harness/plan/sizes.ts";
 
 const CLIENTS = 100;
-/** New keys, which show whether the rate limit is over. */
+/** The number of requests with new keys that check whether the rate limit has ended. */
 const NEWCOMERS = 3;
 
 const scenario: Scenario = {
@@ -29,7 +29,8 @@ const scenario: Scenario = {
         do: "send",
         attempts: numbered(NEWCOMERS, { operation: "newcomer", endpoint: endpoints[0].name, caller: callers[0] }),
       },
-      // One more request each. A longer wait could outlast the retention, after which a stored refusal is forgotten.
+      // Retries each unfinished operation only once more. Retrying for longer could outlast the retention, which would
+      // hide a stored refusal.
       { do: "send", attempts, only: "unanswered" },
     ];
   },

@@ -3,7 +3,7 @@ import type { Scenario } from "../harness/model/run/scenario.ts";
 import { need } from "../harness/plan/need.ts";
 import { phasesAt, SEVERAL_WORKERS, spread, WORK, workPlan } from "../harness/plan/work-faults.ts";
 
-/** Each pause can take a whole lease. */
+/** Limits for the number and total time of pauses, because each can last a whole lease. */
 const PAUSES_MAX = 4;
 const PAUSES_MS_MAX = 60_000;
 /** A quick run includes the scenario if the lease is at most this long. */

@@ -29,7 +29,7 @@ const scenario: Scenario = {
   plan(context) {
     const most = COMMITS_MAX[context.isCoreOnly ? "quick" : "usual"];
     const { leaseMs } = context.contract;
-    // The database may end a transaction that is idle for a whole lease.
+    // Keeps the delay below the lease, because the database may end a transaction that is idle for that long.
     const holdMsMax = Math.min(HOLD_MS_MAX, leaseMs === "undocumented" ? Infinity : Math.round(0.75 * leaseMs));
     return workPlan(
       context,
@@ -37,7 +37,7 @@ const scenario: Scenario = {
         const ms = Math.min(Math.max(quietMsOf(work), HOLD_MS_MIN), holdMsMax);
         const slow = { fault: "slow-commit", ms } as const;
         const commits = phasesAt("before", "commit", work.commits, ({ isCommit }) => isCommit);
-        // This includes the command that enqueues a job in Redis.
+        // Unlike `commits`, this list includes the command that enqueues a job in Redis.
         const all = phasesAt("before", "commit", work.commits, () => true);
         return [
           ...spread(commits, most).map((phase) => ({ phase, fault: slow })),

@@ -15,7 +15,10 @@ import { leavesClaims } from "../harness/plan/quick-run.ts";
 import { wavesOf } from "../harness/plan/sizes.ts";
 import { withTwin } from "../harness/plan/stopping-clients.ts";
 
-/** Before any work, before and after the call to the processor, and with everything done except the commit. */
+/**
+ * The phases at which a request is frozen: before any work, before and after the processor call, and right before the
+ * commit.
+ */
 const PHASES = ["claimed", "intent-recorded", "downstream-called", "before-commit"];
 const FROZEN_REPLICA = 0;
 const OTHER_REPLICA = 1;

@@ -73,7 +73,7 @@ export async function merge<Merged extends Report | LoadReport = Report>(
   return call({ name: "merge", folders: checkedFolders(folders), choices: checkedOptions("merge", options) }, options);
 }
 
-/** Returns its argument, so that the compiler checks it. A run checks it completely. */
+/** Returns its argument unchanged, so that the compiler checks the target's type. A run does the full validation. */
 export function defineTarget(target: Target): Target {
   return target;
 }

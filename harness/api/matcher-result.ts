@@ -1,4 +1,4 @@
-/** What `toBeIdempotent` says about a report. */
+/** Converts a report to the result and message of the Vitest matcher `toBeIdempotent`. */
 import { join } from "node:path";
 import { limitText } from "../report/reporters/failures/told-causes.ts";
 import { printable } from "../report/reporters/printable.ts";
@@ -29,7 +29,7 @@ export function matcherResult(
     ];
     return told(false, "it failed", [...(found.find((lines) => lines !== null) ?? []), pageLine(report)]);
   }
-  // Vitest fails the test if `pass` equals `isNot`. An inconclusive run proves neither claim.
+  // An inconclusive run must fail the test, with or without `.not`. Vitest does that if `pass` equals `isNot`.
   const reasons = [...new Set(parts.flatMap(reasonsOf))].slice(0, REASONS_MAX);
   return told(isNot, "the run was inconclusive", [...reasons, pageLine(report)]);
 }
@@ -62,7 +62,7 @@ function limitLines(report: Report): readonly string[] | null {
   return limit === undefined ? null : [`A documented limit: ${limitText(limit)}`, limit.message];
 }
 
-/** Skipped scenarios are a reason only if no other one ran. */
+/** Lists why the run is inconclusive. Mentions skipped scenarios only if all scenarios were skipped. */
 function reasonsOf({ reasons, scenarios }: Report): readonly string[] {
   const isAllSkipped = scenarios.every(({ verdict }) => verdict === "skip");
   const open = scenarios.filter(({ verdict }) => isAllSkipped || verdict === "inconclusive");

@@ -62,7 +62,7 @@ function programIn({ program, directory, env }: Caller): string {
   if (folder.endsWith(join("node_modules", ".bin")) && isWithin(directory, resolve(folder, "..", ".."))) {
     return "npx idemproof";
   }
-  // npx adds the folder of a package to PATH for one command only.
+  // Ignores PATH entries inside node_modules, because npx adds them for one command only.
   const isOnPath = !folder.split(sep).includes("node_modules") && (env["PATH"] ?? "").split(delimiter).includes(folder);
   return isOnPath ? "idemproof" : `node ${shellWord(shownPath(program, directory))}`;
 }

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
-/** This file runs from `dist/harness/api`, three levels below. */
+/** The compiled file is in `dist/harness/api`, three levels below the package root. */
 export const packageRoot = join(import.meta.dirname, "..", "..", "..");
 
 export const { version } = JSON.parse(readFileSync(join(packageRoot, "package.json"), "utf8")) as { version: string };

@@ -12,10 +12,10 @@ type Written = z.input<typeof targetSchema>;
 type WrittenOperation = NonNullable<Written["operations"]>[string];
 type Command = Pick<WrittenOperation, "setup"> & { command: string };
 
-/** Such as `"2s"`, instead of milliseconds. */
+/** A duration with a unit, such as `"2s"`. Every field in milliseconds also accepts this form. */
 type Time = `${number}${"ms" | "s" | "m" | "h" | "d"}`;
 
-/** Accepts an object with `as const` too. */
+/** Makes all fields readonly, so that an `as const` object is accepted. Fields in milliseconds also accept a `Time`. */
 type DeepReadonly<Value> = Value extends readonly (infer Item)[]
   ? readonly DeepReadonly<Item>[]
   : Value extends object
@@ -24,9 +24,12 @@ type DeepReadonly<Value> = Value extends readonly (infer Item)[]
 
 /** What a target file holds, as an object. */
 export interface Target extends DeepReadonly<Omit<Written, "contract" | "operations">> {
-  /** What clients can do, and the commands of scheduled runs. */
+  /** The operations to test, by name. Each is a request that clients send, or the command of a scheduled job. */
   readonly operations?: DeepReadonly<Record<string, WrittenOperation | Command>> | undefined;
-  /** The id of a profile, or a profile with the promises that differ from it. */
+  /**
+   * The idempotency contract: the id of a built-in contract, or an object that extends one and overrides some of its
+   * promises.
+   */
   readonly contract?: string | DeepReadonly<Written["contract"]>;
 }
 
@@ -38,15 +41,15 @@ export interface Report extends SavedReport {
   reportDir: string;
   /** What went wrong without changing the verdict. */
   warnings: string[];
-  /** The second run of a target that has deliveries beside its operations. */
+  /** The report for `deliveries`, which run separately if the target also has operations. */
   deliveries?: Report;
-  /** The run of the groups of `related`, if the target has other parts before it. */
+  /** The report for the groups in `related`. Absent if they are the target's first part. */
   related?: Report;
-  /** The run of the `journeys`, if the target has other parts before it. */
+  /** The report for `journeys`. Absent if they are the target's first part. */
   journeys?: Report;
 }
 
-/** The messages are for people, and may change between releases. */
+/** A progress event for `onProgress`. Its `message` is meant for people, and may change between releases. */
 export type Progress =
   | { readonly type: "step" | "warning" | "failure"; readonly message: string }
   | { readonly type: "scenario"; readonly message: string; readonly number: number; readonly total: number };
@@ -54,7 +57,10 @@ export type Progress =
 export interface CheckOptions {
   /** Stops the call. It rejects with the signal's reason after everything that it started has ended. */
   readonly signal?: AbortSignal | undefined;
-  /** It is not awaited. If it throws or rejects, the call goes on and reports a warning. */
+  /**
+   * Receives each progress event, and is not awaited. If it throws or rejects, the call continues and reports a
+   * warning.
+   */
   readonly onProgress?: ((progress: Progress) => void) | undefined;
   /** Where relative paths start, and where `.idemproof/` is. Default: the current folder. */
   readonly cwd?: string | undefined;
@@ -85,7 +91,7 @@ export interface RunOptions extends ExploreOptions {
   readonly quick?: boolean | undefined;
   /** Ends the run at the first failure. */
   readonly bail?: boolean | undefined;
-  /** After a failure, finds the smallest recipe that still fails, for up to five causes. Default: true. */
+  /** After a failure, finds the fewest steps that reproduce it, for up to five causes. Default: true. */
   readonly minimise?: boolean | undefined;
   /** The seed for all random choices. Default: a new one, which the report names. */
   readonly seed?: number | undefined;
@@ -106,7 +112,7 @@ export interface RunOptions extends ExploreOptions {
    * against `passed`.
    */
   readonly known?: readonly string[] | undefined;
-  /** Fails also on harm that the target documents as a limit. */
+  /** If true, the run also fails on violations that the target documents as known limits. */
   readonly failOnLimits?: boolean | undefined;
   /** Hosts outside this machine that may be tested. */
   readonly allowHost?: readonly string[] | undefined;
@@ -124,7 +130,10 @@ export interface FuzzOptions extends ExploreOptions, Pick<RunOptions, "seed" | "
   readonly concurrency?: number | undefined;
 }
 
-/** Give one of `rate`, `stages`, and `connections`. With none, the load searches for the highest rate. */
+/**
+ * Set at most one of `rate`, `stages`, and `connections`. Without them, the load searches for the highest sustainable
+ * rate.
+ */
 export interface LoadOptions extends Omit<ExploreOptions, "budgetMs">, Pick<RunOptions, "seed" | "allowHost"> {
   /** Operations per second. */
   readonly rate?: number | undefined;
@@ -133,20 +142,26 @@ export interface LoadOptions extends Omit<ExploreOptions, "budgetMs">, Pick<RunO
   /** Runs a closed loop with this many connections. */
   readonly connections?: number | undefined;
   readonly durationMs?: number | undefined;
-  /** Such as `"p99 < 250ms"`, `"errors < 1%"`, `"rate > 500"`, or for one operation `"order: p99 < 1s"`. */
+  /**
+   * Limits that the load must meet, such as `"p99 < 250ms"`, `"errors < 1%"`, `"rate > 500"`, or for one operation
+   * `"order: p99 < 1s"`.
+   */
   readonly thresholds?: readonly string[] | undefined;
   /** The path of an earlier load.json. The report shows the change, and `"p99 < baseline + 10%"` limits it. */
   readonly baseline?: string | undefined;
-  /** `true`: all faults that the target allows. Or their ids, such as `"kill-replica"`. */
+  /** The ids of the faults to inject, such as `"kill-replica"`, or `true` for all faults that the target allows. */
   readonly faults?: boolean | readonly string[] | undefined;
   /** The percentage of operations that get an extra request of each kind. */
   readonly mix?: { readonly duplicates?: number; readonly retries?: number; readonly mismatches?: number } | undefined;
   readonly pace?: "constant" | "exponential" | undefined;
-  /** A name, or a mix such as `"order=70,capture=30"`. Default: the first operation of the target. */
+  /**
+   * The operation to send, or a weighted mix such as `"order=70,capture=30"`. Default: the first operation of the
+   * target.
+   */
   readonly operation?: string | undefined;
   /** How long a client waits before it retries. Default: 2 s. */
   readonly timeoutMs?: number | undefined;
-  /** 99 of 100 operations must start at most this late. Default: 100 ms. */
+  /** How far behind schedule the load generator may start operations, at p99. Default: 100 ms. */
   readonly latenessMs?: number | undefined;
   /** When to start: the same for all shards. A number is in milliseconds since 1970. */
   readonly startAt?: Date | number | undefined;

@@ -19,10 +19,10 @@ export function historyAt(path: string): string {
   return existsSync(join(path, HISTORY)) ? join(path, HISTORY) : path;
 }
 
-/** The parts of the run whose first part wrote this history. None if it had one part. */
+/** Reads the list of a run's parts from the report.json beside this history. Empty if the run had only one part. */
 export async function partsBeside(history: string): Promise<Whole["parts"]> {
   if (basename(history) !== HISTORY) return [];
-  // A history can be judged without its report.
+  // Ignores a missing report, because a history can be judged without it.
   const report = await readReport(join(dirname(history), "report.json")).catch(() => null);
   return report?.whole?.parts ?? [];
 }

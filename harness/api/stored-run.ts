@@ -15,11 +15,14 @@ import { reportOf } from "./reports/run-report.ts";
 
 export interface StoredRun {
   readonly report: Report;
-  /** Null for a client. */
+  /** Null if the run tested a client program instead of a service. */
   readonly judgement: Judgement | null;
 }
 
-/** The lines are not checked against a schema. There are millions of them, and Idemproof wrote them. */
+/**
+ * Reads and judges a history file. Skips schema validation, because the file may have millions of lines, and Idemproof
+ * wrote them.
+ */
 export async function storedRun(path: string, { computing }: Pick<Progress, "computing"> = {}): Promise<StoredRun> {
   try {
     const stored = await readAnyHistory(path, (share) => computing?.("reading the history", share));

@@ -1,5 +1,5 @@
 /** `import "idemproof/vitest"` adds the matcher `toBeIdempotent` to Vitest. */
-// Only this form of import stays in the declarations, and the matcher has no type without it.
+// The matcher's type needs this import in the generated .d.ts file, and TypeScript keeps only this form there.
 import "vitest";
 import { expect } from "vitest";
 import { checkedOptions } from "./call/checked-options.ts";

@@ -6,7 +6,7 @@ import type { Load } from "./schedule.ts";
 import type { Threshold } from "./threshold.ts";
 
 export interface BenchOptions {
-  /** Without a rate or a duration, the bench chooses one. */
+  /** If `rate` or `durationMs` is null, the bench chooses that value. */
   readonly load: Pick<Load, "pace" | "seed"> & { readonly rate: number | null; readonly durationMs: number | null };
   /** The number of keys and their retention, for which storage is projected. */
   readonly volume: Volume;
@@ -30,7 +30,7 @@ export interface BenchOptions {
 /** A target with this many seconds of requests in flight is far behind. More requests would only fill the memory. */
 const IN_FLIGHT_SECONDS = 2;
 const IN_FLIGHT_MIN = 1_000;
-/** Each request in flight is a connection, and the number of open files of a process is limited. */
+/** Limits the requests in flight. Each needs a connection, and a process can open only a limited number of files. */
 const IN_FLIGHT_MAX = 10_000;
 
 export function inFlightMaxOf({ rate }: Load): number {

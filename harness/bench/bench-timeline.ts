@@ -1,13 +1,16 @@
-/** The load of one target over time: offered and achieved rate, and the latency of first uses. */
+/**
+ * The timeline of one target in a bench: offered and achieved rate, and the latency of first uses (requests with a new
+ * key).
+ */
 import type { Micros } from "../model/target/operation.ts";
 import type { ClassMeasurement, Measurements } from "./measurements.ts";
 import type { BenchClass } from "./report/bench-class.ts";
 import type { BenchPoint } from "./report/bench-report.ts";
 import { quantile } from "./statistics.ts";
 
-/** With more points, each has too few samples for its percentiles. */
+/** The most points in the timeline. With more, each point would have too few samples for its percentiles. */
 const POINTS_MAX = 60;
-/** A short bench still needs enough points for a line. */
+/** The fewest points in the timeline, so that even a short bench can be drawn as a line. */
 const POINTS_MIN = 10;
 const POINT_MICROS = 1_000_000;
 

@@ -1,12 +1,12 @@
 /**
- * A bench, from its targets to its report:
+ * Runs a bench:
  *
- * 1. start the environment of each target
- * 2. measure exact costs, the price of a key, and storage, with single requests
- * 3. measure the capacity, and send the load to all targets at the same time
- * 4. measure the cleanup of each target, if asked for
- * 5. read the ground truth, and stop everything
- * 6. judge the recorded histories, and make the report
+ * 1. Start the environment of each target.
+ * 2. Send single requests to measure the database work and the storage that a key costs.
+ * 3. Measure the capacity, and send the load to all targets at the same time.
+ * 4. With `--expired`, measure each target's cleanup of expired keys.
+ * 5. Read the effects, and stop everything.
+ * 6. Judge the recorded histories, and build the report.
  */
 
 import { join } from "node:path";
@@ -65,7 +65,7 @@ export async function bench(
       signal.throwIfAborted();
     }
     loaded = await underLoad(benches, senderTo(benches, options), options);
-    // One after another, because a cleanup slows down every database on this machine.
+    // Measures the targets one after another, because one target's cleanup slows down every database on this machine.
     for (const one of lossIn(benches) === null && !signal.aborted ? benches : []) {
       await unlessOverdue(one.measureFoundRecords(), signal);
       await unlessOverdue(one.measureCleanup(loaded.load, options), signal);
@@ -140,7 +140,10 @@ function lossIn(benches: readonly TargetBench[]): string | null {
   return null;
 }
 
-/** A round stops when a process ends, and its measurements are kept. */
+/**
+ * Returns the function that sends one round of the load. If a target's process exits, the round stops but keeps its
+ * measurements.
+ */
 function senderTo(benches: readonly TargetBench[], { signal, progress, timeoutMs }: BenchOptions): SendRound {
   const slowMs = benches.map(({ operation }) => (operation.classes.includes("conflict") ? operation.slowMs : null));
   let round = 0;

@@ -20,7 +20,7 @@ const BURST_SECONDS = 1;
 const REQUESTS_MAX = 2_000;
 /** The time limit for preparing the users or setups of one burst. */
 const PREPARE_MS = 4_000;
-/** The rate that is assumed after a refusal, which may have come from a rate limit. */
+/** The highest capacity to assume if the service refused a request, because it may have a rate limit. */
 const REFUSED_RATE_MAX = 50;
 
 export interface MeasuredCapacity {
@@ -89,7 +89,10 @@ async function singleLatencyMs(subject: Subject): Promise<number> {
   return fastest;
 }
 
-/** With a baseline the order is A B B A, so that a machine that gets faster or slower favours no class. */
+/**
+ * Measures the throughput of each request class. Two classes run in the order A B B A, so that a change in machine
+ * speed affects both equally.
+ */
 async function sendBurst(
   subject: Subject,
   classes: readonly BenchClass[],

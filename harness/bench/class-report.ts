@@ -1,4 +1,7 @@
-/** The figures of one class: latencies with their intervals, compared with the baseline, and exact costs. */
+/**
+ * Builds the report for one class of requests, such as replays: latencies with confidence intervals, their difference
+ * from the baseline, and exact costs.
+ */
 import { encodeIntoCompressedBase64 } from "hdr-histogram-js";
 import { randomOf } from "../core/random.ts";
 import { QUANTILES, type Quantile } from "../load/report/measurement.ts";

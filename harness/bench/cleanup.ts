@@ -40,7 +40,7 @@ const CLEANED_WITHIN_MS = 180_000;
 const POLL_MS = 250;
 /** Resolution at which samples are assigned to the time before or after the expiry. */
 const BLOCK_MICROS = 100_000;
-/** Up to this many records are counted one by one at every poll. */
+/** With at most this many records, each poll counts the remaining ones exactly. */
 const COUNTED_MAX = 20_000;
 /**
  * Above `COUNTED_MAX`, exact counting starts when PostgreSQL's row statistics have fallen to this share of the records.
@@ -99,7 +99,10 @@ class CleanupBench {
     this.#options = options;
   }
 
-  /** If adding the records took long, less time is left before the expiry. The report shows it by fewer samples. */
+  /**
+   * Measures latency before and after the records expire. If adding them was slow, the period before is shorter and has
+   * fewer samples.
+   */
   async measure(expiry: Micros): Promise<CleanupReport> {
     const { stage } = this.#target;
     const { load, signal, prefix } = this.#options;
@@ -116,7 +119,7 @@ class CleanupBench {
     return reportOf(measurement, generated, this.#options, { began, expiry, goneAt, end: stage.now(), left });
   }
 
-  /** Returns when the last record was gone, or null if some are left after the time limit. */
+  /** Resolves to the time at which the last expired record was gone, or to null if some remain after the time limit. */
   async waitUntilGone(): Promise<Micros | null> {
     const { stage } = this.#target;
     const { expired, prefix, signal } = this.#options;
@@ -128,7 +131,7 @@ class CleanupBench {
     return null;
   }
 
-  /** Like `waitUntilGone`, but lasts at least as long after the expiry as requests were measured before it. */
+  /** Like `waitUntilGone`, but makes the measurement after the expiry at least as long as the one before it. */
   async #watch(expiry: Micros): Promise<Micros | null> {
     await this.#sleepUntil(expiry);
     const goneAt = await this.waitUntilGone();

@@ -1,4 +1,7 @@
-/** Finds by experiment what the flags of `--url` leave out: the form of the key, the list, and the baseline. */
+/**
+ * Probes a `--url` service for what the flags do not say: the key format, how to read its list of effects, and whether
+ * a request without a key works as the baseline.
+ */
 import { describe, sameBody } from "../model/target/operation.ts";
 import { withLearnedRequest } from "../runner/calibration/calibrate.ts";
 import { isSuccess, type Sent, sendPatiently } from "../runner/calibration/plain-request.ts";

@@ -10,7 +10,7 @@ import type { BenchClass } from "./report/bench-class.ts";
 import { makeUsedKeys, sendSingle } from "./single-request.ts";
 import { exactly } from "./subject.ts";
 
-/** Requests of each class. */
+/** The number of requests measured for each class, such as first uses or replays. */
 const REQUESTS = 16;
 /** Fewer conflicts are sent, because each one waits for a slow request. */
 const CONFLICTS = 5;

@@ -16,7 +16,10 @@ import { RecordTables } from "./record-tables.ts";
 const PREFIX = "expired-";
 /** The number of records that `checkFill` adds and rolls back. */
 const TRIED_RECORDS = 10;
-/** Records for each statement. Several statements show progress, and can be interrupted between two of them. */
+/**
+ * The number of records that one statement inserts. Chunks allow progress messages, and an interrupt between two
+ * statements.
+ */
 const CHUNK_RECORDS = 50_000;
 /** This share of the records is first added and rolled back. Its duration is needed to choose the expiry time. */
 const REHEARSED_SHARE = 0.05;
@@ -28,10 +31,10 @@ const SETTLE_MS = 5_000;
 export interface ExpiringRecords {
   /** The `records.fill` statement of the target file. */
   readonly fill: string;
-  /** Common to the keys of all these records. */
+  /** The prefix that the keys of all these records share. */
   readonly prefix: string;
   readonly count: number;
-  /** Time from the last record until all of them expire. */
+  /** The time between adding the last record and the expiry of all records. */
   readonly leadMs: number;
 }
 
@@ -67,7 +70,7 @@ export async function addExpiringRecords(
   return { expiry };
 }
 
-/** Tries the statement before the load. Throws a `Failure` if it does not add the records that it should. */
+/** Tests the `records.fill` statement before the load. Throws a `Failure` if it does not add the expected records. */
 export async function checkFill(stage: Stage): Promise<void> {
   const found = recordQueryOf(stage);
   if ("reason" in found || found.query.fill === undefined) return;
@@ -104,7 +107,7 @@ interface Rehearsal {
   readonly ms: number;
   /** How many records the statement added. */
   readonly added: number;
-  /** How many of them the query of `records` shows. */
+  /** How many of the added records the target file's `records` query returns. */
   readonly shown: number;
 }
 

@@ -30,7 +30,7 @@ export interface MeasuredTarget {
   readonly caveats: readonly string[];
   readonly priced: Priced;
   readonly storage: MeasuredStorage;
-  /** Null without `--expired`. */
+  /** The measurement of the cleanup of expired keys. Null without `--expired`. */
   readonly cleanup: MeasuredCleanup | null;
   readonly judged: Pick<
     BenchTarget,
@@ -59,7 +59,7 @@ export function finishedReport(loads: readonly MeasuredLoad[], options: ReportOp
   return {
     format: 1,
     result,
-    // A violation decides the result, but the reader must still learn that the figures are not reliable.
+    // Always includes the warnings about unreliable figures, even if a violation has already decided the result.
     reasons: [...new Set([...reasons, ...warnings])],
     caveats: caveatsOf(loads),
     version,

@@ -1,4 +1,4 @@
-/** Sends many first uses, several at once, to fill the tables of the key records. */
+/** Sends many requests with new keys ("first uses"), several at once, to fill the tables that store keys. */
 
 import type { Sender } from "../load/sender/sender.ts";
 import { type LoadTarget, sendAndRecord } from "./load-target.ts";
@@ -18,7 +18,7 @@ export interface FirstUses {
 export interface SentFirstUses {
   /** Keys of the successful requests. */
   readonly keys: readonly string[];
-  /** Bytes of all their responses' bodies. */
+  /** The total size of the successful response bodies. */
   readonly bodyBytes: number;
   /** The outcome of the first unsuccessful request, after which no more are sent. */
   readonly refusal: string | null;

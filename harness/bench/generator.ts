@@ -17,7 +17,7 @@ import { type ClassMeasurement, measure } from "./measurements.ts";
 
 export interface GeneratorOptions {
   readonly sender: Sender;
-  /** With more requests in flight, the target does not keep up, and the load ends. */
+  /** The load stops at this many requests in flight, because the target is not keeping up. */
   readonly inFlightMax: number;
   readonly signal: AbortSignal;
   readonly allowance?: Allowance | undefined;
@@ -25,14 +25,14 @@ export interface GeneratorOptions {
 }
 
 export interface Generated {
-  /** The time from which the times of the schedule count. */
+  /** The start time of the load. The times in the schedule are relative to it. */
   readonly began: Micros;
   readonly started: number;
   /** How late requests were started, in microseconds. */
   readonly lateness: { readonly p50: Micros; readonly p99: Micros; readonly max: Micros };
   /** Requests that were never sent, because too many were in flight or the bench was interrupted. */
   readonly notStarted: number;
-  /** The load ended because too many requests were in flight. */
+  /** True if the load stopped because too many requests were in flight. */
   readonly isOverrun: boolean;
   readonly mostInFlight: number;
   readonly inFlightHalfway: number;
@@ -126,9 +126,12 @@ export async function generateWith<Planned extends Pick<Start, "at">>(
 
 interface Sending {
   readonly sender: Sender;
-  /** Key holders that have no response yet. */
+  /** The slow requests that hold a key for a concurrent duplicate, and have no response yet. */
   readonly holdersInFlight: Set<string>;
-  /** Key holders that the target shed. Their conflicts are not sent, because they would find the key free. */
+  /**
+   * The slow requests that the target rejected under load. Their duplicates are not sent, because the key is free and
+   * no conflict would occur.
+   */
   readonly shedHolders: Set<string>;
 }
 
@@ -181,16 +184,19 @@ interface Result {
   /** When the outcome was known. */
   readonly at: Micros;
   readonly latency: Micros;
-  /** The response is the one that its class expects. */
+  /** True if the response is the expected one for the request's class, such as a replay. */
   readonly belongs: boolean;
   /** True for a conflict request that was not in flight when its key holder finished. */
   readonly foundKeyFree: boolean;
 }
 
-/** Refusals and timeouts are samples too. Dropping them would hide the worst latencies. */
+/**
+ * Records one result. Refusals and timeouts count as latency samples, because dropping them would hide the worst
+ * latencies.
+ */
 export function countResult(measurement: ClassMeasurement, block: number, result: Result): void {
   const { outcome, intended, at, latency, belongs, foundKeyFree } = result;
-  // A contract may name 429 or 503 as its response to a conflict. That is not shed load.
+  // An expected 429 or 503 does not count as load shedding, because a contract may use these statuses for conflicts.
   const wasShed = !belongs && isShed(outcome);
   if (wasShed) measurement.shedAt.push(at);
   if (outcome.kind !== "responded") {

@@ -6,7 +6,7 @@
 import type { Micros } from "../model/target/operation.ts";
 import type { ScheduledRequest } from "./schedule.ts";
 
-/** A request to start at its time. */
+/** A request with its scheduled start time. */
 export interface Start {
   readonly at: Micros;
   /** Null for a key holder, which is not measured. */
@@ -20,7 +20,10 @@ export interface Start {
 const FROM_SHARE = 0.3;
 const UNTIL_SHARE = 0.7;
 
-/** `slowMs`: for each target, how long its slow handler takes; null if it has no conflicts. Each `round` has other keys. */
+/**
+ * Adds the slow requests that hold the keys for conflicts. `slowMs` has their duration for each target, or null if it
+ * gets no conflicts. Each `round` uses new keys.
+ */
 export function withKeyHolders(
   requests: readonly ScheduledRequest[],
   slowMs: readonly (number | null)[],
@@ -28,7 +31,7 @@ export function withKeyHolders(
 ): readonly Start[] {
   const starts: Start[] = [];
   const current = new Map<number, { readonly name: string; readonly at: Micros }>();
-  // All requests move by this much, so that the holder of the first conflict does not start before the load.
+  // Delays the whole schedule, so that the first slow request does not have to start before time 0.
   const shift = Math.max(0, ...slowMs.map((ms) => (ms ?? 0) * 1000 * FROM_SHARE));
   for (const request of requests) {
     const { target } = request;

@@ -9,7 +9,7 @@ import type { Ticket } from "../runner/remote/pace.ts";
 
 export interface Turn {
   readonly ticket: Ticket;
-  /** How far the rate limit has moved the schedule so far. */
+  /** The total delay that waiting for the rate limit has added to the schedule so far. */
   readonly heldMicros: Micros;
 }
 

@@ -1,6 +1,6 @@
 /**
- * The operation of a target that a bench measures, and the classes in which it can be requested. For each of the others
- * the report says why it is not measured.
+ * Chooses the operation that a bench measures, and its possible request classes, such as first use and replay. Gives a
+ * reason for each class that cannot be measured.
  */
 
 import { Failure } from "../core/fail.ts";
@@ -11,21 +11,21 @@ import type { Target, TargetOperation } from "../model/target/target.ts";
 import type { BenchClass } from "./report/bench-class.ts";
 
 export interface MeasuredOperation {
-  /** The operation's baseline and its large variant are further operations of this target. */
+  /** The target, with the variants without a key (`baseline`) and with a large response added as extra operations. */
   readonly target: Target;
   readonly name: string;
   /** The same operation without the idempotency layer. Null if the target file has no such request. */
   readonly baseline: string | null;
   /** The same operation with a large response. Null if the target file has no such request. */
   readonly large: string | null;
-  /** How long its slow request takes; 0 if the target file has none. */
+  /** The duration of the operation's `slow` request, or 0 if the target file has none. */
   readonly slowMs: number;
   readonly caller: string;
   /** The class that all others are compared with. */
   readonly comparedWith: "baseline" | "replay";
   readonly classes: readonly BenchClass[];
   readonly whyNotMeasured: Readonly<Partial<Record<BenchClass, string>>>;
-  /** The field that differs in a mismatch. */
+  /** The payload field to change in a mismatch, which is a request that reuses a key with another payload. */
   readonly changedField: string | null;
 }
 

@@ -6,7 +6,7 @@ import type { Micros } from "../model/target/operation.ts";
 import type { BenchClass } from "./report/bench-class.ts";
 import type { Sample } from "./statistics.ts";
 
-/** The counts have the same names as in the report. */
+/** The measurements of one class of requests. The counters have the same names as in the report. */
 export interface ClassMeasurement extends Sample {
   readonly values: number[];
   readonly blocks: number[];
@@ -21,7 +21,10 @@ export interface ClassMeasurement extends Sample {
   readonly strayed: Map<number, number>;
   /** How many unexpected responses were conflicts that found their key free. Only these are left out of the samples. */
   unmeasured: number;
-  /** Requests without a response. They are samples, with the time that their client would have waited. */
+  /**
+   * The number of requests without a response. They count as latency samples, with the time that a client would have
+   * waited.
+   */
   unanswered: number;
   /** How many of the unanswered requests timed out. */
   timedOut: number;

@@ -1,4 +1,4 @@
-/** When a bench without `--duration` has enough samples. */
+/** Decides when a bench without `--duration` has enough samples. */
 import { randomOf } from "../core/random.ts";
 import type { BenchClass } from "./report/bench-class.ts";
 import { compare, type Estimate } from "./statistics.ts";
@@ -27,7 +27,10 @@ export function lackOf({ operation, measurements }: Subject, blocks: number): nu
   return Math.max(...lacks, lackAt(difference, allowed));
 }
 
-/** Four times as many samples halve an interval. */
+/**
+ * The factor by which the samples must grow to reach the allowed precision. It is squared, because halving a confidence
+ * interval takes four times the samples.
+ */
 function lackAt({ low, high }: Estimate, allowed: number): number {
   return ((high - low) / 2 / allowed) ** 2;
 }

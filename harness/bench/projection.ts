@@ -1,20 +1,19 @@
 /**
- * From the bytes of one record to the bytes of all records, for a volume and a retention.
+ * Projects the disk space of all key records from the size of one record, the daily volume, and the retention.
  *
- *     records = volume a day × days of retention              those that exist at the same time
- *     live    = records × bytes of a record                   (row + TOAST) + index
- *     bloat   = live × (kept × dead + max(0, regrowth − 1))    room without a live record
- *     plateau = live + bloat
- *     naive   = records × bytes of a response's body           the usual estimate
+ * - records = volume per day × days of retention (all that exist at one time)
+ * - live = records × bytes per record (row + TOAST + index)
+ * - bloat = live × (kept × dead + max(0, regrowth − 1)) (space without a live record)
+ * - plateau = live + bloat
+ * - naive = records × bytes of a response body (the usual estimate)
  *
- * `kept`: the share of the room that a cleanup leaves occupied until a vacuum. `dead`: the share of dead rows at which
- * the database starts a vacuum by itself. `regrowth`: the size of a vacuumed table after it is filled again, relative
- * to its first size. Until the first records expire, nothing is dead. From then on, the records of one day die each
- * day, until the bloat is complete.
+ * `kept` is the share of the space that stays occupied between a cleanup and a vacuum. `dead` is the share of dead rows
+ * that triggers autovacuum. `regrowth` is the size of a vacuumed and refilled table, relative to its first size. Bloat
+ * starts when the first records expire. It then grows by each day's expired records, up to its maximum.
  */
 import type { Cycle, Moment, Projection, RecordBytes, Volume } from "./report/storage-report.ts";
 
-/** The curve goes on beyond the first retention, so that the plateau can be seen. */
+/** The storage chart covers at least this many retention periods, so that it shows where the size levels off. */
 const SHOWN_RETENTIONS = 1.5;
 
 export function projectionOf(size: RecordBytes, cycle: Cycle | null, volume: Pick<Volume, "perDay" | "retentionDays">) {

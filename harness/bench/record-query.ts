@@ -8,7 +8,7 @@ export interface RecordQuery {
   readonly fill?: string;
 }
 
-/** `reason`: why Idemproof cannot look into the tables. */
+/** Returns the query, or the reason why Idemproof cannot access the tables of the key records. */
 export function recordQueryOf({
   target,
   running,

@@ -4,7 +4,7 @@ import type { Bytes } from "./table-sizes.ts";
 
 export type ResponseSize = RecordBytes["answer"];
 
-/** What first uses with small or with large responses left in the tables. */
+/** How the tables grew after requests with new keys, for one response size (small or large). */
 export interface Growth {
   readonly answer: ResponseSize;
   readonly keys: readonly string[];

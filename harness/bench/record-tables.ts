@@ -2,7 +2,10 @@
 import { Failure, messageOf } from "../core/fail.ts";
 import { DatabaseError, PostgresSession, type QueryResult, type QueryResultRow } from "../stores/postgres/session.ts";
 
-/** PostgreSQL records which tables a view reads, also through other views. So the query becomes a view for a moment. */
+/**
+ * Lists the tables that the `records` query reads. The query is made a temporary view, because PostgreSQL tracks a
+ * view's tables, even through other views.
+ */
 const READ_TABLES = `
   with recursive looked_at as (
     select 'idemproof_records'::regclass::oid as id

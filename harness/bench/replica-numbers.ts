@@ -8,7 +8,7 @@ import type { RunningTarget } from "../environment/running-target.ts";
 /** Indexes into the list of all URLs. */
 export interface ReplicaNumbers {
   readonly keyed: readonly number[];
-  /** For requests without a key. */
+  /** The replicas that get the requests without a key. */
   readonly baseline: readonly number[];
 }
 

@@ -1,6 +1,7 @@
 /**
- * Puts subjects under load together. Without `--rate`, it measures their capacity and stays well below it. Without
- * `--duration`, it sends rounds of requests until the intervals are narrow enough, or until its time is over.
+ * Sends load to all measured operations or routes (subjects) together. Without `--rate`, it measures their capacity and
+ * stays well below it. Without `--duration`, it adds rounds until the confidence intervals are narrow enough, or the
+ * time is over.
  */
 
 import type { Micros } from "../model/target/operation.ts";
@@ -12,9 +13,9 @@ import { lackOf } from "./precision.ts";
 import { BLOCKS_MIN, blocksIn, type Load, type ScheduledRequest, scheduleOf, WARM_UP_SHARE } from "./schedule.ts";
 import { exactly, isNew, type Subject } from "./subject.ts";
 
-/** At this share of its capacity, a service has almost no queue. */
+/** The default rate, as a share of the measured capacity. At this rate, requests hardly ever queue. */
 const CAPACITY_SHARE = 0.2;
-/** Two cores can send this many requests a second while they also run the service and its database. */
+/** The highest default rate per second. Two cores can send this while they also run the service and its database. */
 const RATE_MAX = 150;
 /** Sample counts for each class: the minimum of any round, and the goal of the first round. */
 const SAMPLES = { least: 2 * BLOCKS_MIN, first: 100 };
@@ -24,7 +25,7 @@ export const ROUNDS_MS = 20_000;
 /** With thresholds, the duration is fixed. A bench that stopped at a favourable moment would meet them too often. */
 export const WITH_THRESHOLDS_MS = 60_000;
 
-/** Sends one round. `isCut`: no further round may follow. */
+/** Sends one round of requests. `isCut` is true if no further round may follow, because a process has exited. */
 export type SendRound = (
   schedule: readonly ScheduledRequest[],
   load: Load,
@@ -36,7 +37,7 @@ export interface Loaded {
   readonly generated: Generated;
   /** For each subject, when its measured requests were planned to start. The pauses between rounds are left out. */
   readonly planned: readonly (readonly Micros[])[];
-  /** Empty with `--rate`. */
+  /** The measured maximum throughput of each subject. Empty with `--rate`. */
   readonly capacities: readonly MeasuredCapacity[];
   /** The share of the machine's CPU that other processes used. */
   readonly otherWork: number;

@@ -9,7 +9,7 @@ import type { Pace } from "../load/report/measurement.ts";
 import type { Micros } from "../model/target/operation.ts";
 import type { BenchClass } from "./report/bench-class.ts";
 
-/** One class of one target. `target` is its index. */
+/** One request class, such as replays, for one target. `target` is the index of that target. */
 export interface TargetClass {
   readonly target: number;
   readonly class: BenchClass;
@@ -30,12 +30,12 @@ export interface Load {
   readonly seed: number;
 }
 
-/** With fewer blocks, the statistics cannot tell how much the figures vary. */
+/** The minimum number of blocks in a schedule. Fewer are not enough to estimate confidence intervals. */
 export const BLOCKS_MIN = 10;
 const BLOCK_MS = 1_000;
 /**
- * Share of the blocks that come first and are not counted: the client and the target compile, open connections, and
- * fill caches.
+ * The warm-up, as a share of the measured blocks. It is not counted, because the client and the target still compile
+ * code, open connections, and fill caches.
  */
 export const WARM_UP_SHARE = 0.1;
 

@@ -1,4 +1,4 @@
-/** Single requests outside of the schedule. A new operation must have been prepared. */
+/** Sends single requests outside the timed load. Call `Traffic.prepare` first if a request needs a new operation. */
 
 import type { Sender } from "../load/sender/sender.ts";
 import { describe } from "../model/target/operation.ts";
@@ -6,7 +6,7 @@ import { type LoadTarget, sendAndRecord } from "./load-target.ts";
 import type { BenchClass } from "./report/bench-class.ts";
 import { exactly } from "./subject.ts";
 
-/** Enough used keys for the first replays of a load. */
+/** The number of keys to use before a load, so that its first replays have keys to reuse. */
 const USED_KEYS = 3;
 
 /** Sends one request of a class. `stray` describes an unexpected response, and is otherwise null. */
@@ -25,7 +25,7 @@ export async function sendSingle(
   return { stray: null };
 }
 
-/** Sends first uses whose keys replays and mismatches can use. */
+/** Sends a few requests with new keys, so that replays and mismatches can reuse those keys. */
 export async function makeUsedKeys(target: LoadTarget, sender: Sender): Promise<void> {
   await target.traffic.prepare("first-use", exactly(USED_KEYS));
   for (let count = 0; count < USED_KEYS; count += 1) await sendSingle(target, "first-use", sender);

@@ -20,7 +20,7 @@ export interface Estimate {
 
 export interface Compared {
   readonly absolute: Estimate;
-  /** Null where there is nothing to compare with. */
+  /** The difference from the reference sample. Null if there is no reference. */
   readonly difference: Estimate | null;
   readonly ratio: Estimate | null;
 }
@@ -33,7 +33,7 @@ export interface BootstrapOptions {
 
 const RESAMPLES = 1_000;
 const TAIL = 0.025;
-/** The quantile of the normal distribution that leaves this tail. */
+/** The z-score for a two-sided 95 % interval, which leaves `TAIL` on each side. */
 const NORMAL = 1.959964;
 
 /** The smallest value that at least this share of all values does not exceed. `sorted` must not be empty. */
@@ -57,7 +57,7 @@ export function compare(
     drawBlocks(weights, random);
     const ours = weightedQuantiles(one, weights, shares);
     const theirs = other === null ? null : weightedQuantiles(other, weights, shares);
-    // A draw may miss every block in which a sample has values.
+    // Skips this resample if none of its blocks has values for one of the two samples.
     if (ours === null || (other !== null && theirs === null)) continue;
     for (const [index, draw] of draws.entries()) {
       const value = ours[index] ?? Number.NaN;
@@ -132,7 +132,10 @@ function widened({ value, low, high }: Estimate, sorted: Float64Array, share: nu
   };
 }
 
-/** Ranks count from 1. The number of samples below the true quantile has a binomial distribution. */
+/**
+ * The 1-based ranks that enclose the true quantile with 95 % confidence. The number of samples below it has a binomial
+ * distribution.
+ */
 function ranksAround(share: number, count: number): { readonly low: number; readonly high: number } {
   // Uses logarithms, because the first terms of a large sample would underflow.
   let log = count * Math.log(1 - share);

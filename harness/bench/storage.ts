@@ -1,7 +1,7 @@
 /**
- * How many bytes a key record takes on disk. Real first uses with small and with large responses are sent, and the growth
- * of the tables is measured. If the retention is short enough to wait for, a whole cycle follows: what the target's own
- * cleanup leaves, and what the tables take when they are filled again. Every request is recorded and judged.
+ * Measures the disk space of one key record. Sends requests with new keys and small or large responses, and measures
+ * how the tables grow. If the retention is short, it also measures the size after the target's cleanup, and after
+ * refilling. Every request is recorded and judged.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../core/fail.ts";
@@ -25,7 +25,7 @@ export type MeasuredStorage = { readonly figures: StorageFigures } | { readonly 
 
 /** Enough records to fill several index pages. The row size alone would need fewer. */
 const RECORDS: Readonly<Record<ResponseSize, number>> = { small: 600, large: 150 };
-/** With fewer records, half-filled pages would decide the result. */
+/** The minimum number of records for a measurement. With fewer, half-filled database pages would distort the size. */
 const RECORDS_MIN = 30;
 /**
  * The share of the retention time that sending may take. After it, records could expire and free space for new ones.
@@ -33,11 +33,11 @@ const RECORDS_MIN = 30;
 const SENDING_SHARE: Readonly<Record<ResponseSize, number>> = { small: 0.35, large: 0.25 };
 /** Like `SENDING_SHARE`, for the refill, which sends both sizes together. */
 const REFILL_SHARE = 0.9;
-/** The limit for sending if the contract has no retention, or a long one. */
+/** The time limit for sending if the contract's key retention is long or undocumented. */
 const SENDING_MS_MAX = 10_000;
 /** The longest retention time that the bench waits for. */
 const RETENTION_MS_MAX = 10_000;
-/** After the retention, a cleanup has this much time. */
+/** How long to wait for the target to delete records after they have expired. */
 const CLEANED_WITHIN_MS = 5_000;
 const POLL_MS = 200;
 /** A "large" response must be at least this many times as long as a small one. */
@@ -179,7 +179,8 @@ class StorageBench {
       answer,
       keys,
       body: bodyBytes / keys.length,
-      // Counted by the query, because a record may have rows in several tables.
+      // Counts the records with the `records` query instead of by rows, because one record may have rows in several
+      // tables.
       total: { ...sumOf(after), records: await this.#tables.countPrefix("") },
       index: indexGrowth(before, after),
       parts: [...after.values()].filter(({ rows }) => rows > 0).length,
@@ -197,7 +198,10 @@ class StorageBench {
     return retentionMs === "undocumented" ? Infinity : retentionMs;
   }
 
-  /** `filled`: how many bytes the files have grown by so far. */
+  /**
+   * Waits for the cleanup, vacuums, and refills the tables, to measure their bloat. `filled` is the growth of the files
+   * so far, in bytes.
+   */
   async #measureCycle(
     grown: readonly Growth[],
     bytesBefore: number,

@@ -26,7 +26,10 @@ export function exactly(count: number): Amount {
   return { least: count, most: count, withinMs: 0 };
 }
 
-/** The classes whose requests each need a new object. `again` repeats the class that it is compared with. */
+/**
+ * Whether each request of this class creates a new object. The A/A class `again` behaves like the class in
+ * `comparedWith`.
+ */
 export function isNew(name: BenchClass, { comparedWith }: MeasuredOperation): boolean {
   return ["first-use", "baseline"].includes(name === "again" ? comparedWith : name);
 }

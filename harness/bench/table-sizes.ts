@@ -14,7 +14,7 @@ export interface TableSize extends Bytes {
   readonly rows: number;
 }
 
-/** By the table's id. */
+/** The size of each table, keyed by its PostgreSQL oid. */
 export type TableSizes = ReadonlyMap<number, TableSize>;
 
 /** The query is retried, because a partition may be dropped while its size is read. */
@@ -74,7 +74,10 @@ export function sumOf(sizes: TableSizes): TableSize {
   );
 }
 
-/** By how many bytes the indexes grew. Only tables with rows count: others were dropped, or are created in advance. */
+/**
+ * The growth of the indexes in bytes. Ignores tables without rows, such as partitions that were dropped or created in
+ * advance.
+ */
 export function indexGrowth(before: TableSizes, after: TableSizes): number {
   return [...after]
     .filter(([, { rows }]) => rows > 0)
@@ -96,7 +99,10 @@ export async function filledIndexBytes(tables: RecordTables): Promise<number> {
   return (rows[0]?.bytes ?? 0) / USUAL_FILL;
 }
 
-/** Main forks only. The maps of free space and visibility take a thousandth of a table, but at least one page. */
+/**
+ * Sums only the main forks of the relations. The free space and visibility maps would distort small tables: they take
+ * about a thousandth of a table, but at least one page.
+ */
 const FILES = `
   select coalesce(sum(pg_relation_size(f.oid)), 0)::float8 as bytes
   from (${STORING}) s
@@ -105,7 +111,7 @@ const FILES = `
     select indexrelid from pg_index where indrelid in (s.oid, s.toast)
   ) f(oid)`;
 
-/** Bytes of all files, with their empty parts. */
+/** The total size of the table and index files in bytes, including unused space. */
 export async function fileBytes(tables: RecordTables): Promise<number> {
   const { rows } = await tables.query<{ bytes: number }>(FILES, [tables.ids]);
   return rows[0]?.bytes ?? 0;
@@ -119,7 +125,7 @@ export async function liveRows(tables: RecordTables): Promise<number> {
   return rows[0]?.rows ?? 0;
 }
 
-/** The setting of the table, or else that of the server. */
+/** Reads `autovacuum_vacuum_scale_factor` from the table's options, or else from the server. */
 const DEAD_SHARE = `
   select max(coalesce(
     (select option_value from pg_options_to_table(s.reloptions) where option_name = 'autovacuum_vacuum_scale_factor'),

@@ -70,7 +70,7 @@ interface Started {
 export class TargetBench implements Subject, AsyncDisposable {
   readonly operation: MeasuredOperation;
   readonly loadTarget: LoadTarget;
-  /** Path of its history, relative to the report's directory. */
+  /** The path of this target's history file, relative to the report folder. */
   readonly history: string;
   exactCosts: ExactCosts = { costs: new Map(), note: null };
   priced: Priced = { reason: "the statements were not read" };
@@ -147,7 +147,10 @@ export class TargetBench implements Subject, AsyncDisposable {
     return spent ? { spent, notes: [...this.#started.notes] } : {};
   }
 
-  /** Checks that the target is ready, and measures exact costs, the price of a key, and storage. */
+  /**
+   * Checks that the target is ready. Then sends single requests to measure the database work and the storage that a key
+   * costs.
+   */
   async measureSingles(options: BenchOptions): Promise<void> {
     const { stage, loadTarget, operation } = this;
     await checkDurable(stage);
@@ -170,7 +173,7 @@ export class TargetBench implements Subject, AsyncDisposable {
 
   async prepare(classes: readonly BenchClass[], amount: Amount): Promise<number> {
     const { traffic } = this.loadTarget;
-    // The target may have forgotten the earlier keys by now.
+    // Creates new keys for the replays, because the earlier keys may have expired.
     await makeUsedKeys(this.loadTarget, this.#started.sender);
     const withinMs = amount.withinMs / classes.length;
     const firstUses = await traffic.prepare("first-use", { ...amount, withinMs });

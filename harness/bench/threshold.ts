@@ -34,7 +34,7 @@ export interface Threshold {
 const FORM =
   "<class>.<figure>[.absolute|.difference|.ratio] < <number>[unit], such as 'first-use.p99.difference < 5ms'";
 
-/** Throws a `usage` failure that lists the known names. */
+/** Parses a threshold. For an unknown class or metric, throws a `usage` failure that lists the valid names. */
 export function thresholdOf(text: string): Threshold {
   const [, name, sign, digits, unit = ""] =
     /^\s*([a-z0-9.-]+)\s*(<=?)\s*(\d+(?:\.\d+)?)\s*([a-zµ%]*)\s*$/i.exec(text) ?? [];
@@ -103,12 +103,12 @@ type Found = { readonly estimate: Estimated } | { readonly reason: string };
 function estimateIn(threshold: Threshold, { classes, comparedWith }: BenchTarget): Found {
   const measured = classes.find((one) => one.class === threshold.class);
   if (measured === undefined) return { reason: `${threshold.class} is not measured` };
-  // Without this check, a target file that loses its baseline would silently change what the threshold means.
+  // A difference or ratio needs a baseline. Otherwise the threshold would silently compare with replays instead.
   if (threshold.kind !== "absolute" && comparedWith !== "baseline") return { reason: NO_BASELINE };
   const { figure, kind } = threshold;
   const involved = classes.filter((one) => one === measured || (kind !== "absolute" && one.class === comparedWith));
   const shedding = isCost(figure) || figure === "shed" ? undefined : involved.find(isDistortedByShed);
-  // Fast refusals would let a slow key layer meet its limit.
+  // Gives no estimate if many requests were shed, because fast refusals could let a slow service meet the limit.
   if (shedding !== undefined) {
     const share = percentText(shedShareOf(shedding));
     return {

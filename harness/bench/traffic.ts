@@ -29,7 +29,7 @@ export interface LoadPlan extends AttemptPlan {
    * Defaults to the names that the operation has in a scenario. Computing those takes longer than writing a request.
    */
   readonly names?: OperationNames | undefined;
-  /** The operation's number, from which its names were made. */
+  /** The operation's sequence number, from which its marker and key are derived. */
   readonly number?: number | undefined;
 }
 
@@ -38,7 +38,7 @@ export type BenchAttempt = Omit<LoadAttempt, "template" | "number">;
 
 type Operation = Pick<LoadPlan, "operation" | "names" | "number">;
 
-/** The requests that each need an operation of their own. */
+/** The kinds of request that start a new operation, instead of repeating an earlier one. */
 export type NewKind = "first-use" | "baseline" | "large";
 /** How many setups run between two checks of the time limit. */
 const SETUPS_AT_ONCE = 8;
@@ -57,7 +57,7 @@ export class Traffic {
   #version = 0;
   readonly #groundTruth: Stage["groundTruth"];
   readonly #keys: Stage["keys"];
-  /** The part that the names of all operations share. */
+  /** The fixed parts of the marker and the key, which all operations share. */
   readonly #sharedNames: Omit<OperationNames, "operation">;
   #operations = 0;
   #turn = 0;
@@ -98,7 +98,7 @@ export class Traffic {
     return Math.min(most, prepared.length);
   }
 
-  /** Runs the `setup` of these key holders. */
+  /** Runs the `setup` of the slow requests that will hold a key while a duplicate arrives. */
   async prepareHolders(names: readonly string[]): Promise<void> {
     await this.#setUp(
       names.map((operation) => ({ operation })),
@@ -147,7 +147,7 @@ export class Traffic {
     return large === null ? null : { ...this.#keyed(this.#newOperation("large")), endpoint: large };
   }
 
-  /** The name of a new operation that will hold a key. */
+  /** Returns a unique name for a slow request that will hold a key while a duplicate arrives. */
   newHolder(): string {
     this.#operations += 1;
     return `holder-${this.#operations}`;
@@ -169,7 +169,7 @@ export class Traffic {
     }
     const kind = `${plan.replica} ${plan.key === null} ${plan.condition} ${plan.payload?.kind} ${plan.caller} ${plan.endpoint}`;
     if (this.#version !== this.#sessions.version) {
-      // A caller has a new token.
+      // Discards the templates, because they contain a caller's old login token.
       this.#templates.clear();
       this.#version = this.#sessions.version;
     }
@@ -183,7 +183,7 @@ export class Traffic {
     return template.fill(this.#builder.nextId(), names);
   }
 
-  /** Lets replays and mismatches use the key of this first use. */
+  /** Stores this successful request, so that replays and mismatches can reuse its key. */
   remember(plan: LoadPlan, respondedAt: Micros): void {
     const { number } = plan;
     this.expect(plan);

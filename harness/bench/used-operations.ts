@@ -6,7 +6,7 @@
 import type { Random } from "../core/random.ts";
 import type { Micros } from "../model/target/operation.ts";
 
-/** Enough for replays to use many different keys. */
+/** The size of the ring buffer. It is large enough for replays to use many different keys. */
 const OPERATIONS_MAX = 5_000;
 
 export class UsedOperations {

@@ -18,7 +18,7 @@ const UNANSWERED_SHARE_MAX = 0.01;
  */
 const GROWTH_MAX = 1.5;
 
-/** `late`: how late the requests started, if that spoils the figures. */
+/** `late` describes how late the requests started. It is null if the delay was too small to affect the figures. */
 export function loadWarnings(generated: Generated, load: Load, late: string | null): string[] {
   const { notStarted, isOverrun, mostInFlight, inFlightHalfway, inFlightAtEnd } = generated;
   const warnings: string[] = [];
@@ -38,12 +38,15 @@ export function loadWarnings(generated: Generated, load: Load, late: string | nu
   return warnings;
 }
 
-/** How many requests a target may have in flight after a slow quarter of a second. At a low rate, ten are allowed. */
+/** The number of requests in flight that a 250 ms pause of the target can explain, clamped to between 10 and 50. */
 function inFlightOfSlowMoments({ rate }: Load): number {
   return Math.min(50, Math.max(10, rate / 4));
 }
 
-/** `name`: the target, with its route if it has several. The verdict is that of the whole target. */
+/**
+ * `name` labels warnings about measurements, and includes the route if the target has several. Warnings about the
+ * verdict name only the target.
+ */
 export function targetWarnings(measured: BenchTarget, name: string): string[] {
   const { target, verdict, reasons, againHoldsZero, classes } = measured;
   const samples = classes.reduce((sum, one) => sum + one.samples, 0);

@@ -1,4 +1,4 @@
-/** How requests reach an origin: its TLS settings and its proxy. Every sender of the process reads them here. */
+/** Stores the TLS settings and the proxy for each origin. All code in this process that sends requests uses them. */
 import type { ConnectionOptions } from "node:tls";
 import type { Headers } from "../model/target/operation.ts";
 import { environmentProxy, type HttpProxy, proxyHeaders } from "./proxy-choice.ts";
@@ -6,11 +6,11 @@ import { environmentProxy, type HttpProxy, proxyHeaders } from "./proxy-choice.t
 interface Access {
   readonly tls?: ConnectionOptions;
   readonly proxy?: HttpProxy | undefined;
-  /** Sent unless the request has a header of the same name. */
+  /** Default headers. A request's own header of the same name overrides them. */
   readonly headers?: Headers;
 }
 
-/** Firewalls refuse a request without one. */
+/** The default `User-Agent`, because firewalls refuse requests without this header. */
 export const USER_AGENT = { "user-agent": "idemproof" };
 
 const byOrigin = new Map<string, Access>();
@@ -26,8 +26,9 @@ export function accessOf(base: URL): Access {
 }
 
 /**
- * What each HTTP/1.1 request to this URL adds. A proxy forwards plain HTTP itself, so it needs the origin as a `prefix`
- * of the path (RFC 9112, section 3.2.2). HTTPS goes through a tunnel, where the proxy's password must not appear.
+ * Returns the path prefix and extra headers for HTTP/1.1 requests to this URL. Plain HTTP through a proxy needs the
+ * origin before the path (RFC 9112, section 3.2.2). HTTPS uses a tunnel, so its requests must not contain the proxy's
+ * password.
  */
 export function additionsFor(base: URL): { readonly prefix: string; readonly headers: Headers } {
   const { proxy, headers } = accessOf(base);

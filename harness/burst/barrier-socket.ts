@@ -1,13 +1,15 @@
 /**
- * A socket that holds back the end of a request. `node:http` writes the whole request into it. `sendUpTo` sends
- * everything before the barrier, and `release` sends the rest. So Node writes the HTTP, and a release is one write for
- * each connection.
+ * A socket that holds back the end of a request, from a position called the barrier. `node:http` writes the whole
+ * request into it. `sendUpTo` sends the bytes before the barrier, and `release` sends the rest in a single write.
  */
 import type { Socket } from "node:net";
 import { Duplex } from "node:stream";
 import type { Barrier } from "../model/run/event.ts";
 
-/** The number of bytes before the barrier that are kept to wake the target, one at a time. */
+/**
+ * The number of extra bytes to hold back. They are sent one at a time before the release, so that the target is not
+ * idle when it comes.
+ */
 export const WAKE_BYTES = 6;
 /** For a large chunk, only this many bytes at each end are copied. The barrier is never in the middle. */
 const END_BYTES = 64 * 1024;
@@ -15,10 +17,10 @@ const END_BYTES = 64 * 1024;
 export class BarrierSocket extends Duplex {
   readonly #connection: Socket;
   #written: Buffer[] = [];
-  /** What is not sent yet. The first `#wakeBytes` of it may go before the release. */
+  /** The unsent bytes of the request. `wake` may send the first `#wakeBytes` of them before the release. */
   #rest: Buffer = Buffer.alloc(0);
   #wakeBytes = 0;
-  /** The middle of a large body, and how many bytes of the request follow it. */
+  /** The middle of a large body, stored separately to avoid a copy. `after` counts the request bytes that follow it. */
   #bulk: { readonly bytes: Buffer; after: number } | undefined;
   #isAtBarrier = false;
   #isOpen = false;
@@ -35,7 +37,7 @@ export class BarrierSocket extends Duplex {
       this.push(null);
     });
     connection.on("error", (error) => this.destroy(error));
-    // After a regular end, a part of the response may still wait to be read.
+    // Do not destroy the stream after a normal end, because part of the response may still be unread.
     connection.on("close", () => {
       if (!this.#isEnded) this.destroy();
     });
@@ -46,7 +48,7 @@ export class BarrierSocket extends Duplex {
     const request = Buffer.concat(this.#written);
     this.#written = [];
     this.#isAtBarrier = true;
-    // After an early release the barrier is open, and the whole request goes out.
+    // If `release` was already called, send the whole request.
     const barrierAt = this.#isOpen ? request.length : positionOf(barrier, request);
     const until = this.#isOpen ? barrierAt : wakeBytesFrom(request, barrierAt);
     this.#rest = request.subarray(until);
@@ -57,7 +59,7 @@ export class BarrierSocket extends Duplex {
     });
   }
 
-  /** Sends one more byte before the barrier, as long as there is one. */
+  /** Sends one of the bytes left before the barrier, to keep the target active. */
   wake(): void {
     if (this.#isOpen || this.#wakeBytes === 0) return;
     this.#connection.write(this.#rest.subarray(0, 1));
@@ -122,7 +124,10 @@ function positionOf(barrier: Barrier, request: Buffer): number {
   }
 }
 
-/** A barrier in the body holds back no byte of the headers, because a target may respond to the headers alone. */
+/**
+ * The offset of the first byte reserved for `wake`. If the barrier is in the body, no header byte is reserved, because
+ * a target may respond to the headers alone.
+ */
 function wakeBytesFrom(request: Buffer, barrierAt: number): number {
   const body = bodyFrom(request);
   return Math.max(0, barrierAt - WAKE_BYTES, body <= barrierAt ? body : 0);

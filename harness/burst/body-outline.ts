@@ -7,9 +7,12 @@ import { isDeeperThan, JSON_DEPTH_MAX } from "../core/depth.ts";
 import { isContainer, parseJsonWithIds } from "../core/json.ts";
 import { OF_A_RESULT } from "../model/target/english-words.ts";
 
-/** No id is longer. A text is never cut, because a part of a secret could not be redacted. */
+/**
+ * A longer string cannot be an id, and is replaced by its hash. It is never truncated, because redaction would miss
+ * part of a secret.
+ */
 const TEXT_CHARACTERS_MAX = 256;
-/** The first that fits applies. */
+/** Increasingly strict limits for shortening the JSON. The first one that gives a short enough outline is used. */
 const LIMITS = [
   { depth: 12, items: 5, members: 200 },
   { depth: 6, items: 1, members: 40 },
@@ -17,7 +20,7 @@ const LIMITS = [
   { depth: 1, items: 1, members: 10 },
 ];
 
-/** Undefined: the text is no JSON, or no outline of it fits. */
+/** Returns undefined if the text is not a JSON object or array, or if no outline fits into `charactersMax`. */
 export function outlineOf(text: string, charactersMax: number): string | undefined {
   const document = parseJsonWithIds(text);
   if (!isContainer(document) || isDeeperThan(document, JSON_DEPTH_MAX)) return undefined;
@@ -42,7 +45,7 @@ function pruned(value: unknown, limits: (typeof LIMITS)[number]): unknown {
   return entries.length > members ? { ...kept, "…": hashOf(entries.slice(members)) } : kept;
 }
 
-/** With a space, so that it never looks like an id. */
+/** The placeholder for an omitted value. It contains a space, so that it is never mistaken for an id. */
 function hashOf(value: unknown): string {
   return `(omitted ${createHash("sha256").update(JSON.stringify(value)).digest("hex").slice(0, 16)})`;
 }

@@ -13,27 +13,30 @@ import { urlOf } from "./replica-url.ts";
 import { withTimeLimit } from "./time-limit.ts";
 
 /**
- * After the kernel has taken the bytes, the target still has to accept the connections and read the headers. Anything
- * that it reads only after the release spreads the arrivals out. Idemproof cannot see when the target is done, but both
- * sides have about the same work. So the target gets as much time as Idemproof needed, within these limits.
+ * Limits for the pause before a burst is released. The target needs time to accept the connections and read the
+ * headers, or the requests would arrive further apart. Its progress is not visible, but its work is similar to
+ * Idemproof's. So the pause equals the time that Idemproof needed to open the connections.
  */
 const SETTLE_MS = 3;
 const SETTLE_MS_EACH = 0.2;
 const SETTLE_MS_MAX = 100;
-/** The target reads one byte from each connection in this time. */
+/**
+ * The pause between the single bytes that keep the target active. It lets the target read one byte from each
+ * connection.
+ */
 const WAKE_PAUSE_MS = 1;
 /**
- * Idemproof sleeps after the release. On a busy machine the target shares its processor, so any work here would delay
- * the later arrivals.
+ * How long Idemproof sleeps after releasing a burst. On a busy machine it shares a CPU with the target, so its work
+ * would delay the later requests.
  */
 const YIELD_MS = 2;
-/** Limit for a target that does not accept the connections. */
+/** The longest wait for all requests to be ready for release, in case the target does not accept the connections. */
 const BARRIER_MS = 6_000;
 
 export interface BurstRequest extends ClientAbort {
   readonly replica: number;
   readonly request: HttpRequest;
-  /** A URL that leads to the replica by another route. */
+  /** An alternative URL for the replica, such as that of a proxy. */
   readonly url?: URL;
   /** Opens a custom exchange for anything that is not an HTTP request, such as a message. */
   readonly open?: (options: ExchangeOptions) => Exchange;
@@ -80,7 +83,7 @@ export async function burst(
     await untilAllWait(exchanges, connections);
     if (options.barrier !== "none") {
       await sleep(settleMs(exchanges.length, performance.now() - openedAt));
-      // Over HTTP/2 one segment releases all requests, so the target needs no waking.
+      // HTTP/2 needs no `keepAwake`, because a single TCP segment completes all requests.
       if (options.barrier !== "http2" && exchanges.length > 1) await keepAwake(exchanges);
     }
     const completedAt = exchanges.map(({ outcome }) => outcome.then(() => options.now()));
@@ -88,7 +91,7 @@ export async function burst(
     for (const [index, request] of requests.entries()) aborts.start(index, request, exchanges[index]);
     if (exchanges.length > 1) await sleep(YIELD_MS);
     for (const exchange of exchanges) exchange.startTimeout();
-    // `await` here, because the end of this function closes every connection.
+    // This `await` is required. Without it, the function would close all connections before the responses arrive.
     return await Promise.all(
       exchanges.map(async (exchange, index) => {
         const outcome = await exchange.outcome;
@@ -111,7 +114,7 @@ function open(sent: BurstRequest, options: BurstOptions, connections: Http2Conne
   if (barrier === "http2") return connections.to(replica).open(request, { barrier, timeoutMs });
   const own = urlOf(options.urls, replica);
   if (url === undefined) return openExchange(own, request, { barrier, timeoutMs });
-  // Some targets respond only to requests that name their own host.
+  // Send the replica's own `Host` header, because some targets refuse any other.
   const headers = { host: own.host, ...request.headers };
   return openExchange(url, { ...request, headers }, { barrier, timeoutMs });
 }
@@ -126,8 +129,8 @@ function settleMs(exchanges: number, openingMs: number): number {
 }
 
 /**
- * A target that slept while the requests settled reads its next bytes slowly, and these would be the released ones. One
- * more byte on each connection, several times, keeps the target busy until the release.
+ * Keeps the target active until the release by sending single bytes on each connection. An idle target would be slow to
+ * read the final bytes.
  */
 async function keepAwake(exchanges: readonly Exchange[]): Promise<void> {
   for (let times = 1; times < WAKE_BYTES; times += 1) {
@@ -136,7 +139,10 @@ async function keepAwake(exchanges: readonly Exchange[]): Promise<void> {
   }
 }
 
-/** Runs in one tick, and only reads the clock between two writes. */
+/**
+ * Sends the final bytes of all requests in one tick, and returns the time of each write. No other work runs between the
+ * writes.
+ */
 function releaseAll(exchanges: readonly Exchange[], now: () => Micros): readonly Micros[] {
   const releasedAt = new Array<Micros>(exchanges.length);
   for (const exchange of exchanges) exchange.wake();
@@ -147,7 +153,9 @@ function releaseAll(exchanges: readonly Exchange[], now: () => Micros): readonly
   return releasedAt;
 }
 
-/** A target may respond before the release. A request never completes before it was released. */
+/**
+ * Ensures that `completedAt` is not before `releasedAt`, because a target may respond before it has the whole request.
+ */
 function completionOf(outcome: Outcome, releasedAt: Micros, completedAt: Micros): Completion {
   return { releasedAt, completedAt: Math.max(completedAt, releasedAt), outcome };
 }

@@ -1,8 +1,8 @@
-/** Clients of a burst that close their connection before the response comes. */
+/** Simulates clients that disconnect before their response arrives. */
 import type { Exchange } from "./exchange.ts";
 
 export interface ClientAbort {
-  /** The client closes its connection this long after the release. Null: it waits for the response. */
+  /** The client disconnects this long after the request is fully sent. If null, it waits for the response. */
   readonly abortAfterMs: number | null;
   /** If this settles after the release, `abortAfterMs` counts from that moment. */
   readonly abortSince?: Promise<void>;

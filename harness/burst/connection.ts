@@ -43,13 +43,13 @@ function connect(base: URL, tls?: ConnectionOptions, onread?: Reader): Socket {
     ...reading,
     host,
     port: Number(base.port || 443),
-    // A server name is never an address (RFC 6066 section 3).
+    // Omit the TLS server name for an IP address, which RFC 6066 section 3 forbids there.
     ...(isIP(host) === 0 ? { servername: host } : {}),
     ...tls,
   }).setNoDelay(true);
 }
 
-/** The path of a request below the path of the target's URL. */
+/** Appends a request's path to the path of the target's base URL. */
 export function joinPath(base: URL, path: string): string {
   return base.pathname.replace(/\/$/, "") + path;
 }

@@ -1,7 +1,7 @@
 /** Decompresses a body as its Content-Encoding says (RFC 9110 section 8.4). Equal content may compress to different bytes. */
 import zlib from "node:zlib";
 
-/** Why a body has no content. `corrupt`: its bytes are not what the header says. */
+/** Why a body cannot be decompressed. `corrupt` means that its bytes do not match its `Content-Encoding`. */
 export type Undecodable = "corrupt" | "oversized";
 
 type Decoder = (bytes: Buffer, limit: { readonly maxOutputLength: number }) => Buffer;
@@ -19,7 +19,7 @@ const DECODERS = new Map<string, Decoder | undefined>([
   ["zstd", (zlib as { readonly zstdDecompressSync?: Decoder }).zstdDecompressSync],
 ]);
 
-/** The default quality of Brotli takes too long for each request of a load. */
+/** A low Brotli quality, because the default is too slow for every request of a load test. */
 const FAST_BROTLI = { params: { [zlib.constants.BROTLI_PARAM_QUALITY]: 4 } };
 
 const ENCODERS = new Map<string, ((content: Uint8Array) => Buffer) | undefined>([
@@ -30,7 +30,10 @@ const ENCODERS = new Map<string, ((content: Uint8Array) => Buffer) | undefined>(
   ["zstd", (zlib as { readonly zstdCompressSync?: (content: Uint8Array) => Buffer }).zstdCompressSync],
 ]);
 
-/** Stops at an unknown encoding and returns the bytes as they are then: some servers name a charset in this header. */
+/**
+ * Decompresses a body. At an unknown encoding, it returns the bytes decoded so far, because some servers put a charset
+ * into `Content-Encoding`.
+ */
 export function decoded(body: Buffer, header: string | undefined, bytesMax: number): Buffer | Undecodable {
   if (header === undefined || body.length === 0) return body;
   const encodings = encodingsIn(header);
@@ -66,7 +69,7 @@ function encodingsIn(header: string): readonly string[] {
   return names.filter((name) => name !== "" && name !== "identity");
 }
 
-/** RFC 1950 section 2.2. */
+/** Checks the two-byte zlib header defined in RFC 1950 section 2.2. */
 function hasZlibHeader([method = 0, flags = 0]: Buffer): boolean {
   return (method & 0x0f) === 8 && (method * 256 + flags) % 31 === 0;
 }

@@ -1,6 +1,6 @@
 /**
- * One request on a connection of its own, from opening the connection to the outcome. Single requests and bursts use
- * the same code. Only the moment of their release differs.
+ * An "exchange" is one request on its own connection, from connecting until the outcome. Single requests and bursts
+ * share this code, and differ only in when the last bytes are sent.
  */
 
 import { type ClientRequest, request as httpRequest, type IncomingMessage } from "node:http";
@@ -17,15 +17,15 @@ import { ResponseReader, responseHeaders } from "./response-reader.ts";
 import { Settlement } from "./settlement.ts";
 
 export interface Exchange {
-  /** Settles when the request waits at its barrier, or already has its outcome. Never rejects. */
+  /** Resolves when all but the last bytes of the request are sent, or when the request has ended. Never rejects. */
   readonly atBarrier: Promise<void>;
   /** Sends the rest of the request and starts the timeout. */
   release(): void;
-  /** Sends one more byte, to keep the target awake. The bytes behind the barrier are still held. */
+  /** Sends one more byte to keep the target active, without completing the request. */
   wake(): void;
   /** The first half of `release`, which only writes. A burst calls it on all exchanges before it starts any timeout. */
   sendRest(): void;
-  /** The second half of `release`. */
+  /** Starts the response timeout. `release` calls `sendRest` and then this method. */
   startTimeout(): void;
   /** Closes the connection like a client that no longer wants the response. */
   abort(): void;
@@ -36,7 +36,9 @@ export interface ExchangeOptions {
   readonly barrier: Barrier;
   /** The time limit from the release to the end of the response. */
   readonly timeoutMs: number;
-  /** Keeps the whole response up to this limit. Default: what the history records. */
+  /**
+   * The size limit up to which the whole response is kept. By default, only the part that the history records is kept.
+   */
   readonly bytesMax?: number;
 }
 
@@ -58,7 +60,10 @@ export function openExchange(base: URL, request: HttpRequest, options: ExchangeO
   });
 }
 
-/** What HTTP/1.1 and HTTP/2 have in common. */
+/**
+ * Builds an `Exchange` from the protocol-specific functions in `own`, adding the methods that HTTP/1.1 and HTTP/2
+ * share.
+ */
 export function exchangeOf(
   settlement: Settlement,
   { timeoutMs }: Pick<ExchangeOptions, "timeoutMs">,
@@ -82,7 +87,7 @@ interface Opening {
   readonly isDone: () => boolean;
 }
 
-/** A connection that does not open in time is the outcome "refused". */
+/** Waits for the connection to open. If that times out, the outcome is `refused`. */
 function open(base: URL, connection: Socket, settlement: Settlement): Opening {
   let isDone = false;
   const limit = setTimeout(() => {
@@ -141,7 +146,7 @@ function receive(client: ClientRequest, opening: Opening, settlement: Settlement
     hasResponse = true;
     void readResponse(response, reader, () => failure).then((outcome) => settlement.settle(outcome));
   });
-  // After the first bytes of a response, `readResponse` decides how it ended.
+  // Report an error here only if no response has begun. Otherwise `readResponse` sets the outcome.
   client.on("error", (error: NodeJS.ErrnoException) => {
     failure = error;
     if (!hasResponse) settlement.settle(outcomeOfError(error, opening.isDone()));

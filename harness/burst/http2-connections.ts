@@ -33,7 +33,7 @@ export class Http2Connections implements Disposable {
     );
   }
 
-  /** A connection that takes one more request. */
+  /** Returns a connection to the replica with a free stream, and opens a new one if all are full. */
   to(replica: number): Http2Connection {
     const { all, streamsMax } = this.#to(replica);
     const free = all.find(({ streams }) => streams < streamsMax);

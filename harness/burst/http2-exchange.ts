@@ -1,6 +1,6 @@
 /**
- * Exchanges over HTTP/2 with prior knowledge. The requests of a burst to one replica are streams of one connection, and
- * one segment carries the last bytes of all.
+ * Sends requests over HTTP/2 without an upgrade ("prior knowledge"). A burst's requests to one replica share a
+ * connection, so one TCP segment carries the last bytes of all.
  */
 
 import {
@@ -89,7 +89,9 @@ export class Http2Connection implements Disposable {
     });
   }
 
-  /** Neither throws nor rejects. */
+  /**
+   * Opens a stream and sends all of the request except its last byte. Errors are reported as the outcome, never thrown.
+   */
   open(request: HttpRequest, options: ExchangeOptions): Exchange {
     const body = Buffer.from(request.body);
     const opened = this.#open(request, body.length);
@@ -102,7 +104,7 @@ export class Http2Connection implements Disposable {
     if (body.length > 1) stream?.write(body.subarray(0, -1));
     return exchangeOf(settlement, options, {
       atBarrier: Promise.resolve(),
-      // One segment releases all requests, so the target needs no waking.
+      // HTTP/2 needs no extra bytes to keep the target active, because a single TCP segment completes all requests.
       wake: () => undefined,
       sendRest: () => void stream?.end(body.subarray(-1)),
     });
@@ -139,8 +141,8 @@ export class Http2Connection implements Disposable {
       hasResponse = true;
       void readResponse(stream, headers, bytesMax).then((outcome) => settlement.settle(outcome));
     });
-    // After the first bytes of a response, `readResponse` decides how it ended. A stream reports a lost connection
-    // before its session does.
+    // Report a loss here only if no response has begun; otherwise `readResponse` sets the outcome. Prefer the stream's
+    // error, which comes before the session's.
     const lose = (error: Error | null): void => {
       if (!hasResponse) settlement.settle(this.#lost(stream, causeOf(error) ?? this.#failure));
     };
@@ -151,7 +153,7 @@ export class Http2Connection implements Disposable {
   #lost(stream: ClientHttp2Stream, error: NodeJS.ErrnoException | null): Outcome {
     if (!this.#isConnected) return { kind: "refused", reason: error?.code ?? error?.message ?? "closed" };
     if (error?.code === "ERR_HTTP2_ERROR") return malformed(error);
-    // The target has not processed the request (RFC 9113 section 8.7).
+    // `REFUSED_STREAM` guarantees that the target has not processed the request (RFC 9113 section 8.7).
     if (stream.rstCode === constants.NGHTTP2_REFUSED_STREAM) return { kind: "refused", reason: "REFUSED_STREAM" };
     // A stream that ends while its connection stays open was reset.
     const reason = !this.#session.closed ? "reset" : error === null ? "closed" : lossOf(error);
@@ -164,7 +166,10 @@ export class Http2Connection implements Disposable {
   }
 }
 
-/** A stream that waited for its connection fails with the error of the connection as its cause. */
+/**
+ * Unwraps a stream's error. If the connection failed while the stream waited for it, the connection's error is in
+ * `cause`.
+ */
 function causeOf(error: Error | null): NodeJS.ErrnoException | null {
   return error?.cause instanceof Error ? error.cause : error;
 }

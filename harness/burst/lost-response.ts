@@ -1,4 +1,4 @@
-/** The outcome of a request that got no whole response. */
+/** Classifies the error of a request that got no complete response. */
 import type { IndeterminateReason, Outcome } from "../model/target/operation.ts";
 
 /** An error before the connection is open counts as `refused`, because the request cannot have been executed. */

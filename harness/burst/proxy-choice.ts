@@ -7,20 +7,26 @@ import { warn } from "../core/warning.ts";
 import type { Headers } from "../model/target/operation.ts";
 
 export interface HttpProxy {
-  /** With its user and password. */
+  /** The proxy's URL, including any user name and password. */
   readonly url: URL;
   readonly tls?: ConnectionOptions;
 }
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** The first that is set wins. curl ignores `HTTP_PROXY`, because a CGI request can set it. */
+/**
+ * The proxy variables for each protocol, by priority. As in curl, `HTTP_PROXY` is ignored, because a CGI request can
+ * set it.
+ */
 const VARIABLES: Readonly<Record<string, readonly string[]>> = {
   "https:": ["https_proxy", "HTTPS_PROXY", "all_proxy", "ALL_PROXY"],
   "http:": ["http_proxy", "all_proxy", "ALL_PROXY"],
 };
 
-/** Unlike curl, it sends requests for this machine only to a proxy on this machine, and only with HTTPS. */
+/**
+ * Returns the proxy that the environment variables set for a URL. Unlike in curl, a loopback URL uses a proxy only if
+ * the URL is HTTPS and the proxy is also local.
+ */
 export function environmentProxy(base: URL, env: Environment = process.env): HttpProxy | undefined {
   const name = VARIABLES[base.protocol]?.find((one) => env[one]);
   if (name === undefined || isExempt(base, env)) return undefined;
@@ -35,13 +41,13 @@ export function environmentProxy(base: URL, env: Environment = process.env): Htt
   return url && { url };
 }
 
-/** Undefined: it is no HTTP or HTTPS proxy. The scheme is optional. */
+/** Parses a proxy address, whose scheme is optional. Returns undefined unless it is an HTTP or HTTPS URL. */
 export function proxyUrl(text: string): URL | undefined {
   const url = URL.parse(text.replace(/^(?!\w+:\/\/)/, "http://"));
   return url && /^https?:$/.test(url.protocol) ? url : undefined;
 }
 
-/** Whether `NO_PROXY` has `*`, the host, a domain above it, or its subnet. */
+/** Whether `NO_PROXY` lists `*`, the host, one of its parent domains, or its subnet. */
 export function isExempt(base: URL, env: Environment): boolean {
   const host = hostOf(base);
   const entries = (env["no_proxy"] || env["NO_PROXY"] || "").toLowerCase().match(/[^\s,]+/g) ?? [];

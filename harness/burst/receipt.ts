@@ -20,9 +20,8 @@ export interface ArrivalHeaders {
 }
 
 /**
- * A larger difference between the clocks of two replicas means that they run on different hosts, or that a clock is
- * wrong. The times of each replica are then converted to Idemproof's clock. A smaller difference is the time that
- * requests waited.
+ * If the replicas' clocks seem to differ by more than this, they are on different hosts or one clock is wrong. Their
+ * times are then converted to Idemproof's clock. A smaller difference is assumed to be queueing time.
  */
 const ONE_CLOCK_MICROS = 60_000_000;
 
@@ -62,7 +61,10 @@ interface Arrival {
   readonly answered: number | null;
 }
 
-/** The times from the target's headers. Null unless every raced key has at least two attempts with times. */
+/**
+ * Reads each request's start and end time from the target's response headers. Returns null unless every key that was
+ * sent repeatedly has two such responses.
+ */
 function spansAtTarget(flights: readonly Flight[], names: ArrivalHeaders): readonly Span[] | null {
   const arrivals = flights.flatMap((flight) => arrivalOf(flight, names));
   const clocks = clocksOf(arrivals);
@@ -73,7 +75,7 @@ function spansAtTarget(flights: readonly Flight[], names: ArrivalHeaders): reado
     const shift = isOneClock ? 0 : ahead;
     return { race: flight.race, from: from - shift, until: Math.max(from, until) - shift };
   });
-  // A key with fewer times would be missing from the receipt, which would then prove nothing about it.
+  // Require two timed requests for every key, or that key's overlap could not be proved.
   const hasEachTimes = racesOf(flights).every((race) => {
     const names = new Set(race.map((flight) => flight.race));
     return spans.filter((span) => names.has(span.race)).length >= 2;
@@ -108,7 +110,10 @@ function clocksOf(arrivals: readonly Arrival[]): ReadonlyMap<number, number> {
   return clocks;
 }
 
-/** Each key that was sent more than once is a race. Without such a key, all attempts are one race. */
+/**
+ * Groups the requests by key, and keeps the keys that were sent more than once. If there are none, all requests form
+ * one group.
+ */
 function racesOf<Racer extends { readonly race: string }>(racers: readonly Racer[]): readonly (readonly Racer[])[] {
   const races = new Map<string, Racer[]>();
   for (const racer of racers) {
@@ -124,7 +129,10 @@ function spread(times: readonly number[]): number {
   return times.length === 0 ? 0 : Math.max(...times) - Math.min(...times);
 }
 
-/** The smallest distance between two starts in one race. The burst hit a window of that length at least once. */
+/**
+ * The smallest gap between the starts of two requests with one key. The burst would have hit a race window of at least
+ * this length.
+ */
 function closestIn(races: readonly (readonly Span[])[]): number {
   let smallest = Number.POSITIVE_INFINITY;
   for (const race of races) {
@@ -136,7 +144,7 @@ function closestIn(races: readonly (readonly Span[])[]): number {
   return Number.isFinite(smallest) ? smallest : 0;
 }
 
-/** The largest number of spans at one moment. A span that ends when another begins does not overlap it. */
+/** The largest number of time spans that overlap. A span that ends exactly when another begins does not overlap it. */
 function mostAtOnce(spans: readonly Span[]): number {
   const changes = spans.flatMap(({ from, until }) => [
     { at: from, by: 1 },

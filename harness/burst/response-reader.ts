@@ -10,9 +10,9 @@ import { decoded } from "./content-encoding.ts";
 export const RESPONSE_BYTES_MAX = 4 * 1024 * 1024;
 /** The history keeps this much of a response. Longer responses are compared by their digest. */
 const RECORDED_BYTES_MAX = 16 * 1024;
-/** Enough for the last events of a stream. */
+/** How much of the end of a long response is kept. This is enough for the last events of a stream. */
 const TAIL_BYTES = 4 * 1024;
-/** Prefix for a body that no client can read, so that it never equals a readable one. */
+/** The prefix for a body that cannot be decompressed, so that it never equals a valid body. */
 const CORRUPT = Buffer.from("(not encoded as Content-Encoding says) ");
 
 /** The tails are stored outside the bodies, so that they are not written to the history. */

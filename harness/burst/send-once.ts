@@ -1,16 +1,18 @@
-/** Sends one request that belongs to no scenario: to see whether a target is ready, or to read its ground truth. */
+/** Sends one request outside any scenario, such as a readiness check or a query for effects. */
 import type { HttpRequest, Outcome } from "../model/target/operation.ts";
 import { type Exchange, openExchange } from "./exchange.ts";
 
 export interface SendOptions {
   /** The time limit from the release to the end of the response. */
   readonly timeoutMs: number;
-  /** Keeps the whole response up to this limit. Default: what the history records. */
+  /**
+   * The size limit up to which the whole response is kept. By default, only the part that the history records is kept.
+   */
   readonly bytesMax?: number;
   readonly signal: AbortSignal;
 }
 
-/** Rejects only when the signal is aborted, and then immediately. */
+/** Reports network errors as an outcome. The promise rejects only if the signal is aborted, and does so at once. */
 export async function sendOnce(base: URL, request: HttpRequest, options: SendOptions): Promise<Outcome> {
   const { signal, timeoutMs, bytesMax } = options;
   signal.throwIfAborted();
@@ -18,7 +20,10 @@ export async function sendOnce(base: URL, request: HttpRequest, options: SendOpt
   return outcomeOf(openExchange(base, request, { barrier: "none", ...limits }), signal);
 }
 
-/** Releases the exchange. Rejects only when the signal is aborted, and then immediately. */
+/**
+ * Sends the rest of an opened request and waits for its outcome. Rejects only if the signal is aborted, and does so at
+ * once.
+ */
 export async function outcomeOf(exchange: Exchange, signal: AbortSignal): Promise<Outcome> {
   signal.addEventListener("abort", exchange.abort, { once: true });
   try {

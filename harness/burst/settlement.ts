@@ -1,4 +1,7 @@
-/** The outcome of an exchange. The first outcome counts, and without any the exchange times out. */
+/**
+ * Holds the outcome of one request. Only the first call of `settle` counts. If none comes in time, the outcome is a
+ * timeout.
+ */
 import type { Outcome } from "../model/target/operation.ts";
 
 export class Settlement {

@@ -1,4 +1,7 @@
-/** Settles like the work, or resolves to null after `ms`. The work goes on, but no timer outlasts the wait. */
+/**
+ * Waits for `work`, or resolves to null after `ms`. A timeout does not cancel the work. The timer is cleared when the
+ * work ends.
+ */
 export function withTimeLimit<Value>(work: Promise<Value>, ms: number): Promise<Value | null> {
   return new Promise((resolve, reject) => {
     const timer = setTimeout(resolve, ms, null);

@@ -1,13 +1,13 @@
 /**
- * A CONNECT tunnel through a proxy, as a stream that exists at once. Senders need their socket before it has connected,
- * so a proxy agent, which returns its socket later, does not fit.
+ * Opens a CONNECT tunnel through a proxy, and returns its stream immediately. Callers need the socket before it has
+ * connected, so they cannot use a proxy agent, which returns it later.
  */
 import { request } from "node:http";
 import type { Socket } from "node:net";
 import { Duplex } from "node:stream";
 import type { Headers } from "../model/target/operation.ts";
 
-/** `toProxy`: a new connection. `authority`: the host and the port of the service. */
+/** `toProxy` must be a new connection to the proxy. `authority` is the service's `host:port`. */
 export function tunnelThrough(toProxy: Socket, authority: string, headers: Headers): Duplex {
   const tunnel = new Duplex({
     read: () => void toProxy.resume(),

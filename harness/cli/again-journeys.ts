@@ -1,4 +1,4 @@
-/** Checks all open failures of one target's journeys with one start and one recording. */
+/** Rechecks all open failures of one target's journeys. Starts the service and records the tests only once. */
 import { join, resolve } from "node:path";
 import { failingCauses } from "../api/failures/failing-causes.ts";
 import { isUnrelated, type RecheckOutcome, recheckOutcome } from "../api/failures/recheck-outcome.ts";
@@ -29,7 +29,7 @@ export async function recheckJourneys(
   options: Repeating,
   signal: AbortSignal,
 ): Promise<readonly Outcome[]> {
-  // A full run has all trials of a quick one.
+  // Uses the settings of the largest earlier run, because a full run includes all trials of a quick run.
   const { replay } = all.reduce((best, one) =>
     one.replay.recipe.size.rounds > best.replay.recipe.size.rounds ? one : best,
   );

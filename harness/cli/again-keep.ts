@@ -1,4 +1,7 @@
-/** `again --keep`: starts the service, sets up the recipe of one failure, and leaves its last requests to a person. */
+/**
+ * `again --keep`: starts the service, runs the first steps that reproduce a failure, and lets the user send the last
+ * requests by hand.
+ */
 
 import { mkdtemp, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -64,7 +67,7 @@ async function handOver(
   const print = (text: string): void => void process.stdout.write(`${redacted(text, stage.secrets)}\n`);
   const { lines, secrets } = await scriptOf(stage, session.scenario.id, session.manual);
   const playAgain = playerOf(stage, session, print, onCheckpoint);
-  // Only this user can read the folder.
+  // Stores the secrets in a temporary folder that only the current user can read.
   const folder = await mkdtemp(join(tmpdir(), "idemproof-keep-"));
   using _ = removedAtEnd(folder);
   const file = join(folder, "secrets.sh");

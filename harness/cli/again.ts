@@ -32,7 +32,7 @@ const TIMES_MAX = 1_000;
 
 interface Options extends EnvironmentChoices, Pick<GivenAgain, "header"> {
   readonly times: number;
-  /** The user has chosen `times`. */
+  /** True if the user passed `--times`. */
   readonly hasTimes: boolean;
   /** The id of a violation, or `true` for the first open failure. */
   readonly keep?: string | true;
@@ -126,7 +126,7 @@ async function keepOpen(target: string | undefined, options: Options): Promise<n
     failures.map(({ run, violation }) => ({ violation, path: join(directory, run, "report.json") })),
   );
   const named = await Promise.all(open.map(async (one) => ({ ...one, target: (await readReport(one.path)).target })));
-  // `again --keep shop` names a target.
+  // The value of `--keep` may be a violation id, or a target name as in `again --keep shop`.
   const fitting = named.filter(
     (one) =>
       isOfTarget(one.target, target) &&

@@ -58,7 +58,7 @@ async function check(given: string, { known, json, reportDir }: Options): Promis
   const report = await compared({ report: found, judgement });
   const notice = await otherPartsNotice(path);
   const saving = directory === null ? seeSignals() : writeReports(report, judgement, directory, path);
-  // A full disk must not hide the result.
+  // Prints the result even if saving the reports fails, for example on a full disk.
   const exitCode = await saving.then(() => exitCodeOf(resultOf(report)), reportFailure);
   printReport(report, judgement, { json, directory, notice, exitCode });
   process.exitCode = exitCode;

@@ -3,9 +3,9 @@ import type { Command } from "commander";
 
 export interface ListedCommand {
   readonly name: string;
-  /** Its heading in `--help`. */
+  /** The heading under which `--help` lists the command. */
   readonly group: string;
-  /** What follows the name. */
+  /** The arguments that `--help` shows after the command's name, such as `[options] [target]`. */
   readonly usage: string;
   readonly description: string;
   readonly load: () => Promise<Command>;

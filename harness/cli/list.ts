@@ -14,7 +14,7 @@ import { type Promises, promiseLines, promisesOf } from "./output/promises.ts";
 interface Entry {
   readonly id: string;
   readonly text: string;
-  /** Only for contracts. */
+  /** The guarantees of an idempotency contract. Absent for other kinds of entries. */
   readonly promises?: Promises;
 }
 

@@ -1,4 +1,4 @@
-/** One run of a command that runs several target files. Its progress names the target. */
+/** Runs one target for a command that tests several. Progress messages start with the target's name. */
 
 import { fuzzRun } from "../api/fuzz/fuzz-run.ts";
 import { type RunOptions, run } from "../api/run/engine.ts";

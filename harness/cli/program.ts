@@ -14,8 +14,7 @@ const program = new Command("idemproof")
   .exitOverride()
   .hook("preAction", async (_, command) => (await import("./hooks.ts")).beforeCommand(command))
   .hook("postAction", async (_, command) => (await import("./hooks.ts")).afterCommand(command));
-// Loads only the commands that the arguments name, since no other can run or show its options. A name after `help` or
-// `--` counts too.
+// Finds the requested command, so that only its code is loaded. Its name may also follow `help` or `--`.
 const given = process.argv.slice(2).find((word) => word !== "help" && word !== "--");
 for (const { name, group, usage, description, load } of COMMANDS) {
   const command =

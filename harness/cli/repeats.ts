@@ -76,7 +76,8 @@ async function repeatAfter(
     const mustConfirm = number === options.times && countOf(earlier, "failed") === 0;
     const hasHeld = repeat.result === "held" && hasTrialHeld(judgement, ofRecipe.trial, violation);
     if (repeat.result === "failed" || (hasHeld && !mustConfirm)) return repeat;
-    // The scenario lacks the sequences of `fuzz`, so its pass would say nothing about this one.
+    // Does not fall back to the whole scenario for a `fuzz` sequence. The scenario lacks that sequence, so its pass
+    // would prove nothing.
     if (!hasHeld && isGenerated(ofRecipe.trial))
       return { result: "inconclusive", because: `its sequence could not be judged. Run ${violation.repeat}` };
   }

@@ -48,7 +48,7 @@ async function writtenPage(given: string, reportDir: string | undefined): Promis
   const path = historyAt(given);
   const progress = progressOn(process.stderr);
   const pageOfHistory = async (): Promise<string> => {
-    // The page beside the history of a first part covers all parts.
+    // If this history belongs to the first of several parts, builds one HTML report for all parts.
     const whole = (await partsBeside(path)).length > 0 ? await storedWhole(dirname(path), progress) : null;
     if (whole !== null) return pageOfWhole(whole);
     const { report, judgement } = await storedRun(path, progress);
@@ -60,7 +60,7 @@ async function writtenPage(given: string, reportDir: string | undefined): Promis
   return join(directory, PAGE);
 }
 
-/** A history that comes from a pipe has no folder for the report. */
+/** Returns the history file's folder, or the current folder if the history comes from a pipe. */
 async function folderOf(path: string): Promise<string> {
   return (await stat(path)).isFile() ? dirname(path) : ".";
 }

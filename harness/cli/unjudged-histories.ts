@@ -1,4 +1,4 @@
-/** Tells the user how to judge what a command has recorded, if it must end before its reports. */
+/** Tells the user how to judge the recorded histories, if a command must exit before it has written its reports. */
 import { readdirSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { ownCommand } from "../api/own-command.ts";
@@ -10,7 +10,10 @@ import { shellWord } from "../core/shell-word.ts";
 const DEPTH_MAX = 2;
 const LISTED_MAX = 3;
 
-/** It is synchronous, because the process is about to exit. */
+/**
+ * Returns the `idemproof check` commands for histories that have no report. It is synchronous, because the process is
+ * about to exit.
+ */
 export function unjudgedLines(reportDir: string): readonly string[] {
   const histories = unjudgedIn(reportDir, 0);
   if (histories.length === 0) return [];

@@ -26,7 +26,9 @@ export interface ClientChoices {
   readonly tls?: boolean;
 }
 
-/** Without a path, everything has its default. Throws a `usage` failure that lists every mistake. */
+/**
+ * Reads a client file, or returns the defaults if there is no path. Throws a `usage` failure that lists every mistake.
+ */
 export async function readClient(path: string | undefined, choices: ClientChoices = {}): Promise<DescribedClient> {
   if (path === undefined) return described(clientSchema.parse({}), process.cwd(), choices);
   const file = await fileAt(path, "client");
@@ -61,7 +63,8 @@ function described(file: ClientFile, directory: string, choices: ClientChoices):
     const known = contracts.map((one) => one.id);
     throw new Failure("usage", `--contract: found ${id}, expected one of ${known.join(", ")}${suggestion(id, known)}`);
   }
-  // An API that takes its key somewhere else does not follow the IETF draft, so its 409 cannot be assumed.
+  // An API without the Idempotency-Key header does not follow the IETF draft. So do not assume that it responds with
+  // 409 to a concurrent duplicate.
   const isOtherApi =
     choices.contract === undefined && file.key !== undefined && !/idempotency-key$/i.test(file.key.header ?? "");
   const contract = extendContract(profile, written ?? (isOtherApi ? { inFlight: { answers: "undocumented" } } : {}));

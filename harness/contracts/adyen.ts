@@ -18,6 +18,6 @@ export const adyen = profile({
     ],
   },
   retentionMs: 604_800_000,
-  // The documentation does not say what a different payload gets.
+  // Only a recommendation, because Adyen does not document the response to a reused key with a different payload.
   levels: { "no-replay-across-mismatch": "should" },
 });

@@ -1,6 +1,6 @@
 /**
- * GraphQL. A retry gets the transaction in its current state. Another payload, and a request while the first is
- * running, get a list of errors with status 200, which counts as a refusal.
+ * Braintree's GraphQL API. A retry gets the transaction in its current state. A different payload or a concurrent
+ * duplicate gets status 200 with a list of errors, which counts as a refusal.
  */
 import { profile } from "./profile.ts";
 

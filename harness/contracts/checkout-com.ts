@@ -1,4 +1,4 @@
-/** Stores 2xx responses only; anything else is attempted again. */
+/** Checkout.com stores only 2xx responses. After any other response, a retry executes the request again. */
 import { profile } from "./profile.ts";
 
 export const checkoutCom = profile({

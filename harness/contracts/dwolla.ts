@@ -13,6 +13,6 @@ export const dwolla = profile({
   replay: { body: "verbatim" },
   inFlight: { answers: [{ status: 409 }] },
   retentionMs: 86_400_000,
-  // The documentation does not say what a different payload gets.
+  // Only a recommendation, because Dwolla does not document the response to a reused key with a different payload.
   levels: { "no-replay-across-mismatch": "should" },
 });

@@ -1,6 +1,6 @@
 /**
- * A replay is an error: 409 with the id of the first resource, which the client then fetches. Nothing says that payloads are
- * compared.
+ * GoCardless responds to a retry with 409 and the id of the first resource, which the client then fetches. The
+ * documentation does not say that payloads are compared.
  */
 import { profile } from "./profile.ts";
 

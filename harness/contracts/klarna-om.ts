@@ -1,4 +1,4 @@
-/** Only the key counts: the input of a retry is disregarded. */
+/** Klarna matches a retry by its key alone, and ignores its payload. */
 import { profile } from "./profile.ts";
 
 export const klarnaOm = profile({

@@ -1,8 +1,8 @@
 /**
  * Every published contract that Idemproof knows.
  *
- * Reports of the first release contain a hash of the whole contract, its texts included. Change a profile only where it
- * is wrong: a replay of such a report then warns that the target is read differently.
+ * Change a profile only if it is wrong. Reports of the first release contain a hash of the whole contract, including
+ * its texts, so replaying them prints a warning after any change.
  */
 import type { Contract } from "../model/target/contract.ts";
 import { adyen } from "./adyen.ts";

@@ -1,6 +1,6 @@
 /**
- * Every further request with the key is blocked with 409 for a day, whatever its payload. A key has 16 to 36
- * characters, so Idemproof sends nothing but UUIDs.
+ * For one day, any request that reuses a key gets 409, regardless of its payload. A key has 16 to 36 characters, so
+ * Idemproof sends only UUIDs.
  */
 import { profile } from "./profile.ts";
 

@@ -12,6 +12,7 @@ export const modernTreasury = profile({
   inFlight: { answers: [{ status: 409 }] },
   stored: { validation: ["released"], failedBeforeEffect: ["released"], declined: ["released"] },
   retentionMs: 86_400_000,
-  // The documentation does not say what a different payload gets.
+  // Only a recommendation, because Modern Treasury does not document the response to a reused key with a different
+  // payload.
   levels: { "no-replay-across-mismatch": "should" },
 });

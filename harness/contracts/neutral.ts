@@ -1,4 +1,7 @@
-/** Promises nothing beyond "no harm", which is judged for every target. `init` starts here and adds what it observes. */
+/**
+ * A contract without promises. Only harm, such as a duplicate effect, is checked, as for every service. `init` starts
+ * from this profile and adds the behaviour that it observes.
+ */
 import { profile } from "./profile.ts";
 
 export const neutral = profile({

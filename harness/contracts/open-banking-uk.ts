@@ -1,6 +1,6 @@
 /**
- * A replay is 201 with the current status of the resource. Another payload must not change the resource; its response
- * is left to the bank.
+ * A retry gets 201 with the resource's current status. A different payload must not change the resource, and each bank
+ * chooses the response to it.
  */
 import { profile } from "./profile.ts";
 

@@ -1,4 +1,4 @@
-/** A replay shows the current state, and its status is 200 where the first was 201. */
+/** A retry gets the resource's current state, with status 200 instead of the original 201. */
 import { profile } from "./profile.ts";
 
 export const paypalOrdersV2 = profile({

@@ -1,6 +1,6 @@
 /**
- * The key is a field of the body. Bank transfers keep it for at least seven days, and authorisations of a transfer for 48
- * hours: those need a `retentionMs` of their own.
+ * The key is a field of the body. Plaid keeps it for at least seven days for bank transfers. Transfer authorisations
+ * keep it for 48 hours, so they must override `retentionMs`.
  */
 import { profile } from "./profile.ts";
 
@@ -12,6 +12,6 @@ export const plaidTransfers = profile({
   key: { placement: { body: "/idempotency_key" }, format: "visible-ascii" },
   replay: { body: "current-state" },
   retentionMs: 604_800_000,
-  // The documentation does not say what a different payload gets.
+  // Only a recommendation, because Plaid does not document the response to a reused key with a different payload.
   levels: { "no-replay-across-mismatch": "should" },
 });

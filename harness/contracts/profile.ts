@@ -14,7 +14,9 @@ interface Groups {
 
 type Documented = Groups & AtLeast<Omit<Contract, keyof Groups>, "id" | "title" | "source" | "asOf">;
 
-/** Keep the order of the members: old reports contain a hash of the contract. */
+/**
+ * Fills in the defaults of a contract. Do not reorder the fields, because old reports contain a hash of the contract.
+ */
 export function profile(documented: Documented): Contract {
   const { id, title, source, asOf, key, scope, replay, inFlight, stored, ...promises } = documented;
   const { placement, ...keyPromises } = key;

@@ -1,6 +1,6 @@
 /**
- * GraphQL. The mutation takes its key as `@idempotent(key: $idempotencyKey)`. Errors are in its `userErrors`, under the
- * name of the mutation: a target file names them in `refused`.
+ * Shopify's GraphQL API. A mutation takes its key as `@idempotent(key: $idempotencyKey)`. It returns errors in
+ * `userErrors` under its own name, so the target file must list them in `refused`.
  */
 import { profile } from "./profile.ts";
 

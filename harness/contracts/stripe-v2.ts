@@ -14,6 +14,6 @@ export const stripeV2 = profile({
   stored: { validation: ["released"], failedBeforeEffect: ["released"] },
   retentionMs: 2_592_000_000,
   afterRetention: ["new"],
-  // The documentation does not say what a different payload gets.
+  // Only a recommendation, because Stripe does not document the v2 response to a reused key with a different payload.
   levels: { "no-replay-across-mismatch": "should" },
 });

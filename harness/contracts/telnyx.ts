@@ -1,6 +1,6 @@
 /**
- * Keeps successes only, and compares the bytes of the body. A key has letters, digits, `_`, `:`, and `-` only, so
- * Idemproof sends nothing but UUIDs.
+ * Telnyx stores only successful responses, and compares request bodies byte by byte. A key may contain only letters,
+ * digits, `_`, `:`, and `-`, so Idemproof sends only UUIDs.
  */
 import { profile } from "./profile.ts";
 

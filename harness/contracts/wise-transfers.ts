@@ -1,5 +1,6 @@
 /**
- * The key is a field of the body. Balances, cards, and profiles take theirs in the header `X-idempotence-uuid` instead.
+ * For transfers, the key is a field of the body. Wise's balance, card, and profile APIs use the header
+ * `X-idempotence-uuid` instead.
  */
 import { profile } from "./profile.ts";
 
@@ -10,6 +11,6 @@ export const wiseTransfers = profile({
   asOf: "2026-12-01",
   key: { placement: { body: "/customerTransactionId" }, format: "uuid" },
   replay: { body: "current-state" },
-  // The documentation does not say what a different payload gets.
+  // Only a recommendation, because Wise does not document the response to a reused key with a different payload.
   levels: { "no-replay-across-mismatch": "should" },
 });

@@ -1,5 +1,6 @@
 /**
- * Repeats the first outcome whatever the payload, with the payment's current status. Refuses a duplicate in flight.
+ * A retry gets the first outcome with the payment's current status, regardless of its payload. A concurrent duplicate
+ * is refused.
  */
 import { profile } from "./profile.ts";
 

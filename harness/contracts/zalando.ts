@@ -1,6 +1,6 @@
 /**
- * A guideline: the response is stored whether it succeeded or failed. Comparing requests is optional, and 400 for another
- * request is a recommendation. The header is declared with the format `uuid`.
+ * Zalando's API guideline stores both successful and failed responses. Comparing requests is optional, and it
+ * recommends 400 for a key reused with a different request. The header has the format `uuid`.
  */
 import { profile } from "./profile.ts";
 

@@ -6,7 +6,7 @@ process.on("exit", () => {
     try {
       cleanup();
     } catch {
-      // The other cleanups must still run, and the process has reported why it exits.
+      // Ignores the error, so that the other cleanups still run. The process has already reported why it exits.
     }
   }
 });

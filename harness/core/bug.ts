@@ -1,4 +1,7 @@
-/** Errors that the user cannot correct. This file loads no package, so it also works when one is missing. */
+/**
+ * Reports bugs in Idemproof itself, which the user cannot correct. This file imports no package, so it works even if
+ * one is missing.
+ */
 import { messageOf } from "./fail.ts";
 
 /** After an uncaught error, a run has this long to write its reports. */
@@ -16,7 +19,7 @@ export function hideInBugs(withoutSecrets: (text: string) => string): void {
   hide = withoutSecrets;
 }
 
-/** The message, with the stack and without secrets. */
+/** Formats an unexpected error as a bug report, with its stack trace and with secrets redacted. */
 export function bugText(error: unknown): string {
   const stack = error instanceof Error && error.stack ? `\n${error.stack}` : "";
   return hide(`this is a bug in Idemproof, please report it: ${messageOf(error)}${stack}`);
@@ -37,10 +40,13 @@ export function onUncaught(listener: (error: unknown) => void): void {
   process.on("uncaughtException", onError).on("unhandledRejection", onError);
 }
 
-/** Aborted with the first uncaught error, while `outliveCrash` defers the end of the process. */
+/** A signal that aborts with the first uncaught error, if `outliveCrash` is keeping the process alive. */
 export const crashed: AbortSignal = crash.signal;
 
-/** Until the result is disposed, an uncaught error only aborts `crashed`. The caller must report that error. */
+/**
+ * Keeps the process alive after an uncaught error, until the result is disposed. The error aborts the `crashed` signal
+ * instead, and the caller must report it.
+ */
 export function outliveCrash(): Disposable {
   hasReportsToWrite = true;
   return {

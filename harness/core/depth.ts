@@ -2,7 +2,10 @@
 
 export const JSON_DEPTH_MAX = 1000;
 
-/** Also true for a value that contains itself, as an alias inside its own anchor makes one. */
+/**
+ * Whether the value is nested more than `depth` levels. A circular value, as from a YAML alias inside its own anchor,
+ * always is.
+ */
 export function isDeeperThan(value: unknown, depth: number): boolean {
   if (typeof value !== "object" || value === null) return false;
   return depth === 0 || Object.values(value).some((inner) => isDeeperThan(inner, depth - 1));

@@ -3,7 +3,10 @@
  */
 
 const CONTROL = /[\p{Cc}\p{Cs}\p{Bidi_Control}\u2028\u2029\ufffe\uffff]/gu;
-/** GitHub obeys `::error::` at the start of a line, and `##[error]` anywhere. Azure and TeamCity have `##name[`. */
+/**
+ * Matches log commands of CI servers. GitHub Actions reads `::error::` at the start of a line and `##[error]` anywhere.
+ * Azure and TeamCity use `##name[`.
+ */
 const CI_COMMAND = /(?<=^\s*):(?=:[a-z])|#(?=#[a-z]*\[)/gi;
 const NAMED: Readonly<Record<string, string>> = { "\n": "\\n", "\r": "\\r", "\t": "\\t" };
 
@@ -12,12 +15,15 @@ export function escaped(text: string): string {
   return text.replace(CONTROL, escapeOf).replace(CI_COMMAND, escapeOf);
 }
 
-/** For a message of several lines, such as one that quotes a log. */
+/** Like `escaped`, but keeps line breaks, as for a message that quotes a log. */
 export function escapedLines(text: string): string {
   return text.replaceAll("\t", "    ").split(/\r?\n/).map(escaped).join("\n");
 }
 
-/** A command for any POSIX shell, on one line. `printf` writes a quoted word that needs escapes, so that it keeps its value. */
+/**
+ * Escapes a POSIX shell command onto one line. A quoted word with control characters becomes a `printf` call, so that
+ * it keeps its value.
+ */
 export function escapedCommand(command: string): string {
   let start = "";
   const line = command.replace(/\\.|"[^"]*"|'[^']*'/g, (word) => {

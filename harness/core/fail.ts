@@ -12,10 +12,10 @@ export type FailureCode =
   | "not-ready"
   /** An optional prerequisite is missing. The run skips the target that needs it, and says so. */
   | "unavailable"
-  /** A server that was running has gone. */
+  /** A server that was running has stopped or become unreachable. */
   | "target-lost";
 
-/** Where the service itself has failed. */
+/** The point at which the service under test failed. */
 export interface ServiceTrouble {
   /** `step` means a setup command, such as `start.migrate`. */
   readonly at: "step" | "start" | "request";
@@ -42,10 +42,10 @@ export interface Refusal {
   readonly endpoint?: string | undefined;
 }
 
-/** What the log of a failed command suggests. */
+/** A likely fix, guessed from the log of a failed command. */
 export interface LikelyFix {
   readonly text: string;
-  /** The form in which the driver takes the address of its database. */
+  /** The format of the database address that the service's driver expects. */
   readonly address?: string;
   readonly variable?: { readonly name: string; readonly value: string };
 }
@@ -72,7 +72,7 @@ type FailureFacts = Partial<Omit<Failure, keyof Error | "code" | "headline" | "w
 export class Failure extends Error {
   readonly code: FailureCode;
   readonly service: ServiceTrouble | undefined;
-  /** The command of `start` that has failed, such as `install`. */
+  /** The failed command from the target file's `start` section, such as `install`. */
   readonly step: string | undefined;
   /** The name in `start.beside` of the process that has failed. */
   readonly worker: string | undefined;
@@ -82,7 +82,7 @@ export class Failure extends Error {
   readonly log: string | undefined;
   readonly fix: LikelyFix | undefined;
   readonly refusal: Refusal | undefined;
-  /** A login or a `setup` has failed. */
+  /** True if the failure happened in a login or a `setup` step. */
   readonly isOfSetup: boolean;
   /** The part of the message that guesses at the cause of a refusal, with the punctuation before it. */
   readonly guess: string | undefined;

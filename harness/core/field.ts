@@ -12,7 +12,7 @@ export function isPattern(field: string): boolean {
 /** Whether `pattern` is a valid regular expression with exactly one capture group. */
 export function isValidPattern(pattern: string): boolean {
   try {
-    // The empty alternative always matches, and a match has an entry for each group.
+    // Counts the capture groups: an added empty alternative always matches, and the match has one entry per group.
     return new RegExp(`${new RegExp(pattern).source}|`).exec("")?.length === 2;
   } catch {
     return false;
@@ -37,7 +37,7 @@ export function withField(body: string, field: string, value: unknown): string {
   return span === undefined ? body : body.slice(0, span[0]) + String(value ?? "") + body.slice(span[1]);
 }
 
-/** The body with another text in every match of the pattern. */
+/** Replaces the captured value in every match of `pattern` with the result of `change`. */
 export function withEachMatch(body: string, pattern: string, change: (value: string) => string): string {
   const spans = [...body.matchAll(new RegExp(pattern, "dgs"))].map(({ indices }) => indices?.[1]);
   return spans.reduceRight(

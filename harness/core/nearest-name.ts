@@ -3,7 +3,7 @@
 /** A longer text is not a mistyped name, and would be slow to compare. */
 const NAME_CHARACTERS_MAX = 500;
 
-/** Undefined if no known name is similar enough to suggest it. */
+/** Returns the most similar known name, or undefined if none is close enough to suggest. */
 export function nearestName(name: string, known: readonly string[]): string | undefined {
   if (name.length > NAME_CHARACTERS_MAX) return undefined;
   const similar = known

@@ -21,7 +21,7 @@ export function withDecimalPoint(text: string): string | undefined {
   return undefined;
 }
 
-/** Without the comments that some editors allow in JSON. */
+/** Removes comments from JSON text, as some editors allow them. */
 export function withoutComments(text: string): string {
   return stripComments(text);
 }

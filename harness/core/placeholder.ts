@@ -3,7 +3,10 @@
  * for a literal `${`.
  */
 
-/** `postgres` for `postgres.eu`: a target can have several servers of one store. */
+/**
+ * Returns the part of a placeholder name before the first dot, such as `postgres` for `postgres.eu`, which names one of
+ * several servers.
+ */
 export function kindOf(name: string): string {
   return name.replace(/\..*/s, "");
 }
@@ -11,7 +14,7 @@ export function kindOf(name: string): string {
 /** Names whose values differ between replicas. `prepare` cannot use them, since it runs before the replicas start. */
 export const REPLICA_NAMES: readonly string[] = ["port", "http2Port", "replica"];
 
-/** Also true for a named port, such as `port.admin`. */
+/** Whether the placeholder's value differs between replicas. That includes named ports such as `port.admin`. */
 export function isReplicaName(name: string): boolean {
   return REPLICA_NAMES.includes(kindOf(name));
 }
@@ -25,7 +28,7 @@ const LAST_PART = new RegExp(`${PART}$`);
 const UNESCAPED_NAMES = new RegExp(`(?<!\\$)${NAME}`, "g");
 const ESCAPES_AND_NAMES = new RegExp(`\\$\\$\\{|${NAME}`, "g");
 
-/** The names, with each part of a URL replaced by its server: `postgres` for `postgres.host`. */
+/** Strips URL parts from placeholder names, so that `postgres.host` becomes `postgres`. */
 export function withoutParts(names: readonly string[]): ReadonlySet<string> {
   const serverOf = (name: string): string => {
     if (["port", "sharedPort"].includes(kindOf(name))) return name;

@@ -45,13 +45,16 @@ export function withQuotedParts(
   return done + pieces.join("") + text.slice(at);
 }
 
-/** `pattern` is global or sticky. */
+/** Returns the next match from offset `from`. `pattern` must have the `g` or `y` flag. */
 export function nextMatch(pattern: RegExp, text: string, from: number): RegExpExecArray | null {
   pattern.lastIndex = from;
   return pattern.exec(text);
 }
 
-/** The offset after the quote that closes the one at `from`, or -1. Two quotes stand for one. */
+/**
+ * Returns the offset after the quoted text that opens at `from`, or -1 if it is never closed. A doubled quote is an
+ * escaped quote.
+ */
 export function afterQuotes(text: string, from: number, { hasEscapes = false } = {}): number {
   const quote = text[from];
   for (let at = from + 1; at < text.length; at += 1) {

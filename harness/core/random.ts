@@ -6,7 +6,10 @@ export interface Random {
   /** An integer in [0, limit). */
   below(limit: number): number;
   pick<Value>(values: readonly [Value, ...Value[]]): Value;
-  /** An independent source for a part of the plan, so that a new scenario does not change the numbers of the others. */
+  /**
+   * Returns an independent generator for one part of a plan, so that adding a scenario does not change the random
+   * numbers of the others.
+   */
   fork(label: string): Random;
 }
 

@@ -9,7 +9,7 @@ const PART_CHARACTERS_MIN = 12;
 
 const LISTS: readonly ((text: string) => string)[] = [
   (text) => text.replace(/::[a-z]+( varying| with(out)? time zone)?(\[\])?/g, "").replace(/(?<=\() | (?=\))/g, ""),
-  // A script of Redis has dozens of keys and values.
+  // Shorten a Redis script call, which can have dozens of keys and values.
   (text) => text.replace(/^(eval\w*|fcall\w*) \S+ \S+ (\S+ \S+) .*/s, "$1 … $2 …"),
   // Drop a redundant alias, as in `keys as keys where keys.key = $1`.
   (text) => text.replace(/\b(from|update) ([^ (]+) (?:as )?\2\b/, "$1 $2"),
@@ -44,7 +44,7 @@ export function shortStatement(text: string, wanted: number, most = wanted): str
   return withoutMiddle(plain, Math.max(CHARACTERS_MIN, most));
 }
 
-/** Replaces what follows each `start`, up to `stop` or to the bracket that closes around it. */
+/** Shortens the text after each match of `start`, up to `stop` or the end of the enclosing parentheses. */
 function without(text: string, start: RegExp, stop: RegExp, shorten: (part: string) => string = () => "…"): string {
   let [short, done] = ["", 0];
   for (const { index, 0: found } of text.matchAll(start)) {

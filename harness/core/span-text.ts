@@ -5,7 +5,7 @@ const UNITS = [
   ["s", 1_000, 1],
 ] as const;
 
-/** A duration as people set it: `30 s`, `90 s`, `5 min`, `24 h`, `7 d`. */
+/** Formats a duration in a convenient unit: `30 s`, `90 s`, `5 min`, `24 h`, `7 d`. */
 export function spanText(ms: number): string {
   const [unit, size] = UNITS.find(([, one, least]) => ms >= 0.99 * least * one) ?? ["ms", 1];
   return `${Number((ms / size).toFixed(unit === "h" ? 1 : 0))} ${unit}`;

@@ -1,4 +1,4 @@
-/** Warnings: what the user should know, and what changes no verdict. They go to stderr unless they are redirected. */
+/** Prints warnings, which inform the user but never change a verdict. They go to stderr unless they are redirected. */
 import { escapedLines } from "./escaped.ts";
 
 let listener = (text: string): void => console.error(`idemproof: ${escapedLines(text)}`);
@@ -7,7 +7,7 @@ export function warn(text: string): void {
   listener(text);
 }
 
-/** Applies to the whole process, until the result is disposed of. */
+/** Sends all warnings of the process to `to`, until the result is disposed. */
 export function redirectWarnings(to: (text: string) => void): Disposable {
   const earlier = listener;
   listener = to;

@@ -1,4 +1,4 @@
-/** Limits how deep the JSON of a request is nested. The code that edits it is recursive. */
+/** Limits the nesting depth of a JSON request body, because the code that edits bodies is recursive. */
 
 import { isDeeperThan } from "../core/depth.ts";
 import { Failure } from "../core/fail.ts";
@@ -12,7 +12,7 @@ export function isTooDeep(body: string): boolean {
   return isDeeperThan(parseJson(body), BODY_DEPTH_MAX);
 }
 
-/** Throws a `usage` failure that begins with `place`. */
+/** Throws a `usage` failure if the body is nested too deeply. The message begins with `place`. */
 export function checkDepth(body: string, place: string): void {
   if (isTooDeep(body)) throw new Failure("usage", `${place}: found ${TOO_DEEP}, expected fewer: remove the deep field`);
 }

@@ -23,12 +23,12 @@ import { SentNames } from "../runner/sending/sent-names.ts";
 import { SharedSessions } from "./shared-sessions.ts";
 import { sendCounted, TIMEOUT_MS, type Traffic, timeoutOf } from "./traffic.ts";
 
-/** How often a new operation is tried while it gets server errors. */
+/** The maximum number of tries for a new operation that keeps getting server errors. */
 const ERROR_TRIES = 3;
 const SHOWN_CHARACTERS = 100;
-/** The limit, for all clients together, of requests that are sent again after a 429 or an expired token. */
+/** The most retries after a 429 or an expired token, counted over all clients. */
 const REPEATS_MAX = 20;
-/** The same limit for requests that are sent again after a server error. */
+/** The most retries after a server error, counted over all clients. */
 const ERROR_REPEATS_MAX = 100;
 export const ALL_REPEATS_MAX = REPEATS_MAX + ERROR_REPEATS_MAX;
 
@@ -41,7 +41,7 @@ export interface Exchange {
   /** The response, without secrets. Status 0 means that there was no response. */
   readonly answer: Responded;
   readonly isSuccess: boolean;
-  /** A 4xx that is about the request, and not about its caller. */
+  /** True for a 4xx that rejects the request itself. Excludes 401, 408, and 429. */
   readonly isRefusal: boolean;
   /** A 5xx, or no response. */
   readonly isError: boolean;
@@ -132,13 +132,13 @@ export class Client {
     return plan;
   }
 
-  /** A new operation with a new key, unless the plan says otherwise. Throws if the service cannot be reached. */
+  /** Sends a new operation with a new key, unless `given` sets them. Throws if the service cannot be reached. */
   send(given: Partial<AttemptPlan> = {}): Promise<Exchange> {
     const isNew = [given.operation, given.key ?? undefined, given.condition].every((one) => one === undefined);
     return isNew ? this.sendNew(() => given) : this.#sendPatiently(given);
   }
 
-  /** The request of an earlier operation with another key. */
+  /** Sends the request of an earlier operation again, with a new idempotency key. */
   sendTwin({ operation }: Pick<Exchange, "operation">, given: Partial<AttemptPlan> = {}): Promise<Exchange> {
     return this.sendNew(() => ({ ...given, operation, key: `\${uuid:${randomUUID()}}` }));
   }
@@ -205,8 +205,8 @@ export class Client {
   }
 
   /**
-   * Sends a GET as the first caller. A link from the service may already begin with the base path that is added to
-   * every request.
+   * Sends a GET as the first caller. Strips the base path from `link` if it is there, because it is added to every
+   * request.
    */
   async get(link: string): Promise<Responded> {
     const base = this.traffic.urls[0]?.pathname.replace(/\/$/, "") ?? "";

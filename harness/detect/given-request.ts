@@ -1,6 +1,6 @@
 /**
- * A request that the user gave: detects whether its body is a form or JSON, finds the key, and keeps the caller's
- * headers apart.
+ * Analyses a request that the user gave: detects whether its body is a form or JSON, finds its idempotency key, and
+ * separates the caller's headers.
  */
 
 import { Failure } from "../core/fail.ts";
@@ -16,7 +16,7 @@ import { type Candidate, leavesIn, nameAt, operationName, type Sample } from "./
 
 const LIKELY_KEY = /request[-_]?(id|key|token)$|\/client_?token$|dedup\w*([-_](id|key))?$|^(webhook|svix)-id$/i;
 
-/** `place`: where the user says that the key is. */
+/** `place` is the location of the idempotency key, or null if the user did not give one. */
 export function givenCandidate(given: Sample, place: KeyPlace | null): Candidate {
   const type = given.headers["content-type"];
   const isUsual = type === undefined || /^application\/(json|x-www-form-urlencoded)\s*(;|$)/i.test(type);
@@ -42,7 +42,7 @@ export function callerHeaders(headers: Headers, key: KeyPlace): Headers {
   return Object.fromEntries(Object.entries(headers).filter(([name]) => !others.includes(name)));
 }
 
-/** Throws if the text is neither JSON nor a form, and no header says what it is. */
+/** Sets the request's body. Throws if it is neither JSON nor a form, and there is no `content-type` header. */
 export function withBody(sample: Sample, given: string): Sample {
   checkDepth(given, "the body");
   const body = /^multipart/i.test(sample.headers["content-type"] ?? "") ? given : given.trim();
@@ -84,7 +84,10 @@ function likelyKeyIn({ headers, body }: Sample): KeyPlace | null {
   return field === undefined ? null : { body: field.pointer };
 }
 
-/** Removes the key. Otherwise a request "without a key" would still have the key of the sample. */
+/**
+ * Removes the idempotency key from the body. Otherwise a request that should have no key would still send the sample's
+ * key.
+ */
 export function withoutKey(sample: Sample, key: KeyPlace): Sample {
   if ("body" in key && isPattern(key.body))
     return multipartFields(sample.body).length > 0 ? sample : { ...sample, body: withField(sample.body, key.body, "") };

@@ -7,11 +7,14 @@ import type { Exchange } from "./client.ts";
 import { leavesIn, nameAt, operationName } from "./sample.ts";
 
 const ID = /(^|-)(id|sid|uuid|guid|number|no|token|ref|reference)$/;
-/** A second effect may keep every id and only raise a number, as in a cart. */
+/**
+ * Amount fields are compared too. A duplicate effect may keep all ids and only increase a number, such as the quantity
+ * in a cart.
+ */
 const AMOUNT = /\/(quantity|qty)$|^\/amount$/i;
 
 export class Identity {
-  /** JSON pointers of the ids that the service gave to the operation. */
+  /** The JSON pointers of the response fields with ids that the service generated. */
   readonly ids: readonly string[];
   /** False if all operations get the same response, so that a replay looks like a new execution. */
   readonly isVisible: boolean;

@@ -8,14 +8,17 @@ export const USUAL_PLACE: KeyPlace = { header: "Idempotency-Key" };
 export const PATH_PLACE: KeyPlace = { path: "${key}" };
 
 const HEADER = /idempot|^paypal-request-id$|^repeatability-request-id$/i;
-/** Headers that say something about a key, such as `Idempotency-Expiration`. */
+/** Matches headers that describe a key but do not carry it, such as `Idempotency-Expiration`. */
 const ABOUT_A_KEY = /expir|ttl|replay|status/i;
 
 export function isKeyHeader(name: string): boolean {
   return HEADER.test(name) && !ABOUT_A_KEY.test(name);
 }
 
-/** A field of the body, in any spelling: `idempotency_key`, `idempotencyKey`, `IdempotencyToken`. */
+/**
+ * Whether a body field is named like an idempotency key, such as `idempotency_key`, `idempotencyKey`, or
+ * `IdempotencyToken`.
+ */
 export function isKeyField(name: string): boolean {
   return /^idempoten(cy|ce|t)[_-]?(key|token|id|guid)$/i.test(name);
 }
@@ -29,18 +32,21 @@ export function isLikelyKey(name: string): boolean {
   );
 }
 
-/** A header that may be the key, or only an id for tracing. */
+/** Whether the header is a request id, which may be the idempotency key or only a tracing id. */
 export function isRequestId(header: string): boolean {
   return isLikelyKey(header) && !isKeyHeader(header) && !isCredentialHeader(header);
 }
 
-/** Describes the place. Equal places get the same text. */
+/**
+ * Describes a key's location, such as `header idempotency-key`. Equal locations give equal strings, so the results can
+ * be compared.
+ */
 export function placeInWords(place: KeyPlace): string {
   if ("path" in place) return "path";
   return "header" in place ? `header ${place.header.toLowerCase()}` : `field ${place.body}`;
 }
 
-/** The place that a refusal names, as in "the header X-Idempotency-Key is required". */
+/** Finds the key's location in an error response, such as "the header X-Idempotency-Key is required". */
 export function placeNamedIn(refusal: string, hasFields: boolean): KeyPlace | null {
   const [name] = /\b(?:[a-z]+-)*idempoten(?:cy|ce)[-_]?(?:key|token|id)\b/i.exec(refusal) ?? [];
   if (name === undefined) return null;

@@ -17,7 +17,9 @@ export function multipartText(parts: Iterable<Part>): string {
   return `${texts.join("")}--${BOUNDARY}--\r\n`;
 }
 
-/** The fields that have one line and a plain name. */
+/**
+ * Returns the multipart fields that have a one-line value and a simple name, each with a pattern that finds its value.
+ */
 export function multipartFields(body: string): readonly { name: string; value: string; pattern: string }[] {
   return [...body.matchAll(/; name="([\w-]+)"\r\n\r\n(.*)\r\n--/g)].map(([, name = "", value = ""]) => ({
     name,
@@ -26,7 +28,10 @@ export function multipartFields(body: string): readonly { name: string; value: s
   }));
 }
 
-/** The fields that hold neither the key nor a placeholder. A pattern finds only the first field of a name. */
+/**
+ * The multipart fields that hold neither the key nor a placeholder. Repeated names are dropped, because a pattern finds
+ * only the first field with a name.
+ */
 export function freeParts(body: string, key: KeyPlace): ReturnType<typeof multipartFields> {
   return multipartFields(body)
     .filter(({ name }, index, all) => all.findIndex((one) => one.name === name) === index)

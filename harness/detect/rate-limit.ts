@@ -44,7 +44,7 @@ export class RateLimit {
     this.#tell = undefined;
   }
 
-  /** Call it before each wait after a 429. Throws if the time is used up. */
+  /** Call this before each wait after a 429. Throws if the total wait would exceed `WAIT_MS_MAX`. */
   allowWait(response: Responded): void {
     this.notice();
     this.#waitedMs += retryAfterMs(response);

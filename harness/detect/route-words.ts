@@ -1,4 +1,4 @@
-/** What the words of a path say about a route without a key. */
+/** Guesses the purpose of a route without an idempotency key from the words in its path. */
 import { operationName } from "./sample.ts";
 
 const VERB =
@@ -22,7 +22,7 @@ const SCHEDULE = /\b(crons?|scheduler|daily|nightly|hourly|weekly|monthly)\b/i;
  */
 const BATCH = /\b(scheduled|sweep|tick|due|overdue|run|process)\b|\b(jobs?|tasks?|internal)\/\w/i;
 
-/** Such as `/invoices/{id}/pay`, `/send-reply`, and `/orders/{id}/mark-paid`. */
+/** Whether the path ends in an action verb, as in `/invoices/{id}/pay`, `/send-reply`, or `/orders/{id}/mark-paid`. */
 export function isAction(path: string): boolean {
   const [first = "", second] = operationName(path).split("-");
   return VERB.test(first) || (first === "mark" && second !== undefined);
@@ -47,7 +47,7 @@ export function segmentsOf(path: string): readonly string[] {
   return path.replace(/\?.*/, "").split("/").filter(Boolean);
 }
 
-/** A path may have a prefix that its route does not show, and any value for a `{parameter}`. */
+/** Whether `path` matches `route`. The path may have an extra prefix, and any value for a `{parameter}`. */
 export function endsWithRoute(path: string, route: string): boolean {
   const sent = segmentsOf(path).toReversed();
   const own = segmentsOf(route).toReversed();

@@ -1,4 +1,4 @@
-/** A request that may become an operation of the target file, and the fields of its body. */
+/** Types and functions for sample requests, which may become operations in the target file. */
 
 import { grouped } from "../core/grouped.ts";
 import { isMap, parseJson, stepsOf } from "../core/json.ts";
@@ -7,7 +7,7 @@ import type { Headers } from "../model/target/operation.ts";
 import { BODY_DEPTH_MAX } from "./body-depth.ts";
 import type { KeyPlace } from "./key-place.ts";
 
-/** A part of a target file as it is written. */
+/** A raw map from a target file, before validation. */
 export type Written = Readonly<Record<string, unknown>>;
 
 export interface Sample {
@@ -17,19 +17,19 @@ export interface Sample {
   /** The body without the key. The fields of a form are stored as JSON. */
   readonly body: string;
   readonly isForm?: boolean;
-  /** `setup` of the caller: what must exist before this request. */
+  /** The caller's `setup` steps, which create the data that all of the caller's operations share. */
   readonly setup?: Written;
-  /** `setup` of the operation: what each operation acts on. */
+  /** The operation's own `setup` steps, which create a new object for each operation. */
   readonly ownSetup?: Written;
 }
 
-/** An operation before it was tried. */
+/** An operation that `init` has found, but has not yet tried against the service. */
 export interface Candidate {
-  /** Such as `POST /accounts/{id}/transfers`. */
+  /** The method and path, such as `POST /accounts/{id}/transfers`. */
   readonly line: string;
   readonly name: string;
   readonly key: KeyPlace;
-  /** Nothing declares the key, so the service has to show that it honours one. */
+  /** True if no idempotency key is declared. The operation is then kept only if the service is seen to honour a key. */
   readonly isGuess?: boolean;
   /** The place of the key is only assumed, so other usual places are tried too. */
   readonly isKeyAssumed?: boolean;
@@ -43,12 +43,12 @@ export interface Candidate {
   readonly isReplayed?: boolean;
   /** The request itself worked in the replay of recorded traffic. */
   readonly hasWorked?: boolean;
-  /** The operation as the user's partial target file has it. */
+  /** The operation's entry in the user's partial target file. */
   readonly own?: Written;
   /** The requests to try, the most likely first. */
   readonly samples: readonly [Sample, ...Sample[]];
   readonly success: number;
-  /** For fields that take only certain values: these values, by JSON pointer. */
+  /** The allowed values of enum fields, keyed by JSON pointer. */
   readonly choices?: Readonly<Record<string, readonly unknown[]>>;
   /** JSON pointers of optional fields that take any text. */
   readonly spareTexts?: readonly string[];
@@ -61,13 +61,13 @@ interface Keyless {
   readonly ignoresBody?: boolean;
   /** Setups that may each make an item due. Set only for a route that looks like a scheduled run. */
   readonly setups?: readonly Written[];
-  /** The service reads this header at other routes, so each step of a setup sends a key in it. */
+  /** The idempotency key header that the service's other routes read. Each setup step sends a key in it. */
   readonly keyHeader?: string | undefined;
   /** The headers that a scheduler sends to the route. */
   readonly headers?: Headers;
 }
 
-/** A form is accepted with a redirect. */
+/** The redirect statuses with which a service accepts a submitted form. */
 export const REDIRECTS = [302, 303];
 
 export type { Leaf };
@@ -81,23 +81,26 @@ export function nameAt(pointer: string): string {
   return stepsOf(pointer).at(-1) ?? "";
 }
 
-/** Numbers that YAML would write in another way: those beyond 2^53, and `10.0`. */
+/**
+ * Matches numbers that would change if the body were written as YAML: those beyond 2^53, and those with trailing zeros
+ * such as `10.0`.
+ */
 const FRAGILE_NUMBER = /[:,[]\s*-?(\d[\d.]{15,}|\d+\.\d*0)\s*[,\]}]/;
 
-/** The `request` of a target file. */
+/** Converts a sample to the `request` format of a target file. */
 export function writtenRequest({ method, path, headers, body, isForm }: Sample): Written {
   const fields = parseJson(body);
   const content = isForm ? { form: fields } : { body: isMap(fields) && !FRAGILE_NUMBER.test(body) ? fields : body };
   return { method, path, ...(Object.keys(headers).length > 0 && { headers }), ...(body !== "" && content) };
 }
 
-/** The first `{name}` in a path of the request or its setup that still needs a value. */
+/** Returns the first unfilled `{name}` parameter in the path of the request or of its setup steps. */
 export function openParameter({ path, setup, ownSetup }: Sample): string | undefined {
   const paths = leavesOf([setup, ownSetup], BODY_DEPTH_MAX).filter(({ pointer }) => pointer.endsWith("/request/path"));
   return /(?<!\$)\{[\w%.-]+\}/.exec([path, ...paths.map(({ value }) => value)].join(" "))?.[0];
 }
 
-/** `orders` for `/v1/orders`, and `create-order` for `createOrder`. */
+/** Derives a kebab-case name: `orders` for `/v1/orders`, and `create-order` for `createOrder`. */
 export function operationName(pathOrId: string): string {
   const parts = pathOrId.replace(/\?.*/, "").split("/");
   const last = parts.filter((part) => /^[a-z]/i.test(part)).at(-1) ?? "request";
@@ -105,12 +108,12 @@ export function operationName(pathOrId: string): string {
   return words.join("-").toLowerCase();
 }
 
-/** `order_items` for `/v1/order-items` and for `orderItems`. */
+/** Derives a snake-case name: `order_items` for `/v1/order-items` and for `orderItems`. */
 export function snakeName(pathOrId: string): string {
   return operationName(pathOrId).replaceAll("-", "_");
 }
 
-/** What a collection or a table holds: `ledger_entry` for `/ledger-entries`. */
+/** The singular name of a collection or a table, such as `ledger_entry` for `/ledger-entries`. */
 export function thingIn(pathOrId: string): string {
   return snakeName(pathOrId).replace(/ies$/, "y").replace(/s$/, "");
 }

@@ -1,4 +1,7 @@
-/** Runs each step of a caller's `setup` once, as a run does, however many requests `init` tries. */
+/**
+ * Runs each step of a caller's `setup` only once, and shares the result among all requests of `init`. A real run does
+ * the same.
+ */
 import type { Values } from "../model/target/payload-format.ts";
 import type { Setup } from "../model/target/setup.ts";
 import { CallerSessions } from "../runner/sending/caller-sessions.ts";

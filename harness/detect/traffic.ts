@@ -1,4 +1,4 @@
-/** The requests of one command to one service: how many there were, and how long the next one may take. */
+/** Counts the requests that one Idemproof command sends to a service, and adapts their timeout. */
 import { lossInWords, sendOnce } from "../burst/send-once.ts";
 import { Failure } from "../core/fail.ts";
 import type { HttpRequest, Outcome } from "../model/target/operation.ts";
@@ -13,7 +13,7 @@ import { RateLimit } from "./rate-limit.ts";
 export const TIMEOUT_MS = { least: 10_000, most: 60_000, timesSlowest: 20 };
 const RESPONSE_BYTES_MAX = 4 * 1024 * 1024;
 
-/** What all clients of one command share. */
+/** The state that all HTTP clients of one Idemproof command share. */
 export interface Traffic {
   urls: readonly URL[];
   readonly signal: AbortSignal;
@@ -24,7 +24,7 @@ export interface Traffic {
   errorRepeats: number;
   /** 0 until the first write request has succeeded. */
   slowestMs: number;
-  /** Server errors of valid requests: an equal request succeeded right after each. */
+  /** Intermittent server errors. After each, an equivalent request succeeded. */
   readonly sporadicErrors: string[];
   /** The values from the callers' setup steps that have already run. */
   readonly madeByCallers: Map<string, Values>;
@@ -40,7 +40,7 @@ export function timeoutOf({ slowestMs }: Traffic): number {
   return slowestMs === 0 ? most : Math.min(most, Math.max(least, Math.round(timesSlowest * slowestMs)));
 }
 
-/** Throws if nothing listens at the URL. */
+/** Sends a request and counts it. Throws if nothing listens at the URL. */
 export async function sendCounted(traffic: Traffic, request: HttpRequest, replica = 0): Promise<Outcome> {
   const url = traffic.urls[replica];
   if (url === undefined) throw new Error("there is no URL");

@@ -1,4 +1,7 @@
-/** Settles like the promise, or rejects at once when the signal is aborted. The reaper ends the abandoned work. */
+/**
+ * Settles like the promise, or rejects at once when the signal is aborted. The reaper, our cleanup process, stops what
+ * is left running.
+ */
 export async function unlessAborted<Value>(signal: AbortSignal, promise: Promise<Value>): Promise<Value> {
   // Avoid an unhandled rejection if abandoned work fails later.
   promise.catch(() => undefined);

@@ -15,7 +15,7 @@ export interface Backends {
 
 export const EMBEDDED: Backend = { kind: "embedded" };
 
-/** The URL of the backend, or nothing. */
+/** Returns a list with the backend's URL, or an empty list if the backend has no URL. */
 export function urlOf(backend: Backend): readonly string[] {
   return backend.kind === "url" ? [backend.url] : [];
 }

@@ -1,4 +1,6 @@
-/** Runs the commands of operations. A run has the folder, the variables, the addresses, and the sandbox of one replica. */
+/**
+ * Runs operations that are shell commands. Each run uses the folder, variables, addresses, and sandbox of one replica.
+ */
 
 import { appendFile, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
@@ -16,7 +18,7 @@ import { type CommandOptions, type Names, targetCommand } from "./start/target-c
 export const COMMANDS_LOG = "commands";
 /** The minimum timeout of a command, even if replicas and requests have shorter ones. */
 const LIMIT_MS = 60_000;
-/** The end of the output that the history keeps. */
+/** The history keeps this many characters from the end of a command's output. */
 const OUTPUT_CHARACTERS = 2_000;
 /** The wait for a command's next statement: `times` the duration of its first run, and at least `leastMs`. */
 const PATIENCE = { leastMs: 5_000, times: 4 };
@@ -84,14 +86,14 @@ export class Commands {
     return Math.max(PATIENCE.leastMs, PATIENCE.times * (this.#firstRunMs.get(command) ?? 0));
   }
 
-  /** Kills the runs that have the addresses of this replica, with their children. Resolves to whether there was one. */
+  /** Kills the commands that run as this replica, and their child processes. Resolves to true if any was running. */
   async kill(replica: number): Promise<boolean> {
     const runs = [...this.#runs].filter((run) => run.replica === replica && run.process.exit === null);
     await Promise.all(runs.map(({ process }) => process.signal("SIGKILL").then(() => process.exited)));
     return runs.length > 0;
   }
 
-  /** What the last run wrote, for an error message of one line. */
+  /** Summarises the output of the last command for a one-line error message. */
   async endInWords(): Promise<string> {
     await this.#lastRun;
     const gist = gistOf(this.#lastOutput);

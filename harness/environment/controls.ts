@@ -1,4 +1,4 @@
-/** The controls for a target that Idemproof has started. */
+/** The actions that faults can take on a service that Idemproof has started, such as pausing or killing a replica. */
 
 import { Failure } from "../core/fail.ts";
 import type { Controls, Variables } from "../model/run/controls.ts";

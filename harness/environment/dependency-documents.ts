@@ -1,4 +1,4 @@
-/** Reads the OpenAPI documents from which dependencies respond. */
+/** Reads the OpenAPI documents from which mocks take their responses. */
 import { resolve } from "node:path";
 import type { TargetFile } from "../model/target/target.ts";
 

@@ -5,11 +5,16 @@ import type { StartedStore } from "./store.ts";
 export interface EnvironmentOptions extends ServerOptions {
   /** The stores that a target file can name. */
   readonly stores: readonly StartedStore[];
-  /** Also starts the target without its key layer, if it has `start.baseline`. */
+  /** If true, also starts the service without its idempotency layer, as `start.baseline` describes. */
   readonly startsBaseline?: boolean;
-  /** The replicas and workers start with the dormant hook that finds lines of code. */
+  /**
+   * If true, replicas and workers preload the hook that maps statements to source lines. The hook starts switched off.
+   */
   readonly hasLineHook?: boolean;
-  /** Called before `start.prepare` without URLs, and before `start.seed` with them. If it throws, the start ends. */
+  /**
+   * Called twice: before `start.prepare` with empty `urls`, and before `start.seed` with the replica URLs. An error
+   * aborts the start.
+   */
   readonly beforeData?: (
     started: Pick<RunningTarget, "databases" | "names" | "urls"> & { readonly directory?: string },
   ) => Promise<void>;

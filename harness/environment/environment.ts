@@ -1,6 +1,6 @@
 /**
- * Starts what the target file of a run names, and ends it all when disposed. A run has one fault-free
- * environment, and up to four faulty ones.
+ * A test environment: starts the service, stores, and mocks of a target file, and stops them when disposed. A run has
+ * one environment without faults, and up to four with faults.
  */
 
 import { mkdir } from "node:fs/promises";
@@ -52,7 +52,7 @@ import { routedWorkers, startBeside } from "./work/start-workers.ts";
 import { Workers } from "./work/workers.ts";
 
 interface OpenOptions extends EnvironmentOptions {
-  /** Shared by the environments of one run. */
+  /** The setup work, such as installing and migrating, that all environments of a run share. */
   readonly preparation?: Preparation;
   /** The target's processes start only after this function has resolved. */
   readonly beforeReplicas?: () => Promise<unknown>;

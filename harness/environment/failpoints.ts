@@ -8,12 +8,12 @@ import { z } from "zod";
 import type { Directive } from "../model/run/injection.ts";
 import { listenLocally, portOf } from "./network/port.ts";
 
-/** The phase at which a reconciler asks, once for each key that it takes. */
+/** The failpoint that the service's reconciler calls once for each idempotency key that it picks up. */
 const RECONCILING = "reconciling";
 
 const passSchema = z.object({
   phase: z.string(),
-  /** The client's key. */
+  /** The idempotency key of the request. */
   key: z.string(),
   /** The number that Idemproof gave the replica. Other processes send a name. */
   replica: z.string(),
@@ -42,14 +42,14 @@ const QUESTION_BYTES_MAX = 16 * 1024;
 export class Failpoints implements AsyncDisposable {
   readonly #server: Server;
   readonly #armed = new Set<Armed>();
-  /** Keys that a reconciler of the target has taken. */
+  /** The idempotency keys that the service's reconciler has picked up. */
   readonly #reconciled = new Set<string>();
 
   private constructor(server: Server) {
     this.#server = server;
     server.on("request", (request, response) => {
       void this.#response(request).then((answer) => {
-        // The fault may have ended the process.
+        // The connection may be closed, because the fault may have killed the calling process.
         if (!response.destroyed) response.end(JSON.stringify(answer));
       });
     });
@@ -68,8 +68,8 @@ export class Failpoints implements AsyncDisposable {
   }
 
   /**
-   * Fires once, when the key passes the phase for the `pass`-th time from now. The function that it returns disarms
-   * it.
+   * Runs `strike` once, when a request with this key reaches the phase for the `pass`-th time from now. Returns a
+   * function that cancels the fault.
    */
   arm({ key, phase, pass }: Placed, strike: Injection): () => void {
     const armed: Armed = { key, phase, passesLeft: pass, strike };
@@ -92,7 +92,7 @@ export class Failpoints implements AsyncDisposable {
       const number = Number(replica);
       return await first.strike(Number.isInteger(number) && replica !== "" ? number : null);
     } catch {
-      // The process continues. The runner reports a fault that could not be injected.
+      // Let the service continue after an error. The runner reports that the fault could not be injected.
       return { do: "go" };
     }
   }

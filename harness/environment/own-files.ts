@@ -1,4 +1,7 @@
-/** Recognises what Idemproof writes into a project by its contents. A user's file or folder may have the same name. */
+/**
+ * Recognises the files and folders that Idemproof wrote into a project. It checks contents, because a user's file may
+ * have the same name.
+ */
 import { existsSync, readdirSync, readFileSync, realpathSync } from "node:fs";
 import { join } from "node:path";
 import { orElse } from "../core/or-else.ts";
@@ -11,7 +14,7 @@ const OUTPUT_NAME = /\.(txt|out|err)$|\/(std)?(out|err)[^/]*$/;
 const OUTPUT_LINE = /^(idemproof: |idemproof \S+ +\(seed \d|wrote \S+\.ya?ml with )/m;
 const STREAMS = ["/dev/stdout", "/dev/stderr"].map((path) => orElse(() => realpathSync.native(path), path));
 
-/** The report directory of any run, also of one that has only begun. */
+/** Whether the folder is the report directory of a run, even an unfinished run. */
 export function isRunFolder(folder: string): boolean {
   const has = (...names: readonly string[]): boolean => existsSync(join(folder, ...names));
   if (OF_RUNS.test(folder) || has(RUN_MARKS.history) || has("logs", RUN_MARKS.logs)) return true;

@@ -24,7 +24,10 @@ import type { Workers } from "./work/workers.ts";
 /** The folder in which the processes of a service run. */
 export interface ServiceFolder {
   readonly path: string;
-  /** Set if `path` lies in a copy that this environment owns. Otherwise it is the user's, and all environments share it. */
+  /**
+   * Set if `path` is in this environment's private copy of the project. Otherwise `path` is the user's own folder,
+   * shared by all environments.
+   */
   readonly copy?: ServiceCopy | undefined;
   /** The folder for the logs of all environments. */
   readonly logs: string;
@@ -42,7 +45,7 @@ export interface RunningTarget {
    * is.
    */
   readonly startCounted?: () => Promise<CountedReplicas | string>;
-  /** The URLs of the replicas through Toxiproxy. Empty when the client has no links. */
+  /** The URLs that reach the replicas through Toxiproxy. Empty if client connections cannot get network faults. */
   readonly clientLinks: readonly URL[];
   /** One proxy for each replica, in front of its stores. Empty if no statement can be held. */
   readonly storeProxies: readonly StoreProxy[];
@@ -50,15 +53,15 @@ export interface RunningTarget {
   readonly databases: Readonly<Record<string, string>>;
   /** The names of the databases whose servers belong to this run and end with it. */
   readonly ownServers?: readonly string[];
-  /** What `--database` has chosen. */
+  /** Where the database server comes from, as chosen with `--database`. */
   readonly databaseBackend?: Backend | undefined;
-  /** Only for a compose stack. */
+  /** Tracks the files in the service's containers. Set only for a compose stack. */
   readonly containerFiles?: ContainerFiles;
-  /** The services of a compose stack that look like stores of other kinds, such as MongoDB. */
+  /** The compose services that look like unsupported stores, such as MongoDB. */
   readonly unknownStores?: readonly string[];
   /** Unsupported stores of a service outside a stack, each with its evidence: `MongoDB (MONGO_URL)`. */
   readonly otherServers?: readonly string[];
-  /** Left out if Idemproof did not start the target, or started it in containers. */
+  /** The service's working folder. Absent if Idemproof did not start the service, or started it in containers. */
   readonly folder?: ServiceFolder | undefined;
   /** The hook that finds source lines, if the replicas and workers started with it. */
   readonly lineHook?: LineHook;
@@ -80,35 +83,47 @@ export interface RunningTarget {
   readonly broker: Broker | null;
   /** Failpoints at statements, for operations that declare none. Null if no statement can be held. */
   readonly statements: StatementFailpoints | null;
-  /** Left out if Idemproof did not start the target. */
+  /** The service's background workers. Absent if Idemproof did not start the service. */
   readonly workers?: Workers;
-  /** Runs the commands of operations. Left out if Idemproof did not start the target. */
+  /** Runs operations that are shell commands. Absent if Idemproof did not start the service. */
   readonly commands?: Commands;
   readonly links: Readonly<Record<LinkName, LinkState>>;
-  /** Toxiproxy is still being fetched: `links` says what is expected, and no fault can be injected into a link yet. */
+  /**
+   * Set while Toxiproxy is being fetched. Until then, `links` shows the expected state, and no network fault can be
+   * injected.
+   */
   readonly lateLinks?: LateLinks;
   readonly controls: Controls;
-  /** Grows with each restart of a replica by a fault. */
+  /** The start and end time of each replica restart that a fault has caused so far. */
   readonly restarts?: readonly Restart[];
   /** Pauses the replicas while Idemproof locks a file in their scratch folder. */
   readonly pauses?: Disposable;
-  /** For the reports: what the sandbox has blocked so far, in any environment. Left out without a sandbox. */
+  /** Returns report notes on what the sandbox has blocked so far in any environment. Absent without a sandbox. */
   readonly sandboxNotes?: () => readonly string[];
   /** Null if Idemproof did not start the target. */
   readonly supervision: Supervision | null;
-  /** Restarts wait for the ready request of this `start`. `init` finds that request only after the first start. */
+  /**
+   * Sets the readiness check for later restarts. `init` needs this, because it finds the check only after the first
+   * start.
+   */
   readonly useReadyOf?: (start: NonNullable<TargetFile["start"]>) => void;
   /** The CPU time that a replica has used, by default the first. Absent or null if the system does not report it. */
   readonly cpuMs?: (replica?: number) => number | null;
   /** Says which replica has ended, or null while all run. Always null for a target that Idemproof did not start. */
   readonly ended: () => string | null;
-  /** Says which other server of the environment has ended. The target is not to blame for that. */
+  /**
+   * Describes a supporting server, such as a database, that has exited, or returns null. Such an exit is not the
+   * service's fault.
+   */
   readonly environmentEnded: () => string | null;
 }
 
 interface LateLinks {
   readonly fetching: Fetching<unknown>;
-  /** Resolves to the same target with its links, or with the reason why they are lacking. Call it once. */
+  /**
+   * Waits for Toxiproxy, and returns the target with its network links or the reason why they are unavailable. Call
+   * this only once.
+   */
   open(): Promise<RunningTarget>;
 }
 
@@ -144,7 +159,10 @@ export function alreadyRunning(file: TargetFile): RunningTarget {
   };
 }
 
-/** Says which server or replica has ended, or null. A server comes first, because a replica may end as a result. */
+/**
+ * Describes a server or replica that has exited, or returns null. Servers are checked first, because their exit can
+ * crash a replica.
+ */
 export function endedProcessOf(running: RunningTarget): string | null {
   return running.environmentEnded() ?? running.ended();
 }

@@ -6,21 +6,24 @@ import type { ClusterTemplate } from "./databases/cluster-template.ts";
 
 export interface ServerOptions extends Partial<Backends> {
   readonly stage: StageName;
-  /** Some scenario injects faults into links, so the connections must lead through Toxiproxy. */
+  /** True if a scenario injects network faults, so that connections must go through Toxiproxy. */
   readonly usesLinks: boolean;
-  /** Some scenario holds statements, so each replica reaches PostgreSQL through a store proxy. */
+  /** True if a scenario pauses statements, so that each replica must reach its database through a store proxy. */
   readonly usesStoreProxy?: boolean;
-  /** For `bench` and `load`: the database keeps what it commits, as in production, and counts statements. */
+  /** Set by `bench` and `load`. The database then commits durably, as in production, and counts statements. */
   readonly isBench?: boolean;
-  /** The server has a change stream, which shows the rows that a request wrote. */
+  /** If true, the database starts with a change stream, which shows the rows that each request wrote. */
   readonly showsChanges?: boolean;
-  /** For `load`: the mocks of dependencies get a thread of their own, so that they do not delay the generator. */
+  /** Set by `load`. The mocks then run in their own thread, so that they do not slow the load generator. */
   readonly isLoad?: boolean;
   /** Any response counts as ready, because the service's readiness path is not known yet. */
   readonly takesAnyResponse?: boolean;
-  /** For `init`: the start fails as soon as a replica is seen to listen on another port than its own, or a command of `start.beside` keeps failing. */
+  /**
+   * Set by `init`. The start then fails as soon as a replica listens on the wrong port, or a worker in `start.beside`
+   * keeps failing.
+   */
   readonly endsAtOtherPort?: boolean;
-  /** Shared by the environments of one run. */
+  /** The cache of an initialised database folder. All environments of a run share it, and also `rabbitmq`. */
   readonly template?: ClusterTemplate;
   readonly rabbitmq?: SharedRabbitmq;
   /** The folder for the logs of all processes. */

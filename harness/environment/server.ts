@@ -4,31 +4,34 @@ import type { DatabaseControls, StoreControls } from "../model/run/controls.ts";
 import type { Snapshots } from "./databases/snapshots.ts";
 
 export interface ServerOptions {
-  /** Texts that must not get into the log: a database logs the whole of a statement that failed. */
+  /** Secrets to redact from the log. A database logs the full text of a failed statement. */
   readonly secrets: readonly string[];
   /** Aborted when the run is to stop. */
   readonly signal: AbortSignal;
-  /** The server has a change stream, which shows the rows that a request wrote. */
+  /** If true, the database starts with a change stream, which shows the rows that each request wrote. */
   readonly showsChanges?: boolean;
-  /** The target takes the user without the password, or the reverse. So it gets a login that needs no password. */
+  /**
+   * True if the target file passes only the user name or only the password. The service then gets a login without a
+   * password.
+   */
   readonly hasHalfLogin?: boolean;
 }
 
 export interface RunningServer {
   readonly url: string;
-  /** The server is the user's. The run owns only the database of the URL. */
+  /** True if the user provided the server. The run owns only the database named in `url`. */
   readonly isShared?: boolean;
   /** Set for a server that accepts any password, because many applications refuse an empty one. */
   readonly password?: string;
-  /** For a server that accepts TLS with a certificate of ours. */
+  /** Set if the server accepts TLS with a certificate that Idemproof issued. */
   readonly tls?: ServerTls;
-  /** Left out where the data cannot be cloned. */
+  /** Saves and restores the server's data. Absent if the data cannot be cloned. */
   readonly snapshots?: Snapshots;
   /** Says how the server ended, or null while it runs. Always null for a server that Idemproof did not start. */
   readonly ended: () => string | null;
-  /** What faults can do to a database. Left out where they can do nothing. */
+  /** Database actions for faults, such as ending sessions. Absent if the server supports none. */
   readonly controls?: DatabaseControls;
-  /** Only for a server that Idemproof started. */
+  /** Server actions for faults, such as a restart. Set only if Idemproof started the server. */
   readonly store?: StoreControls;
 }
 

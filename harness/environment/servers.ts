@@ -22,7 +22,7 @@ export interface Servers {
   readonly databases: readonly StartedDatabase[];
   readonly processor: Processor | null;
   readonly dependencies: Dependencies | null;
-  /** The faults of the processor and of the dependencies. */
+  /** Injects faults into calls to the payment processor mock and the other mocks. */
   readonly callFaults: CallFaults;
   readonly failpoints: Failpoints | null;
   readonly broker: Broker | null;
@@ -33,7 +33,10 @@ export interface Servers {
   readonly ended: () => string | null;
 }
 
-/** A store of the stack takes the place of the server with the same name. */
+/**
+ * Starts the databases, mocks, broker, and Toxiproxy that the target file needs. A store that the compose stack
+ * provides is not started again.
+ */
 export async function startServers(
   reaper: Reaper,
   file: TargetFile,
@@ -75,8 +78,8 @@ export async function startServers(
 }
 
 /**
- * Throws if the target file reads from a store that the stack lacks. An empty server in its place would show no
- * effects.
+ * The databases of a compose stack. Throws if the target file reads a store that the stack lacks, because an empty
+ * replacement would show no effects.
  */
 function stackDatabases(stack: Stack, file: TargetFile, stores: readonly StartedStore[]): readonly StartedDatabase[] {
   const watched = [file.tables?.on ?? []].flat().filter((name) => storeNamed(stores, name) !== undefined);
@@ -129,7 +132,10 @@ export function namesOf({ databases, processor, dependencies, failpoints, broker
   };
 }
 
-/** The names of the databases that a target file needs. The ground truth may be in one that no command names. */
+/**
+ * The names of the databases that a target file needs, including those that only its `effects`, `totals`, or `records`
+ * query.
+ */
 export function databasesOf(file: TargetFile, stores: readonly StartedStore[]): readonly string[] {
   const queried = [file.effects, file.totals, file.records].flatMap((source) =>
     source === undefined

@@ -15,9 +15,9 @@ import type { RunningServer, ServerTls, ServerOptions as StartOptions } from "./
 import type { ServerOptions } from "./server-options.ts";
 
 export interface StartedStore {
-  /** Its name in target files: `postgres` for `${postgres}` and `${postgres.eu}`. */
+  /** The store's name in target files, such as `postgres` in `${postgres}` and `${postgres.eu}`. */
   readonly id: string;
-  /** Its name in messages. */
+  /** The store's name in messages, such as "PostgreSQL". */
   readonly title: string;
   readonly faults: StoreFaults;
   /** `logs` is the folder for the server's log. */
@@ -34,7 +34,7 @@ export interface StartedStore {
 
 /** The faults that a server supports if Idemproof starts it. A dry run plans with these. */
 export interface StoreFaults {
-  /** Network faults can be injected between the replicas and this store. */
+  /** True if network faults can be injected between the replicas and this store. */
   readonly hasLink: boolean;
   readonly database?: readonly (keyof DatabaseControls)[];
   readonly store?: readonly (keyof StoreControls)[];
@@ -44,22 +44,25 @@ export interface StoreEndpoint {
   readonly address: Address;
   /** Whether the store proxy can read the traffic. It cannot read TLS to a user-provided server. */
   readonly isReadable: boolean;
-  /** The client refuses the same server at another address, such as that of a link. */
+  /** True if the client verifies the server's certificate, and so cannot connect through a proxy at another address. */
   readonly checksCertificate: boolean;
 }
 
 export interface LockMonitor extends AsyncDisposable {
-  /** The sessions whose locks this session waits for. Only for stores whose dialect knows the `pid`. */
+  /**
+   * The ids of the sessions that hold the locks for which session `pid` waits. Only for stores whose session ids the
+   * proxy knows.
+   */
   blockersOf?(pid: number): Promise<readonly number[]>;
   /** The views, triggers, and foreign keys of the database. */
   catalogue(): Promise<Catalogue>;
-  /** Every wait in the database. */
+  /** All current lock waits in the database. */
   waits(): Promise<readonly LockWait[]>;
 }
 
 /** One server of a store. */
 export interface Database<Store extends StartedStore = StartedStore> {
-  /** As in the target file: `postgres`, or `postgres.eu` for one of several. */
+  /** The database's name in the target file: `postgres`, or a name such as `postgres.eu` if there are several. */
   readonly name: string;
   readonly url: string;
   readonly store: Store;
@@ -80,7 +83,10 @@ export function databasesIn<Store extends StartedStore>(
   );
 }
 
-/** `${postgres}` is the main database of its store. `${postgres.eu}` may hold only a part of the data. */
+/**
+ * Whether this is the main database of its kind, such as `${postgres}`. Another, such as `${postgres.eu}`, may hold
+ * only part of the data.
+ */
 export function isMain({ name, store }: Database): boolean {
   return name === store.id;
 }

@@ -11,9 +11,9 @@ const SLEEP_MS_MAX = 100;
 export interface QuietWait {
   /** The quiet time that ends the wait. It counts from the start of the wait at the earliest. */
   quietMs(): number;
-  /** When the work was last seen, by `performance.now()`. Each new value begins the silence again. */
+  /** Returns the `performance.now()` time of the last activity. Each new value resets the quiet time. */
   activeAt?(): number | Promise<number>;
-  /** Default: no limit. */
+  /** The timeout for the whole wait. Default: none. */
   readonly withinMs?: number;
   readonly signal?: AbortSignal | undefined;
 }

@@ -1,4 +1,7 @@
-/** Delays the phase. If the delay exceeds the lease, the process loses its key without knowing. Needs a failpoint. */
+/**
+ * Delays a request at a phase. If the delay exceeds the lease, the request loses its key without noticing. Needs a
+ * failpoint.
+ */
 import type { StepOf } from "../model/run/fault.ts";
 import { type Fault, healedBy } from "../model/run/injection.ts";
 

@@ -1,4 +1,4 @@
-/** The phase never ends. The process holds the key until its lease expires. Needs a failpoint. */
+/** Hangs a request at a phase forever, so that it holds its key until the lease expires. Needs a failpoint. */
 import type { StepOf } from "../model/run/fault.ts";
 import { type Fault, healedBy } from "../model/run/injection.ts";
 

@@ -1,4 +1,4 @@
-/** Kills the process that does the work of an operation (SIGKILL), be it a replica or another one. It then starts again. */
+/** Kills (SIGKILL) the replica or worker process that runs an operation's job. The process then restarts. */
 import type { StepOf } from "../model/run/fault.ts";
 import { type Fault, healedBy } from "../model/run/injection.ts";
 import { killReplica } from "./kill-replica.ts";

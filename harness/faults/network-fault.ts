@@ -8,7 +8,7 @@ import type { LinkName, NetworkFault, StepOf } from "../model/run/fault.ts";
 import type { Fault, Injected, Surroundings } from "../model/run/injection.ts";
 import type { Toxic } from "../model/run/toxic.ts";
 
-/** Without a toxic the link works as usual. */
+/** `toxic` is the disturbance that Toxiproxy applies. With null, the connection works normally. */
 export function networkFault<Name extends NetworkFault>(id: Name, toxic: Toxic | null): Fault<StepOf<Name>> {
   return {
     id,
@@ -20,7 +20,7 @@ export function networkFault<Name extends NetworkFault>(id: Name, toxic: Toxic |
   };
 }
 
-/** The fault counts as fired only if the link carried data. */
+/** Builds the function that ends a network fault. The fault counts as fired only if the connection carried data. */
 export function healedOn(link: FaultyLink, cure: Cure = async () => undefined): Injected["heal"] {
   return async () => {
     await cure();

@@ -1,4 +1,7 @@
-/** A fault of a server hits the one database that its step names, or else all that support it. */
+/**
+ * Limits a server fault to the database that its step names. Without a name, the fault hits every database that
+ * supports it.
+ */
 import type { FaultStep } from "../model/run/fault.ts";
 import type { Fault } from "../model/run/injection.ts";
 

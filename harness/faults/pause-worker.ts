@@ -1,4 +1,4 @@
-/** Freezes the process that does the work of an operation, so that its lease ends without its knowledge. */
+/** Freezes the process that runs an operation's job, so that its lease expires unnoticed. */
 import type { StepOf } from "../model/run/fault.ts";
 import { type Fault, healedBy } from "../model/run/injection.ts";
 import { pauseReplica } from "./pause-replica.ts";

@@ -4,7 +4,7 @@ import type { Controls, Variables } from "../model/run/controls.ts";
 
 export interface Restarting {
   readonly stop: (replica: number) => Promise<void>;
-  /** Ends the replica and starts it again, with these variables beside its own. */
+  /** Restarts the replica with the additional environment variables in `env`. */
   readonly restartAs: (replica: number, env?: Variables) => Promise<void>;
 }
 

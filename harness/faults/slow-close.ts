@@ -1,6 +1,6 @@
 /**
- * The server learns late that its client has closed the connection. In the other direction nothing would happen: servers
- * keep connections open, and Toxiproxy delays only the end of a stream.
+ * Delays the client's connection close on its way to the server. The other direction would have no effect, because
+ * servers keep connections open and Toxiproxy delays only the end of a stream.
  */
 import { networkFault } from "./network-fault.ts";
 

@@ -1,4 +1,4 @@
-/** The store fails over to a replica that is behind. What the primary acknowledged last is lost. */
+/** The store fails over to a lagging replica, and loses the last writes that the primary acknowledged. */
 import { Failure } from "../core/fail.ts";
 import type { StepOf } from "../model/run/fault.ts";
 import { type Fault, healedBy } from "../model/run/injection.ts";

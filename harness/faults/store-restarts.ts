@@ -1,4 +1,4 @@
-/** The store is killed and started again. It has what it had written to its disk, which may be nothing. */
+/** The store is killed and restarted. It keeps only the data that it had written to disk, which may be none. */
 import { Failure } from "../core/fail.ts";
 import type { StepOf } from "../model/run/fault.ts";
 import { type Fault, healedBy } from "../model/run/injection.ts";

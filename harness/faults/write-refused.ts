@@ -22,7 +22,7 @@ export const writeRefused: Fault<StepOf<"write-refused">> = {
   async inject({ moment, at, statement }, surroundings) {
     if (statement !== undefined) return atStatement("write-refused", statement, surroundings);
     if (moment === undefined) return { directive: { do: "throw" }, heal: healedBy() };
-    // Several of these faults share one preparation, each for its own request.
+    // Passes this request's own writes again, because the faults of several requests share one `prepare` call.
     const own = at === undefined ? surroundings.ownWrites : undefined;
     return { heal: await (surroundings.controls.sqlite ?? databaseControls(surroundings)).failOnce(moment, own) };
   },

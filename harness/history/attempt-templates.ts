@@ -12,7 +12,7 @@ export class AttemptTemplates {
     this.#templates.set(event.template, event);
   }
 
-  /** All three methods throw if the template is missing. */
+  /** Expands a compact record into its two events. Like the next two methods, it throws if the template is missing. */
   eventsOf(event: PlainEvent): readonly Event[] {
     const attempt = this.attemptOf(event);
     return [

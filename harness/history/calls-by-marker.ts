@@ -36,7 +36,7 @@ const RESULTS: Readonly<Record<CallResult, OutboundResult>> = {
 function callsIn({ calls, charges }: Account): readonly OutboundCall[] {
   const referenceOfKey = new Map<string | null, string>();
   for (const { key, reference } of calls) if (key !== null && reference !== null) referenceOfKey.set(key, reference);
-  // The account lists the charges in the order of the calls that made them.
+  // Matches charges to calls by position, because the processor lists charges in the order of their calls.
   const waiting = new Map([...grouped(charges, ({ reference }) => reference)].map(([one, all]) => [one, all.values()]));
   return calls.flatMap((call) => {
     const reference = call.reference ?? referenceOfKey.get(call.key);

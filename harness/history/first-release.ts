@@ -1,9 +1,8 @@
 /**
- * Converts events that the first release (0.1.0, commit e2fbbbd) wrote in another form.
+ * Converts events of the first release (0.1.0, commit e2fbbbd) to the current format.
  *
- * That release did not number the writes that the database refuses one after the other. It refused at most 24 writes of
- * an operation. Today each of these faults says which write it is (`moment`), and whether later writes are not tried
- * (`isLastTried`).
+ * That release made the database refuse up to 24 writes of an operation, one at a time, without numbering them. Current
+ * `write-refused` events have the write's number (`moment`), and say whether it is the last one tried (`isLastTried`).
  */
 import type { Event } from "../model/run/event.ts";
 
@@ -18,7 +17,8 @@ export class FirstReleaseEvents {
     const last = this.#moments.get(event.scenario) ?? 0;
     const moment = event.state === "injected" ? last + 1 : last;
     const isLastTried = moment === MOMENTS_MAX;
-    // A fault that never fired came after the operation's last write, so the next one belongs to another operation.
+    // Restarts the count after a fault that never fired. The operation had no more writes, so the next fault belongs to
+    // another operation.
     const isOver = event.state === "healed" && (event.struck === undefined || isLastTried);
     this.#moments.set(event.scenario, isOver ? 0 : moment);
     return { ...event, moment, isLastTried };

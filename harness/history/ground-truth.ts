@@ -42,7 +42,7 @@ export function truthsIn(run: RunFacts, last: LastReading | null, outbound: Outb
   };
 }
 
-/** Why a check is skipped if the target file does not name this source. */
+/** Maps each source of ground truth to the skip kind that checks get if the target file lacks that source. */
 const KINDS = {
   effects: "no-effects",
   totals: "no-totals",
@@ -74,7 +74,7 @@ function groundTruth<Value>(
 
 function statesByKey(records: readonly KeyRecord[]): ReadonlyMap<string, readonly string[]> {
   const byKey = new Map<string, readonly string[]>();
-  // Almost every key has one record, so keys in the same state share one list.
+  // Saves memory by sharing one array per state, because almost every key has a single record.
   const shared = new Map<string, readonly string[]>();
   for (const { key, state } of records) {
     const known = byKey.get(key);

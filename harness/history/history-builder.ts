@@ -33,7 +33,7 @@ export class HistoryBuilder {
   readonly #outbound = new Map<StageName, Outbound>();
   readonly #tables = new Map<StageName, TableReading>();
   readonly #ruleReadings = new Map<StageName, RecordedRuleReading[]>();
-  /** Statements whose interleaving has not ended. */
+  /** Buffers statements until the `order` event that ends their interleaving. */
   #steps: InterleavingStep[] = [];
   #end: Extract<Event, { type: "ended" }> | null = null;
   #busy: History["busy"] = [];

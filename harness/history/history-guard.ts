@@ -4,9 +4,12 @@ import { Failure } from "../core/fail.ts";
 const FORMAT = 1;
 /** A history starts with its run event. A file without that event within these limits is rejected. */
 const OPENING_MAX = { lines: 100, bytes: 4 * 1024 ** 2 };
-/** The longest lines are readings of the ground truth, which have up to 64 MiB. */
+/** The maximum length of a line. The longest valid lines are snapshots of the stored effects, with up to 64 MiB. */
 const LINE_BYTES_MAX = 256 * 1024 ** 2;
-/** A crash damages one line. Each damaged line costs an exception, so a file full of them would take minutes. */
+/**
+ * A file with more damaged lines is rejected. A crash damages only one, and each throws an exception, so many would
+ * take minutes to read.
+ */
 const DAMAGED_LINES_MAX = 10_000;
 /**
  * Matches a second history that was appended to a truncated line. Recorded text cannot match, because its quotes are
@@ -24,7 +27,7 @@ export interface AnyEvent {
 export class HistoryGuard {
   readonly #path: string;
   #hasRun = false;
-  /** A run that ends before its target is ready records only its end. */
+  /** Whether the `ended` event was seen. It is the only event of a run that ended before its service was ready. */
   #hasEnd = false;
   #hasCutEvent = false;
   #damagedLines = 0;
@@ -36,7 +39,7 @@ export class HistoryGuard {
     this.#path = path;
   }
 
-  /** Checks a line whose end has not been read yet. */
+  /** Throws if a partly read line is already too long. */
   readonly checkLength = (bytes: number): void => {
     if (!this.#hasRun && bytes >= OPENING_MAX.bytes) throw this.#noHistory();
     if (bytes >= LINE_BYTES_MAX) throw this.#noHistory(`a line of more than ${LINE_BYTES_MAX / 1024 ** 2} MiB`);
@@ -56,7 +59,10 @@ export class HistoryGuard {
     return event;
   }
 
-  /** Call it after the last line. An empty file is the history of a run that was killed at its start. */
+  /**
+   * Throws if the file had content but no run. Call it after the last line. An empty file is valid, because a run may
+   * be killed at its start.
+   */
   checkEnd(): void {
     if (!this.#isEmpty && !this.#hasRun && !this.#hasEnd) throw this.#noHistory();
   }

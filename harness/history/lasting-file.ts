@@ -20,7 +20,7 @@ export class LastingFile implements AsyncDisposable {
   readonly #unconfirmed: Buffer[] = [];
   #writtenBytes = 0;
 
-  /** `beforeExit`: the last chance to call `write`. */
+  /** `beforeExit` runs when the process exits, and is the caller's last chance to call `write`. */
   constructor(path: string, beforeExit: () => void) {
     this.#beforeExit = beforeExit;
     try {
@@ -62,7 +62,7 @@ export class LastingFile implements AsyncDisposable {
     try {
       writeSync(this.#descriptor, rest, 0, rest.length, this.#writtenBytes);
     } catch {
-      // The process is exiting for another reason, which it has reported.
+      // Ignores the error, because the process is already exiting and has reported why.
     }
   }
 

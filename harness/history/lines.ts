@@ -6,14 +6,14 @@
 import { isAscii } from "node:buffer";
 import { closeSync, openSync, readSync } from "node:fs";
 
-/** A part of the reader's buffer, which holds this line until the next one is read. */
+/** One line, as a range of the reader's buffer. It is valid only until the next line is read. */
 export interface Line {
   readonly bytes: Buffer;
   readonly from: number;
   readonly until: number;
 }
 
-/** Fits into the cache of one core. */
+/** The read buffer size, chosen to fit into the cache of one CPU core. */
 const CHUNK_BYTES = 256 * 1024;
 const NEWLINE = 0x0a;
 
@@ -22,7 +22,7 @@ export function* linesOf(path: string, checkLength?: (bytes: number) => void): G
   const descriptor = openSync(path, "r");
   try {
     let bytes = Buffer.allocUnsafe(CHUNK_BYTES);
-    /** Bytes of a line whose end has not been read yet. */
+    /** The length of the incomplete line at the start of the buffer. */
     let begun = 0;
     for (;;) {
       checkLength?.(begun);
@@ -45,7 +45,7 @@ export function* linesOf(path: string, checkLength?: (bytes: number) => void): G
   }
 }
 
-/** ASCII needs no decoding, and almost all lines are ASCII. */
+/** Decodes a line. Almost all lines are ASCII, and take the faster Latin-1 path. */
 export function textOf({ bytes, from, until }: Line): string {
   return isAscii(bytes.subarray(from, until))
     ? bytes.toString("latin1", from, until)

@@ -1,4 +1,4 @@
-/** Reads the history of a client back for the judge. */
+/** Builds the history of a client test from its recorded events, so that it can be judged. */
 import type { ClientEvent, ClientHistory, ClientRequest, Round } from "../model/client/client-history.ts";
 
 type Draft = { -readonly [Name in keyof Round]: Round[Name] } & { requests: ClientRequest[] };

@@ -12,14 +12,14 @@ import { readClientHistory } from "./read-client-history.ts";
 
 /** This size holds several million attempts. A normal run has thousands, and the longest benchmark about a million. */
 const HISTORY_BYTES_MAX = 4 * 1024 ** 3;
-/** Further damaged lines are only counted. */
+/** The most damaged lines to list. The rest are only counted. */
 const DAMAGE_LISTED_MAX = 20;
 const LINES_PER_NEWS = 4_096;
 
 /** A progress callback that receives the fraction of the file read so far, from 0 to 1. */
 type OnShare = (share: number) => void;
 
-/** The history of a target. See `readAnyHistory`. */
+/** Like `readAnyHistory`, but throws if the history is from a client test instead of a service test. */
 export async function readHistory(path: string, onShare?: OnShare): Promise<RunHistory> {
   const history = await readAnyHistory(path, onShare);
   if ("rounds" in history)
@@ -28,8 +28,8 @@ export async function readHistory(path: string, onShare?: OnShare): Promise<RunH
 }
 
 /**
- * Lines that cannot be read are left out, and the history says so. Throws a `usage` failure if the file is not the history
- * of one run.
+ * Reads a history file. Skips damaged lines, and reports them in the result. Throws a `usage` failure if the file is
+ * not the history of exactly one run.
  */
 export async function readAnyHistory(path: string, onShare?: OnShare): Promise<RunHistory | ClientHistory> {
   const size = await readableSize(path);
@@ -74,7 +74,7 @@ export async function readAnyHistory(path: string, onShare?: OnShare): Promise<R
   return builder.build(damage, damagedLines > 0 && !isOnlyCut);
 }
 
-/** A damaged line gives undefined. */
+/** Parses the remaining lines as events of a client test. Yields undefined for a damaged line. */
 function* clientEvents(
   unread: Iterable<Line>,
   linesRead: number,

@@ -1,6 +1,6 @@
 /**
- * Finds where a history records certain attempts, and the headers that the judge does not keep. A report names the lines,
- * so that its reader can look them up.
+ * Rereads a history file to find the line numbers and full response headers of some attempts. The report shows the line
+ * numbers, so that users can look them up.
  */
 import { stat } from "node:fs/promises";
 import type { Event } from "../model/run/event.ts";

@@ -15,7 +15,7 @@ import { RUN_MARKS } from "../core/run-marks.ts";
 import { removedAtEnd } from "./removed-at-end.ts";
 
 const CLAIM_FILE = RUN_MARKS.claim;
-/** Another try is needed only if an owner releases the directory at the same moment. */
+/** The most tries to lock the directory. A retry is needed only if the owner releases it at the same moment. */
 const TRIES_MAX = 20;
 
 export class ReportDirectory implements AsyncDisposable {
@@ -49,7 +49,10 @@ export class ReportDirectory implements AsyncDisposable {
   }
 }
 
-/** Marks the logs of a run, because the directory may be a project that has a folder "logs" of its own. */
+/**
+ * The marker file that identifies a run's "logs" folder, because the user's project may have its own folder with that
+ * name.
+ */
 const LOGS_MARK = RUN_MARKS.logs;
 
 /** Makes the folder for the logs of a run. The next run in the same directory may remove it. */
@@ -143,7 +146,7 @@ async function isAlive({ pid, startTime }: Claim): Promise<boolean> {
   try {
     process.kill(pid, 0);
   } catch (error) {
-    // EPERM: the process exists and belongs to another user.
+    // EPERM means that the process is alive but belongs to another user.
     if ((error as NodeJS.ErrnoException).code !== "EPERM") return false;
   }
   const now = await startTimeOf(pid);

@@ -1,11 +1,11 @@
-/** The folder of a shard: its `shard.json`, and what earlier starts of the same run left in it. */
+/** Manages a shard's report folder: its `shard.json`, and the results of earlier executions of the same shard. */
 import { mkdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { Failure, messageOf } from "../core/fail.ts";
 import { differencesBetween, type ShardMark, shardMarkSchema } from "../model/run/shard.ts";
 
 export const SHARD_FILE = "shard.json";
-/** Has one folder for each earlier start, named by its id. */
+/** The subfolder that keeps the results of this shard's earlier executions, each under its id. */
 export const EARLIER_STARTS = "earlier-starts";
 
 /**
@@ -17,7 +17,8 @@ export async function markShard(directory: string, mark: ShardMark, files: reado
     const before = await readMark(directory).catch(() => null);
     if (before !== null && differencesBetween(before, mark).length === 0) await moveAside(directory, before, files);
     else await unmarkShard(directory);
-    // Results of another run must not stay beside the new mark. Each command checks and removes its logs itself.
+    // Deletes old result files, so that they are not attributed to this shard. Skips `logs`, which each command checks
+    // and removes itself.
     for (const name of files.filter((one) => basename(one) !== "logs")) {
       await rm(join(directory, name), { recursive: true, force: true });
     }

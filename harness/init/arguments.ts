@@ -1,4 +1,6 @@
-/** Sorts the arguments of `init`: a partial target file, saved webhook payloads, and the words that name a request. */
+/**
+ * Classifies the arguments of `init` as a partial target file, saved webhook payloads, or the description of a request.
+ */
 import { readFile } from "node:fs/promises";
 import { isCurl } from "../detect/curl/words.ts";
 import { ProjectFiles } from "../detect/source/project-files.ts";
@@ -15,7 +17,7 @@ export interface Arguments {
   readonly payloads: readonly string[];
   /** Null if the user gave neither recorded traffic nor `--record`. */
   readonly traffic: GivenTraffic | null;
-  /** A document, a URL, or a curl command. */
+  /** The remaining arguments: an OpenAPI document, a URL, or a curl command. */
   readonly words: readonly string[];
   readonly isDocument: boolean;
   readonly namesRequest: boolean;

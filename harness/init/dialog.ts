@@ -20,7 +20,7 @@ export class Dialog implements Disposable {
 
   constructor(isAccepted: boolean) {
     this.#isAccepted = isAccepted;
-    // The terminal edits the line itself, so that Ctrl-C stays a signal between two questions.
+    // `terminal: false` leaves line editing to the terminal, so that Ctrl-C still sends a signal between two questions.
     this.#terminal =
       !isAccepted && process.stdin.isTTY
         ? createInterface({ input: process.stdin, terminal: false, signal: interruption() })
@@ -87,7 +87,7 @@ export class Dialog implements Disposable {
     return { ...tables, count: namesIn(sorted.count), ignore: namesIn(sorted.ignore), open: sorted.open };
   }
 
-  /** A person answers the questions. */
+  /** True if the questions are asked interactively on a terminal. */
   get isAsking(): boolean {
     return this.#terminal !== null;
   }
@@ -97,7 +97,7 @@ export class Dialog implements Disposable {
     return this.#isAccepted || this.#terminal !== null;
   }
 
-  /** Prints what is about to happen, and asks. Throws if it cannot ask. */
+  /** Prints what is about to happen, and asks for permission. Throws if there is neither a terminal nor `--yes`. */
   async allows(announcement: string): Promise<boolean> {
     if (!this.mayAllow) throw new Failure("usage", `${announcement}. To allow this without a terminal, add --yes`);
     process.stderr.write(`${announcement}\n`);
@@ -152,7 +152,7 @@ export class Dialog implements Disposable {
     return JSON.parse(text) as Written;
   }
 
-  /** Asks again while `read` throws a `Failure`. */
+  /** Asks the question, and parses the answer with `read`. Asks again if `read` throws a `Failure`. */
   async #ask<Value>(question: string, proposed: Value, read: (response: string) => Value): Promise<Value> {
     while (this.#lines !== undefined) {
       process.stderr.write(`${oneLine(question)} `);

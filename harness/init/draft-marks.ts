@@ -11,7 +11,7 @@ export const ASSUMED_POSTGRES = "an empty database for each run, in case the ser
 export const NEW_VARIABLES = "the next init looks for new variables in the code";
 
 const ASSUMED_LINE = new RegExp(`^ *DATABASE_URL: .*\\$\\{postgres.* # ${ASSUMED_POSTGRES}\\r?\\n`, "m");
-/** Earlier releases wrote no mark, and only these messages. */
+/** Recognises drafts from earlier releases, which have these messages instead of the `NEW_VARIABLES` comment. */
 const OF_OLDER_DRAFTS = /^# (FIX: .*(sandbox|a database of)|the sandbox blocked|the service tried to)/m;
 
 export function hasAssumedPostgres(draft = ""): boolean {

@@ -1,4 +1,7 @@
-/** The recorded traffic among the arguments of `init`. It is read before anything starts, so that a bad file fails at once. */
+/**
+ * Reads the recordings that the arguments of `init` name. This happens before the service starts, so that a bad file
+ * fails early.
+ */
 import { Failure } from "../core/fail.ts";
 import { readTraffic } from "../recordings/files/traffic-file.ts";
 import type { Recorded, Recording } from "../recordings/recorded.ts";
@@ -7,7 +10,7 @@ import type { PartialFile } from "./partial.ts";
 
 export interface GivenTraffic {
   readonly saved: Recording;
-  /** The arguments that give a later `init` the same recording. */
+  /** The command-line arguments that select this recording when `init` is run again. */
   readonly words?: readonly string[];
   /**
    * The requests that `--record` captured. They are kept, so the user records only once even if `init` restarts the
@@ -16,7 +19,10 @@ export interface GivenTraffic {
   live?: readonly Recorded[];
 }
 
-/** `others`: the other arguments that name a request. */
+/**
+ * Reads the recordings at `paths`. `others` holds the other arguments that describe a request, which cannot be combined
+ * with a recording.
+ */
 export function givenTraffic(
   paths: readonly string[],
   others: readonly string[],

@@ -1,16 +1,16 @@
-/** What `init --run` passes on to its run. */
+/** The state that `init --run` passes to the run that follows, such as the already started service. */
 import type { StartedService } from "../api/run/started-service.ts";
 import { progressOn } from "../terminal/progress.ts";
 
 export class HandOver implements AsyncDisposable {
   readonly reportDir: string;
-  /** The started service reports its restarts here, also during the run. */
+  /** The progress display. The started service reports its restarts here, during both `init` and the run. */
   readonly progress = progressOn(process.stderr);
   /** Undefined if the run has to start the service itself. */
   started: StartedService | undefined;
   /** A start or a test failed in the full environment of a run, so `init` uses plain starts for its further tries. */
   hasFailed = false;
-  /** The run has to fill the snapshots of the journeys. */
+  /** True if `init` saved empty route snapshots, which the run has to fill. */
   lacksSnapshots = false;
   /** Names the values that `init` has made up, in case the service refuses the first requests of the run. */
   madeUpText = "";

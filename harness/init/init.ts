@@ -1,4 +1,7 @@
-/** `idemproof init`: finds the service and its operations, tries them, and writes a target file. If that fails, it leaves a draft. */
+/**
+ * Implements `idemproof init`: finds the service and its operations, tries them, and writes a target file. After a
+ * failure, it writes a draft instead.
+ */
 
 import { readFile } from "node:fs/promises";
 import { basename, dirname, resolve } from "node:path";
@@ -49,7 +52,10 @@ const NO_SOURCE: InitSource = { candidates: [], caller: { headers: {} }, origin:
 const NO_PROJECT =
   "found no service in this folder, expected a package.json, requirements.txt, pyproject.toml, go.mod, pom.xml, build.gradle, Procfile, or compose file of one: run init in its folder, or add --start '<command>'";
 
-/** Resolves to the path of the target file that it has finished and tried, or to null. */
+/**
+ * Runs `init` and prints its summary. Resolves to the path of the target file, or to null if no file was completed and
+ * tried.
+ */
 export async function initAndPrint(
   words: readonly string[],
   options: InitOptions,
@@ -173,7 +179,7 @@ interface Started {
   /** The requests that the user gave, or null if `init` has to find some. */
   readonly asked: InitSource | null;
   readonly notes: readonly string[];
-  /** Only the requests of the user are tried, and all as operations. */
+  /** If true, tries only the user's requests, and treats none of them as a webhook. */
   readonly isPlain?: boolean;
 }
 
@@ -195,7 +201,7 @@ async function initRequests(given: Given, started: Started, session: Session): P
   const [first, ...others] = withKeyless(source.candidates, files, given);
   if (first === undefined && source.webhooks?.length)
     return initFoundWebhooks(given, source, session).catch((error) => {
-      // The user's own request may still work as an operation.
+      // The user's request failed as a webhook, so retry it as an ordinary operation.
       if (!isAsked || !(error instanceof Failure) || error.code !== "usage") throw error;
       return initRequests(given, { ...started, isPlain: true }, session);
     });

@@ -35,10 +35,10 @@ export async function offerJourney(dialog: Dialog): Promise<Choice | null> {
 }
 
 export function choiceIn(answer: string): Choice | null {
-  // A yes or a no is never meant as a command.
+  // Treat "yes" and "no" like "guess". The user never means them as shell commands.
   if (/^(guess|y|yes|n|no|none)$/i.test(answer)) return null;
   if (/^(--)?record$/i.test(answer)) return { words: [], options: { record: true } };
-  // A terminal quotes or escapes the path of a file that is dropped on it.
+  // Remove the quotes and escapes that a terminal adds when the user drags a file into it.
   const unquoted = answer.replace(/^(["'])([^"']*)\1$/, "$2");
   const path = unquoted.replaceAll("\\ ", " ");
   if ((!path.includes(" ") || existsSync(path)) && isTrafficFile(path)) return { words: [path], options: {} };

@@ -1,4 +1,4 @@
-/** The options of `init`, and what they say about the service and its database. */
+/** Defines, validates, and parses the command-line options of `init`. */
 import { type Command, Option } from "commander";
 import { msWithUnit } from "../core/duration.ts";
 import { Failure } from "../core/fail.ts";
@@ -125,7 +125,7 @@ export function checkInitOptions(options: InitOptions): void {
     throw new Failure("usage", "found both --key-header and --key-field, expected one of them");
 }
 
-/** `--ready-timeout`, as `start.readyMs`. */
+/** Converts `--ready-timeout` to the value of `start.readyMs`. */
 export function readyMsOf({ readyTimeout }: InitOptions): number | undefined {
   if (readyTimeout === undefined) return undefined;
   const parsed = start.shape.readyMs.safeParse(msWithUnit(readyTimeout));

@@ -18,7 +18,7 @@ const STOPPED = "init stopped before it had finished this one";
 export class Output {
   readonly path: string;
   readonly #partial: PartialFile | null;
-  /** The command that completes this file. */
+  /** The `init` command that the user can run to complete this file. */
   readonly #next: string;
   #exists: boolean;
 
@@ -29,7 +29,10 @@ export class Output {
     this.#exists = exists;
   }
 
-  /** `recording`: the arguments that name recorded traffic, which a draft does not hold. */
+  /**
+   * `recording` holds the arguments that name recorded traffic. The next `init` needs them again, because a draft does
+   * not store the traffic.
+   */
   static async at(
     chosen: string | undefined,
     partial: PartialFile | null,
@@ -94,7 +97,7 @@ export class Output {
     );
   }
 
-  /** Leaves a draft after Ctrl-C, unless it would replace the user's file. Resolves to the same error. */
+  /** Writes a draft after Ctrl-C, unless that would overwrite the user's file. Resolves to `error` unchanged. */
   async interrupted(error: unknown, given: Given, source: InitSource): Promise<unknown> {
     if (!(error instanceof Error) || error.name !== "AbortError" || this.#isPartial) return error;
     await this.leaveDraft(given, source, ["init was interrupted", ...source.notes]);
@@ -112,7 +115,7 @@ export class Output {
     const facts = { cause, service: error.service };
     const followedBy = (...lines: readonly string[]): Failure =>
       new Failure(error.code, (guess) => [withoutEnvironment(cause.wording(guess)), ...lines].join("\n  "), facts);
-    // A test that fails today must not turn a file that has worked into a draft.
+    // Keep a finished target file unchanged. One failing test must not turn it back into a draft.
     if (given.journeys && this.#isPartial && !isDraft(this.ownText ?? ""))
       return followedBy(`${this.path} was not changed`);
     // Uses only the headline. The service's last log lines may contain anything, so they stay out of the file.

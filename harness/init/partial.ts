@@ -1,4 +1,7 @@
-/** A partial target file from which `init` starts: what the user knows already, such as the start-up and the logins. */
+/**
+ * Reads a partial target file for `init` to complete. It holds the settings that the user already knows, such as the
+ * start command and the logins.
+ */
 
 import { stat } from "node:fs/promises";
 import { contracts } from "../contracts/list.ts";

@@ -1,4 +1,4 @@
-/** Names the variables that may raise a rate limit which has disturbed a run. */
+/** Tells the user which variables may raise the service's rate limit, after a run has hit that limit. */
 import { resolve } from "node:path";
 import { ProjectFiles } from "../detect/source/project-files.ts";
 import type { Target } from "../model/target/target.ts";

@@ -9,7 +9,7 @@ import { RecordingProxy } from "../recordings/recording-proxy.ts";
 import { FailedTest, runTest } from "./journeys/test-run.ts";
 import type { InitOptions } from "./options.ts";
 
-/** Enter, Ctrl-C, and Ctrl-D. */
+/** The bytes that end the recording: Enter, Ctrl-C, and Ctrl-D. */
 const END_KEYS = [0x0d, 0x0a, 0x03, 0x04];
 
 export async function record(service: URL, options: InitOptions, signal: AbortSignal): Promise<readonly Recorded[]> {

@@ -10,7 +10,10 @@ import type { Recorded } from "../recordings/recorded.ts";
 const HOSTS_MAX = 4;
 const ROUTES_MAX = 6;
 
-/** The likeliest host stays, unless the service has none of its routes and has a route of another host. */
+/**
+ * Returns the requests to the most likely host. Chooses another host only if the service has a route of that host, and
+ * no route of the first.
+ */
 export async function servedRequests(
   traffic: Traffic,
   all: readonly Recorded[],

@@ -1,4 +1,4 @@
-/** What the requests that the user gave say about the service, before anything starts. */
+/** Uses the user's requests to identify the service under test, before any service is started. */
 
 import { curlRequest } from "../detect/curl/curl-request.ts";
 import { isCurl } from "../detect/curl/words.ts";
@@ -15,7 +15,7 @@ export function givenWrites({ words, traffic }: Arguments): readonly Sample[] {
   return (isCurl(words[0] ?? "") ? [curlRequest(words).sample] : recorded).filter(isWrite);
 }
 
-/** Of several services, the one whose code has the routes of most requests comes first. */
+/** Sorts the projects by how many of the requests match a route in their code, best match first. */
 export function byRoutes(projects: readonly Project[], writes: readonly Sample[]): readonly Project[] {
   if (projects.length < 2 || writes.length === 0) return projects;
   const fits = (route: string, path: string): boolean =>

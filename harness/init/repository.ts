@@ -1,4 +1,4 @@
-/** Offers the lines for `.gitignore` and a workflow for GitHub Actions. `--yes` alone changes neither. */
+/** Offers to add lines to `.gitignore`, and to write a GitHub Actions workflow. `--yes` alone accepts neither offer. */
 
 import { existsSync } from "node:fs";
 import { appendFile, readFile } from "node:fs/promises";

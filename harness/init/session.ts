@@ -1,4 +1,4 @@
-/** What the steps of one `init` share. */
+/** The state that all steps of one `init` command share. */
 
 import type { ProjectFiles } from "../detect/source/project-files.ts";
 import type { Dialog } from "./dialog.ts";
@@ -12,7 +12,7 @@ export interface Invocation {
   readonly options: InitOptions;
   readonly output: Output;
   readonly dialog: Dialog;
-  /** Only with `--run`. */
+  /** The state to pass to the run that follows. Set only with `--run`. */
   readonly handOver?: HandOver | undefined;
 }
 

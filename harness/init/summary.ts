@@ -1,4 +1,4 @@
-/** What `init` prints at its end. */
+/** The summary that `init` prints when it finishes. */
 
 import { ownCommand } from "../api/own-command.ts";
 import { environmentArguments } from "../api/run/backends.ts";
@@ -16,19 +16,21 @@ export interface Summary {
   readonly requests: number;
   readonly operations: readonly string[];
   readonly journeys?: readonly string[];
-  /** Defects that were seen. `notes` has them too. */
+  /** The defects that `init` observed. They also appear in `notes`. */
   readonly findings: readonly string[];
   readonly notes: readonly string[];
-  /** Writes that may or may not be effects. A run exits with 3 until the file settles them. */
+  /**
+   * Open questions on whether a write counts as an effect. A run exits with code 3 until the target file answers them.
+   */
   readonly questions: readonly Question[];
   readonly additions: readonly string[];
   /** The refusal by the service that would stop a run of the file from beginning. */
   readonly refusal?: string;
-  /** What to do about that refusal. */
+  /** Tells the user how to fix the cause of `refusal`. */
   readonly advice?: string;
-  /** The file needs these variables of the environment, and they were not set when `init` began. */
+  /** The environment variables that the target file needs, and that were not set when `init` began. */
   readonly variables?: readonly string[];
-  /** The file is a draft that has only `start`. */
+  /** True if the file is a draft with only `start`, so the user must still name a request. */
   readonly needsRequest?: true;
 }
 

@@ -1,6 +1,6 @@
 /**
- * A run can use up a quota, a stock, or a balance. Then the target correctly refuses valid requests, and those refusals
- * say nothing about keys. The proof is a new operation that gets the same refusal at its first attempt, without a
+ * Detects that the run has used up a quota, a stock, or a balance. The service then correctly refuses valid requests,
+ * regardless of their keys. The evidence is a new operation that gets the same refusal on its first attempt, without a
  * fault.
  */
 import type { History, Recorded } from "../model/run/history.ts";
@@ -66,7 +66,10 @@ export function withoutExhaustion(history: History, exhaustion: Exhaustion, verd
   return { result: "inconclusive", reason: reasonOf(refusal) };
 }
 
-/** A scenario in which nothing succeeded has tested nothing. */
+/**
+ * Returns a reason for an inconclusive result if a quota was used up and no request succeeded. Such a scenario has
+ * tested nothing.
+ */
 export function exhaustionReasons(history: History, exhaustion: Exhaustion): readonly string[] {
   if (exhaustion.size === 0 || history.attempts.some((one) => isSuccess(history, one))) return [];
   const refusal = history.attempts.find((one) => isExhausted(exhaustion, one));

@@ -1,4 +1,4 @@
-/** Copies the history of a scenario with other values. */
+/** Copies the history of a scenario, with some fields added or replaced. */
 import type { History } from "../model/run/history.ts";
 
 /** Preserves the getters, which build the history's attempts lazily. */

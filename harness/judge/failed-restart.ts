@@ -12,7 +12,10 @@ const IN_DOUBT: Verdict = {
 /** The violations that a later refund could have repaired. */
 const OF_REFUNDS: readonly ViolationKind[] = ["extra-charge", "never-refunded"];
 
-/** `stages`: the environments that lack a replica. */
+/**
+ * Removes the violations that a failed restart may have caused. `stages` are the environments in which a replica did
+ * not restart.
+ */
 export function despiteFailedRestart({ scenario }: History, stages: readonly StageName[], verdict: Verdict): Verdict {
   if (verdict.result !== "fail" || stages.length === 0) return verdict;
   if (scenario.finished && !stages.includes(scenario.stage)) return verdict;

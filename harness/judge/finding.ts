@@ -18,7 +18,7 @@ export interface Finding {
   readonly history: History;
   readonly level: Level;
   readonly verdict: Verdict;
-  /** Violations that the publisher documents, taken out of the verdict. */
+  /** The violations that were removed from the verdict, because the service documents them as known limits. */
   readonly limited: readonly Limited[];
 }
 
@@ -29,8 +29,9 @@ export interface Limited {
 }
 
 /**
- * Only a broken `must` fails a run; a deviation from a `should` is reported and passes. Harm is a `must`, unless the
- * contract gives the invariant another level itself.
+ * Returns how a finding counts towards the run's result. A violated `must` fails the run, and a violated `should` is
+ * only reported. A violation that harms a client counts as `must`, unless the contract sets the invariant's level
+ * explicitly.
  */
 export function weight({ verdict, level, invariant, history }: Finding): Result {
   if (verdict.result !== "fail" || level === "must") return verdict.result;

@@ -1,4 +1,4 @@
-/** Joins the judgements of the shards of one run. Each history was judged alone, because each has its own ground truth. */
+/** Merges the judgements of a run's shards. Each shard was judged separately, because each observed its own effects. */
 
 import type { WatchedTables } from "../model/run/footprint.ts";
 import type { History, RunHistory } from "../model/run/history.ts";
@@ -76,7 +76,7 @@ function joinedHistory(histories: readonly RunHistory[], verdicts: readonly Scen
     scenarios,
     ...(watched.length > 0 && { watchedTables: joinedTables(watched) }),
     ...joinedExperiments(histories),
-    // Shards run at the same time.
+    // Uses the longest duration, because shards run in parallel.
     durationMs: Math.max(0, ...histories.map(({ durationMs }) => durationMs)),
     attempts: scenarios.reduce((sum, { attemptCount }) => sum + attemptCount, 0),
     ending: "done",
@@ -106,7 +106,7 @@ function distinct<Item>(items: readonly Item[], nameOf: (item: Item) => unknown)
   return [...new Map(items.map((item) => [JSON.stringify(nameOf(item)), item])).values()];
 }
 
-/** The same verdict under another id. */
+/** Copies a verdict with a new scenario id. */
 export function renamed(verdict: ScenarioVerdict, id: string): ScenarioVerdict {
   // Copies the property descriptors to preserve the getters, which build the attempts lazily.
   const history = Object.defineProperties(

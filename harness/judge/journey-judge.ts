@@ -17,9 +17,9 @@ export interface JourneyJudge {
   told(group: RouteGroup, trial: RouteTrial): Told;
   /** Describes the trial's violation. */
   proof(group: RouteGroup, trial: RouteTrial, harm: Harm): Proof | undefined;
-  /** Why the route cannot pass. */
+  /** Returns the reasons that prevent the route from passing. */
   obstacles(group: RouteGroup): readonly string[];
-  /** What one request writes. */
+  /** Describes what one request to the route writes. */
   footprints(group: RouteGroup): WatchedTables["footprints"];
   /** Questions about whether a repeated request may run again. */
   repeatQuestions(group: RouteGroup): readonly Question[];
@@ -29,7 +29,7 @@ export interface JourneyJudge {
   recoveryQuestions(groups: readonly RouteGroup[]): readonly Question[];
   /** Questions about when a key may expire. Their scorecard cells keep the run from passing. */
   keyLifeQuestions(groups: readonly RouteGroup[]): readonly Question[];
-  /** Where defects can be planted. */
+  /** Lists the tables and routes at which the self-check can plant defects. */
   places(recorded: RunHistory): readonly Place[];
 }
 

@@ -77,7 +77,10 @@ export function judgeQuietly(recorded: RunHistory, invariants: readonly Invarian
   };
 }
 
-/** Any scenario can show that a quota is used up. That is rare, and then all are judged again with this knowledge. */
+/**
+ * Judges all scenarios. In the rare case that one shows a used-up quota, judges them all again so that the quota's
+ * refusals are excused.
+ */
 export function judgeScenarios(
   run: RunHistory,
   invariants: readonly Invariant[],

@@ -1,12 +1,12 @@
 /**
- * A documented limit also covers what follows from its harm. An operation that may take effect twice has two responses,
- * so that its retries cannot all get the first one.
+ * Excuses the violations that follow from a documented limit. For example, if an operation may take effect twice, its
+ * retries cannot all get the first response.
  */
 import { type Verdict, type Violation, verdictOf } from "../model/run/invariant.ts";
 
 interface Judged {
   readonly verdict: Verdict;
-  /** Harm that the publisher documents. */
+  /** The violations that the service documents as known limits. */
   readonly limited: readonly { readonly violation: Violation }[];
 }
 

@@ -10,7 +10,7 @@ import { isVariation } from "./evidence/keys/told-apart.ts";
 import { hasResponse, isKeyRefused, isSuccess } from "./evidence/responses/responses.ts";
 import { attemptsOfLastTry } from "./evidence/tries.ts";
 
-/** Why the situation cannot occur in this service, or null. */
+/** Explains why the scenario's test situation cannot occur in this service. Null if it can occur. */
 export function impossibility(history: History): string | null {
   const { attempts, impossibleFault } = history;
   if (impossibleFault !== undefined) return cameTooLate(history) ? null : impossibleFault.reason;

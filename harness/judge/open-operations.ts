@@ -40,7 +40,10 @@ export function isUnanswered(history: History, recorded: Recorded): boolean {
   return explanationOf(history, recorded, ["fault"]) === null;
 }
 
-/** Keys of an earlier try that got no final response in the repeat either. Those past their retention are not retried. */
+/**
+ * Reports keys from an earlier try that still got no final response when the scenario was repeated. Expired keys are
+ * not retried, so they do not count.
+ */
 export function stillOpenReasons(history: History): readonly Reason[] {
   if (history.scenario.repeats === undefined) return [];
   const retries = openOperations(history).flatMap(({ attempts }) => {

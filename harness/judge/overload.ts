@@ -1,4 +1,7 @@
-/** What the judge may conclude from a load, in which the service may be slow, fail, and keep long queues. */
+/**
+ * Limits the checks in a load test, where a correct service may be slow, return errors, and queue requests for a long
+ * time.
+ */
 
 import type { History } from "../model/run/history.ts";
 import { type Invariant, type InvariantId, type Verdict, type Violation, verdictOf } from "../model/run/invariant.ts";
@@ -68,8 +71,8 @@ export function withoutUnsentKeys(history: History, { id }: Invariant, verdict: 
 }
 
 /**
- * A request stays in the queue of the service after its client has timed out. If it leaves the queue after the
- * retention of its key, the service is right to execute it again.
+ * Removes duplicate effects that key expiry may explain. A request stays queued in the service after its client times
+ * out. If it runs after its key has expired, a second execution is correct.
  */
 export function withoutLateExecutions(history: History, verdict: Verdict): Verdict {
   const { retentionMs } = history.contract;

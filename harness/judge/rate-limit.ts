@@ -1,4 +1,4 @@
-/** A request that a rate limit refuses tests nothing, and the reader must learn that the limit is the cause. */
+/** Tells the user when a rate limit made a scenario inconclusive. A throttled request tests nothing. */
 import type { History, OperationRecord, Recorded } from "../model/run/history.ts";
 import type { Reason } from "../model/run/repeat.ts";
 import { isUnderLoad } from "../model/run/shed-load.ts";

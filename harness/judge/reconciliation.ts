@@ -30,12 +30,12 @@ const CLASSES = [
   "ghost",
   /** Certainly rejected, and not in the database. */
   "refused",
-  /** The client never learned the outcome, and all sources agree on one effect or on none. Or a refusal left an excused call. */
-  "resolved-unknown",
   /**
-   * The client never learned the outcome, and the sources disagree or show unfinished work; or they contradict the
-   * client.
+   * The client never learned the outcome, but all sources agree on one effect or none. Also used for a refused request
+   * that made an allowed call.
    */
+  "resolved-unknown",
+  /** The sources disagree with each other or with what the client was told, or they show unfinished work. */
   "unresolved-unknown",
 ] as const;
 
@@ -64,15 +64,15 @@ export interface UnresolvedKey {
   readonly key: string | null;
   readonly lastAnswer: string;
   readonly effects: number;
-  /** Null: no call to the processor is expected, or its log is not known. */
+  /** The number of charges. Null if no processor call is expected, or if the processor's log is unknown. */
   readonly charges: number | null;
-  /** Null: there is no record, or the target file names no `records`. */
+  /** The state of the key's record. Null if there is no record, or if the target file has no `records`. */
   readonly record: string | null;
 }
 
 export interface Reconciliation {
   readonly counts: Readonly<Counts>;
-  /** Keys that outlived their retention, so that a second execution was allowed. */
+  /** The number of keys that were skipped because they had expired, which allows a second execution. */
   readonly notCompared: number;
   readonly unresolved: readonly UnresolvedKey[];
   /** Why nothing was compared, or null. */
@@ -107,7 +107,7 @@ export function reconcile(history: History, violations: readonly Violation[]): R
     const isUnpaid = isUnderLoad(history.scenario) && !entry.isAcknowledged && !holdings.isMoney && !holdings.effects;
     const found = harmed ?? classOf(history, entry, isUnpaid ? { ...holdings, charged: null } : holdings);
     counts[found] = (counts[found] ?? 0) + 1;
-    // How a target treats a value that it may refuse does not make the run inconclusive.
+    // Unusual values and malformed keys never make the run inconclusive, because the service may refuse them.
     const isOdd = use.attempts.every(({ attempt }) => isVariation(attempt) || attempt.malformed !== null);
     if (found === "unresolved-unknown" && !isOdd) unresolved.push(listed(history, use, holdings));
   }
@@ -155,16 +155,16 @@ function noCounts(): Counts {
   return Object.fromEntries(CLASSES.map((name) => [name, 0])) as Counts;
 }
 
-/** What the ground truth holds for one marker. */
+/** The observed effects, charges, and key records for one operation marker. */
 interface Holdings {
   /** Null if effects cannot be attributed to this marker. */
   readonly effects: number | null;
   readonly charged: number | null;
-  /** False: `charged` counts calls that move no money, such as those that open a Checkout Session. */
+  /** False if `charged` counts calls that move no money, such as opening a Stripe Checkout Session. */
   readonly isMoney: boolean;
   /** Some requests with this marker call no processor. Equal requests on two routes may share a marker. */
   readonly isPartlyCharged: boolean;
-  /** Undefined: there is no record, or the target file names no `records`. */
+  /** The states of the key records. Undefined if there is no record, or if the target file has no `records`. */
   readonly states: readonly string[] | undefined;
   readonly isCompleted: boolean;
   readonly isInProgress: boolean;
@@ -213,7 +213,10 @@ function withChargeOfKey(history: History, { reference }: ReferenceUse, holdings
   return isOne ? { ...holdings, charged: holdings.effects } : holdings;
 }
 
-/** A target file names only the completed states. These usual words tell running states from failed ones. */
+/**
+ * Matches the common names of running states, as opposed to failed ones. The target file lists only the completed
+ * states.
+ */
 const IN_PROGRESS = /progress|process|pending|start|running|lock|claim|held|unknown/i;
 
 function statesOf({ records, contract }: History, { operations }: ReferenceUse): readonly string[] | undefined {
@@ -223,7 +226,7 @@ function statesOf({ records, contract }: History, { operations }: ReferenceUse):
   const found: string[] = [];
   for (const key of keys) {
     found.push(...(records.value.get(key) ?? []));
-    // If the normalized key differs, the loop visits it too.
+    // Adding to the set during iteration makes the loop also look up the normalized key.
     keys.add(keyAsTaken(contract, key));
   }
   return found.length > 0 ? found : undefined;
@@ -242,7 +245,10 @@ function classOf(history: History, entry: Entry, holdings: Holdings): KeyClass {
   return allowed === 0 && !holdings.effects && calls.length === 0 ? "refused" : "resolved-unknown";
 }
 
-/** The processor and the database differ, an effect's record is not completed, or the key is still in progress. */
+/**
+ * Whether the sources are inconsistent: charges and effects differ, an effect has no completed record, or the key is
+ * still in progress.
+ */
 function isContradictory(holdings: Holdings): boolean {
   const { effects, charged, isPartlyCharged, states, isCompleted, isInProgress } = holdings;
   if (effects === null) return false;

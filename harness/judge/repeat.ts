@@ -1,4 +1,4 @@
-/** Says whether a repeat can decide an inconclusive scenario, and what the user can do if the repeats did not. */
+/** Decides whether to rerun an inconclusive scenario, and gives the user advice if the reruns did not help. */
 import { counted } from "../core/counted.ts";
 import type { History } from "../model/run/history.ts";
 import type { Reason, Repeat } from "../model/run/repeat.ts";
@@ -24,7 +24,7 @@ export function repeatFor(
   return { remedy: leading.remedy, reason: leading.text, operations: [...operations].map((one) => one.operation) };
 }
 
-/** The sentences for the report. */
+/** Formats the reasons for the report, and adds advice if repeating the scenario did not help. */
 export function reasonTexts(history: History, reasons: readonly Reason[]): readonly string[] {
   const { repeats = [] } = history.scenario;
   const advice = "Look for the cause in the service's log, or leave the scenario out with --except";

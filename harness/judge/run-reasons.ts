@@ -34,7 +34,7 @@ export function runReasons(history: RunHistory, scenarios: readonly Judged[]): s
     );
   const flag = history.run?.recipe?.source.kind === "direct" ? "add --effects 'GET <the list of the objects>'" : null;
   const distinguishable = scenarios.map((scenario) => scenario.tellsReplays);
-  // The answer to a question about a table may show the executions.
+  // Skips the next two reasons if a question about a table is open, because its answer may make executions countable.
   const isAsked = history.run?.undecided !== undefined && Boolean(history.watchedTables?.warnings.length);
   if (distinguishable.includes(false) && !distinguishable.includes(true) && !isAsked) {
     reasons.push(

@@ -76,7 +76,10 @@ function unusedDatabase({ scenario }: History): string {
     : "";
 }
 
-/** A burst opens many connections at once, and closing a connection with unread bytes causes a reset. */
+/**
+ * Returns a hint if connections were reset. A burst opens many connections at once, and closing one with unread bytes
+ * causes a reset.
+ */
 function resetsIn(unanswered: readonly Recorded[]): string {
   const isReset = unanswered.some(({ outcome }) => outcome.kind === "indeterminate" && outcome.reason === "reset");
   return isReset

@@ -41,7 +41,10 @@ export interface ScenarioVerdict {
   readonly reasons: readonly string[];
   /** The repeat that could decide the scenario. Set only if it is inconclusive and each reason has a remedy. */
   readonly repeat?: Repeat | undefined;
-  /** Why none of the scenario's own invariants could be checked, if the target file explains that. Otherwise null. */
+  /**
+   * Set if the target file's settings left none of the scenario's own invariants to check: the reason for that.
+   * Otherwise null.
+   */
   readonly excuse: string | null;
   /** Facts for the reader that do not change the verdict. */
   readonly notes: readonly string[];
@@ -52,7 +55,7 @@ export interface ScenarioVerdict {
   readonly findings: readonly Finding[];
   /** Possible harm in writes that are not proved to be effects. */
   readonly doubts: readonly Doubt[];
-  /** How many operations lack work that may still come back. */
+  /** The number of operations with missing background work that a job may still retry. */
   readonly awaitedWork?: number;
   /** The calls that a job repeated after a fault, where only the user knows whether that is allowed. */
   readonly openRepeats?: readonly Route[];
@@ -68,7 +71,10 @@ export interface ScenarioVerdict {
 
 export type OnShare = (share: number) => void;
 
-/** A target without its database cannot keep any promise. Its violations then come from the test environment. */
+/**
+ * Replaces a failure if the environment lost a component. For example, even a correct service fails without its
+ * database.
+ */
 const ENVIRONMENT_LOST: Verdict = {
   result: "inconclusive",
   reason:
@@ -189,7 +195,7 @@ function forestalledNotes({ scenario, forestalledFaults }: History): readonly st
   ];
 }
 
-/** An error in the reconciliation proves nothing about the target. */
+/** Returns an exception instead of throwing it, because an error in this code proves nothing about the service. */
 function reconcileSafely(history: History, findings: readonly Finding[]): Reconciliation | Error {
   const violations = findings.flatMap(({ verdict, limited }) => [
     ...(verdict.result === "fail" ? verdict.violations : []),
@@ -202,11 +208,15 @@ function reconcileSafely(history: History, findings: readonly Finding[]): Reconc
   }
 }
 
-/** A scenario names the invariants that it exercises. If one had nothing to check, the scenario proves nothing. */
+/**
+ * Returns a reason for each invariant that the scenario should test, but that had nothing to check. The scenario is
+ * then inconclusive.
+ */
 function notExercised(history: History, findings: readonly Finding[]): Reason[] {
   if (isKeyCheck(history))
     return uncheckedRoutes(history, findings).map(({ route, reason }) => ({ text: `${route}: ${reason}` }));
-  // After a failed read there may be no writing call. Other invariants say whether the work was done.
+  // Does not require a writing call if a fault failed a read from the dependency. Other invariants check whether the
+  // work was done.
   const exercises = history.scenario.exercises.filter(
     (id) => id !== "one-downstream-operation" || !hasFailedRead(history),
   );

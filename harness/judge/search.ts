@@ -1,4 +1,7 @@
-/** What the batches of `fuzz` prove together: which failure counts, and whether the search was long enough for a pass. */
+/**
+ * Combines the batches of a `fuzz` run. It selects the failure to report, and checks whether the search ran long enough
+ * for a pass.
+ */
 import { counted } from "../core/counted.ts";
 import { grouped } from "../core/grouped.ts";
 import type { History } from "../model/run/history.ts";
@@ -13,11 +16,14 @@ interface Judged {
   readonly findings: readonly { readonly invariant: { readonly id: string }; readonly verdict: Verdict }[];
 }
 
-/** The ground truth or the responses prove these harms, so they need no repeat. The others rest on timing. */
+/**
+ * The harms that need no confirmation run, because stored effects or responses prove them. Other harms depend on
+ * timing.
+ */
 const PROVEN: readonly Violation["harm"][] = ["twice", "lost", "wrong-answer"];
 const SUPERSEDED = "the report shows the shortest sequence that failed";
 
-/** Leaves the scenarios of other commands as they are. */
+/** Returns the scenarios unchanged if they do not come from `fuzz`. */
 export function concludeSearch<Batch extends Judged>(
   batches: readonly Batch[],
 ): { readonly scenarios: readonly Batch[]; readonly reasons: readonly string[] } {
@@ -26,7 +32,7 @@ export function concludeSearch<Batch extends Judged>(
   const failed = batches.filter(({ result }) => result === "fail");
   if (failed.length === 0) return { scenarios: batches, reasons: floorReasons(histories) };
   const repeats = failed.filter(({ history }) => history.scenario.batch?.purpose === "confirm");
-  // The search confirms ever simpler sequences, so the last one is the result.
+  // Reports the last confirmed sequence, which is the simplest one that shrinking found.
   const shown = [...grouped(repeats, ({ history }) => sequencesText(history)).values()].at(-1);
   if (shown !== undefined) {
     const harms = new Set(shown.flatMap(provenHarms));
@@ -46,7 +52,7 @@ export function concludeSearch<Batch extends Judged>(
   return { scenarios: batches.map((one) => (failed.includes(one) ? unconfirmed(one) : one)), reasons: [reason] };
 }
 
-/** The batches of new sequences that ran to their end. */
+/** The finished batches of newly generated sequences, without those that shrink or confirm a failure. */
 export function searchedIn(histories: readonly History[]): readonly History[] {
   return histories.filter(({ scenario }) => scenario.batch?.purpose === "search" && scenario.finished);
 }
@@ -55,12 +61,15 @@ export function sequencesIn({ scenario }: History): readonly Sequence[] {
   return scenario.batch?.sequences ?? [];
 }
 
-/** Equal for batches with equal sequences. */
+/** Serialises a batch's sequences, so that equal batches can be grouped. */
 export function sequencesText(history: History): string {
   return JSON.stringify(sequencesIn(history));
 }
 
-/** The sequences whose requests show the violation. All of them, if only the recovery check shows it. */
+/**
+ * Returns the sequences whose requests are involved in the violation. Returns all sequences if only the recovery check
+ * found it.
+ */
 export function sequencesBehind(history: History, { attempts }: Pick<Violation, "attempts">): readonly Sequence[] {
   const indexes = history.attempts
     .filter(({ attempt }) => attempts.includes(attempt.id))
@@ -85,7 +94,9 @@ function floorReasons(histories: readonly History[]): readonly string[] {
     : [];
 }
 
-/** The rows of a broken rule are proof too. */
+/**
+ * Lists the harms that need no confirmation run. Includes violated user-defined rules, because their rows are proof.
+ */
 function provenHarms({ findings }: Judged): readonly string[] {
   return findings
     .flatMap(({ verdict }) => (verdict.result === "fail" ? verdict.violations : []))

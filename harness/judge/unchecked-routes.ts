@@ -11,7 +11,7 @@ interface UncheckedRoute {
   readonly reason: string;
 }
 
-/** The routes on which an invariant that the scenario exercises has nothing to check. */
+/** Lists the routes on which one of the scenario's invariants had nothing to check. */
 export function uncheckedRoutes(
   history: History,
   findings: readonly { readonly invariant: Invariant }[],

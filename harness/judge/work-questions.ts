@@ -61,7 +61,10 @@ export function workReasons(history: RunHistory, scenarios: readonly JudgedWork[
   });
 }
 
-/** One call for each operation whose job repeated it after a fault. A call with a key has a question of its own. */
+/**
+ * Lists the calls that a job repeated after a fault, one per operation. Skips calls with an idempotency key, which
+ * raise a separate question.
+ */
 export function openRepeatsIn(history: History): readonly Route[] {
   const { run, scenario, outbound, faults, related } = history;
   if (run.undecided === undefined || isUnderLoad(scenario) || related !== undefined) return [];

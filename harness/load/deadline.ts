@@ -1,6 +1,6 @@
 /**
- * When a load must end: two minutes and a tenth of its duration after its traffic, or ten seconds after Ctrl-C. All waits
- * share this one deadline. Each phase ends a little before it, so that the later ones still have time.
+ * The deadline for the work after a load's traffic: two minutes plus a tenth of the load's duration, or ten seconds
+ * after Ctrl-C. All waits share it. Each phase ends early enough to leave time for the later phases.
  */
 
 const PHASES = ["service", "judge", "shutdown"] as const;
@@ -10,7 +10,10 @@ export type Phase = (typeof PHASES)[number];
 
 const BASE_MS = 120_000;
 const DURATION_SHARE = 0.1;
-/** The service gets 80 s or more, because a rate limit often counts by the minute. The judge works meanwhile. */
+/**
+ * The share of the time spent waiting for the service. It gives at least 80 s, because rate limits often reset each
+ * minute. The judge works in parallel.
+ */
 const SERVICE_SHARE = 2 / 3;
 /** The time reserved after the end of each phase, as a share of `BASE_MS`. */
 const RESERVED_SHARES = { judge: 1 / 10, shutdown: 1 / 20 };
@@ -42,7 +45,7 @@ export class Deadline implements Disposable {
     else interruption.addEventListener("abort", this.#hurry);
   }
 
-  /** Call it when the traffic has ended. Only the first call counts. */
+  /** Starts the countdown. Call this when the traffic has ended. Later calls have no effect. */
   begin(durationMs: number): void {
     if (this.#beganAt !== null) return;
     const wholeMs = this.#baseMs + DURATION_SHARE * durationMs;
@@ -53,12 +56,15 @@ export class Deadline implements Disposable {
     });
   }
 
-  /** Infinity while the traffic goes on. */
+  /** The time until the phase ends, or Infinity while the traffic is still running. */
   leftMs(phase: Phase): number {
     return Math.max(0, this.#ends[phase].at - performance.now());
   }
 
-  /** Stops waiting at the end of the phase. The work may then go on, and its error is dropped. */
+  /**
+   * Waits for `work`, or resolves to `TIME_IS_OVER` when the phase ends. The work is not cancelled, and a later error
+   * from it is ignored.
+   */
   within<Value>(phase: Phase, work: Promise<Value>): Promise<Value | typeof TIME_IS_OVER> {
     return Promise.race([work, this.#ends[phase].reached]);
   }

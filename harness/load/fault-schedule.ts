@@ -47,7 +47,7 @@ export async function injectFaults(load: PacedLoad, span: Span, traffic: () => P
   await settleAll([traffic(), load.faults.length > 0 ? followSchedule(load, span) : undefined]);
 }
 
-/** About how long a load must be, so that each fault has its turn. */
+/** Estimates how long a load must run to inject each fault once. */
 export function neededMsOf(load: PacedLoad): number {
   const lastsMs = Math.min(load.plan.timeoutMs * FAULT.timeouts, FAULT.msMax);
   const timed = load.faults.filter((id) => !isAimed(id)).length;

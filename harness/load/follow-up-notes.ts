@@ -1,4 +1,7 @@
-/** What a load says about Stripe's events and the members of groups: which it has sent, and which it has not. */
+/**
+ * Checks and report notes about a load's follow-up messages, which are Stripe's webhook events and the related requests
+ * of groups.
+ */
 import { counted } from "../core/counted.ts";
 import { Failure } from "../core/fail.ts";
 import { webhooksOf } from "../model/target/target-dependencies.ts";
@@ -8,7 +11,10 @@ import type { FollowUpSender } from "./traffic/follow-up-sender.ts";
 import type { OperationMix } from "./traffic/operation-mix.ts";
 import { RETURN_PAGE } from "./traffic/stripe-follow-ups.ts";
 
-/** Call it after the calibration. Throws a `not-ready` failure if the load would test no handler. */
+/**
+ * Throws a `not-ready` failure if the service refused the sample follow-up messages, because the load would not test
+ * their handlers. Call this after the calibration.
+ */
 export function checkAccepted({ target, operations }: OperationMix, { accepted, unwanted }: FollowUpSender): void {
   const members = operations.flatMap(({ group }) => group?.members ?? []);
   const isEvent = (name: string): boolean => name !== RETURN_PAGE && !members.includes(name);

@@ -1,6 +1,6 @@
 /**
- * Finds the table of effects for a target file that names none, as `init` does. It is for a load that watches no
- * tables.
+ * Finds the table that holds an operation's effects, as `init` does. Used if the target file has no `effects`, and the
+ * load does not watch table changes.
  */
 
 import { setTimeout as sleep } from "node:timers/promises";

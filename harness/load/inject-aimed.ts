@@ -23,7 +23,7 @@ export interface Bounds {
 
 export interface AimedHit {
   readonly label: string;
-  /** For a kill: resolves when the process is back. */
+  /** Set if the fault killed a process. Resolves when that process is running again. */
   readonly heal?: () => Promise<unknown>;
 }
 

@@ -30,14 +30,14 @@ export interface LoadPlan {
   readonly timeoutMs: number;
   readonly lateMicrosMax: number;
   readonly thresholds: readonly LoadThreshold[];
-  /** The thresholds that name the baseline. */
+  /** The thresholds that compare with an earlier load, such as `p99 < baseline + 10%`. */
   readonly changeLimits: readonly ChangeLimit[];
   /** `all` means every fault that the target allows. */
   readonly faults: readonly FaultId[] | "all";
   readonly shard: Shard;
   /** In milliseconds since 1970. If null, the load starts as soon as the target is ready. */
   readonly startAt: number | null;
-  /** Removes no history, however long the load is. */
+  /** If true, no history file is deleted, however long the load runs. */
   readonly keepsAll: boolean;
   /** If false, the load watches neither tables nor calls. */
   readonly watches: boolean;

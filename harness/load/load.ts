@@ -1,12 +1,13 @@
 /**
- * A load, from its target to its report:
+ * Runs a load test:
  *
- * 1. start the target, and learn from plain requests what an operation writes and calls
- * 2. send the traffic and inject the faults, while another thread watches tables and calls, and judges the finished windows
- * 3. wait until the service is idle, and retry a sample of the keys that got no final response
- * 4. judge the last windows, and conclude
+ * 1. Start the target, and learn from sample requests what an operation writes and calls.
+ * 2. Send the traffic and inject the faults. Another thread watches tables and calls, and judges each finished part of
+ * the history (a window).
+ * 3. Wait until the service is idle, and retry a sample of the keys that got no final response.
+ * 4. Judge the last windows, and decide the result.
  *
- * The steps after the traffic share one deadline. What it cuts off is a gap in the report.
+ * Steps 3 and 4 share one deadline. The report lists what was not checked in time.
  */
 
 import { Failure, messageOf } from "../core/fail.ts";
@@ -40,7 +41,7 @@ import { Windows } from "./traffic/windows.ts";
 import { unmeasuredLoad } from "./unmeasured-load.ts";
 import { lastRules, watchRules, withRules } from "./watching/load-rules.ts";
 
-/** Throws a `Failure` if the load cannot begin. Whatever happens later is in the report, and so is Ctrl-C. */
+/** Throws a `Failure` if the load cannot start. Later problems and Ctrl-C are recorded in the report instead. */
 export function runLoad(mix: OperationMix, options: LoadOptions): Promise<LoadReport> {
   const names = mix.operations.map(({ name }) => name);
   return concluded(measure(mix, options), unmeasuredLoad(mix.target, names, options), options);
@@ -126,7 +127,10 @@ export async function runTraffic(load: PacedLoad, { stop, judge, usualMs, progre
 export const INTERRUPTED = Symbol("interrupted");
 export const DONE = Symbol("done");
 
-/** Before the traffic, only Ctrl-C starts the deadline. */
+/**
+ * Waits for work before the traffic, and throws an `AbortError` at the deadline. In this phase, only Ctrl-C sets a
+ * deadline.
+ */
 export async function unlessInterrupted<Value>(deadline: Deadline, work: Promise<Value>): Promise<Value> {
   const result = await deadline.within("judge", work);
   if (result === TIME_IS_OVER) throw new DOMException("the load was interrupted", "AbortError");
@@ -179,7 +183,7 @@ async function lastFindings(
 async function sendTraffic(load: PacedLoad, usualMs: number, progress: Progress): Promise<void> {
   const { shape, startAt } = load.plan;
   if (shape.mode === "search") return runSearch(load, shape.durationMs, usualMs);
-  // autocannon takes long to load, and only the closed loop needs it.
+  // Imports the closed loop only if it is needed, because its dependency autocannon is slow to load.
   const closed = shape.mode === "connections" ? await import("./shapes/closed-loop.ts") : null;
   if (startAt !== null) progress.step(`waiting until ${new Date(startAt).toISOString()}`);
   const from = load.stage.now() + (startAt === null ? 0 : (startAt - Date.now()) * 1000);

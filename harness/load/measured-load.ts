@@ -123,7 +123,10 @@ function watchedBy({ facts, measured }: ReadyTarget, { plan }: LoadOptions, { wa
   });
 }
 
-/** As in a run, with `tables.undecided: inconclusive` a pass needs an effect that was watched, and no open question. */
+/**
+ * The reasons why the load cannot pass under `tables.undecided: inconclusive`. As in `run`, it must have watched an
+ * effect, and have no open question about a table.
+ */
 function undecidedGaps({ facts }: ReadyTarget, findings: Findings, hasGroundTruth: boolean): readonly string[] {
   if (facts.undecided === undefined) return [];
   const names = [...new Set(findings.weakEvidence.filter(isQuestion).map(({ name }) => name))];
@@ -141,7 +144,10 @@ function undecidedGaps({ facts }: ReadyTarget, findings: Findings, hasGroundTrut
   ];
 }
 
-/** Without a ground truth, a second execution shows only as a response that differs from the first. */
+/**
+ * Says why a duplicate may be hidden if the load reads no effects. A second execution is then visible only as a
+ * response that differs from the first.
+ */
 function blindSpots(
   { measured, meter, remote }: RunningLoad,
   { operations, gaps, tellsReplays }: Findings,

@@ -99,7 +99,10 @@ function mergedStep(parts: readonly MeasuredStep[]): MeasuredStep {
   };
 }
 
-/** All shards inject the same fault at about the same time. The one that recovered last counts. */
+/**
+ * Keeps one entry per fault, from the shard with the slowest recovery. All shards inject the same fault at about the
+ * same time.
+ */
 function slowestOf(all: readonly Disruption[]): Disruption[] {
   const tookMs = ({ recovery, recoveryMs }: Disruption): number =>
     recoveryMs ?? (recovery === "unknown" ? -1 : Number.MAX_VALUE);

@@ -4,7 +4,7 @@ import { countText } from "./report/load-words.ts";
 
 export interface OperationSpan {
   readonly operations: number;
-  /** When the first and the last of them began, on the clock of the histories. */
+  /** The start times of the first and the last operation, on the history's clock. */
   readonly from: Micros;
   readonly until: Micros;
 }
@@ -24,7 +24,10 @@ export interface Traffic {
   readonly durationMs: number;
 }
 
-/** Such as "1,200 operations from 20 s to 30 s were". The plain operations around the traffic do not widen the span. */
+/**
+ * The start of a sentence, such as "1,200 operations from 20 s to 30 s were". Times are clamped to the traffic, because
+ * sample operations run before and after it.
+ */
 export function spanSubject({ operations, from, until }: OperationSpan, { began, durationMs }: Traffic): string {
   const secondOf = (at: Micros): number => Math.round(Math.min(Math.max(0, (at - began) / 1000), durationMs) / 1000);
   const [first, last] = [from, until].map(secondOf);

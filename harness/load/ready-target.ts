@@ -149,7 +149,10 @@ async function startTarget(given: OperationMix, options: LoadOptions, check: Che
   }
 }
 
-/** The database may be full of earlier loads. So the plain requests read no key records, and only their own effects. */
+/**
+ * Opens a stage that reads only this run's effects, and no key records, because the database may be full of rows from
+ * earlier loads.
+ */
 async function narrowedStage(parts: Parameters<typeof openStage>[0]): Promise<Stage> {
   const { records: _, ...file } = parts.target.file;
   const withQueries = (queries: Queries): Stage =>
@@ -196,7 +199,7 @@ async function checkedTarget(
     groundTruth,
     running: { ...opened.running, urls: [...urls, ...baselineUrls] },
   };
-  // The rules are judged for the whole load, and not for a window.
+  // Removes the target file's `rules`, because they are checked once for the whole load, and not per window.
   const { rules: _, ...all } = runFactsOf(stage, {
     seed: plan.seed,
     version,

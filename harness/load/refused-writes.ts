@@ -1,4 +1,7 @@
-/** Refuses each kind of write in turn, in whichever operation makes it next. */
+/**
+ * Makes the database refuse each kind of write, one after another. The fault hits the next operation that makes that
+ * write.
+ */
 import { messageOf } from "../core/fail.ts";
 import { inject, prepare } from "../faults/list.ts";
 import type { Surroundings } from "../model/run/injection.ts";
@@ -28,13 +31,14 @@ export async function refuseWrites(load: PacedLoad, { writes, rounds }: Refusals
   try {
     for (const [round, until] of rounds.entries()) {
       for (const write of round === 0 ? writes : writes.filter((one) => hit.has(writeText(one)))) {
-        // An operation may write twice to one table, in its request and in a handler.
+        // Refuses each occurrence separately, because an operation may write to one table twice: in its request and in
+        // a handler.
         for (let moment = 1; moment <= Math.min(write.count, MOMENTS_MAX); moment += 1)
           if (await refuseOne(load, write, moment, until)) hit.add(writeText(write));
       }
     }
   } catch (error) {
-    // An overloaded database may have no connection left for the fault.
+    // Only notes the error, because an overloaded database may have no free connection for injecting the fault.
     load.hits.failure = messageOf(error);
   } finally {
     // A long transaction of the target can block the removal of the triggers. That is harmless, because they no longer

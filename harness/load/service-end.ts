@@ -1,4 +1,7 @@
-/** After the traffic: waits for the clients and their jobs, then for the service to be idle, and retries open keys. */
+/**
+ * Ends a load after its traffic. Waits for the clients, their jobs, and an idle service, and then retries the keys that
+ * have no final response.
+ */
 
 import type { Progress } from "../runner/progress.ts";
 import { TIME_IS_OVER } from "./deadline.ts";
@@ -8,7 +11,7 @@ import { countText } from "./report/load-words.ts";
 import { untilIdle } from "./shapes/idle-service.ts";
 import type { PacedLoad } from "./shapes/running-load.ts";
 
-/** A shorter wait does not show that the service stays down: a rate limit often counts by the minute. */
+/** The service counts as down only after failing for this long, because a rate limit often resets each minute. */
 const DOWN_MS_MIN = 60_000;
 
 const WAITS = {
@@ -27,7 +30,7 @@ export interface ServiceEnd {
 }
 
 export interface EndingTraffic {
-  /** Resolves when every fault is healed too. */
+  /** Resolves when the traffic has ended and every injected fault is removed. */
   readonly traffic: Promise<void>;
   readonly supervisor: Disposable;
   /** The latency of the idle service. */

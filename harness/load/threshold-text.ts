@@ -2,10 +2,10 @@
 import { Failure } from "../core/fail.ts";
 import { nearestName } from "../core/nearest-name.ts";
 
-/** In microseconds. */
+/** The length of each time unit in microseconds. */
 const UNITS: Readonly<Record<string, number>> = { us: 1, µs: 1, ms: 1_000, s: 1_000_000 };
 
-/** How many microseconds one of this unit has. */
+/** Returns the length of `unit` in microseconds. Throws for an unknown unit. */
 export function microsIn(text: string, unit: string): number {
   const scale = Object.hasOwn(UNITS, unit) ? UNITS[unit] : undefined;
   if (scale === undefined)

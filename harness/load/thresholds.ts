@@ -24,7 +24,7 @@ export interface LoadThreshold {
 const FORM =
   "a limit such as 'p99 < 250ms', 'errors < 1%', 'shed < 5%', 'rate > 500', 'recovery < 10s', or 'order: p99 < 250ms'";
 
-/** Throws a `usage` failure that lists the known names. */
+/** Parses a threshold. For an unknown metric, throws a `usage` failure that lists the valid names. */
 export function loadThresholdOf(text: string): LoadThreshold {
   const { operation, rest } = scopeOf(text);
   const [, name, sign = "", digits, unit = ""] =
@@ -40,7 +40,7 @@ export function loadThresholdOf(text: string): LoadThreshold {
   return { text, figure, ...(operation !== undefined && { operation }), isInclusive: sign.endsWith("="), limit };
 }
 
-/** The operation or route that a threshold names, and its text without that. */
+/** Splits a threshold such as `order: p99 < 1s` into its operation or route, and the remaining text. */
 export function scopeOf(text: string): { readonly operation: string | undefined; readonly rest: string } {
   const [, method, path, limit = ""] = /^\s*([a-z]+)\s+(\/.*?)\s*:([^:]*)$/i.exec(text) ?? [];
   if (method && path)

@@ -10,7 +10,7 @@ import { kindOfWork } from "../probes/tables/lateness.ts";
 import type { SampleChange, SeenSample } from "../probes/tables/samples.ts";
 
 export interface SampledWrite extends WriteKind {
-  /** How often one operation makes it. */
+  /** How many times one operation makes this kind of write. */
   readonly count: number;
   /** True if the write happens after the response. */
   readonly isOfJob: boolean;
@@ -27,7 +27,7 @@ export function writeKindsOf(samples: readonly SeenSample[]): readonly SampledWr
   return [...grouped(usual, (one) => `${one.isOfJob} ${writeText(one)}`).values()].map(([first]) => first);
 }
 
-/** Such as "an update of orders (status)". */
+/** Describes a kind of write, such as "an update of orders (status)". */
 export function writeText({ table, columns, isCommit }: WriteKind): string {
   const changed = columns?.length ? ` (${columns.join(", ")})` : "";
   return `${isCommit ? "the commit after " : ""}${columns === null ? "an insert into" : "an update of"} ${table}${changed}`;

@@ -37,7 +37,10 @@ export function conflictsAt(context: PlanContext, endpoint: Endpoint): readonly 
 interface Trials {
   /** A word for the operation names, which keeps them distinct across calls of `atStatements`. */
   readonly word?: string;
-  /** The operations that get the fault at one statement, one after another. Default: two, of which one continues after its success. */
+  /**
+   * Returns the operations that get the fault at one statement, in order. Default: two, one of which is resent after it
+   * succeeds.
+   */
   readonly clientsOf?: (attempt: AttemptPlan) => readonly AttemptPlan[];
 }
 

@@ -1,7 +1,7 @@
 /** Lists of attempts: many operations, or many attempts of one. */
 import type { AttemptPlan, PlanContext, Step } from "../model/run/scenario.ts";
 
-/** `make(1) … make(count)` */
+/** Returns `[make(1), …, make(count)]`. */
 export function times<Value>(count: number, make: (number: number) => Value): readonly Value[] {
   return Array.from({ length: count }, (_, index) => make(index + 1));
 }
@@ -32,7 +32,9 @@ export function onReplica(replica: number, attempts: readonly AttemptPlan[]): re
   return attempts.map((attempt) => ({ ...attempt, replica }));
 }
 
-/** The replica for retries while the first replica holds their key: the second one, if there is one. */
+/**
+ * The replica to send retries to while the first replica holds their key. It is the second replica, if there is one.
+ */
 export function otherReplica({ replicas }: PlanContext): number {
   return Math.min(1, replicas - 1);
 }

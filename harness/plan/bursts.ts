@@ -23,8 +23,8 @@ export function burstOfKeys(
 }
 
 /**
- * Sends two competing requests with one key in sequence, then two new ones as a race. In the race each is sent once, so
- * that it can only conflict with the other.
+ * Sends two competing requests with one key sequentially, and then races a fresh pair. The race sends each only once,
+ * so any conflict must come from the other request.
  */
 export function rivalsInTurnAndRacing(
   context: PlanContext,

@@ -1,9 +1,12 @@
-/** Cells of the fault grid for calls to dependencies. The mock injects these faults, so they need no Toxiproxy. */
+/**
+ * Defines the faults (cells of the fault grid) for calls to dependencies. The mock injects them, so they need no
+ * Toxiproxy.
+ */
 import type { ProcessorBehaviour } from "../model/run/fault.ts";
 import type { PlanContext } from "../model/run/scenario.ts";
 import type { Cell } from "./fault-cells.ts";
 
-/** `call`: the route at which the fault is injected. Default: the usual one of the operation. */
+/** `call` is the dependency route that gets the fault. Default: the operation's `usualCall`. */
 export function callCell(name: string, behaviour: ProcessorBehaviour, call?: string): Cell {
   return {
     name,
@@ -28,7 +31,10 @@ export function hasUnnamedCalls({ endpoints }: PlanContext): boolean {
   return endpoints.some(({ calls = [] }) => calls.some(({ isNamed }) => !isNamed));
 }
 
-/** The context for a plan that places faults at calls. */
+/**
+ * Limits a plan to one operation at a time if outgoing calls do not identify their operation, so that faults hit the
+ * right call.
+ */
 export function forCalls(context: PlanContext): PlanContext {
   return hasUnnamedCalls(context) ? { ...context, samples: 1, inFlightMax: 1 } : context;
 }

@@ -1,4 +1,7 @@
-/** Makes single calls of an operation fail, so that the application itself gets the error and not only its SDK. */
+/**
+ * Plans outages at individual calls of an operation. An outage outlasts the SDK's own retries, so the application code
+ * sees the error.
+ */
 
 import type { FaultStep, ProcessorBehaviour } from "../model/run/fault.ts";
 import { type CallPoint, type CallPosition, movesMoney, phaseOfPoint, siteOf } from "../model/run/outbound.ts";
@@ -6,7 +9,7 @@ import type { AttemptPlan, PlanContext, Step } from "../model/run/scenario.ts";
 import { wavesOf } from "./sizes.ts";
 import { withTwin } from "./stopping-clients.ts";
 
-/** What a dependency does with one call of an operation, and with its next tries. */
+/** How the mock of a dependency responds to one call and to its retries. */
 export interface CallFault {
   /** Distinguishes several faults at the same position. */
   readonly name?: string;

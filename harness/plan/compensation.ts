@@ -1,4 +1,6 @@
-/** Building blocks for the request that fails by design after its charge. */
+/**
+ * Building blocks for testing a request that is designed to fail after its charge, so that the service must refund it.
+ */
 import type { CallPoint } from "../model/run/outbound.ts";
 import type { AttemptPlan, Endpoint, Need, PlanContext } from "../model/run/scenario.ts";
 import { endpointNeed } from "./need.ts";

@@ -1,6 +1,6 @@
 /**
- * The faults after the effect that every run injects: a plain error, and a crash. Between two statements the error is a
- * refused statement, and after a commit it is the loss of the commit's response.
+ * The core faults, which even a quick run injects after the effect: an error and a crash. Between statements, the error
+ * is a refused statement. After a commit, it is a lost commit response.
  */
 import { hasLongLease } from "../model/run/retry-policy.ts";
 import type { PlanContext } from "../model/run/scenario.ts";

@@ -50,7 +50,7 @@ export function noPlaceAt(context: PlanContext, phases: readonly string[]): Skip
   };
 }
 
-/** Why no fault can be placed at a call. The target may make calls all the same. */
+/** Explains why faults at outgoing calls are skipped. The service may still make calls that no mock sees. */
 export function noCalls({ hasDependencies }: PlanContext): Skip {
   return hasDependencies
     ? {
@@ -61,7 +61,7 @@ export function noCalls({ hasDependencies }: PlanContext): Skip {
     : { skip: "the target file names no dependency (dependencies)", kind: "no-calls" };
 }
 
-/** Why no request can fail between its claim and its effect. */
+/** Returns the skip reason for when no request can be made to fail between claiming its key and writing its effect. */
 export function noFailure({ seesStatements, unrecognisedWrite, endpoints }: PlanContext): Skip {
   if (seesStatements && unrecognisedWrite !== undefined) return unmatched(unrecognisedWrite, "fails");
   return seesStatements && endpoints.some(({ phases }) => phases.includes("claimed"))
@@ -79,7 +79,7 @@ function unmatched(write: string, key: "fails" | "failpoints"): Skip {
   };
 }
 
-/** Every endpoint that passes one of the phases. */
+/** Returns each pair of an endpoint and one of these phases that the endpoint reaches. */
 export function everyPlaceAt({ endpoints }: PlanContext, phases: readonly string[]): readonly Place[] {
   return phases.flatMap((phase) =>
     endpoints.filter((endpoint) => endpoint.phases.includes(phase)).map((endpoint) => ({ endpoint, phase })),

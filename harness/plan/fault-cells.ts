@@ -1,4 +1,7 @@
-/** The cells of the fault grid: which faults can be injected at a phase, how each is run, and what it needs. */
+/**
+ * Defines the faults that can be injected at a phase of a request, with their prerequisites. Each is one cell of the
+ * fault grid.
+ */
 import type {
   DatabaseFault,
   FaultStep,
@@ -32,7 +35,7 @@ export interface Cell {
   step(at: Placement, leaseMs: number): FaultStep;
 }
 
-/** A holder that is delayed continues this long after its lease has expired. */
+/** How long after its lease expires a delayed request resumes. */
 const BEYOND_LEASE_MS = 300;
 
 export const killed: Cell = {
@@ -143,7 +146,7 @@ export const responseLost = linkCell(
   "the statement is executed and its acknowledgement is lost",
 );
 
-/** What can happen to the link between a replica and its database when the replica is about to send a statement. */
+/** Network faults between a replica and its database, injected right before a statement. */
 export const databaseLinkCells: readonly Cell[] = [
   { ...linkCell("database", "undisturbed", "nothing happens to the link"), phases: ["before-claim"] },
   linkCell("database", "link-down", "the link goes down"),
@@ -152,7 +155,7 @@ export const databaseLinkCells: readonly Cell[] = [
   { ...linkCell("database", "latency", "the responses come late"), phases: ["claimed"] },
 ];
 
-/** What can happen to the link between a replica and the processor when the replica is about to call. */
+/** Network faults between a replica and the payment processor, injected right before a call. */
 export const processorLinkCells: readonly Cell[] = [
   linkCell("processor", "undisturbed", "nothing happens to the link"),
   linkCell("processor", "link-down", "the link goes down"),
@@ -177,7 +180,7 @@ function processorCell(name: string, ...behaviours: readonly ProcessorBehaviour[
  */
 const LATE_MS = 900;
 
-/** What the processor itself can do with a call. */
+/** Faults in the payment processor itself, such as a decline, an error, or no response. */
 export const processorCells: readonly Cell[] = [
   {
     ...processorCell("the processor declines", { do: "decline" }),

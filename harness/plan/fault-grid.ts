@@ -27,7 +27,7 @@ export interface PhaseFaults extends Pick<Scenario, "yield"> {
   /** The words that follow "Faults" in the title, such as "before the commit". */
   readonly when: string;
   readonly cells: readonly Cell[];
-  /** The link that carries the faults. */
+  /** The network connection into which the faults are injected. */
   readonly link?: LinkName;
   /** Whether to test one endpoint at a time, each with all its phases. Default: all endpoints at once. */
   readonly together?: boolean;
@@ -80,8 +80,8 @@ function planOf(context: PlanContext, faults: PhaseFaults): Plan {
   const injections = [...new Map([...others, ...core].map((one) => [one.attempt.operation, one])).values()];
   const [first] = injections;
   if (first === undefined) return { skip: "none of the faults applies to this service" };
-  // Runs in groups, so that each key gets its final response within its retention. Operations that need steps before
-  // their phase have less time left, and are grouped by endpoint.
+  // Splits the operations into groups, so that each gets its final response before its key expires. Operations with
+  // preparatory steps (`before`) have less time, so they are grouped by endpoint.
   const isByEndpoint = together ?? before !== undefined;
   const groupOf = ({ attempt }: Injection): string => (isByEndpoint && !isCoreOnly ? attempt.endpoint : "all");
   const isAtCalls = phases === "anywhere" || Object.values(CALL_PHASES).some((phase) => phases.includes(phase));

@@ -7,12 +7,12 @@ export function underFaults(faults: readonly FaultStep[], steps: readonly Step[]
   return faults.reduceRight<readonly Step[]>((inner, fault) => [{ do: "during", fault, steps: inner }], steps);
 }
 
-/** The fault once for each operation, the first time that it passes the phase. */
+/** Returns one copy of the fault per operation. Each fires when its operation first reaches `phase`. */
 export function placedAt(phase: string, fault: FaultStep, attempts: readonly AttemptPlan[]): readonly FaultStep[] {
   return attempts.map(({ operation }) => ({ ...fault, at: { operation, phase, pass: 1 } }));
 }
 
-/** What the processor does with the next call for each operation. */
+/** Returns faults that make the mock processor apply `behaviour` to the next call of each operation. */
 export function processorWill(behaviour: ProcessorBehaviour, attempts: readonly AttemptPlan[]): readonly FaultStep[] {
   return attempts.map(({ operation }) => ({ fault: "processor", operation, behaviours: [behaviour] }));
 }

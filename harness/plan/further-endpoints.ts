@@ -1,8 +1,11 @@
-/** A whole run tests each operation in each column of the scorecard. The plainest scenario of a column sees to that. */
+/**
+ * A full run must test every operation in every scorecard column. The simplest scenario of each column uses these
+ * functions to cover the remaining operations.
+ */
 import type { AttemptPlan, Endpoint, PlanContext } from "../model/run/scenario.ts";
 import { wavesOf } from "./sizes.ts";
 
-/** The endpoints that a plan has not used yet. A quick run has none. */
+/** Returns the endpoints that are not in `used`, or an empty list in a quick run. */
 export function furtherEndpoints(
   { endpoints, isCoreOnly }: PlanContext,
   ...used: readonly Pick<Endpoint, "name">[]
@@ -10,7 +13,7 @@ export function furtherEndpoints(
   return isCoreOnly ? [] : endpoints.filter(({ name }) => used.every((one) => one.name !== name));
 }
 
-/** Requests for the further slow endpoints, in groups of `size` that share one fault. */
+/** Plans a request for each other endpoint that can be made slow, in groups of `size` that share one fault. */
 export function furtherSlowGroups(
   context: PlanContext,
   used: Endpoint,

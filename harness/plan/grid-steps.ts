@@ -6,14 +6,14 @@ import { failing } from "./fault-cells.ts";
 import { placedAt, underFaults } from "./fault-steps.ts";
 import { continuing, twinOf } from "./stopping-clients.ts";
 
-/** A cell and the operation into which it is injected. */
+/** A fault (`cell`), with the phase and the operation into which it is injected. */
 export interface Injection {
   readonly cell: Cell;
   readonly phase: string;
   readonly attempt: AttemptPlan;
 }
 
-/** Steps that bring the operations to where their next attempt passes the phase. */
+/** Builds preparatory steps, so that the next attempt of each operation reaches the fault's phase. */
 export type Approach = (operations: readonly AttemptPlan[], leaseMs: number) => readonly Step[];
 
 /** The client's timeout for its first response. */
@@ -28,7 +28,10 @@ const AFTERMATH_MS = 400;
  */
 const OPERATIONS_PER_KILL = 4;
 
-/** Adds the operations that continue after their success. Call it before the injections are split into groups. */
+/**
+ * Adds or marks the operations that are resent after they succeed (see `Cell.continues`). Call it before splitting the
+ * injections into groups.
+ */
 export function withContinuing(injections: readonly Injection[]): readonly Injection[] {
   return injections.flatMap((injection) => {
     const { cell, attempt } = injection;

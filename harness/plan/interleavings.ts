@@ -26,7 +26,7 @@ interface InterleavingScenario {
   readonly isSymmetric: boolean;
   /** For `explore`: the fraction of the remaining time that this scenario gets. */
   readonly share: (context: PlanContext) => number;
-  /** What the pair needs, beside the store proxy. */
+  /** The scenario's prerequisites, in addition to the store proxy. */
   readonly needs?: readonly Need[];
   /** Selects the endpoints that have such a pair. Default: all. */
   readonly fits?: (endpoint: Endpoint) => boolean;

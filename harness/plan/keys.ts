@@ -8,7 +8,9 @@ import type { Contract } from "../model/target/contract.ts";
  */
 export const UNIQUE = "${unique}";
 
-/** The key that another operation has by default. */
+/**
+ * Returns a placeholder for the default idempotency key of `operation`, so that another operation can reuse that key.
+ */
 export function keyOf(operation: string): string {
   return `\${uuid:${operation}}`;
 }

@@ -6,7 +6,7 @@
 import type { Endpoint, Need, Plan, PlanContext, Scenario } from "../model/run/scenario.ts";
 import { SKIP_KINDS, type SkipKind } from "../model/run/skip-kind.ts";
 
-/** The scenario's plan, or why its first unmet need prevents one. */
+/** Returns the scenario's plan, or the skip reason of its first unmet prerequisite. */
 export function planIfPossible(scenario: Scenario, context: PlanContext): Plan {
   for (const { unmet } of scenario.needs ?? []) {
     const reason = unmet(context);
@@ -41,7 +41,7 @@ export function either(one: Need, other: Need): Need {
   };
 }
 
-/** A value that the scenario's needs guarantee. */
+/** Asserts that a value exists, as the scenario's prerequisites (`needs`) guarantee. */
 export function needed<Value>(value: Value | null | undefined | "undocumented"): Value {
   if (value === null || value === undefined || value === "undocumented") {
     throw new Error("a plan uses something that the `needs` of its scenario do not name");

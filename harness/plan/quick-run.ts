@@ -4,7 +4,10 @@ import type { PlanContext } from "../model/run/scenario.ts";
 /** A quick run takes this many samples. */
 const QUICK_SAMPLES = 2;
 
-/** How often a sequence without a race is sent. A quick run of all scenarios spends its time on faults instead. */
+/**
+ * How many times to send a sequence that has no race. A quick run of all scenarios sends it once, to leave time for
+ * faults.
+ */
 export function repeatsOf({ isCoreOnly, samples }: PlanContext): number {
   return isCoreOnly ? 1 : samples;
 }

@@ -30,7 +30,7 @@ export interface Cut {
 
 /** Large sets of operations or attempts are removed in at most this many chunks. */
 const GROUPS_MAX = 4;
-/** A request under one of these faults ends only while later steps run. */
+/** The faults that hold a request until later steps run, so that its steps cannot be made sequential. */
 const HOLDING: readonly string[] = ["hang", "pause-replica", "delay", "pause-worker"];
 /** The length of a schedule. It exceeds the number of statements in any two requests. */
 const SIDES_MAX = 200;

@@ -1,4 +1,4 @@
-/** The part of a scenario's plan that concerns some of its operations. */
+/** Extracts from a scenario's plan the steps that involve the given operations, for minimising a failure. */
 import { grouped } from "../core/grouped.ts";
 import { allSteps, requestsIn } from "../model/run/recipe.ts";
 import type { AttemptPlan, Step } from "../model/run/scenario.ts";
@@ -63,7 +63,7 @@ function withReplicas(steps: readonly Step[], replicas: number): readonly Step[]
     return { ...attempt, replica };
   };
   return edited(steps, {
-    // After a fault, a client that retries must be able to reach every replica.
+    // Leaves retries (`persist`) unpinned if the plan has a fault, because they must be able to reach any replica.
     step: (step) =>
       "attempts" in step && !(hasFault && step.do === "persist")
         ? [{ ...step, attempts: step.attempts.map(placed) }]

@@ -1,11 +1,13 @@
-/** Some targets have a reconciler: a process of their own that finishes abandoned operations. */
+/** Plans for services with a reconciler, which is a background process that finishes abandoned operations. */
 import type { AttemptPlan, Endpoint, PlanContext, Step } from "../model/run/scenario.ts";
 import { abortedAfter } from "./attempts.ts";
 import { placedAt, underFaults } from "./fault-steps.ts";
 
 const CALLED = "downstream-called";
 const RECONCILING = "reconciling";
-/** Long enough for the attempt to reach the failpoint at which it hangs. */
+/**
+ * How long the client waits before it disconnects. The request needs this time to reach the failpoint where it hangs.
+ */
 const HOLDER_MS = 400;
 /** After a lease has expired, a reconciler looks at the key within this time. */
 export const RECONCILER_MS = 600;

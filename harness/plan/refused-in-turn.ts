@@ -29,13 +29,13 @@ interface Refusals {
    * triggers refuse the write.
    */
   readonly clientsOf?: (attempt: AttemptPlan, moment?: number) => readonly AttemptPlan[];
-  /** Further faults at statements, whose clients retry with the others. */
+  /** Additional faults at statements. Their operations are retried together with those that had a refused write. */
   readonly also?: readonly During[];
 }
 
 /**
- * Returns the injections, and the retry steps (`retried`). The retries use `only`, because there are attempts for
- * each write that may be refused, and some are never sent.
+ * Returns the fault steps, followed by the retry steps from `retried`. Retries must set `only`, because an attempt is
+ * planned for every possible write and some are never sent.
  */
 export function refusedInTurn(
   context: PlanContext,
@@ -67,7 +67,10 @@ export function refusedInTurn(
   return [...rounds.map((injections): Step => ({ do: "while-fired", injections, inTime: retries })), ...retries];
 }
 
-/** The writes of a target with several databases that no trigger refuses. */
+/**
+ * Returns the writes that the store proxy must refuse because no trigger covers them. Empty unless the service has
+ * several databases.
+ */
 export function refusedByProxy(context: PlanContext, endpoint: Endpoint): readonly NumberedPlace[] {
   const { databases = [], hasSqlite = false } = context;
   if (databases.length + Number(hasSqlite) < 2) return [];

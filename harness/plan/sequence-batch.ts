@@ -1,4 +1,7 @@
-/** Sequences mostly wait for leases, so several run at the same time, as one scenario. */
+/**
+ * Runs several generated `fuzz` sequences concurrently as one scenario, because they spend most of their time waiting
+ * for leases.
+ */
 import { counted } from "../core/counted.ts";
 import { grouped } from "../core/grouped.ts";
 import type { PlanContext, Scenario, Step } from "../model/run/scenario.ts";
@@ -11,7 +14,7 @@ import { sequenceSteps } from "./sequence-steps.ts";
  * fewer.
  */
 const LANES_MAX = 24;
-/** Lanes begin this far apart, so that a batch is not a burst. */
+/** The delay between the starts of concurrent sequences, so that their requests do not all arrive at once. */
 const STAGGER_MS = 40;
 /** The maximum number of stalled requests per replica. Each may hold a connection, and a pool may be small. */
 const STALLS_MAX = 3;
@@ -59,7 +62,10 @@ export function firstBatch(sequences: readonly Sequence[], laneCount: number, de
   return own.filter((one) => fitting.has(one));
 }
 
-/** Sequences that stall a request share a few lanes, so that only a few stall at once. */
+/**
+ * Distributes sequences over lanes that run concurrently. Sequences that stall a request get few lanes, to limit
+ * concurrent stalls.
+ */
 function lanesOf(sequences: readonly Sequence[], laneCount: number): readonly (readonly Sequence[])[] {
   const stalling = sequences.filter((one) => stalledReplica(one) !== undefined);
   const stallLanes = [...grouped(stalling, stalledReplica).values()].flatMap((some) =>

@@ -10,7 +10,7 @@ import { refusedByProxy, usesTriggers } from "./refused-in-turn.ts";
 /** Faults of one kind. */
 export type Family = readonly SequenceFault[];
 
-/** A request that stops at one of these phases leaves its key as it was, or completed. */
+/** The phases before and after the actual work. A request that stops there leaves its key unchanged or completed. */
 const OUTSIDE_WORK = ["before-claim", "taking-over", "committed", "replaying"];
 /** The delays after which to interrupt a request whose duration is unknown. */
 const MOMENTS_MS = [2, 5, 15, 40];
@@ -52,7 +52,7 @@ export function ownFaults({ contract, hasProcessor }: PlanContext, endpoint: End
   return families.filter((family) => family.length > 0);
 }
 
-/** Faults that would affect other sequences. */
+/** Returns the faults that would also affect concurrent sequences, such as a killed replica. */
 export function sharedFaults(context: PlanContext, endpoint: Endpoint): readonly Family[] {
   const { canKill, links } = context;
   const atStatements = (fault: StatementFault, places = placesFor(endpoint, fault)): Family =>

@@ -22,7 +22,7 @@ const LEASES_MAX = 2;
 const SHARED_STEPS_MAX = 2;
 /** After these faults a key is usually held until its lease ends. */
 const LEAVE_CLAIMS: readonly string[] = ["die", "stall", "kill", "kill-after", "call"];
-/** The first request with a key never gets to these phases. */
+/** The phases that need an existing key record, so the first request with a key never reaches them. */
 const NEED_RECORD: readonly string[] = ["taking-over", "replaying"];
 
 export interface Draw {
@@ -35,7 +35,10 @@ export interface Draw {
 
 type Rival = Omit<SequenceRequest, "replica">;
 
-/** Empty if the target allows no such sequence. */
+/**
+ * Generates `count` random sequences. Returns none if `isAlone` is set and the service supports no fault that affects
+ * other sequences.
+ */
 export function generateSequences(context: PlanContext, { seed, count, leaseMs, isAlone }: Draw): readonly Sequence[] {
   const sequences = context.endpoints
     .filter((endpoint) => !isAlone || sharedFaults(context, endpoint).length > 0)

@@ -1,6 +1,6 @@
 /**
- * Lists the sequences that are simpler than one that failed. The shrinker of fast-check tries one value at a time, and each
- * try takes seconds here. A list can run as one batch.
+ * Lists simpler variants of a failed sequence, so that they can run as one batch. The shrinker of fast-check is too
+ * slow here, because it tries one value at a time and each try takes seconds.
  */
 import {
   faultOf,
@@ -11,7 +11,7 @@ import {
   type SequenceStep,
 } from "../model/run/sequence.ts";
 
-/** The simplest comes first. Each is simpler than the given one, so shrinking ends. */
+/** Returns the variants, simplest first. Each is strictly simpler than `sequence`, so shrinking terminates. */
 export function simplerSequences(sequence: Sequence): readonly Sequence[] {
   const { steps } = sequence;
   const shorter = steps.flatMap((_, from) => steps.slice(from).map((__, more) => steps.toSpliced(from, more + 1)));

@@ -17,7 +17,7 @@ const AFTER_LEASE_MS = 150;
 const STALL_MS = 700;
 /** The delay of a slow request, long enough for the next few requests to overlap it. */
 const SLOW_MS = 300;
-/** A fault stays this long after the response, because a service may still be working. */
+/** How long a fault stays active after the response, because the service may still be working. */
 const AFTER_RESPONSE_MS = 50;
 /**
  * The wait after a request dies. The store proxy rejects that request's cleanup, which must not affect the next
@@ -39,7 +39,10 @@ interface Lane {
   readonly index: number;
 }
 
-/** At the end each client retries until it has a final response, also while a stalled request is still in flight. */
+/**
+ * Converts a sequence to plan steps. At the end, each client retries until it has a final response, even if a stalled
+ * request is still in flight.
+ */
 export function sequenceSteps(lane: Lane): readonly Step[] {
   const { steps, sendsAgain } = lane.sequence;
   const valid = steps.flatMap(requestsOf).filter(({ variant }) => variant !== "invalid");
@@ -161,7 +164,9 @@ function keyOwnerOf({ index }: Lane, { key }: SequenceRequest): string {
   return operationName(index, { key, variant: "plain" });
 }
 
-/** Earlier steps decide whether a request reaches its fault, so every fault may miss. */
+/**
+ * Runs steps under a fault that is allowed not to fire, because earlier steps may keep the request from reaching it.
+ */
 function during(fault: FaultStep, ...steps: readonly Step[]): Extract<Step, { do: "during" }> {
   return { do: "during", fault, steps, mayMiss: true };
 }

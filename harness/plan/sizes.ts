@@ -1,4 +1,4 @@
-/** Makes the numbers of a plan fit the load that its target can take. */
+/** Scales the request counts of a plan to the load that the service can handle. */
 import type { LoadLimits } from "../model/run/load.ts";
 
 /** A count of keys or repetitions, made smaller for a slow service. */

@@ -31,12 +31,12 @@ export function withStoppingClients(steps: readonly Step[]): readonly Step[] {
   return [...steps.map((step) => marked(step, stopping)), ...(someContinue ? [] : forTwins(steps))];
 }
 
-/** The same attempt from a client that also sends the attempts that follow its success. */
+/** Marks the attempt so that its client keeps sending the planned retries after a success. */
 export function continuing(attempt: AttemptPlan): AttemptPlan {
   return { ...attempt, stopsAtSuccess: false };
 }
 
-/** An equal operation that continues after its success. */
+/** Returns a copy of the operation under a new name (its twin), whose client keeps retrying after a success. */
 export function twinOf(attempt: AttemptPlan): AttemptPlan {
   return continuing({ ...attempt, operation: twinName(attempt.operation) });
 }

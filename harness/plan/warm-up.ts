@@ -7,14 +7,14 @@ import { scaled } from "./sizes.ts";
 const ATTEMPTS_PER_REPLICA = 3;
 
 /**
- * A cold process may still be starting when the fault fires, and may take longer than a lease. So these clients retry
- * until they have their responses.
+ * Warms up each replica, because a cold process may still be starting when the fault fires. The clients retry until
+ * they get a response, because a cold request can outlast a lease.
  */
 export function warmUp(context: PlanContext, endpoint: string): readonly Step[] {
   return [{ do: "persist", attempts: attemptsOf(context, endpoint, scaled(context, ATTEMPTS_PER_REPLICA)) }];
 }
 
-/** Sends one request at a time, so that only the interleavings that follow race. */
+/** Warms up with one request at a time, so that the only races are in the interleavings that follow. */
 export function warmUpInTurn(context: PlanContext, endpoint: string): readonly Step[] {
   return attemptsOf(context, endpoint, 1).map((attempt) => ({ do: "persist", attempts: [attempt] }));
 }

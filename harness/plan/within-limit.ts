@@ -1,6 +1,6 @@
 /**
- * Splits the steps of a plan that send too many requests at once. A `start` stays whole if later steps need its
- * requests in flight: its scenario sizes it with `keysAtOnce`.
+ * Splits plan steps that send more than `limit` requests at once. A `start` step is not split if later steps need its
+ * requests in flight, so its scenario must limit it with `keysAtOnce`.
  */
 import type { AttemptPlan, Step } from "../model/run/scenario.ts";
 import { keyOf } from "./keys.ts";
@@ -35,7 +35,7 @@ export function withinLimit(steps: readonly Step[], limit: number): readonly Ste
   });
 }
 
-/** The requests with one key stay in one burst, so that they still race. */
+/** Splits a burst into smaller ones. Requests with the same key stay together, so that they still race. */
 function burstsOf(attempts: readonly AttemptPlan[], limit: number): readonly (readonly AttemptPlan[])[] {
   const keyIn = ({ key, operation }: AttemptPlan): string => key ?? keyOf(operation);
   const races = [...new Set(attempts.map(keyIn))].map((key) => attempts.filter((one) => keyIn(one) === key));
@@ -48,7 +48,7 @@ function burstsOf(attempts: readonly AttemptPlan[], limit: number): readonly (re
   return bursts;
 }
 
-/** Drops only duplicates. Each distinct request is still sent. */
+/** Drops duplicate requests until the race fits `limit`. Keeps one of each distinct request, even beyond the limit. */
 function withFewerDuplicates(race: readonly AttemptPlan[], limit: number): readonly AttemptPlan[] {
   const texts = race.map((attempt) => JSON.stringify(attempt));
   const isFirst = texts.map((text, index) => texts.indexOf(text) === index);

@@ -1,4 +1,7 @@
-/** Faults in the work that follows a response. Each gets an operation of its own, and one runs at a time. */
+/**
+ * Plans faults in the background work that follows a response. Each fault gets its own operation, and they run one at a
+ * time.
+ */
 
 import type { FaultStep } from "../model/run/fault.ts";
 import { phaseOfPoint } from "../model/run/outbound.ts";
@@ -83,7 +86,10 @@ export function workPlan(
   return steps.length > 0 ? [{ do: "settle", quietMs: 0 }, ...steps] : { skip: nothing, kind: "no-such-step" };
 }
 
-/** The client retries only if it has no final response. A further retry could repair what the fault has lost. */
+/**
+ * Builds the steps for one fault. The client retries only if it has no final response, because another retry could redo
+ * lost work and hide the loss.
+ */
 function stepsOf({ fault, phase, isOvertaken }: WorkFault, attempt: AttemptPlan, work: Work): readonly Step[] {
   const attempts = [attempt];
   const settle = { do: "settle", quietMs: quietMsOf(work) } as const;

@@ -18,7 +18,7 @@ export function addressOf(url: string): Address {
 /** Returns the URL of the same database with another host and port. */
 export function atAddress(url: string, host: string, port: number): string {
   const moved = new URL(url);
-  // `searchParams` would write spaces as "+", which libpq does not read.
+  // Edit the query as text, because `searchParams` would encode spaces as "+", which libpq does not decode.
   const parameters = moved.search.slice(1).split("&");
   moved.search = parameters.filter((parameter) => !/^(host|hostaddr|port)=/.test(parameter)).join("&");
   moved.hostname = host;
@@ -26,7 +26,7 @@ export function atAddress(url: string, host: string, port: number): string {
   return moved.href;
 }
 
-/** Whether the client encrypts the connection. `pg` does so for every mode from `prefer` on. */
+/** Whether the client uses TLS for this URL. The `pg` driver does for `sslmode=prefer` and all stricter modes. */
 export function asksForTls(url: string, modeOfEnvironment = process.env["PGSSLMODE"]): boolean {
   const { searchParams } = new URL(url);
   const mode = searchParams.get("sslmode") ?? (searchParams.has("ssl") ? undefined : modeOfEnvironment);

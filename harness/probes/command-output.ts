@@ -4,13 +4,13 @@ import { atEnd } from "../core/at-end.ts";
 import { excerpt } from "../model/target/operation.ts";
 import { GROUND_TRUTH_CHARACTERS_MAX, tooManyRows } from "./reading.ts";
 
-/** Enough for the excerpt in a message. */
+/** How much of stderr to keep. This is enough for the excerpt in an error message. */
 const STDERR_CHARACTERS_MAX = 10_000;
 
 /** After a timeout or an abort, the command and all its children are killed. */
 export async function outputOf(command: string, cwd: string, signal: AbortSignal, timeoutMs: number): Promise<string> {
   signal.throwIfAborted();
-  // A process group of its own, so that a signal also reaches the children of the shell.
+  // `detached` creates a new process group, so that a kill also reaches the shell's children.
   const child = spawn("/bin/sh", ["-c", command], { cwd, detached: true, stdio: ["ignore", "pipe", "pipe"] });
   let isOver = false;
   using _ = atEnd(() => {
@@ -53,6 +53,6 @@ function killGroup(pid: number | undefined): void {
   try {
     if (pid !== undefined) process.kill(-pid, "SIGKILL");
   } catch {
-    // The group has no members left.
+    // All processes of the group have already exited.
   }
 }

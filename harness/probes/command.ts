@@ -1,4 +1,7 @@
-/** Reads the target's ground truth with a command of the target file, for databases that Idemproof does not know. */
+/**
+ * Reads effect rows by running a shell command from the target file. Used for databases that Idemproof does not
+ * support.
+ */
 import { isMap, parseJson } from "../core/json.ts";
 import { filledIn } from "../core/placeholder.ts";
 import { excerpt } from "../model/target/operation.ts";
@@ -12,7 +15,7 @@ const LINES_MAX = GROUND_TRUTH_ROWS_MAX + 2;
 export interface CommandPlace {
   /** The folder of the target file. */
   readonly directory: string;
-  /** What `${postgres}` and the like stand for in the command. */
+  /** The values of the command's placeholders, such as `${postgres}`. */
   readonly names: Readonly<Record<string, string>>;
 }
 
@@ -27,7 +30,7 @@ export async function readCommand(
   return reading;
 }
 
-/** A list of JSON objects, one JSON object on each line, or CSV whose first line names the columns. */
+/** Parses rows from a JSON array of objects, from JSON Lines, or from CSV with a header line. */
 export function rowsIn(text: string): Reading {
   const trimmed = text.trim();
   if (trimmed.startsWith("[") || trimmed.startsWith("{")) return jsonRows(trimmed);

@@ -1,6 +1,6 @@
 /**
- * Reads the target's ground truth, which is the only evidence of effects. Keeps only the rows of this run's operations,
- * because others may use the same database.
+ * Reads the "ground truth": the rows of the target file's `effects`, `totals`, and `records`, which show what the
+ * service really did. Keeps only this run's rows, because other clients may use the same database.
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
@@ -19,17 +19,17 @@ import { checkedRows, effectOf, PROBES, type ProbeName, recordOf, SourceFailed }
 import { QueryFailed } from "./query-failed.ts";
 import type { QueryReader, Reading, Row } from "./reading.ts";
 
-/** Limit for one reading. */
+/** The timeout for one read of all sources. */
 const READ_MS = 10_000;
-/** A reading needs at least this much time. */
+/** No further read starts if less than this time is left. */
 const READ_MS_MIN = 500;
-/** The probe gives up when the ground truth has been unreadable for this long. */
+/** How long to keep retrying reads that fail. */
 const FAILING_MS = 2_000;
 
 export interface GroundTruthOptions {
   readonly file: Pick<TargetFile, ProbeName>;
   readonly urls: readonly URL[];
-  /** Sends a request for rows within the rate limit of the service. */
+  /** Sends the requests of an HTTP source, and respects the service's rate limit. */
   readonly send?: typeof sendOnce | undefined;
   /** The folder of the target file, in which commands run. */
   readonly directory?: string;
@@ -39,10 +39,10 @@ export interface GroundTruthOptions {
   readonly names?: Readonly<Record<string, string>>;
   /** How to query the database at a URL. */
   readonly sqlAt: (url: string) => { readonly query: QueryReader };
-  /** The environment's processor, when the target uses it. */
+  /** The environment's mock payment processor, if the target uses it. */
   readonly processor?: { account(): Promise<Account> } | null;
   readonly secrets: readonly string[];
-  /** Aborted when the run must stop. Readings then reject. */
+  /** Aborted when the run must stop. Pending reads then reject. */
   readonly signal: AbortSignal;
   /** Adds the markers of their operations to rows. By default, the rows are assumed to have them already. */
   readonly ofOperations?: (source: "effects" | "totals", rows: readonly Effect[]) => readonly Effect[];
@@ -52,7 +52,10 @@ export interface GroundTruthOptions {
 
 export class GroundTruthProbe {
   readonly #options: GroundTruthOptions;
-  /** Markers of acknowledged operations, and of effects that were seen before the first scenario. */
+  /**
+   * Both sets hold `${operation}` values. `#acknowledged` has those that got a success response, and `#seen` those
+   * whose effect was read before the first scenario.
+   */
   readonly #acknowledged = new Set<string>();
   readonly #seen = new Set<string>();
   #isLate = false;
@@ -61,7 +64,7 @@ export class GroundTruthProbe {
     this.#options = options;
   }
 
-  /** The same probe for other sources. */
+  /** Creates a probe with the same options that runs the queries of `file`. */
   of(file: GroundTruthOptions["file"]): GroundTruthProbe {
     return new GroundTruthProbe({ ...this.#options, file });
   }
@@ -105,7 +108,9 @@ export class GroundTruthProbe {
     return this.#isLate;
   }
 
-  /** Reads the ground truth once. A failed reading is evidence too, so this rejects only when aborted. */
+  /**
+   * Reads all sources once. An error is returned in `failure`, because it is evidence too. Rejects only when aborted.
+   */
   async read(withinMs = READ_MS, extent: Extent = "announced"): Promise<GroundTruthReading> {
     const { signal, secrets } = this.#options;
     const timeoutMs = Math.max(1, Math.round(Math.min(withinMs, READ_MS)));
@@ -120,8 +125,8 @@ export class GroundTruthProbe {
   }
 
   /**
-   * Reads until two readings agree. `quiet` is false when none did within `withinMs`, or when the ground truth cannot
-   * be read. Rejects when aborted.
+   * Repeats the read until two consecutive results are equal, and then sets `quiet`. It stays false after `withinMs`,
+   * or if reads keep failing. Rejects when aborted.
    */
   async readWhenQuiet(withinMs: number): Promise<GroundTruthReading> {
     const end = performance.now() + withinMs;
@@ -201,7 +206,7 @@ export class GroundTruthProbe {
     };
   }
 
-  /** Sources in one database are read as of one moment. */
+  /** Reads all sources. Queries on the same database share one snapshot. */
   async #readings(timeoutMs: number, extent: Extent = "announced"): Promise<ReadonlyMap<ProbeName, Reading>> {
     const { file, urls, databases, names = databases, sqlAt, directory = ".", signal, send } = this.#options;
     const readings = new Map<ProbeName, Reading>();
@@ -268,7 +273,7 @@ async function readTogether(
   }
 }
 
-/** Errors begin with the name of the source. */
+/** Prefixes an error of `value` with the name of its source, such as `effects`. */
 function named<Value>(name: ProbeName, value: Promise<Value>): Promise<Value> {
   return value.catch((error: unknown) => {
     throw new SourceFailed(name, messageOf(error), { cause: error });
@@ -276,8 +281,8 @@ function named<Value>(name: ProbeName, value: Promise<Value>): Promise<Value> {
 }
 
 /**
- * A query without `order by` may return the same rows in another order. Completed records do not count, because the
- * target removes them when their retention ends.
+ * Compares two results. Ignores row order, because a query may lack `order by`. Ignores completed key records, because
+ * the target removes them when their retention ends.
  */
 function isEqual(one: GroundTruthReading, other: GroundTruthReading, completed: readonly string[]): boolean {
   const unfinished = ({ records }: GroundTruthReading): readonly KeyRecord[] | null =>

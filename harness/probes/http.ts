@@ -1,6 +1,6 @@
 /**
- * Reads the target's ground truth over HTTP. The target file has the path, a pointer to the rows, and one for each
- * column.
+ * Reads effect rows from an HTTP endpoint. The target file gives the path, a JSON pointer to the rows, and a pointer
+ * for each column.
  */
 
 import { lossInWords, sendOnce } from "../burst/send-once.ts";
@@ -10,9 +10,9 @@ import { type ListSource, PageWalker } from "./list/page-walker.ts";
 import { type ListRows, type PagedList, rowsOn } from "./list/paged-list.ts";
 import type { Reading } from "./reading.ts";
 
-/** Limit for one response. The ground truth of a test is much smaller. */
+/** The size limit for one response. A test produces far less data. */
 const GROUND_TRUTH_BYTES_MAX = 64 * 1024 * 1024;
-/** Limit for all replicas together. */
+/** The total timeout for a request, divided among the replicas that may be tried. */
 const RESPONSE_MS = 5_000;
 
 export interface HttpGroundTruth {
@@ -31,7 +31,7 @@ export type Extent = "announced" | "unannounced" | "whole";
 interface Sending {
   readonly signal: AbortSignal;
   readonly timeoutMs: number;
-  /** Keeps to the rate limit of the service. Default: `sendOnce`. */
+  /** A send function that respects the service's rate limit. Default: `sendOnce`. */
   readonly send?: typeof sendOnce | undefined;
 }
 
@@ -39,7 +39,7 @@ type Followed = { readonly list: PagedList; readonly read: (extent: Extent) => P
 
 const followed = new WeakMap<object, Followed>();
 
-/** From now on, every probe reads this source through the list. Probes that read at the same time share the requests. */
+/** Makes all later reads of `source` use the paginated `list`. Concurrent reads share their requests. */
 export function followList(
   source: HttpGroundTruth,
   list: PagedList,

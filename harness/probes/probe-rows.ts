@@ -1,4 +1,4 @@
-/** Turns the rows of the ground truth into effects and key records. */
+/** Converts the rows of the `effects`, `records`, and `totals` sources into effects and key records. */
 import type { Effect, KeyRecord } from "../model/run/event.ts";
 import { redacted } from "../model/target/secrets.ts";
 import type { Reading, Row } from "./reading.ts";
@@ -49,7 +49,7 @@ export function effectOf({ operation, ...columns }: Row, secrets: readonly strin
 
 export function recordOf(row: Row): KeyRecord {
   const expires = row["expires"];
-  // PostgreSQL has a timestamp `infinity`.
+  // A key never expires if `expires` is null or PostgreSQL's timestamp `infinity`.
   const isEndless = expires === null || expires === Infinity;
   return { key: textOf(row["key"]), state: textOf(row["state"]), ...(isEndless && { isEndless }) };
 }

@@ -1,6 +1,6 @@
 import { messageOf } from "../core/fail.ts";
 
-/** The database refused one query. `index` is its position in the list. */
+/** Thrown when one of several queries fails. `index` is that query's position in the list of queries. */
 export class QueryFailed extends Error {
   readonly index: number;
 

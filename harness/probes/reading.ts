@@ -1,14 +1,14 @@
-/** The rows of one source of the ground truth. The columns are known even without rows. */
+/** The result of one source, such as the `effects` query. `columns` is set even if there are no rows. */
 import { Failure } from "../core/fail.ts";
 
 export interface Reading {
   readonly columns: readonly string[];
   readonly rows: readonly Row[];
-  /** Why rows may be missing. */
+  /** Set if the result may be incomplete. The text gives the reason. */
   readonly partial?: string;
 }
 
-/** Reads the results of all queries as of one moment, and writes nothing. Throws `QueryFailed` for a refused query. */
+/** Runs all queries read-only on one database snapshot. Throws `QueryFailed` if a query fails. */
 export type QueryReader = (
   url: string,
   queries: readonly string[],
@@ -16,10 +16,9 @@ export type QueryReader = (
   timeoutMs: number,
 ) => Promise<readonly Reading[]>;
 
-/** The values may have any type. */
 export type Row = Readonly<Record<string, unknown>>;
 
-/** A query for too many rows is an error and does not fill the memory. */
+/** The size limits for a query result. A larger result is an error, so that it cannot fill the memory. */
 export const GROUND_TRUTH_ROWS_MAX = 200_000;
 export const GROUND_TRUTH_CHARACTERS_MAX = 64 * 1024 * 1024;
 

@@ -1,4 +1,4 @@
-/** Turns the rows of a rule into what a history may hold: few short texts, without secrets and personal data. */
+/** Prepares the rows of a `rules` query for the history: limits their size, and removes secrets and personal data. */
 import { isPattern } from "../core/field.ts";
 import { parseJson, stepsOf } from "../core/json.ts";
 import type { RuleRow } from "../model/run/owner-rules.ts";

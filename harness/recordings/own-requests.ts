@@ -1,4 +1,4 @@
-/** Chooses the recorded requests that are meant for the service: those to one host, without assets and preflights. */
+/** Selects the recorded requests that go to the service's host. Drops static assets and CORS preflight requests. */
 import { Failure } from "../core/fail.ts";
 import { isKeyHeader } from "../detect/key-place.ts";
 import { ranked } from "../detect/sample.ts";

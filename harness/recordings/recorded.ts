@@ -1,4 +1,4 @@
-/** A request of a HAR file, a collection, an `.http` file, or a recording, in one form for all of them. */
+/** The common format for requests from a HAR file, a Postman collection, an `.http` file, or a live recording. */
 
 import { unescape as percentDecoded } from "node:querystring";
 import { parseJson } from "../core/json.ts";
@@ -30,14 +30,14 @@ export interface Recorded {
   /** The request may contain secrets, and `{{name}}` for a value that only a response can give. */
   readonly request: Sample;
   readonly cookies: Cookies;
-  /** Its form was sent as multipart/form-data. */
+  /** True if the body was sent as multipart/form-data. */
   readonly isMultipart: boolean;
   /** The files of a multipart form, if their bytes are known. */
   readonly uploads?: readonly Upload[] | undefined;
   readonly reply?: Reply | undefined;
   /** When the request was sent, if the file records it. */
   readonly atMs?: number | undefined;
-  /** The variables that a script takes from the response. */
+  /** The variables that a script sets from the response, each with its location in that response. */
   readonly captures?: Readonly<Record<string, Source>> | undefined;
   /** True for a copy that `init` sent to create a second object. It does not change the session. */
   readonly isSpare?: boolean;
@@ -49,7 +49,7 @@ export interface Recorded {
 
 export interface Recording {
   readonly requests: readonly Recorded[];
-  /** The saved values of the variables that scripts set. */
+  /** The initial values that the file gives to variables, before any script sets them. */
   readonly defaults?: Readonly<Record<string, string>>;
   /** Values that the file itself marks as secret. */
   readonly secrets?: readonly string[];
@@ -109,7 +109,10 @@ export function recorded({ method, url, headers: pairs, body: content, ...rest }
   };
 }
 
-/** Repeated headers are joined. HTTP/2 sends each cookie as a header of its own. */
+/**
+ * Converts header pairs to a map, and joins repeated headers. Cookies are joined with `;`, because HTTP/2 sends each as
+ * a separate header.
+ */
 export function headersOf(pairs: Pairs): Headers {
   const headers = new Map<string, string>();
   for (const [written, text] of pairs) {

@@ -1,11 +1,11 @@
-/** Keeps what passes through the recorder as the requests of a traffic file. */
+/** A proxy that records requests and responses in the same format as an imported HAR file or collection. */
 import { headersOf as pairsIn, pairsOf } from "../journeys/record/exact-request.ts";
 import { type Around, Recorder } from "../journeys/record/recorder.ts";
 import { contentIn, contentOf } from "../journeys/record/request-content.ts";
 import { headersOf, type Recorded, recorded } from "./recorded.ts";
 import { uploadsIn } from "./uploads.ts";
 
-/** A larger body passes through, and is not kept. */
+/** A body larger than this is forwarded, but not recorded. */
 const BODY_BYTES_MAX = 1024 * 1024;
 
 export class RecordingProxy implements AsyncDisposable {

@@ -1,4 +1,4 @@
-/** What a recorded request is for, by its method, its path, and its fields. */
+/** Classifies a recorded request by its method, path, and fields, for example as a write or a login. */
 
 import { parseJson } from "../core/json.ts";
 import { isLoginPath } from "../detect/route-words.ts";
@@ -7,7 +7,7 @@ import { secretsInPath } from "../model/target/path-secrets.ts";
 import { PASSWORD_FIELD } from "../model/target/secret-names.ts";
 import { textAt } from "./files/har.ts";
 
-/** These would end a session, or change a password that later requests need. */
+/** Matches paths that would end a session, or change a password that later requests need. */
 const ENDS_A_SESSION = /log[-_]?out|sign[-_]?out|passw|refresh/i;
 
 export function isWrite(request: Sample): boolean {

@@ -6,7 +6,10 @@ import { columnsOfScenario } from "./operations/scenario-columns.ts";
 import { splitId } from "./parts/report-parts.ts";
 import type { Report, ReportedViolation } from "./report.ts";
 
-/** The trials in these cells include the trial on the left, so they fail with it and are not confirmed separately. */
+/**
+ * Maps a scorecard column to the columns whose trials include its trial. They fail together with it, and are not
+ * confirmed separately.
+ */
 const FOLLOWERS: Partial<Record<SituationId, readonly SituationId[]>> = {
   retry: ["at-once", "payload", "user", "errors", "lease", "expiry", "crash"],
   "at-once": ["errors", "lease", "crash"],
@@ -14,7 +17,10 @@ const FOLLOWERS: Partial<Record<SituationId, readonly SituationId[]>> = {
   crash: ["errors"],
 };
 
-/** The cell of its trial, and then the failed cells that have no violation of their own and may follow from this one. */
+/**
+ * Returns the scorecard cell of the violation's trial, then the failed cells that may follow from it and have no
+ * violation of their own.
+ */
 export function cellsOfViolation(report: Report, violation: ReportedViolation): readonly SituationId[] {
   const own = ownCellOf(report, violation);
   if (own === undefined) return [];

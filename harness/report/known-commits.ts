@@ -1,12 +1,16 @@
 /**
- * Follows a known failure into a transaction. A commit is named after one of its tables, so joining two writes in a
- * transaction renames the trials of the other one. Their entry still decides which harm is accepted.
+ * Keeps a known failure matched after the service merges two writes into one transaction. A trial names a commit after
+ * one of its tables, so the merge renames the other table's trials. The known entry still decides which harm is
+ * accepted.
  */
 import type { KnownFile } from "./known-file.ts";
 
 const COMMIT = /a commit of [^\s,]+/;
 
-/** `played` and `failed` are names of today's trials. Returns the given list itself if no trial has moved. */
+/**
+ * Updates the trial names in known failures. `played` and `failed` are trial names of the current run. Returns `files`
+ * itself if no name changed.
+ */
 export function withJoinedCommits(
   files: readonly KnownFile[],
   route: string,

@@ -1,4 +1,4 @@
-/** Compares what a run of journeys has tested with what the run behind the known failures had. */
+/** Compares the test coverage of this run with the coverage saved in the file of known failures. */
 import { grouped } from "../core/grouped.ts";
 import { SITUATIONS } from "../model/run/scorecard.ts";
 import type { KnownFile } from "./known-file.ts";
@@ -13,7 +13,7 @@ export function coverageOf({ routes = [] }: Report): NonNullable<KnownFile["rout
   return Object.fromEntries(routes.map((row) => [row.route, { tested: testedCellsOf(row), writes: row.writes ?? [] }]));
 }
 
-/** Whether something besides the trials of its known failures is undecided on the route. */
+/** Whether the route is inconclusive for any reason other than trials that are known to fail. */
 export function hasNewObstacle(row: ReportedRoute, files: readonly KnownFile[]): boolean {
   const { obstacles = [], doubts = [] } = row;
   const known = knownDoubtsOf(row, files);
@@ -49,7 +49,7 @@ function testedCellsOf({ cells = [] }: ReportedRoute): string[] {
   return cells.flatMap(({ situation, state, trials }) => (state !== "undecided" && trials.length > 0 ? situation : []));
 }
 
-/** The undecided trials that are known to fail, and that have shown no further harm. */
+/** Returns the route's inconclusive trials that are listed as known failures and showed no new harm. */
 function knownDoubtsOf({ route, doubts = [] }: ReportedRoute, files: readonly KnownFile[]) {
   const entries = files.flatMap(({ failures }) => failures).filter(({ operation }) => operation === route);
   return doubts.filter(({ trial }) =>

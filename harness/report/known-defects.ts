@@ -1,4 +1,6 @@
-/** The defects of a report and of a file of known failures, without what differs from run to run. */
+/**
+ * Extracts comparable defects from a report or a file of known failures, without the details that vary between runs.
+ */
 import type { KnownFailure, KnownFile } from "./known-file.ts";
 import { type Report, type ReportedViolation, VIOLATIONS_LISTED_MAX } from "./report.ts";
 
@@ -6,19 +8,22 @@ export type Defect = NonNullable<Report["known"]>["new"][number];
 
 /** A defect, with the extra fields that the comparison needs. */
 export interface Seen extends Defect {
-  /** The harm of the violation itself. */
+  /** The harm of this violation, which may differ from the harm of its cause. */
   readonly harm?: string | undefined;
   /** The name of the defect's route in an earlier release. */
   readonly formerName?: string | undefined;
   /** A known failure with `trials` can identify this defect. */
   readonly hasTrial?: true;
-  /** The indexes of its possible causes in the report. */
+  /** The indexes in `Report.causes` of the causes that may explain this defect. */
   readonly causes: readonly number[];
 }
 
 export type RouteViolation = Pick<ReportedViolation, "invariant" | "scenario" | "route" | "harm">;
 
-/** What fails a run: violations of a `must`. Ids, keys, and messages differ from run to run, so they do not count. */
+/**
+ * Lists the violations of mandatory (`must`) invariants as defects. Drops ids, keys, and messages, which vary between
+ * runs.
+ */
 export function defectsIn({ causes = [], invariants, scenarios }: Report): readonly Seen[] {
   const broken = invariants.filter(({ verdict, level }) => verdict === "fail" && level === "must");
   return broken.flatMap(({ id: invariant, violations }) => {
@@ -38,7 +43,8 @@ export function defectsIn({ causes = [], invariants, scenarios }: Report): reado
       };
     });
     const places = new Set(listed.map(({ scenario }) => scenario));
-    // A report lists only the first violations of an invariant, but every scenario that shows one.
+    // Also finds failed scenarios without a listed violation, because a report lists only the first few violations per
+    // invariant.
     const unlisted = scenarios.filter(({ id, failed }) => failed.includes(invariant) && !places.has(id));
     const causesIn = (id: string) => causes.flatMap((cause, place) => (cause.scenarios?.includes(id) ? [place] : []));
     return [...listed, ...unlisted.map(({ id }): Seen => ({ invariant, scenario: id, causes: causesIn(id) }))];
@@ -85,7 +91,10 @@ export function partsOf({
   return scenarios.map((scenario): Seen => ({ invariant, scenario, ...named, harm, causes: [] }));
 }
 
-/** Releases group violations differently, so another cause counts only if the violation itself does another harm. */
+/**
+ * Whether a current defect matches a known one. Releases group violations differently, so a different cause matters
+ * only if the violation's own harm differs too.
+ */
 export function isSame(now: Seen, then: Seen): boolean {
   if (now.place !== undefined) return isSameDeed(now, then) && isAlike(now.harm, then.harm);
   return isSameDeed(now, then) && (now.harm === undefined || now.harm === then.harm || isAlike(now.cause, then.cause));

@@ -40,9 +40,9 @@ export const knownFileSchema = z.strictObject({
   tried: z.record(z.string(), names).optional(),
   /** By route of a journey: its scorecard cells that had trials, and the tables that it wrote. Left out by older releases. */
   routes: z.record(z.string(), z.strictObject({ tested: names, writes: names })).optional(),
-  /** Scenarios that may be inconclusive, and reasons for which the whole run may be. */
+  /** The scenarios that are allowed to be inconclusive, and the accepted reasons for an inconclusive run. */
   inconclusive: z.strictObject({ scenarios: names, reasons: names }).optional(),
-  /** What the earlier runs checked. Left out: everything. */
+  /** The invariants and scenarios that the earlier runs checked. If absent, all count as checked. */
   checked: z.strictObject({ invariants: names, scenarios: names }).optional(),
 });
 

@@ -1,6 +1,7 @@
 /**
- * Follows a known failure to a renamed table. A table counts as renamed if the route no longer writes it, and does the
- * same harm in one that it did not write before. Each table has one successor, so damage in a further table stays new.
+ * Keeps a known failure matched after its table is renamed. A table counts as renamed if the route no longer writes it,
+ * and now does the same harm in a new table. Each table maps to only one new name, so harm in another table is still a
+ * new failure.
  */
 
 import { routeAt } from "../model/run/outbound.ts";
@@ -16,9 +17,9 @@ import type { ReportedTrial } from "./reported-route.ts";
 export interface RouteToday {
   readonly route: string;
   readonly writes: readonly string[];
-  /** The names of all its trials. Left out while the run goes on. */
+  /** The names of all trials of the route. Absent while the run is in progress. */
   readonly played?: readonly string[];
-  /** Its trials that ended wrong. */
+  /** The route's trials that ended with a wrong result. */
   readonly failed: readonly ReportedTrial[];
 }
 
@@ -41,7 +42,10 @@ export function routesToday(report: Report): readonly RouteToday[] {
   }));
 }
 
-/** Returns the files with today's names of their tables and commits, or the given list itself if none has changed. */
+/**
+ * Updates the table and commit names in the files of known failures. If nothing was renamed, the returned `files` is
+ * `given` itself.
+ */
 export function withRenames(given: readonly KnownFile[], routes: readonly RouteToday[]) {
   let files = given;
   const renamed: Rename[] = [];
@@ -57,11 +61,13 @@ export function withRenames(given: readonly KnownFile[], routes: readonly RouteT
   return { files, renamed };
 }
 
-/** The rename that explains most of today's failures. Undefined if none explains any. */
+/**
+ * Finds the table rename that turns the most current failures into known ones. Returns undefined if no rename helps.
+ */
 function bestRename(files: readonly KnownFile[], today: RouteToday): Rename | undefined {
   const { route, writes } = today;
   const before = tablesOf(route, files);
-  // A file without `routes` names further tables only in its trials.
+  // If a known file lacks `routes`, only its trial names show which other tables the route wrote.
   const tried = files.flatMap(({ tried, routes }) => (routes?.[route] ? [] : (tried?.[route] ?? [])));
   const added = writes.filter((one) => !before.includes(one) && tried.every((name) => inTrial(name, one, "") === name));
   const [best] = before

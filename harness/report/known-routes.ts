@@ -14,7 +14,7 @@ import { unknownIn } from "./known-trials.ts";
 import type { Report, ReportedViolation } from "./report.ts";
 import type { FailedRoute } from "./reported-route.ts";
 
-/** `others`: the failures of journeys in the same run. */
+/** Whether the known failures do not cover this violation. `others` are the journey failures of the same run. */
 export function isNewOnRoute(
   violation: RouteViolation,
   earlier: readonly KnownFile[],

@@ -30,7 +30,7 @@ export function unknownIn(trial: PlayedTrial, files: readonly KnownFile[]): read
   return wrong.filter((one) => !covering.some((entry) => (isHeld ? entry.wrong?.includes(one) : covers(entry, one))));
 }
 
-/** One entry for each trial that has failed, or that looked wrong beside a failure of its family. */
+/** Builds a known-failure entry for each failed trial, and for each unconfirmed wrong trial of the same family. */
 export function trialFailuresIn({ invariants, routes = [] }: Report): readonly KnownFailure[] {
   const violations = invariants.flatMap((one) =>
     one.verdict === "fail" && one.level === "must" ? one.violations : [],

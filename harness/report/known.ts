@@ -35,7 +35,7 @@ export function comparedWith(report: Report, files: readonly (Report | KnownFile
   const found = defectsIn(report);
   const matched = found.filter((one) => known.some((other) => isSame(one, other)));
   const knownCauses = new Set(matched.flatMap(({ causes }) => (causes.length === 1 ? causes : [])));
-  // A check that no earlier run made can find a known defect once more.
+  // A violation is not new if all its causes are known and no earlier run made this check.
   const isFoundAgain = (one: Seen): boolean =>
     one.causes.length > 0 &&
     one.causes.every((cause) => knownCauses.has(cause)) &&
@@ -164,7 +164,10 @@ function shortFormOf(file: Report | KnownFile): KnownFile {
   };
 }
 
-/** A check that was already inconclusive in an earlier run does not affect the result. */
+/**
+ * Computes the verdict without the known failures. Also ignores checks that were already inconclusive in an earlier
+ * run.
+ */
 function resultOf(report: Report, earlier: readonly KnownFile[], fresh: readonly Defect[]): Report["verdict"] {
   if (report.verdict !== "fail" && report.verdict !== "inconclusive") return report.verdict;
   if (report.verdict === "fail" && fresh.length > 0) return "fail";

@@ -119,7 +119,7 @@ function withoutSummary(
         title: scenario.title,
         requirement: scenario.requirement,
         verdict,
-        // The scenario passed, and the reader should know that it could not check everything that its title says.
+        // If a scenario passed without its main check, the report gives the reason (`excuse`).
         reasons: verdict === "pass" && excuse !== null ? [excuse] : [...reasons],
         ...(verdict === "skip" && {
           skipKind: scenario.skipKind ?? (reasons[0] === UNTESTED_ORDER ? "no-related" : skipKindOf(reasons[0], own)),
@@ -149,13 +149,13 @@ function durationOf({ startedAt, finishedAt, repeats = [] }: ScenarioFacts): { r
   return { durationMs: (finishedAt - startedAt - waited) / 1000 };
 }
 
-/** The kind of the skip that this reason is taken from. */
+/** Returns the kind of the skipped check that has this reason. */
 function skipKindOf(reason: string | undefined, findings: readonly Finding[]): SkipKind {
   const skips = findings.flatMap(({ verdict }) => (verdict.result === "skip" ? verdict : []));
   return skips.find((one) => one.reason === reason)?.kind ?? "other";
 }
 
-/** Further unresolved keys are only counted. */
+/** The most unresolved keys to list in a report. The rest are only counted. */
 const UNRESOLVED_LISTED_MAX = 100;
 
 function reconciledIn({ scenarios }: Judgement): Report["reconciliation"] {

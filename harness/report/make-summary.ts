@@ -1,4 +1,7 @@
-/** Decides the result for each harm: was it found, is a question open about it, and could the run have seen it? */
+/**
+ * Builds the summary. For each kind of harm, it says whether the run found it, left it undecided, or could not check
+ * it.
+ */
 
 import { counted } from "../core/counted.ts";
 import { combine, INVARIANT_IDS, type InvariantId } from "../model/run/invariant.ts";
@@ -10,7 +13,7 @@ import { sourcesOf } from "./remarks/sources.ts";
 import type { Report } from "./report.ts";
 import type { Summary, SummaryResult } from "./summary.ts";
 
-/** What a summary needs beside the report, which lists only some violations. */
+/** Extra input for the summary, because the report lists only some of the violations. */
 export interface Seen {
   readonly found: readonly (Pick<Found, "scenario" | "state"> & {
     readonly violation: { readonly harm?: Harm | undefined; readonly kind?: string | undefined };
@@ -23,7 +26,7 @@ export interface Seen {
   readonly blindSpot?: string | undefined;
   /** Why the outcome of a job is unknown. */
   readonly unknownJob?: string | undefined;
-  /** Left out if the run planted no defects, as after a failure. */
+  /** The results of the self-check with planted defects. Absent if it did not run, for example after a failure. */
   readonly proof?: readonly PlaceProof[] | undefined;
 }
 
@@ -75,12 +78,12 @@ function besideOpenScenarios(finding: Finding, { scenarios }: Report): Finding {
   return { state: "partial", reason: `apart from ${counted(open, "inconclusive scenario")}` };
 }
 
-/** The worst kind of violation decides. Null: nothing was found. */
+/** Returns the summary result for the most severe kind of violation, or null if there is no violation. */
 export function foundResult(found: Seen["found"], { verdict, reasons }: Report): Finding | null {
   for (const state of ["broken", "advice", "limit"] as const) {
     const scenarios = [...new Set(found.filter((one) => one.state === state).map(({ scenario }) => scenario))];
     if (scenarios.length === 0) continue;
-    // The evidence is not reliable, for example because the environment failed.
+    // A violation in a run that did not fail means unreliable evidence, for example after an environment failure.
     if (state === "broken" && verdict !== "fail")
       return { state: "inconclusive", scenarios, reason: reasons.join("; ") };
     return { state, scenarios };
@@ -93,7 +96,8 @@ export function cleanResult(ids: readonly string[], report: Report, { abandoned 
   if (abandoned !== undefined && ids.includes("every-key-resolves"))
     return { state: "inconclusive", reason: abandoned };
   const looks = report.invariants.filter(({ id }) => ids.includes(id));
-  // An invariant that failed without this harm has looked for it too.
+  // An invariant that failed for another reason counts as a pass here, because it checked for this harm and did not
+  // find it.
   const result = combine(looks.map(({ verdict }) => (verdict === "fail" ? "pass" : verdict)));
   const reason = looks.find(({ verdict }) => verdict === result)?.reasons[0] ?? "no scenario checked it";
   if (result === "skip") return { state: "unchecked", reason };
@@ -136,7 +140,7 @@ function ifProved(harm: "twice" | "lost", finding: Finding, { proof }: Seen): Fi
   return { state: "unchecked", reason: `no ${control} write that the run planted would fail it`, isUnproved: true };
 }
 
-/** Only a place that was watched can show that no effect is doubled or missing. */
+/** Decides how far the run rules out duplicate or lost effects. That needs a watched table, query, or dependency. */
 function ofEffects(harm: "twice" | "lost", report: Report, { blindSpot, unknownJob }: Seen): Finding {
   const keys = report.reconciliation.counts[harm === "twice" ? "duplicated" : "lost"];
   // Earlier releases counted some keys as harmed without a violation.

@@ -43,7 +43,7 @@ function withSkipKind<Check extends Pick<Report["scenarios"][number], "verdict" 
   return isSkipped && reason !== undefined ? { ...check, skipKind: olderSkipKind(reason) } : check;
 }
 
-/** The first release names no harms, so these invariants stand for them. */
+/** Infers the harm from the invariant, because reports of the first release have no `harm` field. */
 const HARMS: Readonly<Record<string, "twice" | "lost">> = {
   "at-most-one-effect": "twice",
   "acknowledged-effect-exists": "lost",

@@ -1,4 +1,4 @@
-/** How well the bursts of a run overlapped. */
+/** Measures how closely the concurrent requests in a run's bursts overlapped. */
 import type { RaceReceipt } from "../model/run/event.ts";
 import type { Report } from "./report.ts";
 

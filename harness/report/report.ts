@@ -49,19 +49,22 @@ const counts = z.strictObject({
   refused: z.int(),
   "resolved-unknown": z.int(),
   "unresolved-unknown": z.int(),
-  /** These two are left out while they are 0. Earlier releases counted a key that failed for good as lost. */
+  /** This count and the next are absent when 0. Older reports count a permanently failed key as `lost`. */
   "failed-for-good": z.int().optional(),
   undecided: z.int().optional(),
 } satisfies Record<KeyClass, z.ZodType>);
 
-/** What became of every key. It compares the clients' history, the database, the processor, and the key records. */
+/**
+ * The final outcome of every key, from comparing client responses, the database, the payment processor, and the key
+ * records.
+ */
 const reconciliation = z.strictObject({
   counts,
-  /** Keys that were used after their retention, when a second execution is correct. */
+  /** The number of keys that were skipped because they were reused after expiry, when a second execution is correct. */
   notCompared: z.int(),
   /** Why nothing was compared, or null. */
   reason: z.string().nullable(),
-  /** The first keys whose outcome the evidence does not show. */
+  /** The keys with an unknown outcome. The list may be truncated. */
   unresolved: z.array(
     z.strictObject({
       scenario: z.string(),
@@ -76,12 +79,12 @@ const reconciliation = z.strictObject({
   ),
 });
 
-/** A broken promise, without what differs from run to run. */
+/** Identifies a violation across runs, without the details that vary between runs. */
 const defect = z.strictObject({
   invariant: z.string(),
   scenario: z.string(),
   operation: z.string().optional(),
-  /** The harm of its cause, or the invariant that shows the cause best. */
+  /** Names the defect's root cause by its harm, or else by its main invariant. */
   cause: z.string().optional(),
   /**
    * Journeys only: the table or call with the wrong result. `operation` is then the route, and `cause` the kind of
@@ -100,11 +103,11 @@ export const reportSchema = z.strictObject({
   format: z.literal(1),
   verdict: result,
   reasons: z.array(z.string()),
-  /** The result for each harm, and for the promises. Left out by older releases, and for clients. */
+  /** The result for each harm, and for the contract's promises. Absent in older reports and in client tests. */
   summary: summarySchema.optional(),
-  /** One entry for each route. Left out by older releases, under load, and for clients. */
+  /** One entry per route. Absent in older reports, load tests, and client tests. */
   routes: z.array(reportedRoute).optional(),
-  /** Only with a suite: how many of `routes` have had trials. */
+  /** The number of `routes` that had trials. Set only if the run recorded a test suite. */
   testedRoutes: z.int().optional(),
   /** How the run ended. `cut` means that the history is truncated. Absent in older reports, and for clients. */
   ending: z.enum(["done", "interrupted", "target-lost", "failed", "cut"]).optional(),
@@ -120,14 +123,14 @@ export const reportSchema = z.strictObject({
     records: z.boolean(),
     /** The run read the records of Idemproof's mock processor. */
     downstream: z.boolean(),
-    /** Left out by releases that did not know totals. */
+    /** True if the run had a `totals` query. Absent in older reports. */
     totals: z.boolean().optional(),
   }),
-  /** Left out by older releases, and for clients. */
+  /** The tables and dependencies that the run watched for effects. Absent in older reports and in client tests. */
   watched: watchedSchema.optional(),
   /** The results of the self-check. Absent if the run failed, in older reports, and for clients. */
   proof: proofSchema.optional(),
-  /** Findings that do not change the verdict until the target file settles them. */
+  /** Warnings and open questions. They do not change the verdict until the target file answers them. */
   weakEvidence: z.array(warningSchema).optional(),
   /** Lines of the history that could not be used, and remarks of scenarios. */
   notes: z.array(z.string()),
@@ -136,7 +139,7 @@ export const reportSchema = z.strictObject({
     .optional()
     .describe("How many server errors and timeouts each explanation excused. Left out if there were none"),
   command: z.string(),
-  /** What a replay needs. Null for histories that do not contain it. */
+  /** The settings that `replay` needs to repeat the run. Null if the history lacks them. */
   recipe: replaySettingsSchema.nullable(),
   race: race.nullable(),
   reconciliation,
@@ -147,7 +150,7 @@ export const reportSchema = z.strictObject({
       requirement: z.string(),
       verdict: result,
       reasons: z.array(z.string()),
-      /** The kind of the first reason, if the scenario or its main check was skipped. Left out by older releases. */
+      /** The category of `reasons[0]`, if the scenario or its main check was skipped. Absent in older reports. */
       skipKind: z.enum(SKIP_KINDS).optional(),
       attempts: z.int(),
       failed: z.array(z.string()),
@@ -211,9 +214,9 @@ export const reportSchema = z.strictObject({
         endpoint: z.string(),
         start: z.enum(INTERLEAVING_STARTS),
         played: z.int(),
-        /** Interleavings that are known and were not run. */
+        /** The number of interleavings that were found but not run. */
         left: z.int(),
-        /** Every interleaving with at most this many switches was run. Null: every interleaving. */
+        /** All interleavings with at most this many context switches ran. Null if all interleavings ran. */
         switches: z.int().nullable(),
         /** Why no interleaving could run, or why some of them are weaker evidence. */
         reason: z.string().optional(),
@@ -222,17 +225,20 @@ export const reportSchema = z.strictObject({
       }),
     )
     .optional(),
-  /** Only for `run --url` without `--contract`. */
+  /** Which published contract fits the service best. Set only for `run --url` without `--contract`. */
   fit: fitSchema.optional(),
-  /** Only for a service that Idemproof did not start. */
+  /** The requests sent and the objects created. Set only for a service that Idemproof did not start. */
   spent: spendingSchema.optional(),
   /** Only for `fuzz`: how much it searched. */
   fuzz: reportedSearch.optional(),
   /** Only with `--shard`: the report covers this part of a run. */
   shard: shardStartSchema.optional(),
-  /** Only for `merge`. */
+  /** The shards that this report combines. Set only by `merge`. */
   shards: mergedShards.optional(),
-  /** Only in the first report of a target file with several parts. The other fields cover the first part alone. */
+  /**
+   * The combined result of a target file with several parts. Set only in the first part's report, whose other fields
+   * cover that part alone.
+   */
   whole: wholeSchema.optional(),
   /** The comparison with earlier reports (`--known`). */
   known: z
@@ -255,13 +261,16 @@ export const reportSchema = z.strictObject({
         .optional(),
       /** The tables of known failures that a route now writes under another name. */
       renamed: z.array(z.strictObject({ route: z.string(), from: z.string(), to: z.string() })).optional(),
-      /** A failure of a journey is known only by an entry without `trials`, which also covers other defects. */
+      /**
+       * True if a journey's failure matches only a known entry without `trials`. Such an entry can also hide other
+       * defects.
+       */
       isCoarse: z.literal(true).optional(),
     })
     .optional(),
   /** A documented limit was seen, and `--fail-on-limits` makes the run fail. `verdict` does not show that. */
   failsOnLimits: z.literal(true).optional(),
-  /** Harms that happened and that the publisher documents. */
+  /** Harms that occurred, but that the service's publisher documents as known limitations. */
   limits: z
     .array(
       z.strictObject({
@@ -283,7 +292,7 @@ export const reportSchema = z.strictObject({
       verdict: result,
       checked: z.int(),
       reasons: z.array(z.string()),
-      /** The kind of the first reason of a skip. Left out by older releases. */
+      /** The category of `reasons[0]`, if the invariant was skipped. Absent in older reports. */
       skipKind: z.enum(SKIP_KINDS).optional(),
       violationCount: z.int(),
       violations: z.array(violationSchema),

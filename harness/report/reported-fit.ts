@@ -5,7 +5,7 @@
 import { z } from "zod";
 import { HARM_IDS } from "../model/target/harm.ts";
 
-/** A promise that the service does not keep, without harm. */
+/** A contract violation that does not harm clients. */
 const difference = z.strictObject({
   check: z.string(),
   /** False if the contract only recommends this behaviour. */
@@ -33,7 +33,7 @@ export const fitSchema = z.strictObject({
   anyway: z.array(difference),
   /** The result under the default contract, which decides the exit code. */
   assumed: standing,
-  /** Null: no published contract fits. */
+  /** The result under the published contract that fits best, or null if none fits. */
   best: standing.nullable(),
   ietf: standing,
   neutral: standing,

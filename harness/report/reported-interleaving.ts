@@ -3,7 +3,7 @@ import type { Explored, History, RunInterleaving } from "../model/run/history.ts
 import type { Violation } from "../model/run/invariant.ts";
 import type { Report, ReportedViolation } from "./report.ts";
 
-/** More statements than this are only counted. The history has them all. */
+/** The most statements to list. The report only counts the rest, and the history has them all. */
 const STEPS_LISTED_MAX = 60;
 
 /** Returns null if no interleaving shows the violation. */

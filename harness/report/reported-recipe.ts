@@ -3,7 +3,7 @@ import { z } from "zod";
 import { INGREDIENTS } from "../model/run/recipe.ts";
 
 export const reportedRecipe = z.strictObject({
-  /** Such as "send A", "send B with another key", "send A again". */
+  /** The steps as text, such as "send A", "send B with another key", "send A again". */
   words: z.array(z.string()),
   failed: z.int(),
   tries: z.int(),
@@ -12,7 +12,7 @@ export const reportedRecipe = z.strictObject({
     z.strictObject({ without: z.enum(INGREDIENTS), words: z.array(z.string()), fine: z.int(), tries: z.int() }),
   ),
   ingredients: z.array(z.enum(INGREDIENTS)),
-  /** The harm is in the work after the response, where workers may overlap. */
+  /** True if the harm is in a background job, where workers may run concurrently. */
   isOfJob: z.boolean().optional(),
   /** The trace shows two replicas, but a control experiment also failed with one. */
   failsOnOneToo: z.boolean().optional(),

@@ -15,7 +15,7 @@ export type ReportedScript = z.output<typeof reportedScript>;
 export const NEEDS_FAULT = { whyNot: "this failure needs an injected fault" };
 export const NEEDS_DELAY = { whyNot: "this failure needs an injected delay" };
 
-/** The start of every script. A run removes only files that have it. */
+/** The first line of every generated script. A run deletes only files that start with it. */
 export const SCRIPT_MARK = "// Reproduces a failure that Idemproof found.";
 
 export function scriptNameOf(violationId: string): string {

@@ -6,14 +6,14 @@ export const reportedSource = z
   .describe("The line of code that sent the step, and then its callers. Paths start at the root of the repository");
 
 const row = z.strictObject({
-  /** `missing`: a step of a clean request that did not happen here. */
+  /** The type of step. `missing` is a step that a fault-free request has, but that did not happen here. */
   kind: z.enum(["request", "response", "statement", "call", "fault", "missing"]),
   /**
    * Who executed the step: a request such as `A2`, several possible requests, or a process. Empty for a fault, or if
    * unknown.
    */
   by: z.string(),
-  /** For a step of a job: the operation that its values name, such as `B`. */
+  /** For a step of a background job: the operation whose values it uses, such as `B`. */
   about: z.string().optional(),
   /** The time since the first request. Absent if unknown. */
   atMs: z.number().optional(),
@@ -37,9 +37,9 @@ export const reportedTrace = z.strictObject({
   rows: z.array(row),
   /** What the trace leaves out. */
   omissions: z.array(z.string()),
-  /** The requests as commands. Left out if the service ended with the run. */
+  /** The requests as curl commands. Absent if the service was stopped at the end of the run. */
   curl: z.array(z.string()).optional(),
-  /** What the processes logged meanwhile. `file` is in the folder of the run. */
+  /** What the processes logged during the trace. `file` is relative to the run's folder. */
   logs: z.array(
     z.strictObject({ process: z.string(), lines: z.array(z.string()), omitted: z.int(), file: z.string() }),
   ),

@@ -96,7 +96,10 @@ function adviceOf({
   };
 }
 
-/** A bench has only one scenario, and its command already contains the seed. */
+/**
+ * Returns the command that reruns the scenario. A benchmark's command needs no additions, because it has one scenario
+ * and contains the seed.
+ */
 function repeatOf({ run: { command, seed }, scenario, related }: History): string {
   if (related?.some(({ hasRandomTrials }) => hasRandomTrials)) return `${command} --seed ${seed}`;
   return isUnderLoad(scenario) ? command : `${command} --seed ${seed} --only ${scenario.id}`;

@@ -32,7 +32,7 @@ export const summarySchema = z.strictObject({
   "wrong-answer": resultSchema,
   stuck: resultSchema,
   "fails-for-good": resultSchema,
-  /** Violations that name no harm. */
+  /** The result for contract violations that cause no harm. */
   promises: resultSchema,
 } satisfies Record<Harm | "promises", z.ZodType>);
 

@@ -35,7 +35,9 @@ const order = z.strictObject({
   switches: z.int(),
   /** The scheduler's choices that produce this interleaving. `replay` repeats them. */
   sides: z.array(z.union([z.literal(0), z.literal(1)])),
-  /** Every step, with the statements that were sent in parallel. `replay` prefers it to `sides`. */
+  /**
+   * The full schedule, including statements that were sent in parallel. `replay` uses it instead of `sides` if present.
+   */
   moves: z.array(z.string()).optional(),
   steps: z.array(
     z.strictObject({
@@ -66,7 +68,10 @@ export const violationSchema = z.strictObject({
   kind: z.enum(VIOLATION_KINDS).optional(),
   /** For a wrong count: the actual (`found`) and expected (`due`) number of `noun`. */
   count: z.strictObject({ noun: z.string(), found: z.int(), due: z.int() }).optional(),
-  /** For a total or a state: what was measured, and its table or column. A total also has its values. */
+  /**
+   * For a wrong total or state: what was measured, and in which table or column. A total also has its actual (`found`)
+   * and expected (`due`) value.
+   */
   measure: z
     .strictObject({
       what: z.string(),
@@ -109,7 +114,7 @@ export const violationSchema = z.strictObject({
   permit: z.string().optional(),
   /** The dependency route that the violation is about. */
   call: z.strictObject({ dependency: z.string(), route: z.string() }).optional(),
-  /** For a client: what to change in the program. */
+  /** For a client test: the suggested change to the client program. */
   repair: z.string().optional(),
   /** For the main violation of a cause: its trigger, and descriptions of the injected faults. */
   trigger: z.enum(TRIGGERS).optional(),

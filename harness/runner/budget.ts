@@ -17,7 +17,7 @@ export class Budget {
   #restartMs = 0;
   #skip: Required<Skip> = NO_TIME;
 
-  /** `endsAt`: by the clock of `performance.now`. `bail`: aborted when a failure ends the run. */
+  /** `endsAt` is the deadline, as a `performance.now` time. `bail` is aborted when a failure ends the run. */
   constructor(endsAt = Infinity, bail?: AbortSignal) {
     this.#endsAt = endsAt;
     if (endsAt !== Infinity) this.#look();
@@ -31,12 +31,15 @@ export class Budget {
     return this.#spent.signal;
   }
 
-  /** Why scenarios are left out, once the signal is aborted. */
+  /** The reason to report for the scenarios that are skipped after `signal` is aborted. */
   get skip(): Required<Skip> {
     return this.#skip;
   }
 
-  /** A scenario that is stopped still restarts the replica that it has killed. So the budget reserves that time. */
+  /**
+   * Measures how long a replica takes to restart, so that the budget can reserve that time. A stopped scenario must
+   * still restart the replica that it killed.
+   */
   timingRestarts(stage: Stage): Stage {
     const { controls } = stage.running;
     const { restart } = controls;

@@ -1,4 +1,4 @@
-/** What plans and histories know about the calls of an operation. */
+/** Adds the learned dependency calls of an operation to the data for scenario plans and for the history. */
 import type { CallPlan } from "../environment/dependencies/call-plans.ts";
 import type { EndpointFacts } from "../model/run/event.ts";
 import { CALL_PHASES, siteOf } from "../model/run/outbound.ts";

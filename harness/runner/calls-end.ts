@@ -6,7 +6,9 @@ import { settledCalls } from "../environment/dependencies/settled-calls.ts";
 import { type CallSite, dueOf, siteOf } from "../model/run/outbound.ts";
 import type { Stage } from "./stage.ts";
 
-/** The calls are over when none has come for this long. Background jobs get more time. */
+/**
+ * Outgoing calls count as finished after this long without a new call. `late` applies to calls from background jobs.
+ */
 const QUIET_MS = { awaited: 250, late: 2_000 };
 /** Limit for the wait for calls that the samples did not explain, because they may never stop. */
 const UNKNOWN_BACKLOG_MS = 10_000;

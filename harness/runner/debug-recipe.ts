@@ -4,7 +4,7 @@
 import type { AttemptPlan, Step } from "../model/run/scenario.ts";
 import { attemptsIn } from "./sending/planned-attempts.ts";
 
-/** Requests to send at once, or a pause. */
+/** A step that a person can perform: a group of concurrent requests, or a pause. */
 export type ManualStep = readonly AttemptPlan[] | { readonly waitMs: number };
 
 export interface DividedRecipe {
@@ -17,7 +17,8 @@ export function dividedRecipe(steps: readonly Step[]): DividedRecipe {
   const [before, after] = [steps.slice(0, last + 1), manualSteps(steps.slice(last + 1))];
   const fault = steps[last];
   if (fault === undefined || after.some((step) => !("waitMs" in step))) return { played: before, manual: after };
-  // The fault hits the first try of a client that retries. The retry is the request to debug.
+  // Send only the first attempt, which the fault hits. Leave the retry to the user, because that is the request to
+  // debug.
   const first = fault.do === "during" ? withoutRetries(fault) : fault;
   const retries = attemptsIn(before)
     .slice(-1)

@@ -9,7 +9,7 @@ import { expectedMs } from "./expected-time.ts";
 import { planContextOf, type RunSize } from "./plan-context.ts";
 import { planOf, sizeFor } from "./run-plan.ts";
 
-/** A scenario, or only its interleavings of one operation. */
+/** A unit of work for a shard: a whole scenario, or only the scenario's interleavings for one operation. */
 export interface Task {
   readonly scenario: string;
   readonly operation?: string | undefined;
@@ -25,7 +25,9 @@ interface Weighed {
   readonly ms: number;
 }
 
-/** A scenario that is expected to be skipped may run after all, so these are spread evenly too. */
+/**
+ * The weight of a scenario that will probably be skipped. It may still run, so such scenarios are also spread evenly.
+ */
 const SKIPPED_MS = 1;
 
 export function divideScenarios(target: Target, all: readonly Scenario[], size: RunSize, count: number): Division {
@@ -54,7 +56,9 @@ export function divideInterleavings(target: Target, all: readonly Scenario[], si
   return balanced(weighed, count);
 }
 
-/** Leaves out what differs between machines: the clock, and whether libfaketime is installed. */
+/**
+ * Builds a planning context that is equal on all machines. It ignores the clock and whether libfaketime is installed.
+ */
 function expectedContext(target: Target, size: RunSize, scenario: Scenario): PlanContext {
   const context = planContextOf(target, expectedParts(target.file), { ...size, scenariosUntil: undefined }, scenario);
   return { ...context, canSkewClock: context.canKill };

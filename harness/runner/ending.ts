@@ -10,7 +10,7 @@ import type { Stages } from "./running-order.ts";
 export interface End {
   readonly ending: Ending;
   readonly message: string | null;
-  /** As in the event `ended`. */
+  /** True if Idemproof itself failed while the environment was intact, so the violations found so far still count. */
   readonly keepsFailures?: true;
 }
 
@@ -49,8 +49,8 @@ export function watchLosses(stages: Stages): () => Micros | null {
 }
 
 /**
- * Describes what the environment lost. A database server that Idemproof did not start is not watched, so it is probed
- * here.
+ * Describes the part of the environment that went down, or returns null. Also connects to PostgreSQL, because Idemproof
+ * monitors only servers that it started.
  */
 async function lossOf({ environmentEnded, databases: { postgres } }: RunningTarget): Promise<string | null> {
   const ended = environmentEnded();

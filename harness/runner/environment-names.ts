@@ -1,4 +1,7 @@
-/** Which environments a run has. Their number changes how long a run takes, and never what it checks. */
+/**
+ * Decides how many environments a run starts, and names them. Their number affects only the duration of the run, not
+ * its checks.
+ */
 import { type Backends, serversIn } from "../environment/backend.ts";
 import { usesGivenBroker } from "../environment/broker/rabbitmq.ts";
 import type { StageName } from "../model/run/event.ts";
@@ -44,7 +47,7 @@ export function startsOnItsOwn({ file: { start } }: Target, backends: Partial<Ba
 }
 
 function faultyEnvironmentsMax({ file }: Target, { takesTurns, interleavings }: RunSize): number {
-  // Environments are prepared one after the other, which can take longer than the waits that a second one saves.
+  // `prepare` commands run one at a time, so a second environment can cost more time than it saves.
   if (interleavings?.isWhole || (takesTurns && file.start?.prepare !== undefined)) return 1;
   return FAULTY_ENVIRONMENTS_MAX[takesTurns ? "quick" : "usual"];
 }

@@ -44,13 +44,13 @@ export interface Environments extends AsyncDisposable {
   readonly first: Opened;
   /** Resolves when all other environments have started, and rejects with the first failure. */
   readonly others: Promise<readonly Opened[]>;
-  /** Aborts with the first failure of a start. */
+  /** This signal is aborted as soon as any environment fails to start. */
   readonly failed: AbortSignal;
   /** Starts another environment, which the caller must stop. Absent if environments would share a resource. */
   readonly openAnother?: (target: Target, signal: AbortSignal) => Promise<Opened>;
 }
 
-/** Resolves when the calibration can begin. */
+/** Starts the environments, and resolves as soon as the first one can be used for the calibration. */
 export async function openEnvironments(
   target: Target,
   scenarios: readonly Scenario[],
@@ -87,7 +87,7 @@ export async function openEnvironments(
       ...firstStart,
       stage,
       usesLinks: usesLinks && stage === LINKED_STAGE,
-      // The store proxy slows the fault-free environment, so it is there only if needed.
+      // The fault-free (`calm`) environment gets the store proxy only if needed, because the proxy slows it down.
       usesStoreProxy: stage === "calm" ? needsProxy : usesStoreProxy,
     });
     const opened = orFail(environment).then((one): Opened => [stage, one]);

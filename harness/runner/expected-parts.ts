@@ -1,4 +1,7 @@
-/** The environment as a run would start it for a target file. Plans only check which parts it has. */
+/**
+ * Describes the environment of a target file without starting it. This is enough for planning, which checks only which
+ * parts exist.
+ */
 
 import { sqliteFileOf } from "../environment/databases/sqlite-file.ts";
 import { WITHOUT_TOXIPROXY } from "../environment/network/network.ts";

@@ -4,7 +4,10 @@ import { Failure } from "../core/fail.ts";
 /** Only the end of the log is shown. Earlier lines mostly come from the process that the fault killed. */
 const LINES_SHOWN = 3;
 
-/** The message is one line, because it becomes a reason of the verdict. */
+/**
+ * Builds the error for a failed restart. Its message has one line, because the report shows it as a reason for the
+ * verdict.
+ */
 export function failedRestart(cause: Failure, scenario: string): Failure {
   const log = cause.log?.split("\n") ?? [];
   const last = log.slice(-LINES_SHOWN).map((line) => line.trim());

@@ -1,4 +1,4 @@
-/** Decides which faulty environment runs which scenario next. */
+/** Assigns the scenarios that inject faults to the environments that run them, and decides their order. */
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { StageName } from "../model/run/event.ts";
@@ -42,14 +42,15 @@ export class FaultyQueue {
     this.#waiting = scenarios.filter(({ faulty }) => faulty).sort((one, other) => rank(one) - rank(other));
   }
 
-  /** Runs scenarios in one environment, one at a time. */
+  /** Yields the scenarios that one environment should run, one at a time. */
   async *turnsOf(given: Stage, progress: Progress, role: Role = {}): AsyncIterable<Turn> {
     const stage = yield* this.#untilLinked(given, progress, role);
     yield* this.#take(stage, ({ usesLinks }) => !usesLinks || stage.name === LINKED_STAGE, role);
   }
 
   /**
-   * Runs scenarios while Toxiproxy is fetched. Returns the stage with its links, if they are needed and ready in time.
+   * Yields scenarios without network faults while Toxiproxy is being fetched. Then returns the environment, connected
+   * through Toxiproxy if that is needed and ready in time.
    */
   async *#untilLinked(stage: Stage, progress: Progress, role: Role): AsyncGenerator<Turn, Stage> {
     const { lateLinks } = stage.running;
@@ -83,9 +84,9 @@ export class FaultyQueue {
 }
 
 /**
- * Interleavings come first, because they need intact connections. Long scenarios come last, because the others need
- * requests that no earlier fault affects. Among the long ones, those with links come first, because only one
- * environment can run them.
+ * Ranks a scenario; lower ranks run first. Interleavings run early, because they need intact connections. Long
+ * scenarios run last, so that their faults do not affect the others. Long scenarios with network faults precede the
+ * other long ones, because only one environment can run them.
  */
 export function rankOf({ usesStoreProxy, isLong, usesLinks, exercises, runsFirst }: Scenario): number {
   if (runsFirst) return -1;
@@ -118,13 +119,16 @@ export function roleWithJobs(fromLast: number, isLearned: () => boolean): Role {
   return { leaves: ({ usesWork = false, usesLinks }) => usesWork && !usesLinks };
 }
 
-/** The rank under a budget: the interleavings, the core's checks for double effects, and then the rest by harm. */
+/**
+ * Ranks a scenario in a run with `--budget`; lower ranks run first. Interleavings lead. The others follow by the harm
+ * that they can find, with core scenarios first for each harm.
+ */
 export function urgencyOf(scenario: Scenario, isCore: boolean): number {
   if (scenario.usesStoreProxy || scenario.runsFirst) return 0;
   return 1 + 2 * harmRankOf(scenario) + (isCore ? 0 : 1);
 }
 
-/** Among scenarios of one rank, those that find most defects come first. The others keep the order of their names. */
+/** Sorts scenarios of equal rank so that those that find the most defects come first. Ties keep their order by name. */
 export function byYield(one: Scenario, other: Scenario): number {
   return (other.yield ?? 0) - (one.yield ?? 0);
 }

@@ -8,7 +8,7 @@ import { deferred } from "../environment/deferred.ts";
  */
 const HEAD_START_MS = 2_000;
 
-/** Options of `Environment.open`. */
+/** Hooks for `Environment.open` that coordinate when each environment starts its replicas. */
 export interface StartTurn {
   readonly beforeReplicas?: () => Promise<unknown>;
   readonly onFirstReplica?: () => void;
@@ -20,13 +20,13 @@ export class HeadStart {
   readonly #ended = deferred();
   readonly #overdue = this.#began.promise.then(() => sleep(HEAD_START_MS, undefined, { ref: false }));
 
-  /** The turn of the first environment. */
+  /** The start hooks of the first environment, which never waits. */
   readonly first: StartTurn = {
     beforeReplicas: async () => this.#began.resolve(),
     onFirstReplica: this.#firstReplica.resolve,
   };
 
-  /** Call it when the first environment is up, or has failed. */
+  /** Lets all other environments start. Call this function when the first environment is ready or has failed. */
   readonly end = (): void => {
     this.#firstReplica.resolve();
     this.#ended.resolve();

@@ -1,4 +1,7 @@
-/** A reading of the ground truth while the run goes on. It waits for nothing, and is not part of the history. */
+/**
+ * Reads the effects so far while the run continues. It does not wait for pending writes, and the result is not stored
+ * in the history.
+ */
 
 import type { Event } from "../model/run/event.ts";
 import { callsSoFar } from "./record-calls.ts";

@@ -1,4 +1,4 @@
-/** The last reading of the ground truth of an environment. */
+/** Reads the final effects of an environment (the "ground truth") at the end of a run. */
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { settleAll } from "../core/settle-all.ts";
@@ -9,14 +9,14 @@ import { recordSettledRules } from "./rules/record-rules.ts";
 import type { Stage } from "./stage.ts";
 import { untilWorkIsBack } from "./work/settle.ts";
 
-/** The longest wait for the ground truth to stop changing. */
+/** The longest wait for the results of the effect queries to stop changing. */
 const QUIET_WITHIN_MS = 10_000;
 
-/** Reads the ground truth when it has stopped changing, or when the wait for that is over. */
+/** Reads and records the final effects, once they stop changing or the wait for that times out. */
 export async function readGroundTruth(stage: Stage, { waitsForBusyTables = true } = {}): Promise<void> {
   const { target, signal } = stage;
   try {
-    // An interrupted run does not wait until the ground truth stops changing.
+    // Skip the read in an interrupted run, because it would wait for the effects to stop changing.
     if (signal.aborted) return;
     // Groups of related requests have already read their own effects.
     if (!target.isRelated) await readEffects(stage, waitsForBusyTables);
@@ -44,7 +44,7 @@ async function readStores(stage: Stage, waitsForBusyTables: boolean): Promise<Ta
   const { name, target, groundTruth, journal, signal, now } = stage;
   const { tables } = stage.state;
   if (!groundTruth.exists && tables === undefined && stage.state.rules === undefined) return undefined;
-  // A handler whose client hung up may still be running, for as long as a slow request can take.
+  // Wait for the duration of the slowest request, because a handler may still be running after its client disconnected.
   const slowestMs = Math.max(0, ...Object.values(target.file.operations).map(({ slow }) => slow?.ms ?? 0));
   await sleep(slowestMs, undefined, { signal });
   const readQueries = async (): Promise<void> => {

@@ -8,7 +8,10 @@ import type { Stage } from "./stage.ts";
 const SAMPLE_EVERY_MS = 100;
 const LOAD_FILE = "/proc/loadavg";
 
-/** The returned function ends the watch and records what it saw. */
+/**
+ * Starts sampling the machine's load. The returned function stops sampling and records the overloaded periods in the
+ * history.
+ */
 export function watchMachine({ journal, now }: Pick<Stage, "journal" | "now">): () => void {
   const threadsMax = Math.max(1, cpus().length) * BUSY_THREADS_PER_CORE;
   const spans: { readonly from: Micros; until: Micros; readonly isStall?: true }[] = [];

@@ -10,7 +10,7 @@ import { faultsIn, planOf, sizeFor } from "./run-plan.ts";
 
 export interface Outline {
   readonly target: string;
-  /** Requests for each operation. Retries and interleavings are not counted. */
+  /** The number of planned requests for each operation, excluding retries and interleavings. */
   readonly requests: Readonly<Record<string, number>>;
   /** The upper limits of a run with `--url`. Each writing request may create one object. */
   readonly bound?: Bound;

@@ -30,25 +30,28 @@ export interface RunSize extends LoadLimits {
   readonly seed: number;
   readonly rounds: number;
   readonly samples: number;
-  /** The largest burst. */
+  /** The largest number of requests to send at once. */
   readonly concurrency: number;
   /**
    * True for a quick run, which includes only the core of the long scenarios. Reports store the flag under this name.
    */
   readonly takesTurns?: boolean | undefined;
-  /** Which interleavings are run. Default: a fixed number of those with the fewest switches. */
+  /**
+   * Limits for the interleavings to run. By default, a fixed number run: those with the fewest switches between the two
+   * requests.
+   */
   readonly interleavings?: InterleavingLimits | undefined;
-  /** The run ends by this time, by the clock of `performance.now`. */
+  /** The deadline for the scenarios, as a `performance.now` time. */
   readonly scenariosUntil?: number | undefined;
   /** False if the target refused a marker that it already had, even with a new key. */
   readonly repeatsReference?: boolean;
   /** The operations after the first one that were seen to accept a used marker. */
   readonly repeaters?: readonly string[];
-  /** A duplicate of a request in flight was not told to wait, whatever the contract says. */
+  /** True if a concurrent duplicate got no "retry later" response during calibration, regardless of the contract. */
   readonly holdsDuplicates?: boolean;
   /** The operations that were seen to write nothing to the database. */
   readonly withoutWrites?: readonly string[] | undefined;
-  /** Redis was seen to hold all effects. */
+  /** True if calibration showed that the service stores all its effects in Redis. */
   readonly isRedisDatabase?: boolean | undefined;
 }
 
@@ -112,7 +115,7 @@ export function planContextOf(
     isRedisDatabase: size.isRedisDatabase ?? false,
     hasProcessor: running.controls.instruct !== undefined,
     hasDependencies: file.dependencies !== undefined,
-    // A message from a queue does not pass the link from Idemproof to a replica.
+    // If all operations are queue messages, there is no client connection on which to inject network faults.
     links: {
       ...running.links,
       ...(Object.keys(file.operations).every((name) => wayOf(file, name) === "queue") ? { client: "absent" } : {}),

@@ -1,4 +1,4 @@
-/** The cells of a scorecard. */
+/** Counts the finished and remaining scorecard cells. A cell is one route in one situation, such as a retry. */
 export interface CellCount {
   readonly done: number;
   readonly left: number;
@@ -13,12 +13,12 @@ export interface Progress {
   scenario(number: number, of: number, title: string): void;
   /** Reports the progress of a journey. It replaces `scenario` there. */
   cells?(count: CellCount, text: string): void;
-  /** The time from now on counts for this phase of the run. */
+  /** Starts a named phase of the run. Elapsed time is attributed to that phase from now on. */
   phase?(title: string): void;
   /** Called often while the run waits. The text names what it waits for, and the progress. */
   waiting?(text: string): void;
   /** Called often during a long computation. `share`: how much of it is done, from 0 to 1. */
   computing?(text: string, share: number): void;
-  /** A scenario has failed, and the report will say so. */
+  /** Announces a failed scenario before the report is written. */
   failure?(text: string): void;
 }

@@ -58,7 +58,8 @@ function outboundOf(
   const { log, plans } = dependencies;
   const clean = (text: string): string => redacted(text, stage.secrets);
   const sites = Object.values(footprints).flat();
-  // If the calls of operations always carry a marker, a call without one belongs to the setup in flight.
+  // Whether operations always identify themselves in calls to this route. If so, a call that identifies no operation
+  // belongs to the running setup.
   const isNamed = (call: Route): boolean => sites.every((site) => site.isNamed || siteOf(site) !== siteOf(call));
   const isOfSetup = ({ call, tie }: SettledCall): boolean =>
     tie === null
@@ -71,7 +72,7 @@ function outboundOf(
       (one.call.at >= from && !isOfSetup(one) && (one.tie !== null || one.call.noun !== null)),
   );
   const untied = kept.filter(({ tie }) => tie === null).map(({ call }) => call);
-  // One call may serve several operations, and name them all.
+  // Collect the operations that each unmatched call may belong to. One call can serve several operations.
   const uncertain = untied.flatMap((call) => [
     ...candidatesOf(call).map(({ reference }) => reference),
     ...call.names.filter((name) => log.owners.byReference.has(name)),

@@ -1,4 +1,4 @@
-/** Waits before the last reading while a request that failed by design lacks its refund. */
+/** Waits for the missing refunds of requests that fail by design, before the final read of the effects. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { grouped } from "../core/grouped.ts";
 import type { Dependencies } from "../environment/dependencies/dependencies.ts";
@@ -35,7 +35,7 @@ export async function untilRefunded(
   const reading = undoingsOf(stage, dependencies);
   if (reading === undefined) return undefined;
   const waitedMs = refundPatienceMs(stage, dependencies);
-  // A service that repeats a refused call for ever must not hold the run up.
+  // Limit the total wait, because a service may retry a refused call forever.
   const end = performance.now() + 2 * waitedMs;
   const owners = [...dependencies.log.owners.byReference.values()].flat().filter((one) => one.isCompensated);
   while (!stage.signal.aborted) {

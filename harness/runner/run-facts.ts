@@ -1,4 +1,4 @@
-/** What a run knows of its target when it begins, as the history keeps it. No secrets. */
+/** Collects the facts about the target that the history stores at the start of a run. They contain no secrets. */
 
 import type { EndpointFacts, RunFacts } from "../model/run/event.ts";
 import type { ReplaySettings } from "../model/run/replay-settings.ts";
@@ -23,7 +23,7 @@ export interface FactsOptions {
   readonly recipe?: ReplaySettings;
   readonly shard?: ShardStart | undefined;
   readonly explores?: true;
-  /** What the calibration showed. */
+  /** The results of the calibration, the sample requests sent before the scenarios. */
   readonly found?: Pick<Calibration, "notes" | "foreignColumns" | "totals" | "statements">;
 }
 

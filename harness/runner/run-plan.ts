@@ -26,8 +26,8 @@ export function planOf(scenario: Scenario, context: PlanContext): Plan {
 }
 
 /**
- * A single scenario runs with all its faults. `replay` depends on that: the quick run of an earlier release may have
- * found its violation outside the core.
+ * Turns off quick mode when only one scenario runs, so that it gets all its faults. `replay` needs this, because an
+ * older version's quick run may have failed at a fault that quick mode now skips.
  */
 export function sizeFor(scenarios: readonly Scenario[], size: RunSize): RunSize {
   return scenarios.length > 1 ? size : { ...size, takesTurns: false };
@@ -41,12 +41,15 @@ const NEED_CONFLICTS: readonly InvariantId[] = [
   "zombie-is-fenced",
 ];
 
-/** The invariants that must find something to check at this target. All invariants are checked in any case. */
+/**
+ * Lists the invariants for which the scenario must produce evidence at this target. The other invariants are still
+ * checked.
+ */
 export function exercisesOf({ exercises }: Scenario, { holdsDuplicates }: RunSize): readonly InvariantId[] {
   return holdsDuplicates ? exercises.filter((id) => !NEED_CONFLICTS.includes(id)) : exercises;
 }
 
-/** Does the plan need Toxiproxy? */
+/** Whether the plan may inject a network fault, which needs Toxiproxy. */
 export function hasNetworkFault(plan: Plan): boolean {
   if (!Array.isArray(plan)) return false;
   return (

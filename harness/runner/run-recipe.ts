@@ -1,4 +1,4 @@
-/** Runs one trial of a recipe, until its last client has stopped. */
+/** Runs the steps that reproduce a failure (a "recipe") once, and waits until all clients have stopped retrying. */
 
 import type { Step } from "../model/run/scenario.ts";
 import { recipeScenario } from "../plan/recipe-scenario.ts";

@@ -1,4 +1,6 @@
-/** Repeats one scenario while nothing else runs, with longer timeouts and holds. */
+/**
+ * Repeats one scenario while nothing else runs. The repeat uses longer timeouts and delays slow requests for longer.
+ */
 
 import type { ScenarioFacts } from "../model/run/history.ts";
 import type { Repeat } from "../model/run/repeat.ts";

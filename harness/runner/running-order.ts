@@ -30,13 +30,13 @@ import { WorkLesson } from "./work/work-lesson.ts";
  */
 export type Stages = readonly [Stage, ...Stage[]];
 
-/** Follows the scenarios of a run, and may end them. */
+/** An observer that is notified as scenarios end, and can stop the run early. */
 export interface ScenarioWatch {
   /** Aborts when a failure ends the run. Absent without `--bail`. */
   readonly bail?: AbortSignal | undefined;
   /** Called when a scenario has ended. The next scenario in its lane waits for this call. */
   after(stage: Stage): Promise<void>;
-  /** Judges the groups of a scenario that has not ended. */
+  /** Returns functions that judge groups of related requests while their scenario is still running. */
   groupsOf?(stage: Stage, scenario: string): Pick<TrialWatch, "harmIn" | "fail" | "isUnknown">;
 }
 
@@ -60,7 +60,9 @@ const FAILED_EARLY = {
   isCutShort: true,
 } as const;
 
-/** Throws the first error, which also stops all other scenarios. The history names every scenario, even then. */
+/**
+ * Runs all scenarios. The first error stops them and is thrown. Scenarios that did not start are recorded as skipped.
+ */
 export async function runAll(
   stages: Stages,
   scenarios: readonly Scenario[],
@@ -69,7 +71,7 @@ export async function runAll(
   isOwn: (scenario: Scenario) => boolean = () => true,
   watch?: ScenarioWatch,
 ): Promise<void> {
-  // A shard runs only its own scenarios, at the size of the whole run.
+  // Compute the size from all scenarios of the run, although a shard runs only some of them.
   const size = sizeFor(scenarios, given);
   for (const { background, timeoutMs } of stages) background.fit(size.takesTurns ?? false, timeoutMs);
   const waiting = new Set(scenarios.filter(isOwn));
@@ -81,7 +83,7 @@ export async function runAll(
   }
 }
 
-/** Removes each scenario from `waiting` when its turn comes. */
+/** Runs the scenarios in `waiting`, and removes each from the set when it starts. */
 async function runWaiting(
   stages: Stages,
   waiting: Set<Scenario>,
@@ -104,7 +106,8 @@ async function runWaiting(
         await work?.learnIn(on).catch((error: unknown) => budget.signal.aborted || Promise.reject(error));
       else if (on.running.workers) on.running.workers.mayHaveBacklog = true;
       const planned = withinAllowance(on.target, scenario, planFor({ stage: on, scenario }), scenarios.length === 1);
-      // If the search for jobs was cut short, a skip would wrongly say that there are none.
+      // Do not trust the plan's skip reason if job detection did not finish. It would wrongly say that the service has
+      // no jobs.
       const isSkipped = "skip" in planned && !(scenario.usesWork && on.running.workers?.patterns === null);
       const plan = budget.signal.aborted && !isSkipped ? budget.skip : planned;
       const number = scenarios.length - waiting.size;
@@ -161,7 +164,7 @@ async function runWaiting(
     await allOrNone(stop, (signal) => [...undisturbed(signal), ...disturbed(signal)]);
     return;
   }
-  // There is one environment, so the faults must wait for the fault-free scenarios.
+  // All scenarios share one service here, so run the fault-free ones before any fault is injected.
   await allOrNone(stop, undisturbed);
   await allOrNone(stop, disturbed);
 }
@@ -200,7 +203,10 @@ function skip(
   journal.record({ type: "scenario", at: now(), id, state: "skipped", title, ...why });
 }
 
-/** Runs lanes at the same time. When one fails, the others are stopped, and the first error is thrown. */
+/**
+ * Runs several sequences of scenarios ("lanes") concurrently. If one fails, stops the others and throws the first
+ * error.
+ */
 async function allOrNone(
   outer: readonly AbortSignal[],
   lanes: (signal: AbortSignal) => readonly Promise<void>[],

@@ -1,4 +1,7 @@
-/** The progress of one scenario. A journey is the only scenario of its run, so it counts cells instead. */
+/**
+ * Reports the progress of one scenario. A journey is its run's only scenario, so its progress is counted in scorecard
+ * cells.
+ */
 import type { Scenario } from "../model/run/scenario.ts";
 import type { CellCount, Progress } from "./progress.ts";
 import type { TrialWatch } from "./stage.ts";

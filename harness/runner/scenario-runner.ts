@@ -1,4 +1,4 @@
-/** Runs the steps of a plan and records what happened. It does not judge. */
+/** Runs the steps of a scenario's plan and records the events in the history. Verdicts are computed elsewhere. */
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { settleAll } from "../core/settle-all.ts";
@@ -48,7 +48,7 @@ export async function play(stage: Stage, scenario: Scenario, steps: readonly Ste
   };
 }
 
-/** One try of a scenario. */
+/** Executes a scenario once. A repeat of the scenario gets a new `Runner`. */
 class Runner {
   readonly #stage: Stage;
   readonly #scenario: string;

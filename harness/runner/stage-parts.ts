@@ -25,11 +25,11 @@ export interface StageParts {
   /** How long to wait for a response. */
   readonly timeoutMs: number;
   readonly load?: LoadLimits;
-  /** Keys that were sent, to find their records. */
+  /** The idempotency keys sent so far. They select this run's rows in the `records` query. */
   readonly keys: SentNames;
   /** The callers' logins in this environment. */
   readonly sessions: CallerSessions;
-  /** What the operations act on, and how the ground truth shows it. */
+  /** `setups` creates the data that operations need. `setupRows` separates that data from the operations' effects. */
   readonly setups: OperationSetups;
   readonly setupRows: SetupRows;
 }

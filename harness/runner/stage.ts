@@ -1,4 +1,7 @@
-/** Everything that a plan needs to run: the running target, its ground truth, the clock, and the history writer. */
+/**
+ * Everything that a plan needs to run in one environment: the running target, the effect queries, the clock, and the
+ * history writer.
+ */
 
 import { randomBytes } from "node:crypto";
 import { probeDirectory } from "../environment/running-target.ts";
@@ -29,22 +32,30 @@ export interface Stage extends StageParts {
   readonly background: BackgroundClients;
   /** The jobs that the target has accepted. */
   readonly jobs: Jobs;
-  /** All scenarios send the same requests, so each interleaving reuses what earlier ones have learned. */
+  /**
+   * What the scheduler learned about the requests in earlier interleavings. All scenarios share it, because they send
+   * the same requests.
+   */
   readonly habits: RequestHabits;
   readonly state: StageState;
   /** Called after the steps of a scenario, and before the check that the target has recovered from its faults. */
   readonly afterSteps?: () => Promise<void>;
   /** Skips the recovery check, so that a person who watches the service sees no extra requests. */
   readonly skipsRecovery?: true;
-  /** Left out if groups are judged only at their end. */
+  /** Judges groups of related requests while their trials run. Absent if groups are judged only at the end. */
   readonly trialWatch?: TrialWatch;
-  /** Left out by commands that test no journey. `tools` is a `TrialTools`, whose type cannot be imported here. */
+  /**
+   * Runs the journeys. Absent in commands that test none. `tools` is a `TrialTools`, whose type cannot be imported
+   * here.
+   */
   runJourneys?(step: Extract<Step, { do: "related" }>, tools: { readonly stage: Stage }): Promise<void>;
   /** The questions that the trials of a journey may ask the judge. */
   readonly routeJudge?: RouteJudge;
-  /** Loads the part of `recordings/` that the replay of a suite needs. */
+  /** Loads the code in `recordings/` that links ids between requests when a test suite is replayed. */
   readonly loadSuiteLinker?: () => Promise<SuiteLinker>;
-  /** Starts one more environment, and stops it after the work. Left out if two environments would share something. */
+  /**
+   * Starts an extra environment, runs `work` in it, and stops it. Absent if two environments would share a resource.
+   */
   readonly withAnother?: (signal: AbortSignal, work: (stage: Stage) => Promise<void>) => Promise<void>;
   /**
    * Set in an environment from `withAnother`. It keeps ids distinct from those of the first one, which runs the same
@@ -53,9 +64,9 @@ export interface Stage extends StageParts {
   readonly idPrefix?: string;
 }
 
-/** Follows the trials of the groups of one scenario. */
+/** Reports progress and early failures while a scenario runs trials on groups of related requests. */
 export interface TrialWatch {
-  /** The first failure ends the run. */
+  /** True with `--bail`, where the first failure ends the run. */
   readonly bails: boolean;
   /** Reports progress. If `phase` is given, the time from now on is attributed to it. */
   tell(progress: string, phase?: string): void;
@@ -70,14 +81,17 @@ export interface TrialWatch {
   fail(group: RelatedGroup): void;
   /** For a journey route that has only known failures so far: whether this failure is not among them. */
   isUnknown?(route: string, trial: TrialIdentity, wrong: readonly string[]): boolean;
-  /** A quick run has left out the remaining trials of a group that failed. */
+  /** Reports that a quick run skipped the remaining trials of a failed group. */
   endEarly(): void;
 }
 
 /** Repeats a scenario that has run, in the same environment. `stage` may have another signal and timeout. */
 export type Again = (stage: Stage, repeat: Repeat) => Promise<void>;
 
-/** What changes during a run. A run copies a `Stage` to give it another signal or timeout, and the copies share this. */
+/**
+ * The mutable state of an environment. A `Stage` is copied to change its signal or timeout, and all copies share this
+ * state.
+ */
 interface StageState {
   /** When the target last responded, in any scenario. */
   respondedAt: Micros;
@@ -86,37 +100,42 @@ interface StageState {
    * again.
    */
   isBroken: boolean;
-  /** A replica did not start again after a fault. */
+  /** True if a replica failed to restart after a fault. */
   hasFailedRestart?: true;
   /**
    * The probes of a recovery check failed concurrently but succeeded one at a time. Later checks send them one at a
    * time.
    */
   hasCollidingProbes?: true;
-  /** By id: the scenarios that have run to their end here. */
+  /** For each scenario that finished in this environment, by id: a function that repeats it. */
   readonly played: Map<string, Again>;
-  /** By id: the steps of each scenario that has begun here, and the target with the links that they use. */
+  /**
+   * For each scenario that began in this environment, by id: its steps, and the running target with the proxies that
+   * they use.
+   */
   readonly plans: Map<string, { readonly steps: readonly Step[]; readonly running: StageParts["running"] }>;
-  /** By marker: the plan of each object of a group. */
+  /** The plan of each trial, keyed by the trial's marker (its unique `${operation}` value). */
   readonly trialPlans: Map<string, TrialPlan>;
   /** When the last fault was healed, by the clock of `performance.now`. */
   healedAt?: number;
-  /** A clean request failed while the tables were watched. */
+  /** True if a fault-free sample request failed while the tables were being watched. */
   hasFailedSample?: true;
-  /** The operations that refused the retry of a sample. */
+  /** The operations for which the retry of a successful sample request got a 4xx. */
   readonly refusesRetries: Set<string>;
-  /** Left out until the tables are watched, and if there is no database to watch. */
+  /** Watches the database's changes. Absent before watching begins, or if there is no database to watch. */
   tables?: TableWatch;
   /** Left out if the target file has no `rules`. */
   readonly rules?: RuleWatch;
 }
 
-/** Makes the markers of a run unique. The ground truth may hold rows of other runs. */
+/**
+ * Creates the random prefix of a run's `${operation}` values. It separates this run's rows from those of other runs.
+ */
 export function newRunId(): string {
   return `ip${randomBytes(4).toString("hex")}`;
 }
 
-/** The only way to create a `Stage`. It adds the target's ground truth and an empty list of sent keys. */
+/** The only way to create a `Stage`. It adds the reader of the effects, the callers' sessions, and empty state. */
 export function openStage(
   parts: Omit<StageParts, "groundTruth" | "keys" | "sessions" | "setups" | "setupRows">,
 ): Stage {
@@ -154,7 +173,7 @@ export function openStage(
   };
 }
 
-/** Reads `effects` and `totals` as their sources return them. */
+/** Creates a reader for all rows of `effects` and `totals`, including those of setups and of other runs. */
 export function allRowsOf(stage: Stage): GroundTruthProbe {
   return new GroundTruthProbe({ ...sourcesOf(stage), isOurs: () => true, isOurKey: () => false });
 }

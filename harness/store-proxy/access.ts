@@ -1,9 +1,12 @@
-/** What a step uses in its store. Two steps that do not conflict give the same results in either order. */
+/**
+ * Describes which tables a statement reads, locks, and commits. Two statements that do not conflict give the same
+ * results in either order.
+ */
 import { type Catalogue, linkedTables } from "./catalogue.ts";
 import type { Step } from "./held-session.ts";
 import { lockedBy } from "./statement.ts";
 
-/** Tables or keys. `*` stands for all. */
+/** Each set holds table names or Redis keys. `*` stands for all of them. */
 export interface Access {
   readonly reads: ReadonlySet<string>;
   /** The tables that the step changes or locks, or whose locks it releases. */
@@ -32,7 +35,7 @@ export function accessOf(step: Pick<Step, "statement" | "publishes" | "snapshot"
   };
 }
 
-/** The same access with one name for all keys. A key contains values that differ in each interleaving. */
+/** Replaces all Redis keys in an access with `name`, because keys contain values that differ in each interleaving. */
 export function asOneName(access: Access, name: string): Access {
   const renamed = (names: ReadonlySet<string>) => new Set([...names].map((one) => (one === ALL ? ALL : name)));
   return {
@@ -51,7 +54,10 @@ export function withoutChanges(access: Access): Access {
   return access.locks.has(ALL) ? access : { reads: access.reads, locks: NONE, avoids: access.locks, publishes: NONE };
 }
 
-/** A plain read does not conflict with a write, only with its commit. */
+/**
+ * Whether the order of two statements can matter. A non-locking read conflicts with a write's commit, but not with the
+ * write itself.
+ */
 export function conflicts(one: Access, other: Access): boolean {
   return meetsLocks(one, other) || meetsLocks(other, one) || isSeenBy(one, other) || isSeenBy(other, one);
 }
@@ -60,7 +66,7 @@ export function isPlainRead({ locks, publishes }: Access): boolean {
   return locks.size === 0 && publishes.size === 0;
 }
 
-/** Everything that the steps of a request were seen to use. */
+/** The union of the accesses of all statements that a request has sent. */
 export class Footprint implements Access {
   readonly reads = new Set<string>();
   readonly locks = new Set<string>();

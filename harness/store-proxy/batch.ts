@@ -1,4 +1,4 @@
-/** Several statements that a client sends at once. */
+/** Splits and combines batches. A batch is several statements that a client sends in one message. */
 import { readStatement, type Statement, withoutTexts } from "./statement.ts";
 
 export function statementsIn(sql: string): readonly string[] {
@@ -34,7 +34,10 @@ export function isStep({ kind }: Statement): boolean {
   return kind !== "none" && kind !== "begin";
 }
 
-/** Divides a batch into groups with one step each. The statements before a step go with it. */
+/**
+ * Splits a batch into groups that each have one statement to schedule. A setting or a `begin` joins the group of the
+ * next such statement.
+ */
 export function stepGroups<One extends { readonly statement: Statement }>(batch: readonly One[]): readonly One[][] {
   const groups: One[][] = [[]];
   for (const one of batch) {

@@ -1,4 +1,7 @@
-/** The points at which an interleaving could have gone another way. */
+/**
+ * Finds the points in a finished interleaving at which another statement could have run first. Each point starts a new
+ * branch of the search.
+ */
 import type { Side } from "../model/run/interleaving.ts";
 import { conflicts, isPlainRead } from "./access.ts";
 import { idOf, type MadeMove, type Move, type MoveId } from "./move.ts";
@@ -7,18 +10,21 @@ import { MirroredTrace, type Traced } from "./trace.ts";
 export interface Cost {
   /** How often the scheduler switches away from a request that could have continued. */
   readonly switches: number;
-  /** How often a statement overtakes one that the same request has sent in parallel. */
+  /** How often a statement runs before an earlier one that the same request sent in parallel. */
   readonly reorderings: number;
 }
 
-/** A state, and what it costs to get there with a last move of this side. */
+/**
+ * A node in the search for interleavings: a state, the request (`side`) that ran the last statement, and the cost so
+ * far.
+ */
 export interface Visit extends Cost {
   readonly state: number;
   readonly side: Side;
 }
 
 export interface Branch extends Visit {
-  /** The branch makes the first `index` of these moves, and then `id`. */
+  /** The statements of the original interleaving. The branch repeats the first `index` of them, and then runs `id`. */
   readonly ids: readonly MoveId[];
   readonly index: number;
   readonly id: MoveId;

@@ -1,6 +1,12 @@
-/** What a database does beyond the text of a statement: views, triggers, foreign keys, and stored functions. */
+/**
+ * Describes schema objects through which a statement uses tables that it does not name: views, triggers, foreign keys,
+ * and stored functions.
+ */
 
-/** A statement that uses `table` in this way also uses `other`. `*` stands for any table. Names are in lower case. */
+/**
+ * An indirect dependency: a statement that uses `table` also uses `other`. `*` stands for any table. Names are in lower
+ * case.
+ */
 export interface TableLink {
   readonly table: string;
   /**
@@ -14,13 +20,13 @@ export interface TableLink {
 
 export interface Catalogue {
   readonly links: readonly TableLink[];
-  /** Functions of the application that can run several statements. */
+  /** The names of the application's stored functions, which can run several statements. */
   readonly functions: readonly string[];
   /** Whether a transaction by default reads all tables as they were at its first statement. */
   readonly usesSnapshots: boolean;
 }
 
-/** For a store that has nothing but keys. */
+/** The catalogue of a key-value store, which has no views, triggers, or functions. */
 export const EMPTY_CATALOGUE: Catalogue = { links: [], functions: [], usesSnapshots: false };
 
 /** For a database whose catalogue cannot be read: any statement may use any table. */
@@ -30,7 +36,7 @@ export const UNKNOWN_CATALOGUE: Catalogue = {
   usesSnapshots: true,
 };
 
-/** These tables, and all that their links of this kind lead to. */
+/** Returns `tables`, plus all tables that can be reached from them through links of the kind `use`. */
 export function linkedTables({ links }: Catalogue, use: TableLink["use"], tables: Iterable<string>): Set<string> {
   const found = new Set(tables);
   for (const table of found) {

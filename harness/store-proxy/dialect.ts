@@ -1,13 +1,13 @@
 /**
- * What a session needs to know of a store's protocol. The session decides what is held, and the dialect reads and
- * writes the bytes.
+ * The interface between a proxied session and a store's wire protocol ("dialect"). The session decides which statements
+ * to hold, and the dialect parses and writes the bytes.
  */
 import type { Refusal, StatementFault } from "../model/run/statement-fault.ts";
 import type { StepResult } from "./held-session.ts";
 import type { Statement } from "./statement.ts";
 import type { Wire } from "./wire.ts";
 
-/** A statement of a batch, or a whole command. */
+/** A unit that the proxy can execute separately: one statement of a batch, or a whole command. */
 export interface Part {
   readonly statement: Statement;
   /** The statement's text with its values. */
@@ -16,7 +16,10 @@ export interface Part {
   readonly faults?: readonly StatementFault[];
   /** The tables or keys whose changes other sessions would see at once, without a separate commit step. */
   publishes(): readonly string[];
-  /** Resolves when the store has responded. A write outside of a transaction stays uncommitted. */
+  /**
+   * Sends this part to the store and resolves to its result. A write outside a transaction stays uncommitted until
+   * `splitCommit` runs.
+   */
   execute(): Promise<StepResult>;
   /** Describes what runs inside this part without any chance to switch requests, such as "a procedure". */
   whole?(): string | undefined;
@@ -42,19 +45,22 @@ export interface Dialect {
   /** The session's id in the store's reports of lock waits, or null if the store reports none. */
   readonly pid: number | null;
   readonly isInTransaction: boolean;
-  /** Has the store responded to everything that was sent? */
+  /** Whether the store has responded to every command sent so far. */
   readonly isQuiet: boolean;
   /** Whether the client has announced the end of the session. */
   readonly hasSaidGoodbye: boolean;
   /** The pending commit of a write that the client sent outside a transaction. */
   readonly splitCommit: Pick<Command, "execute" | "refuse"> | null;
-  /** The next part of a split batch. It follows `splitCommit`. */
+  /** The next statement of a batch that the proxy has split. It runs after any pending `splitCommit`. */
   readonly nextPart?: Part | null;
   /** If false, the next statement begins a transaction that the client must end. */
   readonly isAutocommit?: boolean;
   /** Whether the client has asked for an isolation level with one snapshot per transaction. */
   readonly usesSnapshots?: boolean;
-  /** The commands that these bytes complete. Other messages, such as those of a login, go to the store at once. */
+  /**
+   * Parses bytes from the client and returns the complete commands. Other messages, such as those of a login, are
+   * forwarded at once.
+   */
   clientSent(bytes: Buffer): Iterable<Command>;
   storeSent(bytes: Buffer): void;
 }

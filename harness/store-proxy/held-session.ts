@@ -1,14 +1,17 @@
-/** One connection of a replica to a store, as the scheduler sees it: it holds a step, releases it, and delivers its response. */
+/**
+ * The scheduler's view of a connection from a replica to a store. The proxy holds a statement ("step"), releases it to
+ * the store, and then delivers the response.
+ */
 import type { Refusal, StatementFault } from "../model/run/statement-fault.ts";
 import type { Statement } from "./statement.ts";
 
-/** The statement that a session holds. */
+/** A statement that the proxy has paused on its way to the store. */
 export interface Step {
   readonly session: HeldSession;
   readonly statement: Statement;
-  /** Tables or keys whose changes this step publishes, or whose locks it releases. */
+  /** The tables or keys whose changes this statement makes visible to other sessions, or whose locks it releases. */
   readonly publishes: readonly string[];
-  /** Equal for a statement that is sent again with equal values, as a poll is. */
+  /** The statement's text with its values. It is equal for exact repeats, such as polls. */
   readonly identity: string;
   /** Whether this step is the separate commit of a write that the client sent outside a transaction. */
   readonly isSplitCommit: boolean;
@@ -28,19 +31,19 @@ export interface Step {
 }
 
 export interface StepResult {
-  /** `INSERT 0 1`, `SELECT 3`, or the error's code and message. */
+  /** A summary of the store's response, such as `INSERT 0 1` or `SELECT 3`, or an error's code and message. */
   readonly result: string;
   readonly hasFailed: boolean;
-  /** A write found nothing to change or to lock, and its transaction has ended. */
+  /** True if a write matched no row to change or lock, and its transaction has ended. */
   readonly hasChangedNothing?: true;
-  /** A write has locked rows and changed none. Its commit is the next step of the session. */
+  /** True if a write locked rows but changed none. The session's next step is its commit. */
   readonly hasOnlyLocked?: true;
 }
 
 export interface HeldSession {
-  /** The name of its database in the target file, such as `postgres.eu`. */
+  /** The store's name in the target file, such as `postgres.eu`. */
   readonly database: string;
-  /** The database that it has logged in to. One server may have several. */
+  /** The database name that the client gave at login. One server may have several databases. */
   readonly login?: string | undefined;
   /** The session's id in the store's reports of lock waits, or null if the store reports none. */
   readonly pid: number | null;
@@ -61,30 +64,36 @@ export interface HeldSession {
    */
   readonly isPreparing?: boolean;
   readonly isEnded: boolean;
-  /** Does the next statement belong to the same transaction as the last one? */
+  /** Whether a transaction is open, so that the next statement will belong to it. */
   readonly isInTransaction: boolean;
   /** Sends the held step to the store. Resolves when the store has responded; the response is kept until `deliver`. */
   release(): Promise<StepResult>;
-  /** The store refuses the held step, by default as if it had no space left. The error is kept until `deliver`. */
+  /**
+   * Fails the held statement with an injected error, by default "no space left". The client gets the error at
+   * `deliver`.
+   */
   refuse(refusal?: Refusal): Promise<StepResult>;
-  /** Gives the client its response. */
+  /** Sends the buffered response to the client. */
   deliver(): void;
-  /** Releases everything that is held, and delivers the kept responses. A running step is delivered when it ends. */
+  /**
+   * Releases all held statements and sends the buffered responses. The response to a running statement is sent when it
+   * arrives.
+   */
   open(): void;
-  /** Closes the connection on both sides. Kept responses are lost, as in a network failure. */
+  /** Closes the connections to the client and the store. Buffered responses are lost, as in a network failure. */
   cut(): void;
 }
 
 export type SentStatement = Pick<Step, "statement" | "identity"> & Partial<Pick<Step, "isSplitCommit" | "heldAt">>;
 
-/** Listens to statements. It holds nothing, so it works beside the scheduler and beside faults. */
+/** Observes statements without delaying them, so it can be used together with the scheduler and with faults. */
 export interface StatementTap {
   /**
    * Called when a statement goes to the store. Return a function to receive its result, or undefined to ignore the
    * result.
    */
   sent(session: HeldSession, sent: SentStatement): ((result: StepResult) => void) | undefined;
-  /** `lacksResponse`: the client was still waiting for a response. */
+  /** Called when a connection closes. `lacksResponse` is true if the client was still waiting for a response. */
   ended(session: HeldSession, lacksResponse: boolean): void;
 }
 
@@ -92,7 +101,7 @@ export interface SessionEvents {
   /** Whether this is a background statement of the replica, which even a closed store proxy does not hold. */
   readonly isBackground: (statement: Statement, identity: string) => boolean;
   readonly isClosed: () => boolean;
-  /** Is each statement of a batch a step of its own? */
+  /** Whether to hold each statement of a batch separately. */
   readonly splitsBatches: () => boolean;
   /** Whether the replies to pipelined commands are sent together, so that closing the connection loses all of them. */
   readonly joinsReplies: () => boolean;
@@ -114,7 +123,7 @@ export function rowsIn(result: string): number | null {
   return rows === undefined ? null : Number(rows);
 }
 
-/** Is one of these names, each in lower case, among the values of a statement? */
+/** Whether a statement's text and values (`identity`) contain one of `names`. The names must be in lower case. */
 export function mentions(identity: string, names: readonly string[]): boolean {
   const values = identity.toLowerCase();
   return names.some((name) => values.includes(name));

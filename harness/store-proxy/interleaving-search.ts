@@ -1,21 +1,23 @@
 /**
- * Finds all interleavings of two requests, those with the fewest switches first. Two rules leave out interleavings that
- * cannot show anything new: a state is continued only once, and a step is delayed only if it conflicts with something
- * that the other request was seen to do.
+ * Enumerates the interleavings of two requests, those with the fewest switches between the requests first. Two rules
+ * prune equivalent interleavings: each state is explored only once, and a statement is delayed only if it conflicts
+ * with a known statement of the other request.
  */
 import { conflicts, Footprint, isPlainRead } from "./access.ts";
 import { type Branch, branchesOf, type Cost, type Visit } from "./branches.ts";
 import { type MadeMove, type Move, type MoveId, otherSide } from "./move.ts";
 
 export interface Interleaving extends Cost {
-  /** The first moves. After them the scheduler continues without a switch. */
+  /**
+   * The statements to release first, in order. After them, the scheduler avoids further switches between the requests.
+   */
   readonly plan: readonly MoveId[];
 }
 
 /**
- * For equal requests it does not matter which one begins. `everywhere` also merges later states with their mirror
- * images. That saves work if either request can win. It adds work if the second one never gets far, because everything
- * that the first one uses then counts as a conflict.
+ * How the search uses the fact that two requests are equal. `at-start` always lets the same request begin. `everywhere`
+ * also merges states that differ only by swapping the requests. That saves work if either request can win. It adds work
+ * if the second request always stops early, because all tables of the first then count as conflicts.
  */
 export type Symmetry = "none" | "at-start" | "everywhere";
 
@@ -34,11 +36,17 @@ export class InterleavingSearch {
   #first: Interleaving | null = FIRST;
   #hasRepeatedFirst = false;
   #queue: Queued[] = [];
-  /** Branches that delay a step without a known conflict. A later interleaving can show one. */
+  /**
+   * Postponed branches, whose delayed statement has no known conflict. They are queued if a later interleaving reveals
+   * one.
+   */
   #dormant: Branch[] = [];
   readonly #visited = new Map<number, Visit[]>();
   readonly #planned = new Map<number, Visit[]>();
-  /** How many branches delay a step of this name. A loop of 200 inserts must not keep the other steps waiting. */
+  /**
+   * Counts the branches that delay each statement. Repeats get a lower priority, so that a loop of 200 inserts cannot
+   * fill the front of the queue.
+   */
   readonly #places = new Map<string, number>();
 
   constructor(symmetry: Symmetry) {
@@ -83,17 +91,19 @@ export class InterleavingSearch {
       .sort((one, other) => levelOf(one.branch) - levelOf(other.branch) || one.rank - other.rank);
   }
 
-  /** Is this a read of tables that neither request was seen to change? */
+  /** Whether the statement only reads tables that neither request has been seen to change. */
   isHarmless({ footprint }: Move): boolean {
     return isPlainRead(footprint) && !this.#footprints.some((one) => conflicts(footprint, one));
   }
 
-  /** How many known interleavings were not run yet, up to this level. Running them can reveal more. */
+  /** Counts the queued interleavings with at most `levelMax` switches and reorderings. Running them can reveal more. */
   left(levelMax = Infinity): number {
     return Number(this.#first !== null) + this.#queue.filter(({ branch }) => levelOf(branch) <= levelMax).length;
   }
 
-  /** Every interleaving with fewer switches and fewer reorderings than this was run. */
+  /**
+   * The search depth reached: all interleavings with fewer switches and fewer reorderings than this number have run.
+   */
   get level(): number {
     const next = this.#first ?? this.#queue[0]?.branch;
     return next === undefined ? Infinity : levelOf(next);
@@ -132,7 +142,10 @@ function remember(visits: Map<number, Visit[]>, visit: Visit): void {
   visits.set(visit.state, [...(visits.get(visit.state) ?? []), visit]);
 }
 
-/** Is the same state reached at no higher cost? After a move of the other side it takes one more switch. */
+/**
+ * Whether an earlier visit reached the same state at no higher cost. A visit that ended with the other request costs
+ * one extra switch.
+ */
 function isCovered(
   visits: ReadonlyMap<number, readonly Visit[]>,
   { state, side, switches, reorderings }: Visit,

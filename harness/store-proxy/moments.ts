@@ -16,7 +16,9 @@ export interface SeenStatement {
   readonly isSplitCommit: boolean;
 }
 
-/** Right before a statement, or right after it while its response is on the way. */
+/**
+ * A point at which a fault can fire: right before a statement, or after it ran but before the client gets the response.
+ */
 export interface Moment {
   readonly position: Position;
   readonly name: string;
@@ -32,7 +34,9 @@ export interface Moment {
 
 export type Moments = ReadonlyMap<string, Moment>;
 
-/** `effectTables`: the tables from which the ground truth reads effects. */
+/**
+ * Finds the phases of the first request with a key. `effectTables` lists the tables that hold the operation's effects.
+ */
 export function momentsOfFirstUse(seen: readonly SeenStatement[], effectTables: readonly string[]): Moments {
   const at = (position: Position, index: number | undefined): Moment | null => momentAt(seen, position, index);
   const writes = indexesOf(seen, ({ statement }) => statement.kind === "write");
@@ -45,13 +49,14 @@ export function momentsOfFirstUse(seen: readonly SeenStatement[], effectTables: 
   const isClaimedHere = writes.some((index) => seen[index]?.hasKey);
   const claimed = published.find((index) => index < (effect ?? seen.length - 1)) ?? first;
   const isAlone = seen[claimed + 1]?.isSplitCommit ?? false;
-  // All requests of a replica may share one connection to Redis. To hold the response to a claim there would hold them
-  // all.
+  // In Redis, hold the next statement instead of the response to the claim. A replica's requests may share one
+  // connection, so holding that response would block them all.
   const isPublishedAtOnce = writes.includes(claimed) && published.includes(claimed);
   const isHeldAtNext = isAlone || (isPublishedAtOnce && effect === claimed + 1);
   const commit = seen.findLastIndex(({ statement }) => statement.kind === "commit");
   const completion = { "before-completion": last !== first && last !== effect ? at("before", last) : null };
-  // The phases are in the order in which they come. A key in Redis is completed after the commit of the effect.
+  // List the phases in the order in which they occur. A key in Redis is marked as completed only after the effect's
+  // commit.
   const isCompletedLater = (last ?? 0) > commit;
   return new Map(
     Object.entries({
@@ -77,8 +82,8 @@ export function momentsOfReplay(seen: readonly SeenStatement[]): Moments {
 }
 
 /**
- * `firstUse`: the statements of a request that finds no claim. A takeover begins at the first write that differs from
- * them.
+ * Finds where a retry takes over an expired key: at its first write that is not in `firstUse`, the statements of a
+ * request with a new key.
  */
 export function momentsOfTakeover(seen: readonly SeenStatement[], firstUse: readonly SeenStatement[]): Moments {
   const known = new Set(firstUse.map(({ name }) => name));

@@ -1,4 +1,7 @@
-/** An interleaving as data: the steps that the scheduler released, and from when each of them could have been released. */
+/**
+ * A "move" is one statement that the scheduler released, with the earliest point at which it was ready. An interleaving
+ * is a list of moves.
+ */
 import { createHash } from "node:crypto";
 import type { Side } from "../model/run/interleaving.ts";
 import { type Access, isPlainRead, withoutChanges } from "./access.ts";
@@ -6,9 +9,9 @@ import type { Step } from "./held-session.ts";
 
 export interface Move {
   readonly side: Side;
-  /** The same for this step in every interleaving. Steps of one kind on the same tables share it. */
+  /** A hash of the statement's kind and tables, which is the same in every interleaving. */
   readonly name: string;
-  /** Distinguishes parallel steps of one name: first by their text, then by the number of their arrival. */
+  /** Parallel statements with the same `name` are distinguished by `text`, and then by their order of `arrival`. */
   readonly text: string;
   readonly arrival: number;
   readonly access: Access;
@@ -18,7 +21,7 @@ export interface Move {
   readonly possibleAccess?: Access;
   /** Whether the move was a read that found nothing. */
   readonly isEmpty?: boolean;
-  /** For the commit of a write that has only locked rows: the `arrival` of that write. */
+  /** Set on the commit of a write that locked rows but changed none. The value is that write's `arrival`. */
   readonly unlocks?: number;
   /** The move's access, with names that are the same in every interleaving. */
   readonly footprint: Access;
@@ -29,13 +32,18 @@ export interface Move {
 }
 
 export interface MadeMove extends Move {
-  /** Earlier moves that had waited for a lock, and ended after this one. */
+  /** Earlier statements that were blocked by a lock, and finished after this statement ran. */
   readonly woken: readonly Move[];
-  /** The side that had to let the other one go first, because it was polling. */
+  /**
+   * The request that was polling at this point, and so had to let the other request run. Null if neither was polling.
+   */
   readonly polling: Side | null;
 }
 
-/** A move as reports store it, such as `0-k3f9`. `0-k3f9-1-2` is the second of two parallel steps of one name. */
+/**
+ * Identifies a move in reports as `<request>-<name>`, such as `0-k3f9`. `0-k3f9-1-2` is the second of two parallel
+ * statements with that name.
+ */
 export type MoveId = string;
 
 export function nameOf({ statement, publishes }: Pick<Step, "statement" | "publishes">): string {
@@ -64,7 +72,7 @@ export function moveWithId<One extends Move>(id: MoveId, ready: readonly One[]):
 export function afterResult<One extends Move>(move: One, hasChangedNothing: boolean, hasFoundNothing: boolean): One {
   const narrowed = (access: Access): Access => (hasChangedNothing ? withoutChanges(access) : access);
   const access = narrowed(move.access);
-  // A snapshot matters to later reads, even if this one found nothing.
+  // A read that takes a snapshot (`*`) never counts as empty, because the snapshot affects later reads.
   const isEmpty = hasFoundNothing && isPlainRead(access) && !access.reads.has("*");
   return { ...move, access, isEmpty, footprint: narrowed(move.footprint), possibleAccess: move.access };
 }

@@ -1,4 +1,7 @@
-/** Recognises a request that polls for the result of the other one. It would otherwise keep its turn forever. */
+/**
+ * Detects a request that polls for the other request's result. The scheduler must then switch requests, or the polling
+ * would never end.
+ */
 import type { Side } from "../model/run/interleaving.ts";
 import { rowsIn } from "./held-session.ts";
 import { lockedBy, publishes, type Statement } from "./statement.ts";
@@ -10,11 +13,11 @@ export interface FinishedStep {
   readonly result: string;
 }
 
-/** Repeated groups of up to this many statements are a poll. */
+/** The most statements that one round of a polling loop can have. */
 const POLL_STEPS_MAX = 4;
 /**
- * The rounds needed to recognise a poll: with equal values, with changing values (such as the time), and with a text in
- * `habits`.
+ * How many repeats count as polling: with equal values, with changing values (such as the time), and for statements
+ * that a request is known to repeat without polling.
  */
 const ROUNDS = { equal: 2, changing: 3, habit: 20 };
 
@@ -43,7 +46,10 @@ export function pollingSide(steps: readonly FinishedStep[], habits: Set<string> 
   return !isHabit || roundOf(alone, ROUNDS.habit, ({ statement }) => statement.text).length > 0 ? side : null;
 }
 
-/** The last steps, if they repeated this many times in a row with the same names and results. Otherwise none. */
+/**
+ * Returns the final sequence of statements if it occurred `rounds` times in a row with the same results. Otherwise
+ * returns an empty list.
+ */
 function roundOf(
   steps: readonly FinishedStep[],
   rounds: number,

@@ -5,17 +5,18 @@
 import type { StatementFault } from "../model/run/statement-fault.ts";
 import type { Statement } from "./statement.ts";
 
-/** The levels at which PostgreSQL reports a serialization failure. */
+/** The isolation levels at which PostgreSQL can report a serialization failure. */
 export type SnapshotLevel = "repeatable read" | "serializable";
 
 const WAITS_FOR_ROWS = /\b(for (no key |key )?(update|share)|lock in share mode)\b(?!.*\b(skip locked|nowait)\b)/;
 const WAITS_FOR_ADVISORY_LOCK = /\bpg_advisory_(xact_)?lock(_shared)?\(/;
-/** Functions of the server that write no table. */
+/** Matches the built-in SQL functions that write to no table. */
 const WRITES_NO_TABLE = /^pg_|_lock$|_locks$|^(set_config|nextval|setval)$/;
 
 export function sqlFaults(statement: Statement, level?: SnapshotLevel): readonly StatementFault[] {
   const { kind, text } = statement;
-  // The error would come after the `begin` of this batch, which the proxy cannot send alone.
+  // Inject no fault into a batch that starts with `begin`. A real error would follow the `begin`, which the proxy
+  // cannot send separately.
   if (/^(begin|start)\b/.test(text)) return [];
   if (kind === "commit")
     return level === "serializable" ? ["write-refused", "serialization-failure"] : ["write-refused"];

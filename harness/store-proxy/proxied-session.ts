@@ -1,6 +1,6 @@
 /**
- * One connection of a replica to a store, through the store proxy. While the proxy is closed, the session holds every
- * statement until it is released, and keeps the response until it is delivered.
+ * One connection from a replica to a store, through the store proxy. While the proxy is in holding mode ("closed"),
+ * each statement waits for `release`, and its response waits for `deliver`.
  */
 import type { Socket } from "node:net";
 import type { SecureContext } from "node:tls";
@@ -32,7 +32,10 @@ export class ProxiedSession implements HeldSession {
   /** Tables that a request has changed or locked in the open transaction. */
   readonly #locked = new Set<string>();
   #held: Step | null = null;
-  /** What the held step executes, unless it is a split commit. */
+  /**
+   * The command or batch part to execute when the held step is released. Null if that step is a commit that the proxy
+   * added.
+   */
   #heldPart: Part | null = null;
   /** Whether the open transaction has made a plain read. If so, it already has its snapshot. */
   #hasRead = false;
@@ -170,7 +173,10 @@ export class ProxiedSession implements HeldSession {
     this.#hasRead = false;
   }
 
-  /** Holds the first command that can affect other requests, once all earlier commands have their responses. */
+  /**
+   * Forwards queued commands until one can affect other requests. A closed proxy holds that command once all earlier
+   * ones have their responses.
+   */
   #advance(): void {
     while (this.#held === null && !this.#wire.isKeeping && !this.#isEnded) {
       const [next] = this.#waiting;
@@ -191,8 +197,8 @@ export class ProxiedSession implements HeldSession {
   }
 
   /**
-   * `begin` cannot affect other requests. Neither can the end of a transaction in which no request has changed
-   * anything.
+   * Whether the command can affect other requests, and so must be scheduled. `begin` cannot, and neither can the end of
+   * a transaction that changed nothing.
    */
   #isDecision({ statement, identity }: Command): boolean {
     if (this.#isWorker || statement.kind === "none" || statement.kind === "begin") return false;

@@ -1,4 +1,7 @@
-/** The functions and tables of a database server that no request can change. Any other name may mean anything. */
+/**
+ * Lists the built-in SQL functions and system tables that no request can affect. The effect of any other name is
+ * unknown.
+ */
 import type { SqlNames } from "./sql-names.ts";
 
 /** Functions that use only their arguments, their session, and the clock. */
@@ -42,7 +45,7 @@ export function isPlainFunction(qualified: string): boolean {
   return PLAIN_FUNCTIONS.has(name) || CATALOGUE_FUNCTION.test(name);
 }
 
-/** True for a pool's check, which reads no table, and for a driver's query of the catalogue. */
+/** True if a query reads no application table, like a connection pool's health check or a driver's schema query. */
 export function readsNoData({ reads, subqueries }: SqlNames): boolean {
   const tables = reads.filter((name) => !subqueries.includes(name));
   if (tables.length === 0) return reads.length === 0;

@@ -1,6 +1,9 @@
-/** Finds the tables and functions that a statement names. Its text is in lower case, without quotes and literals. */
+/**
+ * Finds the tables and functions that an SQL statement names. The input must be in lower case, without quotes and
+ * literals.
+ */
 
-/** Names keep their schema. */
+/** The names include their schema prefix, if the statement has one. */
 export interface SqlNames {
   readonly reads: readonly string[];
   readonly writes: readonly string[];
@@ -14,17 +17,17 @@ export interface SqlNames {
 
 type Use = "reads" | "writes";
 
-/** The state within one pair of parentheses. */
+/** The parser's state within one pair of parentheses. */
 interface Level {
-  /** False in `extract(epoch from at)`, where `from` names no table. */
+  /** Whether these parentheses contain a query. False in `extract(epoch from at)`, where `from` names no table. */
   isQuery: boolean;
-  /** Set within a list of tables, which a comma continues. */
+  /** Inside a comma-separated list of tables: whether they are read or written. Otherwise null. */
   list: Use | null;
-  /** Set if the next name is a table. */
+  /** If the next name is a table: whether it is read or written. Otherwise null. */
   next: Use | null;
 }
 
-/** No name has more than 64 characters. */
+/** Matches one SQL token. A schema prefix is limited to 64 characters, the longest possible name. */
 const TOKEN = /(?:group|order) by\b|(?:[\p{L}\d_$][\p{L}\d_$-]{0,63}\.)*[\p{L}\d_$]+|::|\S/gu;
 const NAME = /^[\p{L}\d_]/u;
 const QUERY = /^(select|with|values|update|delete|merge)$/;
@@ -94,7 +97,7 @@ function listOpenedBy(tokens: readonly string[], at: number, { isQuery, list }: 
       return isQuery && before !== "distinct" ? "reads" : null;
     case "join":
     case "straight_join":
-      // `update a join b` can change both.
+      // A joined table gets the same use as the list before it, because `update a join b` can write both tables.
       return list ?? "reads";
     case "using":
       // After a join, `using` names columns and not tables.

@@ -1,6 +1,6 @@
 /**
- * Passes on the statements of all replicas one by one, and finds the request that sent each. Statements of the same
- * name are at the same position in an operation, no matter which request sends them.
+ * Forwards the statements of all replicas one by one, and identifies the request that sent each. A statement's name
+ * marks the same point of an operation in every request.
  */
 
 import type { Refusal } from "../model/run/statement-fault.ts";
@@ -19,13 +19,16 @@ export interface Passing {
 
 export type Position = "before" | "after";
 
-/** What happens to a statement, or to its response. `refuse` is the same as `write-refused`. */
+/**
+ * What the proxy does with a statement or its response: forward it (`go`), close the connection (`cut`), or inject an
+ * error. `refuse` means `write-refused`.
+ */
 export type Decision = "go" | "cut" | "refuse" | Refusal;
 
 export interface WatchHooks {
-  /** The request whose key or marker is among these values. */
+  /** Returns the request whose key or marker appears in a statement's values, or null. */
   readonly ownerOf: (values: string) => string | null;
-  /** A weaker guess, for a transaction without an owner so far. */
+  /** A less certain fallback for `ownerOf`, used while a transaction has not been matched to a request. */
   readonly likelyOwnerOf: (values: string) => string | null;
   /** If set, background statements such as polls are also watched. */
   readonly holdsBackground?: true;
@@ -123,7 +126,7 @@ function commandName(text: string): string {
 const COMMIT_OF = "commit of ";
 const SQL = /^(select|insert|update|delete|merge|replace|with|call)\b/;
 
-/** Texts are cut to what distinguishes statements: "insert into ledger", "the commit of update keys". */
+/** Shortens a statement for messages, for example to "insert into ledger" or "the commit of update keys". */
 export function shortName(name: string): string {
   if (name.startsWith(COMMIT_OF)) return `the commit of ${shortName(name.slice(COMMIT_OF.length))}`;
   const write = /^(with\b.*?\()?\s*((?:insert into|update|delete from|merge into)\s+(?:only\s+)?[\w.$]+)/.exec(name);

@@ -12,9 +12,9 @@ import { READ_BYTES_MAX } from "./unreadable.ts";
 export type StatementKind = "read" | "write" | "begin" | "commit" | "rollback" | "none";
 
 export interface Statement {
-  /** The text with its literals, spaces, and quotes normalised, for people and for comparing. */
+  /** The text with normalised literals, spaces, and quotes, for display and comparison. */
   readonly text: string;
-  /** `none`: the statement changes nothing that another request can see, such as a setting or a pool's check. */
+  /** The kind `none` means that no other request can see an effect, as with a setting or a pool's health check. */
   readonly kind: StatementKind;
   readonly reads: readonly string[];
   readonly writes: readonly string[];
@@ -24,7 +24,7 @@ export interface Statement {
    * Whether the statement takes a lock that another can wait for, as a write, `for update`, or an advisory lock does.
    */
   readonly locks: boolean;
-  /** The functions that it calls and whose effect is unknown, without their schemas. */
+  /** The called functions whose effect is unknown, without schema prefixes. */
   readonly calls?: readonly string[];
   /** Set if `reads` and `writes` are keys, which differ between operations. */
   readonly namesKeys?: true;
@@ -35,7 +35,10 @@ export interface Statement {
 export const NOTHING: Statement = { text: "", kind: "none", reads: [], writes: [], touchesAll: false, locks: false };
 export const COMMIT: Statement = { ...NOTHING, text: "commit", kind: "commit" };
 
-/** Words that change a session or show its settings. `set @name = …` and `set statement … for` can run a query. */
+/**
+ * Matches statements that change or show session settings. Excludes `set @name = …` and `set statement … for`, which
+ * can run a query.
+ */
 const SETTINGS = /^(set(?! @\w| statement )|show|reset|discard|deallocate|listen|unlisten|prepare|close)\b/;
 const BEGIN = /^(begin(?! not atomic)|start transaction)\b/;
 const COMMITS = /^(commit|end)\b/;
@@ -145,12 +148,12 @@ export const plainText = onceForText((sql): string =>
     .trim(),
 );
 
-/** A commit or a rollback affects every statement that touches the same tables. */
+/** Whether ending a transaction that wrote the tables in `written` can affect the statement `other`. */
 export function publishes(written: readonly string[], other: Statement): boolean {
   return other.touchesAll || shares(written, touched(other));
 }
 
-/** The tables that it changes or locks until its transaction ends. `*`: any table. */
+/** The tables that the statement changes or locks until its transaction ends. `*` stands for any table. */
 export function lockedBy(statement: Statement): readonly string[] {
   return [...(statement.locks ? touched(statement) : []), ...(statement.touchesAll ? ["*"] : [])];
 }

@@ -9,7 +9,7 @@ import { ProxiedSession, type ProxiedStore } from "./proxied-session.ts";
 import type { Statement } from "./statement.ts";
 
 export class StoreProxy implements AsyncDisposable {
-  /** Set while a trace is recorded. */
+  /** The observer of all statements. It is set only while a trace is being recorded. */
   tap: StatementTap | undefined;
   /** Set while a lost reply is being injected. The replies to a pipeline are then sent together. */
   joinsReplies = false;
@@ -17,9 +17,12 @@ export class StoreProxy implements AsyncDisposable {
   readonly logins = new Map<string, Set<string>>();
   readonly #listeners: Server[] = [];
   readonly #sessions = new Set<HeldSession>();
-  /** Statements that the replica sends by itself, such as a cleanup on a timer. A closed proxy does not hold them. */
+  /**
+   * The texts of background statements, which the replica sends without a request, such as a periodic cleanup. The
+   * proxy does not hold them.
+   */
   readonly #background = new Set<string>();
-  /** The tables that those statements write. */
+  /** The tables that background statements write to. */
   readonly backgroundWrites = new Set<string>();
   #isOfRequest: (identity: string) => boolean = () => false;
   #isClosed = false;
@@ -30,8 +33,8 @@ export class StoreProxy implements AsyncDisposable {
   #hasLostSession = false;
 
   /**
-   * Adds a source of steps, such as a connection to a store or an outbound call. While `events.isClosed()`, the session
-   * holds its step and calls `onHeld`. It calls `onEnded` when it has no further step.
+   * Registers a session, such as a connection to a store or an outgoing call. While `events.isClosed()` is true, the
+   * session must hold each step and call `onHeld`. It calls `onEnded` after its last step.
    */
   admit(open: (events: SessionEvents) => HeldSession): void {
     this.#sessions.add(
@@ -79,12 +82,12 @@ export class StoreProxy implements AsyncDisposable {
     return this.#sessions;
   }
 
-  /** The statements that wait here, oldest first. */
+  /** The statements that this proxy is holding, oldest first. */
   get held(): readonly Step[] {
     return [...this.#sessions].flatMap(({ held }) => held ?? []).sort((one, other) => one.heldAt - other.heldAt);
   }
 
-  /** Has the store ended a session, or a client given up on a step, since the proxy was closed? */
+  /** Whether the store ended a session, or a client stopped waiting for a statement, since `close` was called. */
   get hasLostSession(): boolean {
     return this.#hasLostSession;
   }
@@ -101,7 +104,7 @@ export class StoreProxy implements AsyncDisposable {
     this.#isClosed = true;
   }
 
-  /** Lets everything pass, beginning with what is held. */
+  /** Releases all held statements, and stops holding new ones. */
   reopen(): void {
     this.#splitsBatches = false;
     this.#isClosed = false;
@@ -109,15 +112,15 @@ export class StoreProxy implements AsyncDisposable {
   }
 
   /**
-   * Gives every statement from now on to `watcher`, which releases it. The returned function ends that. `watcher` still
-   * gets the statements that are waiting at that time.
+   * Holds every new statement and passes it to `watcher`, which must release it. The returned function stops the watch.
+   * `watcher` still gets the statements that are waiting at that time.
    */
   watch(watcher: (step: Step) => void, isOfRequest: (identity: string) => boolean = () => false): () => void {
     this.#isOfRequest = isOfRequest;
     this.#watcher = watcher;
     this.#isClosed = true;
     return () => {
-      // Meanwhile the proxy may have been closed permanently.
+      // Reopen the proxy only if `close` or another watcher has not taken it over since.
       if (this.#watcher === watcher) this.#isClosed = false;
     };
   }

@@ -1,6 +1,6 @@
 /**
- * The signature of the moves made so far. It ignores which of two moves came first unless they conflict, so two
- * interleavings with one signature have left the stores and the requests in the same state.
+ * Hashes the statements ("moves") released so far into a signature. Only the order of conflicting statements affects
+ * it. Two interleavings with the same signature therefore leave the stores and the requests in the same state.
  */
 import { createHash } from "node:crypto";
 import type { Side } from "../model/run/interleaving.ts";
@@ -38,14 +38,20 @@ class Trace {
     this.#counts.set(id, (this.#counts.get(id) ?? 0) + 1);
   }
 
-  /** A write that only locked rows leaves nothing behind after its commit. */
+  /**
+   * If this move commits a write that only locked rows, returns that write. It has no lasting effect, so it is removed
+   * from the signature.
+   */
   #unlockedBy({ side, unlocks }: Traced): Change | undefined {
     return unlocks === undefined
       ? undefined
       : this.#changes.find(({ move }) => move.side === side && move.arrival === unlocks);
   }
 
-  /** A statement that found nothing gives its request the same result, no matter what came before it. */
+  /**
+   * Hashes a move together with the earlier changes that conflict with it. A statement that found nothing ignores them,
+   * because its result is the same in any case.
+   */
   #hashOf(id: string, move: Traced): number {
     const isEmpty = move.isEmpty || move.unlocks !== undefined;
     let before = 0;
@@ -57,7 +63,10 @@ class Trace {
   }
 }
 
-/** For two requests that can swap their roles: a state and its mirror image get one signature. */
+/**
+ * Computes signatures for two interchangeable requests. States that differ only by swapping the requests get the same
+ * signature.
+ */
 export class MirroredTrace {
   readonly #plain = new Trace();
   readonly #mirror: Trace | null;

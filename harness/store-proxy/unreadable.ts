@@ -1,7 +1,9 @@
 /** What a proxy does with a message that is too long to read, or that breaks its protocol. */
 import { warn } from "../core/warning.ts";
 
-/** A longer text is passed on whole, but only this much of it is decoded. A statement of this size may do anything. */
+/**
+ * The most bytes of a text to decode. A longer statement is still forwarded in full, and its effect counts as unknown.
+ */
 export const READ_BYTES_MAX = 32 * 1024 * 1024;
 
 const warned = new Set<string>();
@@ -11,8 +13,8 @@ export function readText(bytes: Buffer, encoding: "utf8" | "latin1" = "utf8"): s
 }
 
 /**
- * Readers throw a `RangeError` at a malformed message, as `Buffer` does. The next message cannot be found then, so the
- * connection is closed, as a server would close it. Any other error is a bug.
+ * Runs the parser `read`, and closes the connection if it throws a `RangeError`, which signals a malformed message. A
+ * real server also closes it, because the next message cannot be located. Any other error is a bug and is rethrown.
  */
 export function readOrClose(server: string, read: () => void, close: () => void): void {
   try {

@@ -2,7 +2,7 @@
 import { connect, type Socket } from "node:net";
 import { type SecureContext, TLSSocket } from "node:tls";
 
-/** `path`: a socket file. */
+/** The address of the real store: a TCP host and port, or the path of a Unix socket. */
 export type Upstream = { readonly host: string; readonly port: number } | { readonly path: string };
 
 interface WireOptions {
@@ -25,7 +25,7 @@ export class Wire {
   readonly #options: WireOptions;
   /** The responses that are held back, or null if responses are forwarded at once. */
   #kept: Buffer[] | null = null;
-  /** Responses that have passed, and wait for the rest of their pipeline. */
+  /** Released responses that are buffered until all commands of their pipeline have a response. */
   #joined: Buffer[] | null = null;
   readonly #clientSent = (bytes: Buffer): void => this.#inOneWrite(() => this.#options.clientSent(bytes));
 
@@ -52,7 +52,7 @@ export class Wire {
     return this.#options.tls !== undefined && !(this.#client instanceof TLSSocket);
   }
 
-  /** From now on the client's side is encrypted. The store's side stays plain. */
+  /** Starts TLS on the connection to the client. The connection to the store stays unencrypted. */
   beginTls(): void {
     const { tls, ended } = this.#options;
     const plain = this.#client.off("data", this.#clientSent);
@@ -75,12 +75,12 @@ export class Wire {
     else this.#kept.push(bytes);
   }
 
-  /** Keeps responses back until `flush`. */
+  /** Buffers the store's responses until `flush` is called. */
   keep(): void {
     this.#kept ??= [];
   }
 
-  /** Takes out the responses that were kept so far. The client does not get them. */
+  /** Removes and returns the buffered responses without sending them to the client. */
   takeKept(): readonly Buffer[] {
     return this.#kept?.splice(0) ?? [];
   }
@@ -91,7 +91,7 @@ export class Wire {
     if (kept.length > 0) this.#write(Buffer.concat(kept));
   }
 
-  /** The client gets no response until `sendJoined`. */
+  /** Collects responses until `sendJoined` sends them to the client in one write. */
   join(): void {
     this.#joined ??= [];
   }

@@ -7,9 +7,9 @@ export function callsBetween(start: Calls, end: Calls): Calls {
 }
 
 /**
- * How many calls one request needs. `requests` has the calls counted during each of several requests. For each
- * statement the smallest count is right, because the target's background work adds to some of the counts but not to
- * all. A frequent poll can add to all of them, so `idle` has the calls of an idle target in the time of one request.
+ * Estimates the statements per request. `requests` has the counts during each of several requests. The minimum per
+ * statement is used, because background work raises only some counts. A frequent poll raises all, so the counts of an
+ * equally long `idle` period correct for it.
  */
 export function callsOfOne(requests: readonly Calls[], idle: Calls = {}): number {
   const names = new Set(requests.flatMap((calls) => Object.keys(calls)));

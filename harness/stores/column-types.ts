@@ -1,9 +1,9 @@
-/** What the schema of an SQL table says about the numbers in its columns. */
+/** Classifies SQL columns by their declared type, as ids, decimals, or labels. */
 import type { ColumnType } from "../model/run/role-evidence.ts";
 
 export interface TypedColumn {
   readonly name: string;
-  /** As the database spells it, such as `numeric(10,2)`. */
+  /** The SQL type as the database reports it, such as `numeric(10,2)`. */
   readonly type: string;
   /** The column is a foreign key. */
   readonly isReference: boolean;

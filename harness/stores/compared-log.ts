@@ -1,4 +1,7 @@
-/** The changes of a database that has no log: the differences between one reading of all its rows and the next. */
+/**
+ * A change log for databases that provide none. It reads all rows periodically, and compares each snapshot with the
+ * previous one.
+ */
 import { setTimeout as sleep } from "node:timers/promises";
 import { SerialQueue } from "../environment/serial-queue.ts";
 import {
@@ -10,12 +13,14 @@ import {
   type Values,
 } from "../probes/tables/change-log.ts";
 
-/** A table that has more rows at the start is left out. */
+/** Tables that start with more rows than this are not compared. */
 const FIRST_ROWS_MAX = 10_000;
 /** If a table grows beyond this, the log fails. */
 const ROWS_MAX = 100_000;
 const PAUSE_MS = 100;
-/** The readings take at most about a tenth of the time. */
+/**
+ * The pause between snapshots, as a multiple of the last one's duration. So reading takes at most a tenth of the time.
+ */
 const PAUSE_PER_READING = 10;
 
 export interface TableRows {
@@ -24,7 +29,7 @@ export interface TableRows {
 }
 
 export interface RowSource extends AsyncDisposable {
-  /** Why the database has no better log, as the beginning of a sentence. */
+  /** Why no native change log is available. It is used as the start of a sentence in the report. */
   readonly reason: string;
   /** Reads a consistent snapshot with up to `limit` rows of each table that is not in `skipped`. */
   read(limit: number, skipped: readonly string[]): Promise<readonly TableRows[]>;
@@ -45,7 +50,7 @@ export class ComparedLog implements ChangeLog {
     this.#source = source;
   }
 
-  /** The log disposes of the source, also if it cannot be opened. */
+  /** Takes the first snapshot and starts polling. The log owns `source`, and disposes of it even if opening fails. */
   static async open(source: RowSource): Promise<ChangeLog> {
     const log = new ComparedLog(source);
     try {
@@ -116,7 +121,10 @@ export class ComparedLog implements ChangeLog {
   }
 }
 
-/** A table without a primary key can have equal rows, and an update of it shows as a delete and an insert. */
+/**
+ * Compares two snapshots of a table. Without a primary key, rows may be identical, and an update appears as a delete
+ * and an insert.
+ */
 function changesOf({ shape: table, rows }: TableRows, earlier: readonly Values[]): readonly RowChange[] {
   const left = new Map<string, Values[]>();
   for (const row of earlier) {

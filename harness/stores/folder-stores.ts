@@ -13,19 +13,19 @@ import { FoundDatabases } from "./sqlite/found-databases.ts";
 
 export interface FolderStore {
   readonly store: RestorableStore;
-  /** What the service has changed so far that is not restored, in sentences. */
+  /** Messages about the files that the service has changed but that cannot be restored. */
   unrestored(): readonly string[];
   /** Sentences about what is restored but not compared. */
   uncompared?(): readonly string[];
 }
 
 interface Options {
-  /** `tables.ignore`. */
+  /** The patterns from `tables.ignore` in the target file. */
   readonly ignored: readonly string[];
-  /** As for `namedStore`. */
+  /** The store that first used each table name. `namedStore` uses it to keep the names unique. */
   readonly owners: Map<string, string>;
   readonly signal: AbortSignal;
-  /** As for `Store.restorable`. */
+  /** Whether a database may track its writes with triggers. See `Store.restorable`. */
   readonly logsWrites: boolean;
 }
 

@@ -1,4 +1,4 @@
-/** The databases that a service or an init script has added to a server which ends with the run. */
+/** Saves and restores additional databases that the service or an init script created on a server that the run owns. */
 import { messageOf } from "../core/fail.ts";
 import type { RestorableStore, StoreState } from "../model/run/store-state.ts";
 import { readJoined, writeJoined } from "./joined-state.ts";
@@ -22,7 +22,7 @@ export class FurtherDatabases implements RestorableStore {
   /** The stores by name. Null means that the database cannot be restored. */
   readonly #stores = new Map<string, Promise<RestorableStore | null>>();
 
-  /** `owners`: as for `namedStore`. */
+  /** `owners` records which store first used each table name. See `namedStore`. */
   constructor(list: DatabaseList, owners: Map<string, string>) {
     this.#list = list;
     this.#owners = owners;

@@ -4,7 +4,7 @@
 import { baseNameOf } from "../model/run/writes.ts";
 import type { TableShape } from "../probes/tables/change-log.ts";
 
-/** `tables`: the names of all tables of the database. */
+/** Adds guessed foreign keys to a table. `tables` lists all table names in the database. */
 export function withGuessedReferences(shape: TableShape, tables: readonly string[]): TableShape {
   const others = tables.filter((name) => name !== shape.name);
   const guessed = Object.keys(shape.columns).flatMap((column) =>
@@ -15,7 +15,7 @@ export function withGuessedReferences(shape: TableShape, tables: readonly string
 
 function tableNamedBy(column: string, tables: readonly string[]): readonly string[] {
   const noun = column.replace(/(_id|Id)$/, "").toLowerCase();
-  // A column `credits` or `balance` beside a table of that name is an amount.
+  // A column such as `credits` or `balance` is an amount and not a foreign key, even if a table has that name.
   if (noun === column && /s$|balance|amount|stock|price|total|credit|fee|tax/.test(noun)) return [];
   const forms = [noun, `${noun}s`, `${noun}es`, noun.replace(/y$/, "ies")];
   return tables.filter((table) => forms.includes(baseNameOf(table))).slice(0, 1);

@@ -1,4 +1,4 @@
-/** Several databases as one store, because a service may create one at any time. */
+/** Saves and restores a changing set of databases as one store. A service may create a database at any time. */
 import type { RestorableStore, StoreState } from "../model/run/store-state.ts";
 
 type Stores = ReadonlyMap<string, RestorableStore>;
@@ -11,7 +11,10 @@ export async function readJoined(stores: Stores): Promise<StoreState> {
   return { tables, counters: new Map(all.flatMap((one) => [...one.counters])), hidden };
 }
 
-/** A database that is newer than the state is emptied and not deleted, because the service may keep it open. */
+/**
+ * Restores each database. One created after the checkpoint is emptied but not deleted, because the service may keep it
+ * open.
+ */
 export async function writeJoined(stores: Stores, { tables, counters, hidden }: StoreState): Promise<void> {
   const saved = hidden as ReadonlyMap<string, StoreState>;
   const gone = [...saved.keys()].find((name) => !stores.has(name));

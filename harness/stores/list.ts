@@ -1,4 +1,4 @@
-/** All stores. A new one is a folder with a `store.ts`, and an entry here. */
+/** The list of supported stores. To add a store, create a folder with a `store.ts` and add an entry here. */
 import { type Database, databasesIn, isMain } from "../environment/store.ts";
 import type { ChangeLog } from "../probes/tables/change-log.ts";
 import { mysql } from "./mysql/store.ts";
@@ -12,19 +12,21 @@ export { keepsBooksOfQueue, namesQueue } from "./redis/queue-keys.ts";
 export { sqliteLogs } from "./sqlite/file-logs.ts";
 export { sqliteControls, sqliteControlsBelow } from "./sqlite/refused-writes.ts";
 
-/** Network faults and a bench's costs apply to one database: that of the first store here that supports them. */
+/**
+ * The order matters: network faults and benchmark costs apply only to the first store in this list that supports them.
+ */
 export const STORES: readonly Store[] = [postgres, mysql, redis];
 
 export const SQL_STORES = STORES.filter(({ sql }) => sql !== undefined);
 
-/** For messages: "postgres:// or …". */
+/** The URL schemes of the SQL stores, for messages: "postgres:// or …". */
 export const SQL_SCHEMES = SQL_STORES.map(({ schemes }) => `${schemes[0]}://`).join(" or ");
 
 export function storeAt(url: string): Store | undefined {
   return STORES.find(({ schemes }) => schemes.some((scheme) => url.startsWith(`${scheme}://`)));
 }
 
-/** Throws for the URL of a store without SQL. */
+/** Returns the SQL access functions for a database URL. Throws if the store does not support SQL. */
 export function sqlAt(url: string, context?: FileContext): SqlAccess {
   if (url.startsWith(SQLITE_PREFIX)) return sqliteAccess(context);
   const sql = storeAt(url)?.sql;
@@ -38,7 +40,7 @@ export async function changeLogAt(url: string, options: ChangeLogOptions): Promi
   return (await import("./sqlite/change-log.ts")).openChangeLog(pathOf(url, { directory: ".", names: {} }), options);
 }
 
-/** The databases that a bench measures. `urls`: those of an environment, by their names in the target file. */
+/** The databases that a benchmark measures. `urls` maps database names in the target file to their URLs. */
 export function mainDatabases(urls: Readonly<Record<string, string>>): readonly Database<Store>[] {
   return databasesIn(STORES, urls).filter(isMain);
 }

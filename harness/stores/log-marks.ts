@@ -21,13 +21,13 @@ export class LogMarks implements Disposable {
   #ask: (() => Promise<unknown>) | null = null;
   #timer: NodeJS.Timeout | undefined;
 
-  /** `ask` asks for the end of the log, and calls `note`. */
+  /** Starts polling. `ask` must query the log's current end position and pass it to `note`. */
   start(ask: () => Promise<unknown>): void {
     this.#ask = ask;
     this.#timer = setInterval(() => this.mark(), MARK_EVERY_MS).unref();
   }
 
-  /** The highest position that was noted. */
+  /** The highest log position seen so far. */
   get last(): bigint {
     return this.#marks.at(-1)?.position ?? 0n;
   }
@@ -49,7 +49,7 @@ export class LogMarks implements Disposable {
     this.#marks.push({ position, askedMs });
   }
 
-  /** The earliest time of the commit that ends at this position. Ask in the order of the log. */
+  /** The earliest possible time of the commit at this log position. Call this with positions in ascending order. */
   fromMsOf(position: bigint): number {
     while ((this.#marks[this.#passed + 1]?.position ?? position) < position) this.#passed += 1;
     return this.#marks[this.#passed]?.askedMs ?? 0;

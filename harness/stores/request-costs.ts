@@ -1,4 +1,4 @@
-/** What one request costs in all stores that can count, measured with as many requests as needed. */
+/** Measures the cost of one request, such as statements and commits, in every store that has counters. */
 
 import type { Cost } from "../model/run/cost.ts";
 import { type Calls, callsBetween, callsOfOne } from "./calls.ts";

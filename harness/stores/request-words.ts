@@ -1,7 +1,10 @@
-/** The words that the requests of a target carry as data. A key or a file may have one in its name, in place of an id. */
+/**
+ * Collects the words that requests send as data, such as user names. A Redis key or a file name may contain one instead
+ * of an id.
+ */
 import type { Target } from "../model/target/target.ts";
 
-/** Words with a digit count as data anyway. */
+/** Matches words without digits. Words with a digit need no list, because they always count as data. */
 const WORD = /^\D{1,32}$/;
 
 interface Requests extends Pick<Target, "rows"> {

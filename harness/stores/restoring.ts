@@ -1,4 +1,4 @@
-/** What the restorable stores share. */
+/** Limits and helpers shared by all stores that support checkpoints. */
 
 import { grouped } from "../core/grouped.ts";
 import { hasLargeCell } from "../model/run/large-cells.ts";
@@ -11,13 +11,19 @@ import { areSameRows, rowsOf, tableOf } from "../model/run/table-state.ts";
  * never be released.
  */
 export const RESTORE_LOCK_MS = 2_000;
-/** A table up to this size is written whole, so that a query without `order by` gives its rows in the same order. */
+/**
+ * A table with at most this many rows is restored completely, so that a query without `order by` returns the same row
+ * order.
+ */
 export const SMALL_TABLE_ROWS = 300;
-/** Limit for the rows of the larger tables that each checkpoint scans. Above it, triggers log their writes. */
+/**
+ * The most rows of large tables that a checkpoint scans in total. Above it, triggers log the writes to those tables
+ * instead.
+ */
 const SCANNED_ROWS_MAX = 2_000;
-/** After so many writes, a scan is cheaper than the log. */
+/** With this many logged writes, scanning the tables is cheaper than reading the write log. */
 export const LOGGED_WRITES_MAX = 20_000;
-/** A table that keeps losing its trigger, or that cannot get one, is scanned. */
+/** How often to try adding the write log trigger to a table. After that, the table is always scanned. */
 export const WATCH_TRIES_MAX = 5;
 
 export interface Rewrite {
@@ -49,7 +55,7 @@ export function worthWatching<Table>(unwatched: readonly Table[], rowsIn: (table
   return large.reduce((sum, table) => sum + rowsIn(table), 0) > SCANNED_ROWS_MAX ? large : [];
 }
 
-/** Lets a large table that was fetched whole share the rows of its earlier versions, even if it was empty meanwhile. */
+/** Saves memory by sharing unchanged rows between full fetches of a large table, even if it was empty in between. */
 export class SharedRows {
   readonly #last = new Map<string, Rows>();
 
@@ -86,7 +92,7 @@ export function editedRows(read: StoreState["tables"], given: StoreState["tables
     }
     const inOrder = rowsOf(other);
     for (const [at, [id, row]] of [...table.rows].entries()) {
-      // The id of a row without a key changes with its values.
+      // Fall back to the row's position, because a row without a primary key gets a new id when its values change.
       const now = other.rows.get(id) ?? inOrder[at] ?? row;
       if (!isSameRow(row, now)) edited.set(row, now);
     }

@@ -7,7 +7,7 @@ import { Failure } from "../core/fail.ts";
 export const ROWS_MAX = 1_000_000;
 /** The share of the heap for checkpoints. The rest is for the run itself, and for garbage. */
 const HEAP_SHARE = 0.6;
-/** What a row takes in memory, as measured. Its text is there twice: in its cells, and in the index for searches. */
+/** The measured memory cost of a row. Its text is stored twice: in its cells, and in the search index. */
 const COST = { rowBytes: 260, cellBytes: 40, textTimes: 2 };
 /** A table is measured again when it has grown by this share, and by this many rows. */
 const GROWTH = { share: 0.25, rows: 1_000 };
@@ -17,14 +17,14 @@ export interface TableSize {
   readonly name: string;
   readonly rows: number;
   readonly columns: number;
-  /** Resolves to the length of all its values as texts. */
+  /** Resolves to the total length of the table's values as text. */
   characters(): Promise<number>;
 }
 
 /** No trial can run after this error, so it ends the run as a failing test does. */
 export class TooManyRows extends Failure {}
 
-/** All environments of a run share one heap. */
+/** All open budgets. They are added up, because all environments of a run share one heap. */
 const open = new Set<RowBudget>();
 
 export class RowBudget implements Disposable {

@@ -1,12 +1,14 @@
-/** The SQL that differs between stores when `init` looks for the ground truth. */
+/** The dialect-specific SQL that `init` needs to find an operation's effects in a database. */
 export interface SqlSyntax {
-  /** Lists each readable column, as `owner`, `name`, and `type`. Names are written as SQL needs them. */
+  /**
+   * A query that lists each readable column as `owner` (its table), `name`, and `type`. The names are quoted for SQL.
+   */
   readonly columns: string;
   /** SQL for the transaction that wrote a row. */
   readonly transaction: string;
   /** How to write `key` as a column name. */
   readonly key: string;
   asText(column: string): string;
-  /** The text at a JSON pointer of a JSON column. */
+  /** Returns SQL that extracts the text at a JSON pointer from a JSON column. */
   inJson(column: string, pointer: string): string;
 }

@@ -1,6 +1,6 @@
 /**
- * Everything that Idemproof knows about a kind of store. A missing member switches its feature off for that store.
- * Reading a target file loads every store, so each one imports its driver and its other code only when it is called.
+ * The interface that each kind of store implements. Omitting an optional member disables that feature. Members import
+ * their drivers lazily, because reading a target file loads every store.
  */
 import type { StartedStore } from "../environment/store.ts";
 import type { RestorableStore } from "../model/run/store-state.ts";
@@ -32,20 +32,26 @@ export interface Store extends StartedStore {
    * user bypasses it and the run may not change users.
    */
   rowSecurity?(url: string, mayChangeUsers: boolean, signal: AbortSignal): Promise<RowSecurity | string | null>;
-  /** For a store that a query of the target file can read. */
+  /** Runs the target file's SQL queries. Absent for a store without SQL. */
   readonly sql?: SqlAccess;
-  /** Does a commit survive a crash of the machine? A bench refuses a server where it does not. */
+  /** Whether commits survive a machine crash. Benchmarks refuse a server without durable commits. */
   isDurable?(url: string): Promise<boolean>;
   /** Counts statements, commits, and bytes for a bench. */
   costMeter?(url: string, roundTrips?: () => number): Promise<OpenedMeter>;
-  /** Counts commands for a bench, beside the costs in the target's database. */
+  /**
+   * Opens a command counter for benchmarks, as for Redis. Its count is reported in addition to the main database's
+   * costs.
+   */
   commandCounter?(url: string): Promise<CommandCounter>;
   /**
    * Measures the key records for a bench. Returns null if `records` in the target file shows that they are in another
    * store.
    */
   growth?(url: string, records: TargetFile["records"]): StoreGrowth | null;
-  /** The size of these tables or keys, for a bench that has found the key records by itself. */
+  /**
+   * Measures the table or key named `place`. A benchmark uses this after it has detected where idempotency keys are
+   * stored.
+   */
   sizeOf?(url: string, place: string): Promise<StoreBytes & { readonly records: number }>;
 }
 
@@ -73,12 +79,15 @@ export interface ChangeLogOptions {
   readonly isOwnServer: boolean;
   /** Set for a load run. The log then keeps nothing that grows with the changes, in memory or in the database. */
   readonly isEndless?: boolean;
-  /** For a store without tables: words of requests that a key may have in its name (`requestWords`). */
+  /**
+   * Words from requests that count as data if they appear in a key's name. Used by stores without tables. See
+   * `requestWords`.
+   */
   readonly values?: readonly string[];
 }
 
 export interface StoreGrowth {
-  /** What grows, for the report. */
+  /** The report's name for the measured storage, such as a table name. */
   readonly name: string;
   read(): Promise<StoreBytes>;
 }

@@ -1,7 +1,7 @@
 import { hostOf } from "../core/host.ts";
 import type { StoreEndpoint } from "../environment/store.ts";
 
-/** For URLs of the usual form, `scheme://host:port`. */
+/** Builds a store's endpoint from a URL of the form `scheme://host:port`. */
 export function tcpEndpoint(text: string, defaultPort: number, usesTls = false): StoreEndpoint {
   const url = new URL(text);
   return {

@@ -1,4 +1,7 @@
-/** The statement that gives some cells of one row other values. Every SQL store converts a text to the type of its column. */
+/**
+ * Builds an `update` statement for one row. All values are string literals, which every SQL store converts to the
+ * column's type.
+ */
 import type { StoredRow } from "../probes/tables/change-log.ts";
 import { sqlText } from "./written-row.ts";
 

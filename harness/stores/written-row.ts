@@ -9,7 +9,7 @@ export interface WrittenRow {
 }
 
 export interface Cell {
-  /** As SQL names the column, with quotes if it needs them. */
+  /** The column name as written in SQL, quoted if necessary. */
   readonly column: string;
   readonly type: string;
   readonly text: string | null;

@@ -99,7 +99,7 @@ export function stepCommandProblems(file: Json, owner: Path, step: Json): readon
     ...["request", "header", "follow"]
       .filter((key) => key in step)
       .map((key) => `found \`${key}\` beside \`command\`, expected only one of them`),
-    // A value from the service must never reach a shell.
+    // Reject all other placeholders, because a value from the service must never reach a shell.
     ...[...new Set(namesIn(String(step["command"])))]
       .filter((name) => name !== "operation")
       .map(

@@ -9,7 +9,9 @@ import type { Mistake } from "./mistake.ts";
 import { usesCompose } from "./rules/compose-rules.ts";
 import { namesGivenToReplicas } from "./start-texts.ts";
 
-/** `written`: the file as its author wrote it, which shows whether it names a profile. */
+/**
+ * `written` is the file before defaults were applied. If it has no `contract.extends`, the contract `webhook` is used.
+ */
 export function withDeliveries(
   file: TargetFile,
   deliveries: Readonly<Record<string, Delivery>>,
@@ -38,7 +40,7 @@ const MESSAGE_ID = { header: "message-id" };
 
 const FORM_TYPE = /^content-type: application\/x-www-form-urlencoded/i;
 
-/** The beginning of a message whose rest is missing. No receiver can ever process it. */
+/** Truncated JSON, used as an invalid message that no receiver can process. */
 const UNREADABLE = '{"reference":';
 
 function operationOf({ webhook, queue = "", headers, body, setup, sign, slow, fails }: Delivery): TargetOperation {

@@ -13,11 +13,13 @@ import { decodedText } from "./text/text-encoding.ts";
 
 /** Shorter values are not redacted, because they also occur by chance. */
 const CHARACTERS_MIN = 6;
-/** Any value of such a variable is a secret, even a plain word. */
+/** Matches the names of variables whose value is always a secret, even if it is an ordinary word. */
 const SECRET_NAME = /(pass(word|wd|phrase)?|pwd?|secret|token|salt|pepper|mnemonic|(^|_)pin)(_?\d+)?$/;
 const LIKELY_NAME = /key|token|pass|auth|sign|hmac|hash|salt|cred|private|licen[cs]e|cookie|seed/;
 const SETTING_NAME = /(^|_)(id|name|host|header|prefix|table|path|file|dir|ttl|model|version|bucket|queue|topic)$/;
-/** Words, a number with its unit, a host, a path, or an e-mail address. */
+/**
+ * Matches values that look like ordinary settings: words, a number with its unit, a host, a path, or an email address.
+ */
 const SETTING = /^([a-z_ ,:-]+|[A-Z_]+|\d+[a-z]*|[a-z\d.@-]+\.[a-z]+(:\d+)?|[\d.:]+|\.*\/[a-z\d/._-]*)$/;
 /** Matches alternating letters and digits, which do not occur in words. */
 const RANDOM = /\d[a-z]+\d|[a-z]\d+[a-z]/i;
@@ -50,7 +52,8 @@ export function envFileSecrets(file: TargetFile, directory: string): readonly st
 function pathsOf({ start }: TargetFile, directory: string): readonly string[] {
   if (start === undefined) return [];
   const own = resolve(directory, start.directory ?? ".");
-  // Loaders also search the folders above, and a project may keep its file in one such as `config`.
+  // Search parent folders, as env file loaders do. Also search subfolders, because a project may keep the file in one
+  // such as `config`.
   const folders = [directory, ".", "..", "../..", ...namesIn(own)].map((one) => resolve(own, one));
   const found = folders.flatMap((folder) =>
     namesIn(folder).flatMap((name) => (ENV_FILE.test(name) && !SAMPLE.test(name) ? resolve(folder, name) : [])),
@@ -67,7 +70,10 @@ function isSecret(name: string, value: string): boolean {
   return isSecretField(name) || LIKELY_NAME.test(name) || isRandom(value);
 }
 
-/** The host of a URL stays readable, because the message about a blocked connection names it. */
+/**
+ * Finds secrets inside a value, including random parts of a URL's path. The host is not redacted, because the error
+ * about a blocked connection shows it.
+ */
 function partsOf(value: string): readonly string[] {
   const path = /^https?:\/\/[^/]+([^?#]*)/.exec(value)?.[1] ?? "";
   return [...secretsInMessage({ body: value }), ...path.split("/").filter(isRandom)];

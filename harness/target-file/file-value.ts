@@ -1,4 +1,4 @@
-/** Looks into the value of a target file as its author wrote it, before a schema has checked it. */
+/** Helpers to read a parsed target file before it has been validated. */
 import { isMap } from "../core/json.ts";
 
 export type Json = Readonly<Record<string, unknown>>;
@@ -31,7 +31,7 @@ export interface PlacedText {
   readonly text: string;
 }
 
-/** Every text at or below a path. */
+/** Collects every string at or below a path, each with its own path. */
 export function textsIn(file: unknown, path: Path): readonly PlacedText[] {
   const value = valueIn(file, path);
   if (typeof value === "string") return [{ path, text: value }];

@@ -1,13 +1,13 @@
-/** One mistake in a target file, in the words of its author: where it is, what was found, and what was expected. */
+/** A validation error in a target file: where it is, what was found, and what was expected. */
 import { withoutEnvironment } from "../model/target/secrets.ts";
 
 export interface Mistake {
   readonly path: readonly PropertyKey[];
-  /** The mistake is the name itself, not the value under it. */
+  /** True if the YAML key at `path` is wrong, rather than its value. */
   readonly isName?: boolean;
-  /** `found …, expected …` */
+  /** The message, in the form `found …, expected …`. */
   readonly problem: string;
-  /** The known name that an unknown one was most likely meant to be. */
+  /** For an unknown key, the valid key that the author probably meant. */
   readonly meant?: string;
 }
 
@@ -45,7 +45,10 @@ export function foundAt(path: readonly PropertyKey[], value: unknown): string {
   return typeof value === "string" && value !== "" ? foundSecret(value) : found(value);
 }
 
-/** Names the first unusual character, which is the usual mistake in a token that was copied. */
+/**
+ * Describes a secret without showing it. Reports its first unusual character, because a copied token often contains one
+ * by mistake.
+ */
 export function foundSecret(text: string): string {
   const index = text.search(/[^\t\x20-\x7e\xa1-\xff]/);
   if (index < 0) return "a text (not shown: it may be a secret)";

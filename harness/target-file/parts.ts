@@ -1,4 +1,7 @@
-/** A file can describe the requests of clients, deliveries, and groups of related messages. A run tests one part. */
+/**
+ * A target file has up to four parts: client requests, deliveries, groups of related messages, and journeys. Each run
+ * tests one part.
+ */
 import { groupOutlinesOf, groupsIn } from "../model/target/related.ts";
 import type { Setup } from "../model/target/setup.ts";
 import type { Delivery, DescribedTarget, TargetFile } from "../model/target/target.ts";
@@ -27,8 +30,8 @@ export function partsIn({ journeys, ...whole }: TargetFile, written: unknown): r
 }
 
 /**
- * The part that is asked for, or else the first one. `written`: the file as its author wrote it, which shows whether it
- * names a profile.
+ * Extracts the part `asked`, or by default the file's first part. `written` is the file before defaults were applied,
+ * and shows whether its author chose a contract.
  */
 export function partOf({ journeys, ...whole }: TargetFile, written: unknown, asked: Part | null): FilePart {
   const operations = Object.entries(whole.operations).filter(([name]) => !isOnlyMember(written, name));

@@ -1,4 +1,7 @@
-/** What the groups of `related` mean for their members. It reads the file as written, so that the rules can use it too. */
+/**
+ * Looks up the `related` groups and shared setup steps of an operation or delivery. It reads the unvalidated file, so
+ * that the validation rules can use it too.
+ */
 
 import { isMap } from "../core/json.ts";
 import { namesIn } from "../core/placeholder.ts";
@@ -24,7 +27,7 @@ export function pathOfMember(file: unknown, member: string): Path | undefined {
   return SECTIONS.map((section) => [section, member]).find((path) => isMap(valueIn(file, path)));
 }
 
-/** The steps of the group, then those that only a member has. */
+/** Merges the group's setup steps with those of its members. The group's steps come first, and win if names clash. */
 export function setupOfGroup(file: unknown, group: string): Json {
   const owners = [["related", group], ...membersOf(file, group).map((member) => pathOfMember(file, member) ?? [])];
   const steps = owners.flatMap((owner) => Object.entries(mapIn(file, [...owner, "setup"])));
@@ -42,12 +45,12 @@ export function wholeSetupOf(file: unknown, group: string): Json {
   return { ...setups.find(isNeeded), ...own };
 }
 
-/** The names of the steps that a member gets from its groups. */
+/** The names of the setup steps that a member inherits from its groups. */
 export function sharedStepsOf(file: unknown, member: string): readonly string[] {
   return groupsWith(file, member).flatMap((group) => Object.keys(setupOfGroup(file, group)));
 }
 
-/** The names of the values that these steps give: their own, and those under `more`. */
+/** The placeholder names that a setup defines: each step's name, and the names under its `more`. */
 export function valuesOfSetup(setup: Json): readonly string[] {
   return Object.entries(setup).flatMap(([name, step]) => [name, ...Object.keys(mapIn(step, ["more"]))]);
 }

@@ -1,4 +1,4 @@
-/** The body of an operation's request, before a schema has checked it. */
+/** Helpers to read an operation's request body before the target file has been validated. */
 import { fieldIn, isPattern, isValidPattern } from "../core/field.ts";
 import { isMap, parseJson } from "../core/json.ts";
 import { type Json, valueIn } from "./file-value.ts";

@@ -1,4 +1,7 @@
-/** Reads the snapshot of a journey: for each route, what its repeat did, or the owner's answer. */
+/**
+ * Reads a journey's snapshot file. For each route, it holds either the observed result of a repeated request, or the
+ * user's decision, such as `once`.
+ */
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import { messageOf } from "../core/fail.ts";
@@ -33,13 +36,15 @@ interface Snapshot {
   readonly saved: Record<string, readonly RepeatEffect[]>;
   /** Missing in snapshots that earlier releases wrote. */
   logs?: readonly string[];
-  /** Only for a suite: the routes with a request that does not replay. */
+  /** For a recorded test suite: the routes with a request that cannot be replayed. */
   notReplayed?: readonly string[];
   /** Each problem begins with its line number. */
   readonly problems: string[];
 }
 
-/** An answer in the target file wins over one in the snapshot. */
+/**
+ * Merges each journey's snapshot file into the target file. If both have a decision for a route, the target file wins.
+ */
 export function withSnapshots(file: TargetFile, directory: string): { file: TargetFile; mistakes: readonly Mistake[] } {
   const mistakes: Mistake[] = [];
   if (file.journeys === undefined) return { file, mistakes };
@@ -95,7 +100,10 @@ function addLogs(snapshot: Snapshot, value: unknown): string | undefined {
   return undefined;
 }
 
-/** The reasons are for the reader, so a plain list of routes is valid too. Returns what is wrong. */
+/**
+ * Reads the routes under `not replayed`. Their reasons are optional, so a plain list is also valid. Returns an error
+ * message, if any.
+ */
 function addNotReplayed(snapshot: Snapshot, value: unknown): string | undefined {
   const routes = [value ?? []].flat().flatMap((one) => (isMap(one) ? Object.keys(one) : String(one)));
   snapshot.notReplayed = [...(snapshot.notReplayed ?? []), ...routes];
@@ -106,7 +114,7 @@ function addNotReplayed(snapshot: Snapshot, value: unknown): string | undefined 
   );
 }
 
-/** Returns what is wrong with the line. */
+/** Adds one route's line to the snapshot. Returns an error message if the line is invalid. */
 function addLine({ answers, saved }: Snapshot, route: string, value: unknown): string | undefined {
   if (!ROUTE.test(route))
     return `found ${JSON.stringify(route)}, expected \`logs\`, or a method and a path, ${EXAMPLE}`;

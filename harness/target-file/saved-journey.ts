@@ -1,4 +1,4 @@
-/** Reads a `.journey.yaml` file, and names every mistake in it as for a target file. */
+/** Reads and validates a `.journey.yaml` file. Errors are reported in the same format as for a target file. */
 import { suggestion } from "../core/nearest-name.ts";
 import { namesIn } from "../core/placeholder.ts";
 import { type SavedStep, savedJourney } from "../model/target/journeys.ts";
@@ -11,7 +11,7 @@ import { failureOf } from "./target-file.ts";
 import { textIn } from "./text/file-text.ts";
 import { YamlSource } from "./text/yaml-source.ts";
 
-/** Throws a `usage` failure that lists every mistake. `${env:NAME}` is checked, and stays in the steps. */
+/** Throws a `usage` failure that lists every mistake. `${env:NAME}` placeholders are validated but not replaced. */
 export async function readSavedJourney(path: string): Promise<readonly SavedStep[]> {
   const source = new YamlSource(await textIn(path, "journey"));
   if (source.value === undefined) throw failureOf(path, source.problems, "journey");

@@ -6,7 +6,7 @@ import { isMap } from "../core/json.ts";
 import { mapIn } from "./file-value.ts";
 import type { Mistake } from "./mistake.ts";
 
-/** A larger file is not a config file. */
+/** The size limit for a template. No config file is larger. */
 const TEMPLATE_BYTES_MAX = 1024 * 1024;
 
 interface WithTemplates {

@@ -38,7 +38,7 @@ import { otherKindOf } from "./text/foreign-text.ts";
 import { type PlacedProblem, YamlSource } from "./text/yaml-source.ts";
 import { unusedKeyWarnings } from "./unused-keys.ts";
 
-/** The first mistakes are the ones to correct first. */
+/** The most mistakes to list. The earliest in the file are kept, because they should be fixed first. */
 const MISTAKES_LISTED_MAX = 50;
 /** The positions of these keys are kept, because only a run can find mistakes in their queries. */
 const QUERIES = ["effects", "totals", "records"];
@@ -68,7 +68,7 @@ export async function readTarget(path: string): Promise<DescribedTarget> {
   return { ...target, places: Object.fromEntries(places) };
 }
 
-/** Checks an object in the same way: for `--url`, and for targets that are described in TypeScript. */
+/** Validates a target that is given as an object instead of a file, as with `--url` or the TypeScript API. */
 export function parseTarget(
   input: unknown,
   directory: string,
@@ -149,7 +149,10 @@ function contractIn(file: DescribedTarget["file"]): Contract {
   return volatile.length === 0 ? contract : { ...contract, replay: { ...contract.replay, volatile } };
 }
 
-/** A processor that ignores keys charges again at every call, so the target must ask before it calls again. */
+/**
+ * Makes `no-blind-reexecution` mandatory if the payment processor ignores keys. Each call then charges again, so the
+ * target must look up the charge before it retries.
+ */
 function forProcessor(profile: Contract, { processor }: DescribedTarget["file"]): Contract {
   if (processor?.honoursKeys !== false) return profile;
   return { ...profile, levels: { ...profile.levels, "no-blind-reexecution": "must" } };
@@ -179,7 +182,10 @@ function withoutRepetitions(mistakes: readonly Mistake[]): readonly Mistake[] {
   return [...firstOf.values()];
 }
 
-/** A mistake in a value that aliases repeat is listed once, where the value is. */
+/**
+ * Builds one error that lists the problems by position. A value that YAML aliases repeat is reported once, at its
+ * definition.
+ */
 export function failureOf(file: string, problems: readonly PlacedProblem[], kind: FileKind = "target"): Failure {
   const lines = new Map<string, string>();
   const sorted = [...problems].sort((one, other) => one.line - other.line || one.column - other.column);

@@ -1,4 +1,7 @@
-/** Updates the part `not replayed` in the snapshot of a suite. The entries that stay keep their reasons and comments. */
+/**
+ * Updates the `not replayed` section in a test suite's snapshot file. Remaining entries keep their reasons and
+ * comments.
+ */
 import { isMap, isNode, parseDocument, YAMLMap } from "yaml";
 import type { RouteGap } from "../model/run/route-facts.ts";
 import { plainRoute } from "../model/target/journeys.ts";

@@ -17,7 +17,7 @@ export interface SeenRoute {
   readonly route: string;
   /** One effect for each way in which the journey uses the route. Empty if the route was not tested. */
   readonly effects: readonly RepeatEffect[];
-  /** A comment for a new line. */
+  /** A YAML comment to append if the route is added to the snapshot file. */
   readonly remark?: string | undefined;
 }
 

@@ -13,7 +13,7 @@ import { allStopped } from "../runner/wind-down.ts";
 import { OVERDUE, SAME_SIGNAL_MS, SIGNALS, type ToWatchdog, WIND_DOWN_MS } from "./interruption-rules.ts";
 
 const controller = new AbortController();
-// Every server of every environment listens to this signal. Node would warn about a leak with so many listeners.
+// Disables Node's listener leak warning, because every server of every environment listens to this signal.
 setMaxListeners(0, controller.signal);
 
 let watchdog: Worker | undefined;
@@ -23,15 +23,15 @@ let isExiting = false;
 let firstSignalAt: number | undefined;
 let advice = (): readonly string[] => [];
 
-/** Call it once, before anything else. */
+/** Installs the signal handlers and starts the watchdog thread. Call it once, before anything else. */
 export function watchSignals(): void {
   for (const signal of SIGNALS) process.on(signal, onSignal);
   process.on(OVERDUE, leaveComputation);
-  // An empty `env` keeps the programs in NODE_OPTIONS out of the thread.
+  // An empty `env` stops the thread from loading the modules that NODE_OPTIONS preloads.
   const options = { execArgv: ["--expose-internals"], env: {} };
   try {
     watchdog = new Worker(new URL("./watchdog.js", import.meta.url), options);
-    // Without the thread, a signal still ends every command that is not computing.
+    // Ignores a failed watchdog. Signals still work without it, unless the main thread is busy.
     watchdog.on("error", () => undefined);
     watchdog.unref();
   } catch {
@@ -39,7 +39,10 @@ export function watchSignals(): void {
   }
 }
 
-/** Aborted by the first SIGINT or SIGTERM. A second one ends the process at once, and the reaper cleans up. */
+/**
+ * Returns a signal that aborts on the first SIGINT or SIGTERM. A second one ends the process at once, and the cleanup
+ * process (reaper) stops what is left.
+ */
 export function interruption(): AbortSignal {
   windsDown = true;
   tell("winds-down");
@@ -54,13 +57,16 @@ export function expectSignal(): void {
   isUsualEnd = !controller.signal.aborted;
 }
 
-/** Call it between computing a verdict and printing it. Only a whole turn of the event loop delivers a signal. */
+/**
+ * Yields a full turn of the event loop, so that pending signals are delivered. Call it between computing a verdict and
+ * printing it.
+ */
 export async function seeSignals(): Promise<void> {
   await setImmediate();
   await setImmediate();
 }
 
-/** `lines` says what the user can do if the command has to end before its reports. */
+/** Sets the advice to print if an interrupted command must exit before it has written its reports. */
 export function adviseAtDeadline(lines: () => readonly string[]): void {
   advice = lines;
 }
@@ -82,7 +88,10 @@ function onSignal(): void {
   controller.abort();
 }
 
-/** The journals write their last events at the exit, and the reaper ends what the run has started. */
+/**
+ * Exits at once. Exit handlers write the last history events, and the cleanup process (reaper) stops what the run
+ * started.
+ */
 function leave(): never {
   isExiting = true;
   const overProgress = process.stderr.isTTY ? "\r\u001b[2K" : "";

@@ -76,7 +76,7 @@ function heartbeat(print: (text: string) => void, everyMs: number, printsAll: bo
   let lastPart = -1;
   let waitedFor: string | undefined;
   const startedAt = Date.now();
-  /** When the latest step began, or had its latest line. */
+  /** The time when the current step began or last printed a line. */
   let toldAt = Date.now();
   let timer: NodeJS.Timeout | undefined;
   const note = (line: Line, isPrinted: boolean): void => {

@@ -6,7 +6,7 @@ import { createRequire } from "node:module";
 import { parentPort } from "node:worker_threads";
 import { OVERDUE, SAME_SIGNAL_MS, SIGNALS, type ToWatchdog, WIND_DOWN_MS } from "./interruption-rules.ts";
 
-/** A main thread that has not reacted after this time is computing. */
+/** If the main thread has not exited this long after the deadline, the watchdog treats it as busy and ends it. */
 const REACTION_MS = 200;
 /**
  * The delay before SIGKILL. Nothing else stops a main thread that is blocked in a system call, such as a read from an
@@ -35,7 +35,7 @@ function listenForSignals(): void {
       startListeningIfSignal(signal);
     }
   } catch {
-    // The main thread still reports each signal that it sees.
+    // Continues without the internal API, because the main thread still forwards each signal that it sees.
   }
 }
 
@@ -47,7 +47,7 @@ function onSignal(): void {
   setTimeout(() => process.kill(process.pid, "SIGKILL"), deadlineMs + KILL_AFTER_MS);
 }
 
-/** The inspector runs code in the main thread even in the middle of a loop. It opens no port for this. */
+/** Ends a busy main thread through the inspector, which can run code there even during a loop. This opens no port. */
 async function endMainThread(): Promise<void> {
   // Some builds of Node.js have no inspector.
   const inspector = await import("node:inspector").catch(() => null);

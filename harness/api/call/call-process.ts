@@ -1,4 +1,6 @@
-/** The process of one call of the API. It does one job, sends progress and the report to the caller, and ends. */
+/**
+ * The child process that runs one API call. It does one job, sends progress and the report to its parent, and exits.
+ */
 import { setMaxListeners } from "node:events";
 import { bugText, onUncaught } from "../../core/bug.ts";
 import { Failure } from "../../core/fail.ts";
@@ -40,7 +42,7 @@ process.on("message", (message: ToCall) => {
 async function work(job: Job): Promise<void> {
   const ending = await doJob(job, { signal: controller.signal, progress }).then((report) => ({ report }), endingFor);
   send(ending, () => {
-    // The process ends by itself after its last child, so that the caller finds nothing running.
+    // Lets this process exit after its last child process, so that nothing is still running when the API call returns.
     process.channel?.unref();
     setTimeout(quit, ENDING_MS_MAX).unref();
   });

@@ -13,7 +13,10 @@ import type { Ending, FromCall, Job, JobReport, ToCall } from "./messages.ts";
 const STDERR_CHARACTERS_MAX = 2_000;
 const OUT_OF_HEAP = "ran out of memory: raise its heap with NODE_OPTIONS=--max-old-space-size=<MiB>";
 
-/** Settles when the process has ended. It uses no timer, since the caller's timers may be fake. */
+/**
+ * Runs the job in a child process, and settles when that process has exited. Uses no timer, because the caller may have
+ * fake timers.
+ */
 export async function call<Returned extends JobReport>(
   job: Job,
   { signal, onProgress, cwd }: CheckOptions,
@@ -56,7 +59,7 @@ function endingOf(child: ChildProcess, listener: (progress: Progress) => void): 
     isOutOfHeap ||= (stderr + text).includes("heap out of memory");
     stderr = (stderr + text).slice(-STDERR_CHARACTERS_MAX);
   });
-  // Under `node --watch`, Node.js sends messages of its own too.
+  // Ignores unknown messages, because Node.js sends its own under `node --watch`.
   child.on("message", (message: FromCall) => {
     if ("progress" in message) listener(message.progress);
     else if ("report" in message || "error" in message) ending ??= message;

@@ -1,8 +1,11 @@
-/** Checks the first argument of a call, since JavaScript callers have no compiler. */
+/** Validates the first argument of an API call at run time, because JavaScript callers have no type checks. */
 import { fileURLToPath } from "node:url";
 import { IdemproofError } from "../idemproof-error.ts";
 
-/** The schema of a target is checked later. Here, the object must be data that reaches another process unchanged. */
+/**
+ * Checks that the target is a path, or plain data that can be sent to the child process unchanged. Its schema is
+ * checked later.
+ */
 export function checkedTarget(target: unknown): string | object {
   if (kindOf(target) !== "Object")
     return checkedPath("target", target, "the path of a target file, or a target object");
@@ -13,7 +16,7 @@ export function checkedTarget(target: unknown): string | object {
 export function checkedPath(name: string, path: unknown, expected: string): string {
   if (isText(path)) return path;
   if (kindOf(path) !== "URL" || (path as URL).protocol !== "file:") throw wrongValue(name, path, expected);
-  // The fragment chooses a part of a target file.
+  // Keeps the URL fragment, such as `#deliveries`, because it selects a part of the target file.
   return fileURLToPath(String(path)) + (path as URL).hash;
 }
 
@@ -42,7 +45,7 @@ export function wrongValue(name: string, value: unknown, expected: string): Idem
   return new IdemproofError("usage", `${name}: found ${described(value)}, expected ${expected}`);
 }
 
-/** Never quotes a string, which may hold a password. */
+/** Describes a value for an error message. Never shows the content of a string, which may hold a password. */
 function described(value: unknown): string {
   if (value === null || ["number", "boolean", "undefined"].includes(typeof value)) return String(value);
   if (value === "") return "an empty string";

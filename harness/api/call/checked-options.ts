@@ -75,7 +75,7 @@ const merge: Record<keyof MergeOptions, Rule> = {
   failOnLimits: run.failOnLimits,
 };
 
-/** Returns the options that the process of the call needs. */
+/** Validates the options, and returns those that the child process needs. */
 export function checkedOptions(job: Exclude<Job["name"], "load">, options: RunOptions): Choices {
   return checkedBy({ run, explore, fuzz, check, merge }[job], job, options);
 }
@@ -107,7 +107,7 @@ export function checkedBy(named: Readonly<Record<string, Rule>>, job: string, op
 export function withOptionNames(given: string): string {
   const names = Object.keys({ ...run, ...merge });
   const optionOf = (flag: string): string | undefined => names.find((name) => flagOf(name) === flag);
-  // A flag later in the message may be a part of a command, so it stays.
+  // Renames only a flag at the start of the message. A later flag may be part of a shell command.
   const message = given.replace(/^--[a-z-]+(?=:)/, (flag) => optionOf(flag) ?? flag);
   const hints = [...new Set(message.match(/--[a-z-]+/g))].flatMap((flag) =>
     optionOf(flag) === undefined ? [] : `In the API, ${flag} is the option ${optionOf(flag)}`,

@@ -1,4 +1,6 @@
-/** Does the job of a call with the functions that the command line uses. It loads only the code of that job. */
+/**
+ * Runs the job of an API call with the same functions as the command line. Imports only the code that this job needs.
+ */
 import { randomUUID } from "node:crypto";
 import { join, resolve } from "node:path";
 import { saveReports } from "../reports/save-reports.ts";

@@ -1,4 +1,4 @@
-/** What the caller's process and the process of a call send each other. */
+/** The messages between the calling process and the child process that runs an API call. */
 import type { IdemproofError } from "../idemproof-error.ts";
 import type { LoadChoices } from "../load/load-choices.ts";
 import type { LoadReport, Progress, Report } from "../public-types.ts";

@@ -1,4 +1,4 @@
-/** The report that a call returns. No field of it says "pass" where the command line would exit with another code than 0. */
+/** Builds the report that an API call returns. It says "pass" only if the command line would exit with code 0. */
 import { worstOf } from "../../model/run/invariant.ts";
 import type { Report } from "../public-types.ts";
 import type { FinishedRun } from "../run/finished-run.ts";
@@ -6,7 +6,7 @@ import type { WholeRun } from "../run/whole-run.ts";
 
 type Part = Omit<FinishedRun, "judgement">;
 
-/** `joined` gives the fields that cover all parts. */
+/** Combines the reports of a target's parts. `joined` supplies the fields that cover all parts, such as the summary. */
 export function returnedReport(parts: readonly Part[], joined: WholeRun["report"]): Report {
   const [first, ...others] = parts.map(reportOfPart);
   if (first === undefined) throw new Error("a call has at least one run");

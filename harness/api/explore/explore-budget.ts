@@ -3,18 +3,21 @@ import { FLOOR_MS_MAX } from "../../model/run/interleaving.ts";
 import type { Scenario, Step } from "../../model/run/scenario.ts";
 import type { ViolationWatch } from "./early-stop.ts";
 
-/** Stopping the target and judging take this time, and longer on a machine that took long to load this program. */
+/**
+ * The time reserved for stopping the target and judging. The load time of this program is added, to allow for slow
+ * machines.
+ */
 const END_MS = 2_000;
 /** The repeats take this long, plus the duration of the first start. */
 const REPEATS_MS = 2_000;
-/** Without `--budget`, repeats that take no longer than this always run. */
+/** Without `--budget`, a failing interleaving is always repeated if the repeats are expected to fit in this time. */
 const SHORT_REPEATS_MS = 15_000;
 /**
  * The first check for a violation comes within these times after the start, and early enough to leave time for the
  * repeats.
  */
 const FIRST_LOOK_MS = { least: 3_000, most: 10_000, beforeRepeats: 2_000 };
-/** With less time than this no scenario begins. */
+/** A scenario starts only if at least this much time is left. */
 const SCENARIO_MS_MIN = 300;
 /** If the start leaves less than `least` of the default budget, the interleavings get `granted`. */
 const SEARCH_MS = { least: 4_000, granted: 10_000 };
@@ -28,7 +31,7 @@ export class ExploreBudget {
   readonly #isChosen: boolean;
   readonly #now: () => number;
   readonly #loadedAt: number;
-  /** When the first scenario was planned. */
+  /** The time at which the target was ready and the first scenario was planned. */
   #readyAt: number | null = null;
 
   /** `isChosen`: the user gave `--budget`. `now`: milliseconds since the command began. */
@@ -97,7 +100,7 @@ export class ExploreBudget {
     return this.#now() + this.#repeatsMs < this.#ms || (!this.#isChosen && this.#repeatsMs <= SHORT_REPEATS_MS);
   }
 
-  /** What the user should know about a slow start. */
+  /** Notes for the report if the service started so slowly that little of the budget was left. */
   get notes(): readonly string[] {
     if (this.#readyAt === null || !this.#isShort) return [];
     const start = `the service was ready after ${seconds(this.#readyAt)} s`;

@@ -49,7 +49,9 @@ export interface ExploreChoices extends EnvironmentChoices, Omit<ShardChoices, "
   readonly reportDir: string;
 }
 
-/** Explores the first part, and the groups. They share a given budget. */
+/**
+ * Explores the first part of the target file, and its groups of related requests. They share `budgetMs` if it is set.
+ */
 export async function exploreTarget(
   whole: TargetParts,
   choices: ExploreChoices,
@@ -120,7 +122,7 @@ async function exploreFirst(
     shard,
     explores: true,
     onEvent: watch.onEvent,
-    // Faults in jobs get only the time that the interleavings leave.
+    // Runs the interleavings first. Scenarios with faults in background jobs get the remaining time.
     play: async (stages, chosen, fitted) => {
       await runAll(
         stages,

@@ -1,4 +1,6 @@
-/** What `fuzz` and `explore` do with the groups of a target file and with Stripe's events: run their scenarios with a search. */
+/**
+ * Runs `fuzz` or `explore` on groups of related requests and on Stripe's events, by adding a search to their scenarios.
+ */
 import { invariants } from "../../judge/invariants/list.ts";
 import type { Judgement } from "../../judge/judge.ts";
 import type { Scenario } from "../../model/run/scenario.ts";

@@ -10,7 +10,7 @@ import { type RunOptions, run } from "../run/engine.ts";
 
 type ReportedInterleaving = NonNullable<ReportedViolation["order"]>;
 
-/** Limit for all repeats together. */
+/** The time limit for all repeats together. */
 const REPEATS_MS_MAX = 600_000;
 
 /** Applies `explore.env` to the target. These variables disable its timers and waits during interleavings. */

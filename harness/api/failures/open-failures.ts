@@ -21,7 +21,7 @@ import { headlineOf } from "../../report/reporters/html/headline.ts";
 const ROOT = join(".idemproof", "failures");
 const LIST = "open.json";
 const FILES = ["history.ndjson", "report.json", "report.html"];
-/** A run holds the lock for milliseconds. Half a minute is enough on a busy machine. */
+/** Waits up to 30 s for the lock. That is enough on a busy machine, because a run holds it for milliseconds. */
 const LOCK = { triesMax: 600, pauseMs: 50 };
 
 const openFailure = z.strictObject({
@@ -44,14 +44,20 @@ export interface FailureList {
   readonly failures: readonly OpenFailure[];
 }
 
-/** An error must not change the verdict of the run, so it is only a warning. */
+/**
+ * Saves the run's failures for `idemproof again`. An error here is only a warning, because it must not change the
+ * verdict.
+ */
 export async function keepFailures(report: Report, reports: string, stories: readonly Story[] = []): Promise<void> {
   await keep(report, reports, stories).catch((error: unknown) => {
     warn(`the failures were not kept for \`again\` (${messageOf(error)})`);
   });
 }
 
-/** Copies the evidence of a failed run, and puts its causes on the list. A later run of the same cause replaces it. */
+/**
+ * Copies the evidence of a failed run, and adds its causes to the open failures. Replaces older entries with the same
+ * cause.
+ */
 async function keep(report: Report, reports: string, stories: readonly Story[]): Promise<void> {
   const causes = toldCauses(report).filter(({ isAdvice }) => !isAdvice);
   if (report.verdict !== "fail" || report.recipe === null || causes.length === 0) return;
@@ -82,7 +88,7 @@ async function keep(report: Report, reports: string, stories: readonly Story[]):
   const isReplaced = (old: OpenFailure) => joined.includes(old.cause ?? "") || found.some((one) => replaces(one, old));
   const failures = [...found, ...before.filter((old) => !isReplaced(old))];
   await writeList(directory, failures);
-  // Newer evidence of the same failures replaces the older one, or the folder would grow with every run.
+  // Deletes the evidence that no entry refers to any more. Otherwise the folder would grow with every run.
   const replaced = before.filter((one) => failures.every((other) => other.run !== one.run));
   await Promise.all(replaced.map((one) => rm(join(directory, one.run), { recursive: true, force: true })));
 }
@@ -108,7 +114,7 @@ export async function openFailures(): Promise<readonly FailureList[]> {
   return lists.filter(({ failures }) => failures.length > 0);
 }
 
-/** Takes a failure off the list. Its files stay. */
+/** Removes a failure from the list of open failures, but keeps its evidence files. */
 export async function closeFailure(directory: string, { violation, run }: OpenFailure): Promise<void> {
   await using _ = await lock(directory);
   const left = (await listIn(directory)).filter((one) => one.violation !== violation || one.run !== run);
@@ -121,7 +127,8 @@ async function lock(directory: string): Promise<AsyncDisposable> {
     try {
       return await ReportDirectory.claim(directory);
     } catch (error) {
-      // A failure with a cause comes from the file system, and waiting does not help.
+      // Retries only if another run holds the lock. An error with a `cause` comes from the file system, so waiting does
+      // not help.
       const isTaken = error instanceof Failure && error.cause === undefined;
       if (!isTaken || tries === LOCK.triesMax) throw error;
       await sleep(LOCK.pauseMs);

@@ -1,4 +1,7 @@
-/** Decides what a new run says about a saved failure of a journey. A failure is known by its route and its trial. */
+/**
+ * Decides whether a saved failure of a journey is fixed in a new run. A failure is identified by its route and its
+ * trial.
+ */
 import { placeOfWrong } from "../../model/run/wrong-place.ts";
 import { cellsOfViolation, violationsOn } from "../../report/failure-cells.ts";
 import type { Report, ReportedViolation } from "../../report/report.ts";
@@ -6,7 +9,7 @@ import type { FailedRoute } from "../../report/reported-route.ts";
 
 export interface SavedCause {
   readonly report: Report;
-  /** All violations of the cause, with that of its headline first. */
+  /** All violations with this cause. The first is the one that the report's headline describes. */
   readonly violations: readonly ReportedViolation[];
 }
 
@@ -15,7 +18,10 @@ export type RecheckOutcome =
   | { readonly state: "still-fails" | "fails-otherwise"; readonly violation: ReportedViolation }
   | { readonly state: "cannot-tell"; readonly reason: string };
 
-/** `all`: the failures that the run has checked together, so that none is blamed for the trial of another. */
+/**
+ * Decides whether the new report, `now`, still shows the failure `saved`. `all` lists every failure that was rechecked,
+ * so that each violation is matched to the right one.
+ */
 export function recheckOutcome(saved: SavedCause, all: readonly SavedCause[], now: Report): RecheckOutcome {
   const routes = new Set(saved.violations.map(({ operation }) => operation));
   const found = [...routes].flatMap((route) => violationsOn(now, route));
@@ -35,7 +41,10 @@ export function isUnrelated(violation: ReportedViolation, all: readonly SavedCau
   return ownersOf(violation, all).length === 0 && !all.some((saved) => isInPlaceOf(saved, violation, now));
 }
 
-/** Whether the same trial does the same harm, or a part of it. Older reports have only its kind and its places. */
+/**
+ * Whether the same trial still causes all or part of the earlier harm. For older reports, compares only the kind of
+ * trial and the affected places, such as tables.
+ */
 export function isSameFailure(now: FailedRoute, then: FailedRoute): boolean {
   if (now.name !== then.name) return false;
   const [ours, theirs] = [now.identity, then.identity];
@@ -45,7 +54,10 @@ export function isSameFailure(now: FailedRoute, then: FailedRoute): boolean {
   return ours.name === theirs.name && ours.wrong.every(isOld);
 }
 
-/** Two failures may share the name of their trial. One with exactly this harm then has the better claim. */
+/**
+ * Finds the saved failures that a new violation belongs to. Two failures may have the same trial name, so those with
+ * exactly the same harm are preferred.
+ */
 function ownersOf(now: ReportedViolation, all: readonly SavedCause[]): readonly SavedCause[] {
   const isSame = (then: ReportedViolation): boolean =>
     now.route && then.route
@@ -57,7 +69,10 @@ function ownersOf(now: ReportedViolation, all: readonly SavedCause[]): readonly 
   return exact.length > 0 ? exact : all.filter(({ violations }) => violations.some(isSame));
 }
 
-/** A kind of trial that the earlier run did not play, as with `--only`, says nothing about its failures. */
+/**
+ * Whether `found` replaces the saved failure: it has the same route, and the same scenario or scorecard cell. False if
+ * the earlier run skipped that kind of trial, as with `--only`.
+ */
 function isInPlaceOf({ report, violations }: SavedCause, found: ReportedViolation, now: Report): boolean {
   const own = violations.filter(({ operation }) => operation === found.operation);
   if (found.route === undefined) return own.some(({ scenario }) => scenario === found.scenario);
@@ -66,7 +81,7 @@ function isInPlaceOf({ report, violations }: SavedCause, found: ReportedViolatio
   return Boolean(wasPlayed && cell && own.some((one) => cellsOfViolation(report, one).includes(cell)));
 }
 
-/** Why the absence of this violation proves no repair. */
+/** Returns why the violation may still exist although the new run did not show it. Undefined if it counts as fixed. */
 function doubtAbout(violation: ReportedViolation, then: Report, now: Report): string | undefined {
   const row = rowOf(now, violation);
   if (row?.cells === undefined) return `the test no longer sends ${violation.operation}, or that request wrote nothing`;
@@ -82,7 +97,8 @@ function doubtAbout(violation: ReportedViolation, then: Report, now: Report): st
   }
   const own = cells.find(({ situation }) => situation === situations[0]);
   if (own?.state === "limit" && own.trials.length === 0) return own.reason ?? "no trial was played";
-  // The failure of another trial decides the state of a cell, and hides what else is open there.
+  // Looks for undecided trials inside failed scorecard cells. One failed trial marks the whole cell as failed, which
+  // hides them.
   const hidden = cells.flatMap(({ state, trials }) => (state === "fail" ? trials : []));
   const open = hidden.find(({ result }) => result === "undecided" || result === "not-reached");
   if (hidden.length > 0 && (open || row.obstacles)) return row.obstacles?.[0] ?? `${open?.name} is undecided`;

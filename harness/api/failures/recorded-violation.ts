@@ -1,4 +1,6 @@
-/** What a replay runs: a violation in a report, with the scenario, the target, and the settings of its run. */
+/**
+ * Loads the input of a replay: a violation from a report, with the scenario, the target, and the settings of its run.
+ */
 
 import { dirname, join } from "node:path";
 import { Failure } from "../../core/fail.ts";
@@ -23,10 +25,13 @@ export interface RecordedViolation {
   readonly recipe: ReplaySettings;
   readonly violation: ReportedViolation;
   readonly scenario: Scenario;
-  /** For a failure of a group that has a recipe: the same scenario, with only that recipe as its plan. */
+  /**
+   * The same scenario, reduced to the steps that reproduce the failure (its recipe). Set only for a group's failure
+   * that has a recipe.
+   */
   readonly ofRecipe?: GroupRecipe;
   readonly target: DescribedTarget;
-  /** Why the plans may differ from those of the run. */
+  /** Warnings that the replay may send different requests than the original run. */
   readonly notes: readonly string[];
 }
 
@@ -37,9 +42,12 @@ export interface GroupRecipe {
   readonly words: readonly string[];
 }
 
-/** Throws a `usage` failure when this version cannot run the same plans again. */
+/**
+ * Loads the violation with the id `named` from the report at `given`. Throws a `usage` failure if this version cannot
+ * replay it.
+ */
 export async function recordedViolation(given: string, named: string, again: GivenAgain): Promise<RecordedViolation> {
-  // The page of a run with several parts puts the folder of a part before the id.
+  // The id may have a folder as a prefix. The HTML report adds one if the run has several parts.
   const [folder, id] = splitId(named);
   const path = folder === "" ? given : join(dirname(given), folder, "report.json");
   const report = await readReport(path);
@@ -91,7 +99,10 @@ function versionNotes(report: Report): readonly string[] {
   return [`the report is from idemproof ${report.version}, this is ${version}: the requests may differ`];
 }
 
-/** A changed target is refused, since the replay would seem to prove something about the run that was reported. */
+/**
+ * Throws if the target has changed since the run, because the replay would then mislead. For a report of the first
+ * release, returns a warning instead.
+ */
 function changeNotes(
   recipe: ReplaySettings,
   target: DescribedTarget,
@@ -100,7 +111,8 @@ function changeNotes(
   if (isDescribedAsIn(recipe, target)) return [];
   const { source, digestCovers } = recipe;
   const file = source.kind === "file" ? `the target file ${source.path ?? "of the reference"}` : null;
-  // The first release also hashed defaults, so a default that was added since then looks like a change.
+  // Only warns for a report of the first release. Its hash included defaults, so a newly added default looks like a
+  // change.
   if (digestCovers === undefined) {
     return [
       `${file ?? "the service"} has changed since the run, or this version reads it differently: the requests may differ`,

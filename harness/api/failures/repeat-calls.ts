@@ -1,4 +1,7 @@
-/** No command line can name a target that is an object. So its report shows the call that repeats each violation. */
+/**
+ * Replaces the command that repeats each violation with an API call. A target that was passed as an object has no
+ * command line.
+ */
 import type { Report, ReportedViolation } from "../../report/report.ts";
 import type { SizeOptions } from "../run/run-size.ts";
 

@@ -30,13 +30,13 @@ export function repeatIn(
   const verdict = ran?.findings.find((finding) => finding.invariant.id === invariant)?.verdict;
   if (route && ran && verdict?.result === "fail" && judgement.result === "fail")
     return repeatOnRoute(route, ran.history, verdict.violations);
-  // If events are missing from the history, a violation may not be a real one.
+  // Counts the violation only if the history is complete, because missing events can cause a false one.
   const same = verdict?.result === "fail" ? verdict.violations.find((one) => one.rule?.name === rule?.name) : undefined;
   if (same !== undefined && !judgement.history.hasGaps) return { result: "failed", because: same.message };
   // If a race did not take place or the scenario was cut short, the run could not have shown the violation.
   const [warning] = [...judgement.reasons, ...(ran?.reasons ?? [])];
   if (warning !== undefined) return { result: "inconclusive", because: warning };
-  // Only other rules were broken.
+  // Other rules were broken, but the rule of the replayed violation held.
   if (verdict?.result === "fail" && rule !== undefined && same === undefined) return { result: "held" };
   switch (verdict?.result) {
     case "pass":
@@ -69,7 +69,10 @@ function repeatOnRoute(route: FailedRoute, history: History, violations: readonl
   return because === undefined ? { result: "held" } : { result: "inconclusive", because };
 }
 
-/** The scenario of a group lacks the trials of `fuzz` and `explore`. So its pass says nothing about what they found. */
+/**
+ * Like `repeatIn`, but a pass is inconclusive if `fuzz` or `explore` found the violation. A group's normal scenario
+ * does not include their trials.
+ */
 export function repeatWithoutRecipe(judgement: Judgement, violation: ReportedViolation): Repeat {
   const { searchedBy, scenario } = violation;
   const repeat = repeatIn(judgement, violation);
@@ -94,7 +97,7 @@ export function countOf(repeats: readonly Repeat[], result: Repeat["result"]): n
   return repeats.filter((repeat) => repeat.result === result).length;
 }
 
-/** One failed run is enough for a fail. A pass needs every run to have been able to show the violation. */
+/** The replay fails if any run failed. It passes only if no run was inconclusive. */
 export function replayVerdict(repeats: readonly Repeat[]): Result {
   if (countOf(repeats, "failed") > 0) return "fail";
   return repeats.length > 0 && countOf(repeats, "inconclusive") === 0 ? "pass" : "inconclusive";

@@ -24,7 +24,10 @@ export async function savedRoutes(history: string): Promise<readonly RouteGroup[
   return routeGroupsIn((await readHistory(history)).scenarios);
 }
 
-/** Undefined for a sequence of `fuzz`, and for a history whose trials have no names or no cells. Those run separately. */
+/**
+ * Collects the trials that recheck a failure. Returns undefined for a `fuzz` sequence, and if the saved trials lack
+ * names or scorecard cells. Such failures are replayed separately.
+ */
 export function savedFailureOf(replay: RecordedViolation, groups: readonly RouteGroup[]): SavedFailure | undefined {
   const { report, violation } = replay;
   const others = toldCauses(report).find(({ lead }) => lead.id === violation.id)?.others ?? [];
@@ -64,7 +67,7 @@ function savedTrialOf(
     trial: words,
     identity: { name, wrong = [] },
   } = violation.route;
-  // The report may append to the words of a trial, so the longest match wins.
+  // Finds the trial by the longest matching prefix, because the report may append text to a trial's description.
   const [found] = groups
     .filter(({ facts }) => facts.route === route)
     .flatMap((group) => group.trials.map((trial: ConfirmedTrial) => ({ group, trial })))

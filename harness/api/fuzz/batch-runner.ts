@@ -1,4 +1,4 @@
-/** Runs one batch after another in an environment that stays up, and judges each one at once. */
+/** Runs batches of fuzz sequences in one long-lived environment, and judges each batch as soon as it ends. */
 
 import { devNull } from "node:os";
 import type { HistoryBuilder } from "../../history/history-builder.ts";
@@ -34,10 +34,13 @@ interface BatchResult {
 
 export type RunBatch = (batch: Batch) => Promise<BatchResult>;
 
-/** The search reports its own progress. */
+/** Discards the progress messages of a batch, because the search reports its own progress. */
 const SILENT = { step: () => undefined, scenario: () => undefined };
 
-/** `recorded` must get every event of the run. The verdicts steer the search; the report judges the stored history. */
+/**
+ * Returns a function that runs and judges one batch. `recorded` must receive every event of the run. These verdicts
+ * only guide the search: the report is made from the stored history.
+ */
 export function batchRunner(stage: Stage, size: RunSize, recorded: HistoryBuilder, shard: Shard): RunBatch {
   let batches = 0;
   return async (batch) => {

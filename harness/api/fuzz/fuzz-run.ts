@@ -1,4 +1,4 @@
-/** One run of the engine in which the search chooses the scenarios. */
+/** Runs the engine once for `fuzz`. The search generates the scenarios during the run. */
 
 import { namesIn } from "../../core/placeholder.ts";
 import { storeNamed } from "../../environment/store.ts";
@@ -30,10 +30,13 @@ import { batchRunner } from "./batch-runner.ts";
 import { search } from "./search.ts";
 
 const BUDGET_MS = 120_000;
-/** Without a given budget, a target that starts slowly still gets this long. */
+/** The minimum search time without `--budget`, even if the target starts slowly. */
 const SEARCH_MS_MIN = 90_000;
 
-/** `budgetMs` includes the start of the target. `routes`: the texts of `--route` for a journey. */
+/**
+ * `budgetMs` includes the target's startup time. `routes` holds the values of `--route`, which select routes of a
+ * journey.
+ */
 export function fuzzRun(
   target: Target,
   options: RunOptions,
@@ -92,7 +95,7 @@ export function fuzzRun(
 async function fuzzJourneys(target: Target, choice: RouteChoice, options: RunOptions): Promise<Judgement> {
   const scenarios = scenariosOfPart(target, await loadScenarios()).map((one) => ({
     ...withRouteChoice(one, choice),
-    // No sequence needs Toxiproxy.
+    // Does not start Toxiproxy, because no generated sequence needs it.
     usesLinks: false,
   }));
   const watch = new FailureWatch({ bail: false, failOnLimits: false, known: undefined }, options.progress);

@@ -34,7 +34,7 @@ export interface FuzzChoices extends EngineChoices, ShardChoices {
   readonly reportDir: string;
 }
 
-/** The parts share a given budget. */
+/** Fuzzes each part of the target. If `budgetMs` is set, it is divided between the parts. */
 export async function fuzzTarget(whole: TargetParts, given: FuzzChoices, observer: Observer): Promise<WholeRun> {
   const texts = routeTexts(given.route);
   const all = partsWithRoutes(whole, texts);
@@ -61,7 +61,7 @@ export async function fuzzTarget(whole: TargetParts, given: FuzzChoices, observe
     files: filesOf(parts),
     plan: { parts: parts.map(({ folder = "" }) => ({ folder })) },
   });
-  // The report names one seed for all parts.
+  // All parts use the same seed, because the report shows only one.
   const shared = {
     ...choices,
     shard,

@@ -19,14 +19,17 @@ import { shrinkAndConfirm } from "./shrink.ts";
  * end at about the same time.
  */
 const DEPTH_MAX = 3;
-/** A failure at the end of the budget still gets this long to shrink. */
+/** The minimum time for shrinking a failing sequence, even if it is found at the end of the budget. */
 const SHRINK_MS = 60_000;
 
 interface Search {
   readonly context: PlanContext;
   readonly runBatch: RunBatch;
   readonly shard: Shard;
-  /** No batch begins that would probably end after this time, by `performance.now`. The first one always runs. */
+  /**
+   * The deadline, on the clock of `performance.now()`. After the first batch, a batch starts only if it is likely to
+   * end in time.
+   */
   readonly until: number;
   readonly progress: Progress;
 }
@@ -65,7 +68,10 @@ export function batchNumberOf(own: number, { index, count }: Shard): number {
   return 2 * (Math.floor(own / 2) * count + index - 1) + (own % 2);
 }
 
-/** Every second batch is one sequence that must run alone. The clock decides only how many sequences run. */
+/**
+ * Generates a batch from the seed. Every second batch is one sequence that must run alone. The remaining time affects
+ * only the number of sequences (`depth`).
+ */
 function nextBatch(context: PlanContext, number: number, depth: number, leaseMs: number): readonly Sequence[] {
   const seed = context.random.fork(String(number)).below(SEED_MAX);
   const alone = number % 2 === 1 ? generateSequences(context, { seed, leaseMs, count: 1, isAlone: true }) : [];
@@ -75,7 +81,10 @@ function nextBatch(context: PlanContext, number: number, depth: number, leaseMs:
   return firstBatch(generateSequences(context, { seed, leaseMs, count, isAlone: false }), laneCount, depth);
 }
 
-/** For each client that had to wait: the milliseconds from the death of its request to its final response. */
+/**
+ * Estimates the service's lease. For each client that was told to wait, returns the milliseconds from the injected hang
+ * to the retry that got a final response.
+ */
 function leasesSeenIn({ contract, operations, faults }: History): readonly number[] {
   return operations.flatMap(({ operation, attempts }) => {
     const death = faults.findLast((one) => one.fault === "hang" && one.operation === operation);

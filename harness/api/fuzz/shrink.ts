@@ -12,13 +12,19 @@ const REPEATS = 3;
 export interface Shrinking {
   readonly runBatch: RunBatch;
   readonly batchSize: number;
-  /** After this time, by `performance.now`, the simplest sequence so far is only confirmed. */
+  /**
+   * The deadline, on the clock of `performance.now()`. Shrinking then stops, and the simplest sequence so far is rerun
+   * to confirm it.
+   */
   readonly until: number;
   readonly progress: Progress;
 }
 
 interface Hunt extends Shrinking {
-  /** Shrinking keeps the invariant, so that a double charge does not become a wrong header. */
+  /**
+   * The invariant that a shorter sequence must still violate, so that a double charge does not shrink to a wrong
+   * header.
+   */
   readonly invariant: string;
 }
 

@@ -1,4 +1,4 @@
-/** The options of `load`, as the command line and the API give them, and the plan that they stand for. */
+/** The options of `load` from the command line or the API, and their conversion to a `LoadPlan`. */
 
 import { randomInt } from "node:crypto";
 import { Failure } from "../../core/fail.ts";
@@ -38,7 +38,10 @@ export interface LoadChoices extends EnvironmentChoices, ShardChoices {
 
 export const DEFAULTS = {
   durationMs: { rate: 30_000, faults: 60_000, connections: 10_000, search: 10_000 },
-  /** In percent. They add less than a tenth to the requests, so that operations/s and requests/s stay close. */
+  /**
+   * Percentages of operations. Together they add less than 10 % more requests, so operations/s and requests/s stay
+   * close.
+   */
   mix: { duplicates: 4, retries: 3, mismatches: 1 },
   timeoutMs: 2_000,
   latenessMs: 100,
@@ -149,7 +152,9 @@ function checkStart({ shard, startAt }: LoadChoices, shape: Shape): void {
   }
 }
 
-/** The options that say what is sent and checked, by their flags. Defaults are left out. */
+/**
+ * Maps each command-line flag that affects the traffic or its checks to its values. Omits options that were not set.
+ */
 export function flagsOf(choices: LoadChoices): Readonly<Record<string, readonly string[]>> {
   const { rate, stages, connections, durationMs, pace, mix, operation, thresholds, faults, timeoutMs, latenessMs } =
     choices;

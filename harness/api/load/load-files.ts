@@ -1,4 +1,4 @@
-/** The files of a load. */
+/** Writes the report files of a load test. */
 import { readdir } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { Failure, messageOf } from "../../core/fail.ts";
@@ -41,7 +41,10 @@ export async function checkWindowsAreOurs(directory: string): Promise<void> {
   );
 }
 
-/** Writes the usual reports beside the history of the worst violation. They draw its requests, and advise a repair. */
+/**
+ * Writes the reports of a normal run beside the history of the worst violation. They show its requests, and suggest a
+ * repair.
+ */
 export async function withEvidencePage(report: LoadReport, directory: string): Promise<LoadReport> {
   const history = report.violations[0]?.history ?? null;
   if (history === null) return report;

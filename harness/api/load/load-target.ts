@@ -33,7 +33,7 @@ import { withoutSuites } from "./without-suites.ts";
 type Part = Pick<TargetPart, "target">;
 
 export interface LoadObserver extends Pick<Observer, "signal" | "progress"> {
-  /** Also called if the reports cannot be saved, so that a full disk does not hide the result. */
+  /** Receives the final report. It is called even if saving fails, so that a full disk does not hide the result. */
   readonly onConcluded?: (report: LoadReport, directory: string) => void;
   /** For tests: overrides the two-minute deadline. */
   readonly endsWithinMs?: number;

@@ -1,4 +1,4 @@
-/** Fits a load to `--url`, `--rate-limit`, and `--max-objects`, and says what it may cost. */
+/** Adapts a load test to `--url`, `--rate-limit`, and `--max-objects`, and estimates how many writes it may send. */
 import { Failure } from "../../core/fail.ts";
 import type { LoadPlan, LoadStage } from "../../load/load-plan.ts";
 import { KEPT } from "../../load/remote/remote-traffic.ts";
@@ -11,9 +11,9 @@ import { FIRST_REQUESTS, type TrafficCost } from "./traffic-cost.ts";
 const DURATION_MS = 10_000;
 /** If the window of a rate limit is longer than this, the load does not fill it. */
 const WINDOW_MS_MAX = 60_000;
-/** Operations a second, as a share of the rate limit. The lower one leaves room for duplicates. */
+/** The rates of the two stages, as multiples of the service's rate limit. `below` leaves room for duplicates. */
 const SHARE = { below: 0.6, beyond: 2 };
-/** A small load gets a higher share of duplicates, in percent, so that it can expect this many races. */
+/** A small load sends more duplicates, up to `shareMax` percent, so that about `count` races happen. */
 const RACES = { count: 16, shareMax: 40 };
 const OBJECTS_MIN = 30;
 /** The highest default rate. A large `--max-objects` does not mean that the user wants a high rate. */
@@ -31,7 +31,7 @@ export function fittedChoices(given: LoadChoices, { rate: limit, objectsMax, isD
 
 export function costOfLoad(plan: LoadPlan): TrafficCost {
   const { shape, mix } = plan;
-  // Each client may be refused until it gives up.
+  // The most requests per operation. In the worst case, the service refuses every try of every client.
   const ofEach = TRIES * (1 + mix.duplicates / 100) + (mix.retries + mix.mismatches) / 100;
   const writes = Math.ceil((operationsIn(plan) * ofEach) / plan.shard.count) + FIRST_REQUESTS + KEPT.most;
   if (shape.mode === "search") return { writes, traffic: "a search for the highest rate" };

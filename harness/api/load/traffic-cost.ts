@@ -12,7 +12,7 @@ export const FIRST_REQUESTS = 15;
 export interface TrafficCost {
   /** The number of writes without `--max-objects`. Infinity if it depends on the speed of the service. */
   readonly writes: number;
-  /** Such as `20 requests/s for 10 s`. */
+  /** A description of the traffic, such as `20 requests/s for 10 s`. */
   readonly traffic: string;
 }
 

@@ -4,7 +4,10 @@
 import { Failure } from "../../core/fail.ts";
 import type { Target } from "../../model/target/target.ts";
 
-/** For `load` and `bench`. Throws if no journey is left, or if one of `named` is a suite. */
+/**
+ * Returns the target without its suite journeys, for `load` and `bench`. Throws if no journey is left, or if `named`
+ * includes a suite.
+ */
 export function withoutSuites<Whole extends Target>(target: Whole, named: Iterable<string> = []): Whole {
   const all = Object.entries(target.file.journeys ?? {});
   const others = all.filter(([, { suite }]) => suite === undefined);

@@ -1,6 +1,6 @@
 /**
- * Decides what counts when a shard was started several times. Its best start stands for the shard, and every failure of
- * the other starts is added. So a rerun can complete a shard, and can never hide a failure.
+ * Chooses the results to merge if a shard ran several times. Each run is a "start". Takes the most complete start, and
+ * adds the failures of all others. So a rerun can complete a shard, but cannot hide a failure.
  */
 import { grouped } from "../../core/grouped.ts";
 import { renamed } from "../../judge/joined.ts";
@@ -61,7 +61,10 @@ function labelled(one: CountedScenario): CountedScenario {
   return { ...one, verdict: renamed(one.verdict, `${idOf(one)}@${one.start.shard.id}`) };
 }
 
-/** Removes the labels from every text, such as the command that repeats a scenario. */
+/**
+ * Removes the `@<shard id>` suffixes that `labelled` added from all strings, such as the command that repeats a
+ * scenario.
+ */
 export function withoutLabels<Value extends object>(value: Value, starts: readonly JudgedStart[]): Value {
   const labels = new RegExp(`@(?:${starts.map(({ shard }) => shard.id).join("|")})`, "g");
   return JSON.parse(JSON.stringify(value).replace(labels, "")) as Value;

@@ -7,7 +7,7 @@ import { EARLIER_STARTS, readMark, SHARD_FILE } from "../../history/shard-folder
 import { differencesBetween, type ShardMark, shardText } from "../../model/run/shard.ts";
 import { shownPath } from "../reports/shown-path.ts";
 
-/** One start of a shard. */
+/** The folder and metadata of one run of a shard. A rerun of the shard has its own entry. */
 export interface FoundShard {
   readonly directory: string;
   readonly mark: ShardMark;
@@ -19,7 +19,7 @@ export type FoundShards = readonly [FoundShard, ...FoundShard[]];
 /** The search depth. It is enough for downloaded CI artifacts inside one folder per run. */
 const DEPTH_MAX = 5;
 
-/** A folder can be a shard, or have shards below it. Throws a `usage` failure for a copied or a foreign shard. */
+/** Finds the shards in or below `folders`. Throws a `usage` failure if a shard is a copy, or belongs to another run. */
 export async function findShards(folders: readonly string[]): Promise<FoundShards> {
   const found = await Promise.all(folders.map((folder) => shardsIn(resolve(folder), DEPTH_MAX)));
   const [first, ...others] = found.flat().sort(byIndexAndTime);
@@ -28,7 +28,8 @@ export async function findShards(folders: readonly string[]): Promise<FoundShard
   const shards: FoundShards = [first, ...others];
   checkOneRun(shards);
   checkNoCopies(shards);
-  // A shard that never started has no folder. If no shard is missing, the name of the folder is a mistake.
+  // Accepts a path without a shard only if a shard is missing, because that shard may never have started. Otherwise the
+  // path is a mistake.
   const isMissing = new Set(shards.map(({ mark }) => mark.shard.index)).size < first.mark.shard.count;
   if (empty.length > 0 && !isMissing) throw noShardIn(empty);
   return shards;

@@ -1,4 +1,4 @@
-/** Judges what one start of a shard has recorded for one part of the target. */
+/** Judges the history that one run ("start") of a shard recorded for one part of the target. */
 
 import { join } from "node:path";
 import { Failure } from "../../core/fail.ts";
@@ -21,7 +21,7 @@ export interface JudgedStart {
   /** The report that the shard wrote, or null if it ended before that. */
   readonly saved: Report | null;
   readonly isComplete: boolean;
-  /** Its own report shows a failure that its history no longer shows. */
+  /** True if the shard's saved report shows a failure, but judging its history again does not. */
   readonly hasLostFailure: boolean;
   /** Why this start is incomplete or inconclusive. */
   readonly reasons: readonly string[];
@@ -60,7 +60,7 @@ async function judgementOf(path: string, progress: Pick<Progress, "computing">):
     const judgement = await judgedFile(path, invariants, progress);
     return judgement.history.run === null ? null : judgement;
   } catch (error) {
-    // A shard that was killed while its target started leaves no file, or one without a run.
+    // A missing or empty history is expected if the shard was killed while its target was starting.
     if (error instanceof Failure && error.code === "usage") return null;
     throw error;
   }

@@ -1,4 +1,7 @@
-/** Reads what one start of a shard of `load` has left: its report, or else the histories of its windows. */
+/**
+ * Reads the results of one run of a `load` shard. If its report is missing, judges the saved histories of its time
+ * windows.
+ */
 import { readdir, readFile } from "node:fs/promises";
 import { join, relative } from "node:path";
 import { verdictOfWindow } from "../../load/judging/window-verdict.ts";
@@ -9,7 +12,7 @@ import { type FoundShard, notAShard } from "./find-shards.ts";
 export interface LoadStart extends FoundShard {
   /** Null if the shard was killed, or its load.json is lost. */
   readonly report: LoadReport | null;
-  /** Their paths are relative to the merged report. */
+  /** The shard's violations, with file paths relative to the merged report. */
   readonly violations: readonly LoadViolation[];
   readonly duplicated: number;
 }
@@ -32,7 +35,7 @@ async function reportIn(directory: string): Promise<LoadReport | null> {
   try {
     return loadSchema.parse(JSON.parse(await readFile(join(directory, "load.json"), "utf8")));
   } catch {
-    // The merged report says that this shard has no report.
+    // Ignores the error, because the merged report will say that this shard has no report.
     return null;
   }
 }
@@ -46,7 +49,7 @@ async function harmIn(directory: string): Promise<Pick<LoadStart, "violations" |
   const violations: LoadViolation[] = [];
   let duplicated = 0;
   for (const history of names.filter((name) => /^\d+$/.test(name)).map((name) => historyOfWindow(Number(name)))) {
-    // The last window can be empty.
+    // Ignores a window that cannot be judged, because the last history file may be empty.
     const findings = await verdictOfWindow(join(directory, history), history).catch(() => null);
     violations.push(...(findings?.violations ?? []).filter(({ harm }) => harm !== "lost" && harm !== "stuck"));
     duplicated += findings?.duplicated ?? 0;

@@ -45,11 +45,14 @@ export async function mergeLoads(
   return report;
 }
 
-/** The figures of a shard come from one start. Harm counts from all its starts. */
+/**
+ * Merges the reports of all shards. If a shard ran several times, its measurements come from one run, and its
+ * violations from all.
+ */
 function merged(starts: readonly LoadStart[], mark: ShardMark): LoadReport {
   const { count } = mark.shard;
   const byShard = [...grouped(starts, (start) => start.mark.shard.index)];
-  // Only the first start was on time, so a rerun never replaces the figures of one that ran to its end.
+  // Uses each shard's first completed run, because a rerun did not send at the same time as the other shards.
   const best = byShard.map(([, same]) => same.find(({ report }) => report?.ending === "done") ?? same[0]);
   const gaps = [
     ...missingReasons(

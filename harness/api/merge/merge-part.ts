@@ -109,7 +109,10 @@ async function unrunScenarios(
   });
 }
 
-/** `--known` accepts failures of the target. It never accepts a lost shard, even if the earlier report had one too. */
+/**
+ * Applies `--known` to the merged report. A lost shard is never accepted as known, even if the earlier report had one
+ * too.
+ */
 function withKnownOfShards(found: Report, starts: readonly JudgedStart[], plan: ShardPlan): Report {
   const report = withKnown(found, plan.known);
   const { known, shards } = report;

@@ -1,4 +1,4 @@
-/** Completes the report of joined judgements with what only the shards know. */
+/** Adds details from each shard's own report to the merged report. */
 import { join } from "node:path";
 import { grouped } from "../../core/grouped.ts";
 import { shellWord } from "../../core/shell-word.ts";
@@ -13,7 +13,10 @@ import type { JudgedStart } from "./judged-start.ts";
 
 type ReportedScenario = Report["scenarios"][number];
 
-/** Violations get new ids in the merged report, so `replay` must read that report. */
+/**
+ * Adds the repeat and replay commands to each violation. `replay` must read the merged report, because violations get
+ * new ids there.
+ */
 export function withViolationsOfShards(
   report: Report,
   scenarios: readonly CountedScenario[],
@@ -49,7 +52,7 @@ function isSameOrder(one: NonNullable<ReportedViolation["order"]>, other: Report
   return one.endpoint === other?.endpoint && one.start === other.start && one.number === other.number;
 }
 
-/** One line for each scenario, also if several shards or starts ran it. */
+/** Merges the report's scenario entries by id, because several shards or reruns may have run the same scenario. */
 export function withScenarios(report: Report, unrun: readonly ReportedScenario[]): Report {
   const scenarios = [...grouped([...report.scenarios, ...unrun], ({ id }) => id).values()].map(
     (same): ReportedScenario => ({
@@ -64,7 +67,10 @@ export function withScenarios(report: Report, unrun: readonly ReportedScenario[]
   return { ...report, scenarios, ...(causes && { causes }) };
 }
 
-/** Notes that are not in the histories, such as those of `explore` about its budget. */
+/**
+ * Collects the notes that only the shards' reports have, such as those about the budget of `explore`. Adds a note if
+ * their run sizes differ.
+ */
 export function notesOf(starts: readonly JudgedStart[]): readonly string[] {
   const saved = starts.flatMap(({ saved, shard }) => saved?.notes.filter((note) => note !== shardNote(shard)) ?? []);
   const sizes = grouped(

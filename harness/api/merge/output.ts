@@ -1,4 +1,4 @@
-/** The choices of `merge`, and the folder of its reports. */
+/** The options of `merge`, and its output folder. */
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { Failure } from "../../core/fail.ts";
@@ -15,7 +15,10 @@ export interface MergeChoices {
   readonly reportDir: string;
 }
 
-/** The merged report must not replace the evidence of a shard, or of its deliveries. */
+/**
+ * Locks the output folder. Refuses a shard's folder or its subfolder, because the merged report would overwrite the
+ * evidence there.
+ */
 export function claimOutput(reportDir: string): Promise<ReportDirectory> {
   const path = resolve(reportDir);
   const isOfShard = [path, join(path, "..")].some((folder) => existsSync(join(folder, SHARD_FILE)));

@@ -3,7 +3,7 @@ import { counted } from "../../core/counted.ts";
 import { shardText } from "../../model/run/shard.ts";
 import type { MergedShards } from "../../report/parts/shard-report.ts";
 
-/** The indexes from 1 to `count` that no start has. */
+/** The shard indexes from 1 to `count` that are not in `found`. */
 export function missingIndexes(count: number, found: readonly number[]): readonly number[] {
   return Array.from({ length: count }, (_, place) => place + 1).filter((index) => !found.includes(index));
 }

@@ -23,7 +23,7 @@ export interface FirstRecipes {
   readonly race: readonly Step[];
   /** A retry after a pause. It is slow, so it runs only if the failure may depend on elapsed time. */
   readonly paused: readonly Step[];
-  /** The effects of the service come after its response. */
+  /** True if the service makes its effects asynchronously, after it has responded. */
   readonly isLate: boolean;
   /** Extra requests after each trial, which the judge needs to interpret the trial's responses. */
   readonly context: readonly Step[];
@@ -33,7 +33,7 @@ export interface FirstRecipes {
 
 interface Service {
   readonly replicas: number;
-  /** Its effects come after its response. */
+  /** True if the service makes its effects asynchronously, after it has responded. */
   readonly isLate: boolean;
 }
 
@@ -177,7 +177,7 @@ function interleavingOf(
   return cases.length === 0 ? [] : [[{ do: "interleavings", cases: cases.slice(0, 1), limits }]];
 }
 
-/** `retry-after-answer/r3~2` is the second try of the planned operation `r3`. */
+/** Extracts the name that an operation has in the plan: `retry-after-answer/r3~2` (the second try) gives `r3`. */
 function plannedName(operation: string): string {
   return operation.slice(operation.indexOf("/") + 1).replace(/~\d+$/, "");
 }

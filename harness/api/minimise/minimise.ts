@@ -32,13 +32,13 @@ const WAITING_MS_MAX = 45_000;
  * The time for one last trial of a cause that has no recipe when its time is over. It includes the wait for a lost job.
  */
 const LAST_TRIAL_MS = 30_000;
-/** With less of the budget left, not even the plain recipes could be judged. */
+/** Minimising is skipped if less of the budget is left, because even the basic recipes need this long. */
 const CAUSE_MS_MIN = 3_000;
 
 export interface Minimising {
   readonly stages: Stages;
   readonly progress: Progress;
-  /** The timeout that fits the measured speed of the target. */
+  /** The request timeout, scaled to the measured speed of the target. */
   readonly timeoutMs: number;
   /** The end of `--budget`, on the clock of `performance.now`. */
   readonly until: number | undefined;

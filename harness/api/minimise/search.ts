@@ -27,10 +27,10 @@ type Steps = readonly Step[];
 const TRIES = { usual: 3, burst: 8, rare: 150 };
 /** The time per recipe during the search. A slower recipe gets only one trial. */
 const SEARCH_MS_MAX = 300;
-/** A rare failure gets this long for each recipe. */
+/** The time per recipe if the failure reproduces only rarely. */
 const RARE_MS_MAX = 2_000;
 
-/** A recipe that fails less often than this is rare. */
+/** A failure counts as rare if it appears in less than this fraction of a recipe's trials. */
 const RARE_RATE = 0.5;
 
 const RACE: readonly string[] = ["overlap", "second-replica", "retry"];
@@ -42,7 +42,7 @@ export class Search {
   readonly #first: FirstRecipes;
   readonly #until: number;
 
-  /** `until`: on the clock of `performance.now`. */
+  /** `until` is the deadline of the search, on the clock of `performance.now()`. */
   constructor(trials: Trials, stage: Stage, failure: BrokenInvariant, first: FirstRecipes, until: number) {
     this.#trials = trials;
     this.#stage = stage;
@@ -51,7 +51,10 @@ export class Search {
     this.#until = until;
   }
 
-  /** Runs the first recipes. Returns the share of failed trials of the simplest one that fails. */
+  /**
+   * Tries to reproduce the failure with the initial recipes. Returns the failure rate of the simplest recipe that
+   * fails.
+   */
   async repeat(): Promise<number> {
     const run = (recipes: readonly Steps[]) => this.#run(recipes, TRIES.usual, SEARCH_MS_MAX);
     await run(this.#firstBatch());
@@ -68,7 +71,8 @@ export class Search {
   async result(): Promise<Found> {
     const { slices, retry } = this.#first;
     const found = this.#failing();
-    // A random failure may show in a large recipe first, although a plain retry has it too.
+    // If the failure is rare, also runs a plain retry many times. The failure may have appeared in a larger recipe only
+    // by chance.
     const rare = found === undefined ? [retry, slices[0] ?? []] : this.#rate(found) < RARE_RATE ? [retry] : [];
     await this.#run(rare.filter(hasRequest), TRIES.rare, RARE_MS_MAX);
     let best = this.#failing();
@@ -249,7 +253,7 @@ function hasRequest(steps: Steps): boolean {
   return requestsIn(steps).length > 0;
 }
 
-/** Each ingredient outweighs all later ones together. */
+/** Scores the complexity of a recipe. Each entry of `INGREDIENTS` weighs more than all later entries together. */
 function weightOf(steps: Steps): number {
   return ingredientsOf(steps).reduce((sum, one) => sum + 2 ** (INGREDIENTS.length - INGREDIENTS.indexOf(one)), 0);
 }

@@ -65,7 +65,7 @@ export class TrialSearch {
   readonly #tries: Try[] = [];
   #roundMs = 0;
 
-  /** `until`: on the clock of `performance.now`. */
+  /** `until` is the deadline of the search, on the clock of `performance.now()`. */
   constructor(trials: Trials, stage: Stage, failure: BrokenInvariant, failed: FailedTrial, until: number) {
     this.#trials = trials;
     this.#stage = stage;
@@ -75,7 +75,7 @@ export class TrialSearch {
     this.#smaller = smallerTrials(failed.plan, failed.clean);
   }
 
-  /** Runs the first round. Returns the share of failed tries of the smallest version that fails. */
+  /** Runs the failed trial and its smallest versions. Returns the failure rate of the smallest version that fails. */
   async repeat(): Promise<number> {
     await this.#round([this.#failed.plan, ...this.#smaller.slice(0, VERSIONS_MAX)], TRIES.usual);
     return this.#rate(this.#best());
@@ -139,7 +139,7 @@ export class TrialSearch {
   #tryOf(plan: TrialPlan, marker: string, round: Trial): Try {
     const own = round.violations.filter(({ violation }) => markerOf(round.history, violation.attempts) === marker);
     const entry = relatedEntriesOf(round.history).find(({ trial }) => trial.reference === marker);
-    // A smaller version that fails in another place shows another defect.
+    // Counts a failure only if it has the same location as the original one. A difference elsewhere is another defect.
     const { violation } = this.#failure;
     const isThere = violation.rule ? own.length > 0 : entry !== undefined && differsAt(entry, violation);
     const failure = own.find((one) => isThere && isSameFailure(one, this.#failure));

@@ -71,19 +71,23 @@ export class Trials implements AsyncDisposable {
     if (run.run !== null) this.#builder.add({ type: "run", format: 1, at: 0, run: run.run });
   }
 
-  /** The trials that these steps have had in this environment. */
+  /** Returns the finished trials of these steps in the given environment. */
   of({ name }: Stage, steps: readonly Step[]): readonly Trial[] {
     return this.#done.get(JSON.stringify([name, steps])) ?? [];
   }
 
-  /** Ends by `until`, on the clock of `performance.now`. A trial that does not fit is left out. */
+  /**
+   * Runs and judges a batch of trials. Skips any trial that would end after `until`, on the clock of
+   * `performance.now()`.
+   */
   async run(given: Stage, batch: readonly Wanted[], until: number): Promise<void> {
     const stage = { ...given, journal: this.#journal };
     const endMachineWatch = watchMachine(stage);
     const begun = await this.#play(stage, batch, until - this.#judgingMs).finally(endMachineWatch);
     if (begun.length === 0) return recordTraces(stage);
     const from = performance.now();
-    // A reading may wait minutes for a lost job. Then the trials of this batch stay unjudged.
+    // Reading the effects gets a timeout, because it may wait minutes for a lost job. After a timeout, the batch is not
+    // judged.
     const late = AbortSignal.timeout(Math.round(Math.max(0, until - from)) + READING_GRACE_MS);
     await readGroundTruth({ ...stage, signal: AbortSignal.any([stage.signal, late]) }, { waitsForBusyTables: false });
     await recordTraces(stage);
@@ -160,7 +164,7 @@ export class Trials implements AsyncDisposable {
     await (overheard ? play(stage) : traced(stage, id, dirname(this.#history.path), play));
   }
 
-  /** The trials of different shards have different ids. */
+  /** Returns a new trial id that is unique across all shards. */
   #nextId(): string {
     const { index = 1, count = 1 } = this.#run.run?.shard ?? {};
     const id = `trial-${this.#ids.size * count + index}`;

@@ -1,11 +1,11 @@
-/** Finds characters in a file of known failures that a reader cannot see, and that keep a name from matching. */
+/** Finds invisible characters in a file of known failures. They would prevent a name from matching. */
 
 /** Any space but the ordinary one, and characters without a width. */
 const HIDDEN = /(?! )[\p{Zs}\p{Cf}]/u;
-/** Notes and comments are never compared. */
+/** Matches `note` fields and comments. Invisible characters are harmless there, because that text is never compared. */
 const FREE_TEXT = /"note"\s*:\s*"(?:[^"\\]|\\.)*"|^\s*(\/\/|#).*/g;
 
-/** One warning for each line that has such a character. It begins with the line and the column. */
+/** Returns a warning for each line with an invisible character. Each warning starts with `line:column`. */
 export function hiddenCharactersIn(text: string): readonly string[] {
   return text.split("\n").flatMap((line, index) => {
     const match = HIDDEN.exec(line.replace(FREE_TEXT, ({ length }) => " ".repeat(length)));

@@ -4,11 +4,11 @@ import { mkdir, readdir, readFile, stat, writeFile } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import { placeInCache } from "../../environment/machine/cache.ts";
 
-/** Where the commands, and the calls of the API, write by default. Their pages are at most one folder deeper. */
+/** The default report folders of the command line and the API. An HTML report is directly inside, or in a subfolder. */
 const FOLDERS = [join("reports", "latest"), join(".idemproof", "runs")];
 const PAGES = ["report.html", "load.html", "bench.html"];
 
-/** Without a writable cache, only the default folders are searched later. */
+/** Saves the folder's path in the cache for `lastPage`. If that fails, `lastPage` searches only the default folders. */
 export async function rememberReportFolder(folder: string): Promise<void> {
   await mkdir(dirname(place()), { recursive: true })
     .then(() => writeFile(place(), resolve(folder)))
@@ -21,7 +21,7 @@ export async function lastPage(): Promise<string | null> {
   const inner = await Promise.all(
     FOLDERS.map(async (folder) => (await readdir(folder).catch(() => [])).map((name) => join(folder, name))),
   );
-  // The page of a run covers all its parts, so the page of a part is never the one to open.
+  // Skips the subfolders of a run's parts, because the top-level HTML report already covers all parts.
   const others = inner.flat().filter((folder) => dirname(folder) !== FOLDERS[0] || /(load|bench|replay)$/.test(folder));
   return newestPageIn([...(remembered ? [remembered] : []), ...FOLDERS, ...others]);
 }

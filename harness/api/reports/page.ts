@@ -8,13 +8,13 @@ import type { Story } from "../../report/failures/story.ts";
 import type { Report } from "../../report/report.ts";
 import { htmlReport } from "../../report/reporters/html/report-page.tsx";
 
-/** `history`: the file that was judged. For a client, `judgement` is null. */
+/** `history` is the path of the judged history file. `judgement` is null if the run tested a client program. */
 export async function pageOf(report: Report, judgement: Judgement | null, history: string): Promise<string> {
   if (judgement === null) return clientPage(report);
   return htmlReport(report, await withPlaces(storiesOf(judgement, report), history));
 }
 
-/** Adds the lines of the history and all response headers to each request. */
+/** Adds to each request its line numbers in the history file, and all its response headers. */
 export async function withPlaces(stories: readonly Story[], history: string): Promise<readonly Story[]> {
   const ids = new Set(stories.flatMap(({ requests }) => requests.map(({ id }) => id)));
   const places = await recordedPlaces(history, ids);

@@ -11,7 +11,10 @@ import { type Report, type ReportedViolation, reportSchema } from "../../report/
 import { editedJson } from "../../target-file/text/json-file.ts";
 import { hiddenCharactersIn } from "./hidden-characters.ts";
 
-/** A report lists only a few violations of each invariant, so a larger file is something else. */
+/**
+ * The largest file that is read as a report. Real reports are smaller, because they list only a few violations per
+ * invariant.
+ */
 export const REPORT_BYTES_MAX = 64 * 1024 * 1024;
 const FORMAT = reportSchema.shape.format.value;
 
@@ -19,7 +22,7 @@ export async function readReport(path: string): Promise<Report> {
   return reportIn(path, jsonIn(path, await textOf(path)));
 }
 
-/** Reads a file for `--known`: a whole report, or the short form. */
+/** Reads a file for `--known`, which is a report.json or a known.json. */
 export async function readKnown(path: string): Promise<Report | KnownFile> {
   const text = await textOf(path);
   const value = parseJson(text);
@@ -50,7 +53,7 @@ function reportIn(path: string, value: unknown): Report {
   );
 }
 
-/** Throws a `usage` failure that lists the ids in the report. */
+/** Finds the violation with this id. If there is none, throws a `usage` failure that lists the valid ids. */
 export function violationIn({ invariants }: Report, path: string, id: string): ReportedViolation {
   const violations = invariants.flatMap((invariant) => invariant.violations);
   const found = violations.find((violation) => violation.id === id);
@@ -72,7 +75,9 @@ async function textOf(path: string): Promise<string> {
   throw notAReport(path, `found more than ${REPORT_BYTES_MAX} bytes`);
 }
 
-/** Drops a byte order mark. Windows PowerShell writes UTF-16 for `--json > known.json`. */
+/**
+ * Decodes UTF-8 or UTF-16, and drops the byte order mark. Windows PowerShell writes UTF-16 for `--json > known.json`.
+ */
 export function decoded(bytes: Buffer): string {
   return new TextDecoder(bytes[0] === 0xff && bytes[1] === 0xfe ? "utf-16le" : "utf-8").decode(bytes);
 }

@@ -1,4 +1,4 @@
-/** Writes the reports of a run into its folder. For a client, `judgement` is null. */
+/** Writes the reports of a run into its folder. `judgement` is null if the run tested a client program. */
 
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -13,7 +13,7 @@ export const PAGE = "report.html";
 const NO_PAGE =
   '<!doctype html><p>Idemproof could not write this page. The result is in <a href="report.md">report.md</a>.';
 
-/** `history`: the file that was judged. */
+/** `history` is the path of the judged history file. */
 export async function saveReports(
   report: Report,
   judgement: Judgement | null,

@@ -1,4 +1,6 @@
-/** Writes what a run has seen into the snapshots of its journeys: for `init`, and for `--update-routes`. */
+/**
+ * Writes the observed behaviour of each route into its journey's snapshot file. Used by `init` and `--update-routes`.
+ */
 
 import { mkdir, writeFile } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
@@ -89,7 +91,7 @@ function logsIn(groups: readonly RouteGroup[]): readonly string[] {
 function lineOf({ facts }: RouteGroup, all: readonly RouteGroup[], journey: JourneyFile): string {
   const { route, formerRoute = route } = facts;
   const lines = Object.keys({ ...journey.saved, ...journey.routes }).map(plainRoute);
-  // One former name may stand for several routes, and its line needs all of them.
+  // Several routes may share one former name, and so one snapshot line. If one of them keeps that name, all do.
   const stays = all.some(({ facts: one }) => one.formerRoute === formerRoute && (one.answer || one.wasSafe));
   const isFormer = stays && !lines.includes(plainRoute(route)) && lines.includes(plainRoute(formerRoute));
   return plainRoute(isFormer ? formerRoute : route);

@@ -2,7 +2,7 @@
 
 interface Ending<Found> {
   readonly signal: AbortSignal;
-  /** What an interrupted command reports instead of a pass. It returns any other result as it is. */
+  /** Replaces a passing result if the command was interrupted. Returns any other result unchanged. */
   readonly withoutPass: (found: Found) => Found;
   readonly save: (found: Found) => Promise<unknown>;
   /** Called even if the reports cannot be saved, so that a full disk does not hide the result. */

@@ -1,4 +1,4 @@
-/** The scripts beside a report. */
+/** Manages the `reproduce-*.mjs` scripts in a report folder. Each script reproduces one failure. */
 import { readdir, readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { Report } from "../../report/report.ts";
@@ -15,8 +15,8 @@ export function scriptFilesOf(report: Report): Readonly<Record<string, string>> 
 }
 
 /**
- * Removes the scripts of an earlier report if the new one has others, so that the two sets do not mix.
- * After a pass they stay, because a user may want to see them pass too.
+ * Deletes the old reproduction scripts if the new report has its own, so that they do not mix. Keeps them after a
+ * passing run, so that the user can check that they now pass too.
  */
 export async function removeOlderScripts(report: Report, directory: string): Promise<void> {
   if (Object.keys(scriptFilesOf(report)).length === 0) return;
@@ -24,6 +24,6 @@ export async function removeOlderScripts(report: Report, directory: string): Pro
     for (const name of (await readdir(directory)).filter((one) => /^reproduce-.*\.mjs$/.test(one)))
       if ((await readFile(join(directory, name), "utf8")).startsWith(SCRIPT_MARK)) await rm(join(directory, name));
   } catch {
-    // The folder may not exist yet. If it is unusable, writing the reports says so.
+    // Ignores the error. The folder may not exist yet, and an unusable folder is reported when the reports are written.
   }
 }

@@ -1,7 +1,10 @@
 /** Paths as the output shows them. */
 import { relative, resolve, sep } from "node:path";
 
-/** Relative inside the directory, and absolute outside it: a chain of `../` is hard to read. */
+/**
+ * Returns a relative path inside `directory`, and an absolute path outside it, because a chain of `../` is hard to
+ * read.
+ */
 export function shownPath(path: string, directory = process.cwd()): string {
   const whole = resolve(directory, path);
   const inside = relative(directory, whole);

@@ -12,9 +12,9 @@ import { OF_GROUND_TRUTH } from "../../model/run/violation-kind.ts";
 import type { Micros } from "../../model/target/operation.ts";
 
 export interface Circumstances {
-  /** The target writes effects after its response, so a queue can delay them for any time. */
+  /** True if the service writes effects after its response, so a queue may delay them indefinitely. */
   readonly hasLateEffects: boolean;
-  /** A client of the scenario still retries in the background. */
+  /** True if a simulated client of the scenario is still retrying in the background. */
   readonly isRetrying: boolean;
 }
 

@@ -56,7 +56,7 @@ export interface RunOptions extends FitOptions, Pick<RepeatOptions, "knowsFailur
   readonly explores?: true;
   /** A service that `init` has started. If it is still running, the run reuses it and its recording. */
   readonly started?: StartedService | undefined;
-  /** For the history and the report. */
+  /** Notes to store in the history and show in the report. */
   readonly notes?: readonly string[];
   /** Replaces the default way of running the scenarios. They then only decide which servers to start. */
   readonly play?: typeof runAll;
@@ -69,10 +69,13 @@ export interface RunOptions extends FitOptions, Pick<RepeatOptions, "knowsFailur
   readonly whileUp?: (judgement: Judgement, copies: RunningEnvironments) => Promise<void>;
 }
 
-/** The target in each environment of the run. */
+/** The running service of each environment, by the environment's name. */
 export type RunningEnvironments = ReadonlyMap<StageName, RunningTarget>;
 
-/** Throws a `Failure` when the run could not even begin, or a restart emptied the tables. All else is in the judgement. */
+/**
+ * Runs and judges the scenarios. Throws a `Failure` if the run could not start, or if a restart emptied the tables.
+ * Other problems are reported in the judgement.
+ */
 export function run(
   described: Target,
   scenarios: readonly Scenario[],
@@ -107,7 +110,8 @@ async function runOnce(
   try {
     return await recordAndStop(path, { target, scenarios, invariants, environments, secrets, check, judged }, options);
   } catch (error) {
-    // Minimising and stopping come after the verdict, so a bug there must not hide a failure.
+    // If the run has already failed, returns that verdict. An internal error during minimising or shutdown must not
+    // hide it.
     const last = judged.at(-1);
     if (last?.result !== "fail" || error instanceof Failure || options.signal.aborted) throw error;
     warn(bugText(error));
@@ -132,11 +136,11 @@ interface Setting {
   readonly environments: Environments;
   readonly secrets: readonly string[];
   readonly check: CheckUndisturbed;
-  /** Gets each judgement as soon as it is made. */
+  /** Collects each judgement as soon as it is made, so that it survives a later error. */
   readonly judged: Judgement[];
 }
 
-/** Runs the scenarios and judges their history. After repeats it judges again. */
+/** Runs the scenarios and judges their history. If some scenarios must be repeated, runs them and judges again. */
 async function record(
   path: string,
   { target, scenarios, invariants, environments, secrets, check, judged }: Setting,
@@ -216,7 +220,7 @@ function untilCrash(stage: Stage): Stage {
   return { ...stage, signal: manyListeners(AbortSignal.any([stage.signal, crashed])) };
 }
 
-/** Does the work, and records the ground truth and the ending. */
+/** Runs `work`, and then records the service's actual effects (the ground truth) and how the run ended. */
 async function recordToTheEnd(
   stages: Stages,
   work: () => Promise<void>,
@@ -258,7 +262,7 @@ async function endBackground(stages: Stages, { signal, progress }: RunOptions): 
   await Promise.all(stages.map((stage) => endClients(stage, signal.aborted || crashed.aborted)));
 }
 
-/** The stages of a run share its id and its clock. */
+/** Returns a function that creates the `Stage` of an environment. All stages share one run id and one clock. */
 function stageMaker(
   target: Target,
   journal: Journal,

@@ -1,6 +1,6 @@
 /**
- * Judges each scenario of a run when it has finished. It names a failure as soon as that is certain, and with `--bail`
- * it then ends the run. The verdict still comes from the whole history alone.
+ * Judges each scenario as soon as it finishes, to announce certain failures early. With `--bail`, the first failure
+ * ends the run. The final verdict still comes only from the complete history.
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
@@ -96,7 +96,7 @@ export class FailureWatch implements ScenarioWatch {
     try {
       const waitMs = ((await this.#lookInTurn(stage)) - stage.now()) / 1000;
       if (!this.#choices.bail || waitMs > WAIT_MS_MAX) return;
-      // A timer may fire a millisecond early.
+      // Adds 2 ms, because a timer may fire a millisecond early.
       await sleep(Math.max(0, waitMs) + 2, undefined, { signal: stage.signal });
       await this.#lookInTurn(stage);
     } catch (error) {
@@ -162,7 +162,7 @@ export class FailureWatch implements ScenarioWatch {
     if (this.#isOver) return undefined;
     const run = this.#record.history();
     const own = run.scenarios.flatMap((one) => (one.scenario.id === id ? extended(one, { related: [group] }) : []));
-    // The first route of a journey is not in the record yet.
+    // Attaches the journey judge here, because the history has no journey yet while the first route is being tested.
     const { scenarios } = withJourneyJudge({ ...run, scenarios: own });
     return this.#record.judged(run, withFootprints({ ...run, scenarios }).scenarios)[0];
   }
@@ -176,7 +176,10 @@ export class FailureWatch implements ScenarioWatch {
     return look;
   }
 
-  /** Resolves to the time at which the next violation becomes certain, or to Infinity. */
+  /**
+   * Reads the effects, and judges the undecided scenarios. Resolves to the time at which the next violation becomes
+   * certain, or to Infinity.
+   */
   async #look(stage: Stage): Promise<Micros> {
     const ids = [...this.#undecided].filter((id) => this.#stages.get(id) === stage.name);
     const hasTime = this.#spentMs <= TIME_SHARE[this.#choices.bail ? "bail" : "usual"] * performance.now();
@@ -192,7 +195,7 @@ export class FailureWatch implements ScenarioWatch {
     }
   }
 
-  /** `readAt`: when the reading began. */
+  /** `readAt` is the time at which reading the effects began. */
   #judge(ids: readonly string[], stage: Stage, readAt: Micros): Micros {
     const run = this.#record.history();
     const isDue = ({ scenario: { id } }: History): boolean => ids.includes(id) && this.#undecided.has(id);

@@ -18,7 +18,10 @@ export interface FinishedRun {
   readonly directory: string;
   /** The verdict after `--known` and `--fail-on-limits`. It is `pass` for a shard that had nothing to check. */
   readonly result: Result;
-  /** Only for a merge, whose stories come from the histories of several shards. */
+  /**
+   * The failure timelines for the HTML report. Set only by `merge`, which builds them from the histories of several
+   * shards.
+   */
   readonly stories?: readonly Story[];
 }
 

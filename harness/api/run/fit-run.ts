@@ -10,7 +10,10 @@ export interface FitOptions extends EnvironmentsOptions, Pick<PlannedRun, "fitsE
   readonly recipe?: ReplaySettings;
 }
 
-/** The timeout until the target is measured. The first request to a large application is by far its slowest. */
+/**
+ * The request timeout until the target's speed is measured. It is long, because a large application's first request is
+ * by far its slowest.
+ */
 export const FIRST_TIMEOUT_MS = 20_000;
 
 export function fitRun<Options extends FitOptions>(given: Options, fit: Fit | undefined): Options {

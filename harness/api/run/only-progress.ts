@@ -1,6 +1,6 @@
 import type { ScenarioWatch } from "../../runner/running-order.ts";
 
-/** A journey reports its steps only if it is watched. This watch announces no failures. */
+/** A `ScenarioWatch` that does nothing. It exists because a journey prints its progress only if it has a watch. */
 export const ONLY_PROGRESS: ScenarioWatch = {
   after: async () => undefined,
   groupsOf: () => ({ harmIn: () => "none", fail: () => undefined }),

@@ -10,7 +10,7 @@ import type { History, RunHistory } from "../../model/run/history.ts";
 
 export class RecordSoFar {
   readonly #builder = new HistoryBuilder();
-  /** Each scenario is judged with what the earlier ones have shown about quotas. */
+  /** Evidence of used-up quotas. It is kept between calls, so that the judge can apply it to later scenarios. */
   readonly #exhaustion = new Set<string>();
 
   constructor() {
@@ -19,7 +19,9 @@ export class RecordSoFar {
     this.#builder.add({ type: "busy", at: 0, spans: [{ from: 0, until: Infinity }] });
   }
 
-  /** The judge does not read statements, which are most of the events. */
+  /**
+   * Adds an event to the history. Drops statement events, which are the majority, because the judge does not read them.
+   */
   add(event: Event): void {
     if (event.type !== "statement") this.#builder.add(event);
   }

@@ -18,7 +18,7 @@ export interface RepeatOptions {
   readonly knowsFailures?: boolean;
 }
 
-/** The last reading of the ground truth takes at most about this long. */
+/** The approximate maximum duration of the final read of the service's effects. */
 const READING_MICROS = 15_000_000;
 
 export class Repeats {
@@ -60,7 +60,7 @@ export class Repeats {
 
   #isOpen({ result, history }: Judgement): boolean {
     const { size } = this.#options;
-    // `explore` has spent its whole budget on the first try.
+    // Never repeats scenarios for `explore` (`isWhole`), because it has already used its whole time budget.
     if (result === "pass" || history.ending !== "done" || size.interleavings?.isWhole) return false;
     return !history.scenarios.some(({ scenario }) => scenario.skipKind === "bail");
   }
@@ -70,7 +70,10 @@ export class Repeats {
   }
 }
 
-/** On a busy machine the last reading may time out, or the target's workers may still be writing. */
+/**
+ * Whether the effects are unknown, and the machine was busy during their final read. That read may have timed out, or
+ * the service's workers may still have been writing.
+ */
 function wasReadTooEarly({ history }: Judgement): boolean {
   return history.scenarios.some(
     ({ effects, busy, lastReadAt }) =>

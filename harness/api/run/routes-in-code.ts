@@ -1,4 +1,4 @@
-/** Gives a run of journeys the routes in the code of its service, so that it can list those that no test reaches. */
+/** Finds the routes in the service's source code, so that a journey run can list the routes that no test reaches. */
 import { resolve } from "node:path";
 import type { Target } from "../../model/target/target.ts";
 

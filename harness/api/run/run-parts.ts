@@ -1,4 +1,4 @@
-/** Runs the parts of a target in turn, and gives their verdict once, however the command ends. */
+/** Runs the parts of a target one after another. Reports one combined verdict, even after an error or an interrupt. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { crashed, outliveCrash } from "../../core/bug.ts";
@@ -20,10 +20,10 @@ export interface Observer {
 
 interface Turns<Part> {
   readonly parts: readonly Part[];
-  /** The report folder. The caller has claimed it. */
+  /** The report folder, which the caller has already locked. */
   readonly directory: string;
   readonly run: (part: Part, observer: PartObserver) => Promise<unknown>;
-  /** Why no part runs after this one, such as `--bail` after a failure. */
+  /** Returns a reason to skip the remaining parts, such as `--bail` after a failure. Returns null to continue. */
   readonly endsAfter?: (finished: FinishedRun, part: Part) => string | null;
 }
 
@@ -71,7 +71,7 @@ export async function runParts<Part extends PartPlace>(turns: Turns<Part>, obser
   }
 }
 
-/** A part that this run does not reach must not keep the report of an earlier run. */
+/** Deletes the old reports of the parts first, so that no stale report remains if this run ends early. */
 async function removeEarlierReports(parts: readonly PartPlace[], directory: string): Promise<void> {
   for (const path of parts.flatMap(({ folder }) => (folder ? join(directory, folder) : [])).filter(existsSync)) {
     await using _ = await ReportDirectory.claim(path);

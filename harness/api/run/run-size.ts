@@ -18,7 +18,7 @@ export const ROUNDS_MAX = 10_000;
 export const SEED_MAX = 2 ** 31 - 1;
 export const TIMEOUT_MS_MAX = 600_000;
 
-/** `isWhole`: the run has all scenarios, not only those that were named. */
+/** `isWhole` is true if the run has all scenarios, and false if the user selected some. */
 export function sizeOf({ seed, quick, rounds, concurrency }: SizeOptions, isWhole = true): RunSize {
   const kind = quick ? "quick" : "usual";
   return {

@@ -47,7 +47,9 @@ export interface RunChoices extends EngineChoices, ShardChoices {
   /** Measured from the start of the process. Each command and each API call has its own process. */
   readonly budgetMs?: number | undefined;
   readonly bail?: boolean;
-  /** Default: true, unless `IDEMPROOF_NO_MINIMISE` is set. */
+  /**
+   * Whether to find the fewest steps that reproduce each failure. Default: true, unless `IDEMPROOF_NO_MINIMISE` is set.
+   */
   readonly minimise?: boolean | undefined;
   readonly known?: readonly string[];
   readonly failOnLimits?: boolean;
@@ -123,13 +125,13 @@ async function beginRunShard(
   return beginShard(resolve(choices.reportDir), choices, work);
 }
 
-/** The parts that are left share the remaining budget equally. */
+/** Returns the deadline of the next part. The remaining parts share the remaining time budget equally. */
 function endOfPart({ budgetMs }: RunChoices, partsLeft: number): number | undefined {
   const now = performance.now();
   return budgetMs === undefined ? undefined : now + (budgetMs - now) / partsLeft;
 }
 
-/** What a run would send to each part. */
+/** Describes what a run would send for each part of the target, without sending anything. */
 export async function outlinesOf(
   whole: TargetParts,
   choices: RunChoices,
@@ -223,7 +225,8 @@ async function runOnce(
       (known === undefined || withKnown(reportOf(judged), known).known?.result !== "pass"),
     shard,
     onEvent: watch.onEvent,
-    // A shard starts and learns all that the whole run would, so that its scenarios get the same plans.
+    // Filters a shard's scenarios only here. The shard starts and calibrates as an unsharded run does, so its scenarios
+    // get the same plans.
     play: (stages, all, fitted) => runAll(stages, all, fitted, progress, ownIn(part, work, choices), watch),
     timeoutMs: choices.timeoutMs ?? FIRST_TIMEOUT_MS,
     // `inspect` applies only to a target that the run started. Any other keeps running anyway.

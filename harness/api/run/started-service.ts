@@ -82,7 +82,7 @@ export class StartedService implements AsyncDisposable {
     const { signal, directory } = this.#options;
     // Waits, so that the last statements of the start and of the ready checks are not mistaken for background polling.
     await sleep(BACKGROUND_MS, undefined, { signal });
-    // A stage needs a history, although a recording adds nothing to it.
+    // Creates a temporary history file, because `openStage` requires one. Recording writes nothing to it.
     const path = join(directory, "history.ndjson");
     using _ = removedAtEnd(path);
     await using journal = new Journal(path);
@@ -106,7 +106,10 @@ export class StartedService implements AsyncDisposable {
     return recorded;
   }
 
-  /** Call it before the run claims its folder. The service stops if the written file would start it in another way. */
+  /**
+   * Keeps the service for the run if the new target file would start it in the same way, and otherwise stops it. Call
+   * this before the run locks its report folder.
+   */
   async prepareFor([written, ...others]: readonly Target[]): Promise<void> {
     const { dependencies, useReadyOf } = this.running;
     const { standIns = [], log } = dependencies ?? {};

@@ -12,7 +12,7 @@ import { saveReportsWith } from "../reports/save-reports.ts";
 import type { FinishedRun } from "./finished-run.ts";
 
 export interface PartPlace {
-  /** Left out for the first part. */
+  /** The subfolder for this part's reports. Absent for the first part, which uses the report folder itself. */
   readonly folder?: PartFolder | undefined;
 }
 
@@ -82,7 +82,7 @@ export async function saveWhole(whole: WholeRun, directory: string): Promise<voi
   await saveReportsWith(whole.report, directory, await pageOfWhole(whole), jsonOfParts(whole)[0]);
 }
 
-/** The report.json of each part. The first one also has the result of the whole. */
+/** Returns the text of each part's report.json. The first also includes the combined result of all parts. */
 export function jsonOfParts({ report: { whole }, parts }: WholeRun): readonly string[] {
   return parts.map(({ report }, index) => jsonReport(index === 0 && whole ? { ...report, whole } : report));
 }

@@ -1,4 +1,7 @@
-/** What every command does for `--shard`: it takes the seed that all shards share, and marks its folder. */
+/**
+ * Sets up a command for `--shard`: chooses the seed that all shards share, and writes shard.json into the report
+ * folder.
+ */
 import { createHash, randomUUID } from "node:crypto";
 import { Failure } from "../../core/fail.ts";
 import { markShard, unmarkShard } from "../../history/shard-folder.ts";
@@ -17,14 +20,17 @@ export interface ShardChoices {
 export interface ShardWork {
   readonly command: ShardMark["command"];
   readonly target: DescribedTarget;
-  /** Further choices that must be equal in all shards, by their flags. No secrets. */
+  /** Further options that must be equal in all shards, keyed by flag. They must not contain secrets. */
   readonly settings: Readonly<Record<string, string | number | boolean | undefined>>;
   /** The names of the files and folders that the command writes. */
   readonly files: readonly string[];
   readonly plan?: ShardMark["plan"];
 }
 
-/** Throws a `usage` failure if each shard would draw its own seed. */
+/**
+ * Derives a shard's seed from `--run-name` if `--seed` is not set. Throws a `usage` failure without either, because all
+ * shards need the same seed.
+ */
 export function withSharedSeed<Choices extends ShardChoices>(choices: Choices): Choices {
   const { shard, runName, seed } = choices;
   if (shard === undefined && runName !== undefined) {
@@ -40,7 +46,10 @@ export function withSharedSeed<Choices extends ShardChoices>(choices: Choices): 
   return { ...choices, seed: createHash("sha256").update(runName).digest().readUInt32BE() % SEED_MAX };
 }
 
-/** Call it after `ReportDirectory.claim`, and before anything is removed or written. Undefined without `--shard`. */
+/**
+ * Writes shard.json, or returns undefined without `--shard`. Call this after `ReportDirectory.claim`, and before any
+ * file is removed or written.
+ */
 export async function beginShard(
   directory: string,
   { shard, runName, seed }: ShardChoices,

@@ -1,4 +1,4 @@
-/** A shard can have nothing to run. That is no failure and no pass: its verdict is `skip`, and its exit code is 0. */
+/** Handles a shard that has nothing to run. Its verdict is `skip`, and its exit code is 0. */
 
 import { historyOf } from "../../history/history-builder.ts";
 import { invariants } from "../../judge/invariants/list.ts";
@@ -18,7 +18,7 @@ interface Idle {
   readonly directory: string;
 }
 
-/** For a shard without tasks. It starts nothing, and writes reports without scenarios. */
+/** Finishes a shard that has no tasks: writes empty reports, and starts no server. */
 export function finishIdle({ target, shard, seed, directory }: Idle, observer: PartObserver): Promise<FinishedRun> {
   const judgement: Judgement = { ...judge(historyOf([]), invariants), result: "skip", reasons: [] };
   const facts = { target: target.file.name, contract: target.contract.id, startedAt: new Date().toISOString() };

@@ -1,4 +1,7 @@
-/** The target that a command line chooses: a target file, a name, a URL with its options, or the reference. */
+/**
+ * Resolves the target of a command line: a target file, a name, a URL with its options, or by default the built-in
+ * reference service.
+ */
 
 import { join } from "node:path";
 import { Failure } from "../../core/fail.ts";

@@ -1,4 +1,7 @@
-/** Reads the request of `--url` as `init` does: a form or JSON, the place of its key, and its secrets. */
+/**
+ * Parses the request of a `--url` run as `init` does. Detects a form or JSON body, the location of the idempotency key,
+ * and secrets.
+ */
 
 import { contracts } from "../../contracts/list.ts";
 import { isPattern } from "../../core/field.ts";
@@ -11,14 +14,17 @@ import type { Headers } from "../../model/target/operation.ts";
 import { keepSecret } from "../../model/target/secrets.ts";
 import type { DirectOptions } from "./direct-options.ts";
 
-/** A shorter value, such as the password `test`, would be redacted in every text that has this word. */
+/**
+ * Shorter secrets are not redacted. Otherwise a password such as `test` would be removed from every text with that
+ * word.
+ */
 const SECRET_CHARACTERS_MIN = 8;
 
 interface DirectRequest {
   readonly request: Written;
   /** The user's headers, without the key header. */
   readonly headers: Headers;
-  /** Left out if the key is where the contract has it. */
+  /** Where the request carries its idempotency key. Absent if that is the contract's default location. */
   readonly placement?: KeyPlace;
 }
 

@@ -12,7 +12,10 @@ export function routeTexts(given: string | readonly string[] = []): readonly str
   return texts.length === 0 ? undefined : texts;
 }
 
-/** The texts that name no operation of the file. Only a recording shows whether they name a route of a journey. */
+/**
+ * The `--route` values that match no operation in the target file. They may match a journey's route, which is known
+ * only after recording.
+ */
 export function textsForJourneys(parts: TargetParts, texts: readonly string[]): readonly string[] {
   return texts.filter((text) => parts.every((part) => namedIn(part, [text]).length === 0));
 }
@@ -51,7 +54,10 @@ export function withRouteChoice(scenario: Scenario, chosen: RouteChoice): Scenar
   };
 }
 
-/** Groups need all their members, so their part runs whole or not at all. */
+/**
+ * Keeps only the operations that `--route` selects. A part with groups is kept or dropped as a whole, because a group
+ * needs all its requests.
+ */
 function narrowed(part: TargetPart, texts: readonly string[]): TargetPart | [] {
   const { target } = part;
   const names = namedIn(part, texts);

@@ -18,7 +18,7 @@ export async function targetOfReport({ recipe, target }: Report): Promise<FoundT
   const given = recipe?.source.kind === "file" ? recipe.source.path : null;
   const place = given?.replace(new RegExp(`#(${PARTS.join("|")})$`), "");
   if (place === undefined || !existsSync(place)) return undefined;
-  // A folder of that name may have no target file.
+  // Ignores the error, because `place` may be a folder without a target file.
   const path = await fileAt(place).catch(() => undefined);
   if (path === undefined) return undefined;
   const { name, known } = keysIn(await textIn(path));

@@ -1,4 +1,7 @@
-/** A target can have deliveries and related messages beside its operations. They have other rules, so each part gets its own run. */
+/**
+ * Splits a target into parts, such as operations, deliveries, and related messages. Each part has different rules, so
+ * it gets its own run.
+ */
 
 import { Failure } from "../../core/fail.ts";
 import type { Source } from "../../model/run/replay-settings.ts";
@@ -13,15 +16,18 @@ import { sourceOf } from "./target-source.ts";
 
 export interface TargetPart {
   readonly target: DescribedTarget;
-  /** Where a replay finds the target. Null for an object: any value in it may be a secret, so it is never stored. */
+  /**
+   * Where a replay finds the target. Null if the target was passed as an object, which is never stored because it may
+   * contain secrets.
+   */
   readonly source: Source | null;
-  /** Where its reports go, inside the report folder. */
+  /** The subfolder of the report folder that gets this part's reports. */
   readonly folder?: PartFolder;
 }
 
 export type TargetParts = readonly [TargetPart, ...TargetPart[]];
 
-/** `path` and `options` choose a target as a command line does. */
+/** Loads the target that the command line's `path` and `options` select, and splits it into parts. */
 export async function partsAt(path: string | undefined, options: DirectOptions = {}): Promise<TargetParts> {
   const target = await chosenTarget(path, options);
   const file = path === undefined ? null : await pathOfTarget(path);

@@ -14,15 +14,18 @@ export interface ZooTarget extends ShippedTarget {
   readonly declared: readonly string[];
   /** Invariants that it may also violate, depending on which racing request wins. It must violate no others. */
   readonly possible: readonly string[];
-  /** Scenarios that show all of these violations. Empty if not known. */
+  /** Scenarios that together show all `declared` violations. Empty if not known. */
   readonly seenIn: readonly string[];
-  /** The id of the repair that its defect needs. The reference has none, and neither has a defect that only a rule finds. */
+  /**
+   * The id of the repair for this target's defect. Absent for the reference service, and for a defect that only a
+   * custom rule finds.
+   */
   readonly repair?: string | undefined;
-  /** Its defect is in this part of its file. Default: the first. */
+  /** The part of the target file that has the defect. Default: the first part. */
   readonly part?: string | undefined;
-  /** Only generated sequences show its defect. The search with this seed finds it soon. */
+  /** Set if only `fuzz` finds the defect: a seed with which it does so quickly. */
   readonly fuzzSeed?: number | undefined;
-  /** Only overload shows its defect. This load is enough. */
+  /** Set if the defect appears only under overload: a load that is high enough to trigger it. */
   readonly load?: ZooLoad | undefined;
 }
 

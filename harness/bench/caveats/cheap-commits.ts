@@ -56,14 +56,17 @@ function inMemory(sign: string, fix: string): string {
 async function settingsAt(url: string, signal: AbortSignal): Promise<Readonly<Record<string, unknown>>> {
   const query = QUERIES[storeAt(url)?.schemes[0] ?? ""];
   if (query === undefined) return {};
-  // A server that only speaks the same protocol may lack these settings.
+  // Ignores errors, because a server that is only protocol-compatible may lack these settings.
   const [reading] = await sqlAt(url)
     .query(url, [query], signal, QUERY_MS)
     .catch(() => []);
   return reading?.rows[0] ?? {};
 }
 
-/** The first path that can be read decides. The folder of a server in a container is not on this machine. */
+/**
+ * Whether the first readable path is on an in-memory file system. False if none is readable, as for a server in a
+ * container.
+ */
 async function isInMemory(...paths: readonly string[]): Promise<boolean> {
   const found = await Promise.all(paths.map((path) => statfs(path).catch(() => undefined)));
   return process.platform === "linux" && MEMORY_TYPES.includes(found.find(Boolean)?.type ?? 0);

@@ -15,19 +15,19 @@ import type { Trace } from "./tracer.ts";
 const CHARACTERS_MIN = 4;
 const ADDS_RECORD = /\b(insert|merge|replace)\b|^(set|hset|hmset|eval|fcall|multi)/;
 
-/** A first use and its replay. */
+/** The traces of a request with a new key, and of its retry. */
 export interface KeySample {
   readonly first: Trace;
   readonly replay: Trace;
   readonly key: string;
-  /** The other values in the body of the request. */
+  /** The values in the request body, except the key. */
   readonly payload: readonly string[];
 }
 
-/** What the target file or a recording says about a table. */
+/** Says whether a table holds key records or effects, according to the target file or a recording. */
 export type RoleOf = (table: string) => "record" | "effect" | undefined;
 
-/** A table, or a key of Redis. */
+/** A table or a Redis key in which the service stores an idempotency key. */
 export interface KeyPlace {
   readonly name: string;
   readonly database: string;

@@ -1,11 +1,12 @@
 /**
- * Prices a key without a baseline: splits the statements of a first use into those that serve the key, and the rest.
+ * Measures the cost of an idempotency key without a baseline. Splits a first request's statements into key handling and
+ * the rest:
  *
- *     begin                           rest: the order needs its transaction anyway
- *     insert into idempotency_keys    key
- *     insert into orders              rest
- *     update idempotency_keys         key
- *     commit                          rest
+ * - `begin`: rest, because the order needs its transaction anyway
+ * - `insert into idempotency_keys`: key
+ * - `insert into orders`: rest
+ * - `update idempotency_keys`: key
+ * - `commit`: rest
  */
 import { median } from "../../core/median.ts";
 import { randomOf } from "../../core/random.ts";
@@ -76,7 +77,7 @@ function workOf({ transactions, respondedAt }: Trace, serves: Serves, isOfKey: b
   );
   const commits = transactions.filter((transaction) => {
     const writes = transaction.filter(({ statement, isEmpty }) => statement.writes.length > 0 && !isEmpty);
-    // Redis has no commits.
+    // Does not count Redis commands (`namesKeys`) as commits.
     const isCommitted = transaction.at(-1)?.statement.kind !== "rollback" && !transaction[0].statement.namesKeys;
     return writes.length > 0 && isCommitted && writes.every(serves) === isOfKey;
   });

@@ -1,4 +1,7 @@
-/** Prices the key of an operation. Call it while its requests go to the replica behind the store proxy. */
+/**
+ * Measures the store work that an operation spends on its idempotency key. Call this while requests go to the replica
+ * behind the store proxy.
+ */
 import type { Sender } from "../../load/sender/sender.ts";
 import type { TargetFile } from "../../model/target/target.ts";
 import { type LoadTarget, sendAndRecord } from "../load-target.ts";

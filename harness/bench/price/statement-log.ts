@@ -9,11 +9,11 @@ import {
 import type { StoreProxy } from "../../store-proxy/store-proxy.ts";
 
 export interface TimedStatement extends Pick<SentStatement, "statement" | "identity"> {
-  /** The name of its store in the target file. */
+  /** The name that the target file gives to the store that ran this statement. */
   readonly database: string;
   /** False if the statement was pipelined: sent before the response to the previous one. */
   readonly isRoundTrip: boolean;
-  /** In milliseconds, by `performance.now()`. */
+  /** When the statement was sent and when its result arrived, in milliseconds from `performance.now()`. */
   readonly from: number;
   until: number;
   /** True if the statement failed or found no row. */
@@ -29,7 +29,7 @@ interface Connection {
 }
 
 export class StatementLog implements StatementTap {
-  /** In the order of their first statements. */
+  /** All recorded transactions, in the order in which they began. */
   readonly transactions: Transaction[] = [];
   readonly #connections = new Map<HeldSession, Connection>();
   readonly #roundTrips = new Map<string, number>();
@@ -51,7 +51,8 @@ export class StatementLog implements StatementTap {
     const isRoundTrip = connection.waiting === 0;
     const timed = { statement, identity, database, isRoundTrip, from, until: from, isEmpty: false };
     if (isRoundTrip) this.#roundTrips.set(database, this.roundTripsTo(database) + 1);
-    // Many requests share one connection to Redis, so each command there stands alone.
+    // Records each Redis command (`namesKeys`) as its own transaction, because many requests share one Redis
+    // connection.
     if (connection.open === null || statement.namesKeys) {
       connection.open = [timed];
       this.transactions.push(connection.open);

@@ -13,12 +13,12 @@ const IDLE_MS = 600;
 /** Tracing continues for this long, because many libraries store the response right after they have sent it. */
 const AFTER_RESPONSE_MS = 15;
 
-/** Why a target has no replica behind a store proxy. */
+/** The message for a target whose statements cannot be traced, because Idemproof did not start it. */
 export const NOT_STARTED = "statements are read only in a service that Idemproof starts with `start.command`";
 
 export interface Trace {
   readonly transactions: readonly Transaction[];
-  /** By `performance.now()`. */
+  /** When the response arrived, in milliseconds from `performance.now()`. */
   readonly respondedAt: number;
 }
 
@@ -26,7 +26,7 @@ export class Tracer {
   readonly #log: StatementLog;
   readonly #idle: ReadonlySet<string | undefined>;
 
-  /** Call it before the replica gets a request. */
+  /** Learns which statements the idle replica sends. Call this before the replica gets any request. */
   static async listen(log: StatementLog, signal: AbortSignal): Promise<Tracer> {
     const known = log.transactions.length;
     await sleep(IDLE_MS, undefined, { signal });

@@ -1,4 +1,4 @@
-/** The first lines of every report of a bench. They name a cost only if the bench measured one that can be trusted. */
+/** The summary at the top of every bench report. It states the cost of a key only if the measurement is reliable. */
 import { durationText } from "../../load/report/charts/chart-axis.ts";
 import { countOf, rateText } from "../../load/report/load-words.ts";
 import { counted } from "../../report/reporters/counted.ts";
@@ -18,7 +18,7 @@ export function answerOf(report: BenchReport): readonly [string, ...string[]] {
   return [headline, ...(report.result === "fail" ? [] : (report.caveats ?? [])), ...others];
 }
 
-/** Several targets or routes give ranges. */
+/** Summarises the measurements in sentences. With several targets or routes, each value is a range. */
 export function figuresOf(targets: readonly BenchTarget[]): readonly [string, ...string[]] {
   const costs = targets.flatMap((target) => keyCostOf(target) ?? []);
   const medians = (name: BenchClass) => targets.flatMap((target) => medianOf(target, name)?.absolute.value ?? []);
@@ -96,7 +96,7 @@ function troubleOf(report: BenchReport): string | null {
   if (targets.some(({ classes }) => classes.some(isDistortedByShed))) {
     return `${percentText(shedShareOf(shedIn(targets)))} of the requests were shed at ${rateText(load.rate)} requests/s`;
   }
-  // If only thresholds are undecided, the figures themselves are sound.
+  // The measurements count as unreliable only if the report has reasons other than unmet thresholds.
   const thresholdReasons = thresholds.filter((one) => one.result !== "met").length;
   const isUnsound = result !== "pass" && report.reasons.length > thresholdReasons;
   return isUnsound ? "Inconclusive: this run did not measure the cost of a key reliably" : null;

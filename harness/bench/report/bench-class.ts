@@ -1,6 +1,6 @@
 /**
- * The classes of requests that a bench measures: the same business operation without the key layer, and in each
- * state of a key. A run mixes them, so that a busy machine slows all of them down equally.
+ * The classes of requests that a bench measures. All are the same operation: without an idempotency key, or with a key
+ * that is new, used, or in flight. They are sent mixed, so that a busy machine slows them equally.
  */
 
 /** `again` repeats the class that the others are compared with, and must show no difference to it (an A/A test). */

@@ -200,6 +200,6 @@ function table(head: readonly string[], rows: readonly (readonly string[])[]): s
 /** Escapes Markdown, and keeps the text inside its table cell. */
 function cell(value: string): string {
   const line = value.replaceAll("|", "\\|").replace(/\s+/g, " ");
-  // Inline code is not interpreted, and would show `&lt;` as written.
+  // Does not escape `<` in inline code, where Markdown would show `&lt;` literally.
   return /^`[^`]*`$/.test(line) ? line : line.replaceAll("<", "&lt;");
 }

@@ -29,7 +29,10 @@ export function percentilesPlot({ targets }: BenchReport): string {
   return svg(PANEL * targets.length, panels.join("\n"), "Latency by percentile");
 }
 
-/** Each further nine (0.9, 0.99, 0.999) gets the same width, because the tail matters most. */
+/**
+ * Maps a percentile to a logarithmic x position. p90, p99, and p99.9 are equally far apart, because the tail matters
+ * most.
+ */
 function nines(share: number): number {
   return -Math.log10(1 - share);
 }
@@ -76,7 +79,10 @@ interface Row {
   readonly high: number;
 }
 
-/** An interval that touches the line at zero may mean that there is no difference. */
+/**
+ * Plots each latency difference with its confidence interval. An interval that includes zero means no measurable
+ * difference.
+ */
 export function differencesPlot({ targets }: BenchReport): string {
   const rows = targets.flatMap((target) => rowsOf(target, targets.length > 1));
   const height = HEAD + Math.max(1, rows.length) * ROW + FOOT;

@@ -12,14 +12,20 @@ import { storageSchema, volumeSchema } from "./storage-report.ts";
 const estimate = z.strictObject({ value: z.number(), low: z.number(), high: z.number() });
 
 export const SHARES: Readonly<Record<Quantile, number>> = { p50: 0.5, p90: 0.9, p99: 0.99, "p99.9": 0.999 };
-/** The 95 % interval of a quantile needs this many samples. With fewer, too often all are on one side of it. */
+/**
+ * The minimum number of samples for a 95 % confidence interval of each quantile. With fewer, all samples too often fall
+ * on one side of the true value.
+ */
 export const SAMPLES_MIN: Readonly<Record<Quantile, number>> = { p50: 6, p90: 40, p99: 400, "p99.9": 10_000 };
 
 const figure = z.strictObject({
   quantile: z.enum(QUANTILES),
   /** Microseconds from the intended start to the end of the response. */
   absolute: estimate,
-  /** Microseconds more than the class that it is compared with. Null if that class has too few samples. */
+  /**
+   * The extra latency in microseconds, compared with the class in `comparedWith`. Null if that class has too few
+   * samples.
+   */
   difference: estimate.nullable(),
   ratio: estimate.nullable(),
 });
@@ -33,7 +39,7 @@ const benchClass = z.strictObject({
   samples: z.int(),
   /** Requests that got a response that is not expected for this class. */
   strayed: z.int(),
-  /** The statuses of those responses. */
+  /** The unexpected responses, counted by status. */
   strayedAs: z.array(z.strictObject({ status: z.int(), count: z.int() })),
   /** How many of `strayed` were conflicts that found their key free. Only these are left out of the samples. */
   unmeasured: z.int(),
@@ -52,11 +58,11 @@ const benchClass = z.strictObject({
   maxMicros: z.number().nullable(),
   /** Latency by percentile: pairs of a share from 0 to 1 and its latency in microseconds. */
   curve: z.array(z.tuple([z.number(), z.number()])),
-  /** HdrHistogram, V2, compressed, base64; microseconds. */
+  /** The latencies in microseconds, as a compressed HdrHistogram (V2) in base64. */
   histogram: z.string().nullable(),
   /** The costs of one request. Null if they were not measured. */
   costs: costs.nullable(),
-  /** The costs of the class that it is compared with. */
+  /** The costs of one request of the class in `comparedWith`, for comparison. */
   costsOfReference: costs.nullable(),
 });
 
@@ -77,15 +83,18 @@ const point = z.strictObject({
   achieved: z.number(),
   shed: z.number(),
   firstUse: latency.nullable(),
-  /** The class that `comparedWith` names. */
+  /** The latency of the class in `comparedWith`: the baseline or the replays. */
   compared: latency.nullable(),
 });
 
-/** What a part of one first use does in the stores. Each figure is the median of all traced requests. */
+/**
+ * The database work of a request with a new key, either for the key handling or for the rest. Each figure is the median
+ * of all traced requests.
+ */
 const storeWork = z.strictObject({
   statements: z.number(),
   roundTrips: z.number(),
-  /** Transactions that wrote. */
+  /** The number of committed transactions that wrote data. */
   commits: z.number(),
   /** For how long the request waited for these statements. */
   micros: estimate,
@@ -105,7 +114,7 @@ const keyPrice = z.strictObject({
 /** First uses per second, from clients that send their next request as soon as they have a response. */
 const capacity = z.strictObject({
   withKeys: z.number(),
-  /** Null without a baseline. */
+  /** The rate of requests without a key. Null if the target has no such baseline request. */
   withoutKeys: z.number().nullable(),
   clients: z.int(),
   requests: z.int(),
@@ -155,7 +164,10 @@ const benchTarget = z.strictObject({
   notes: z.array(z.string()).optional(),
   /** The names of the `rules` of the target file. Absent if it has none. */
   rules: z.array(z.string()).optional(),
-  /** Whether the interval of A/A at p50 contains zero. Null if A/A was not requested or had too few samples. */
+  /**
+   * Whether the A/A test, which compares two sets of equal requests, found no difference at p50. Null if it was not
+   * requested or had too few samples.
+   */
   againHoldsZero: z.boolean().nullable(),
   classes: z.array(benchClass),
   /** Absent in reports of older releases. */
@@ -167,12 +179,12 @@ const benchTarget = z.strictObject({
    * older releases.
    */
   price: keyPrice.nullable().optional(),
-  /** Why there is no price, or null. */
+  /** The reason why `price` is null. Otherwise null. */
   priceNote: z.string().nullable().optional(),
-  /** Null with `--rate`, or for the reason in `capacityNote`. */
+  /** The measured maximum throughput. Null with `--rate`, or for the reason in `capacityNote`. */
   capacity: capacity.nullable().optional(),
   capacityNote: z.string().nullable().optional(),
-  /** The routes of a journey are measured one after another, each with a load of its own. */
+  /** The load that this entry was measured under. Each route of a journey gets its own load. */
   load: load.optional(),
   /** The size of key records on disk. Null if it was not measured. */
   storage: storageSchema.nullable(),
@@ -206,7 +218,7 @@ export const benchSchema = z.strictObject({
   startedAt: z.string(),
   durationMs: z.number(),
   seed: z.number(),
-  /** With several routes: the highest rate, and the sums of the durations and of the blocks. */
+  /** The load that was sent. With several routes, it has their highest rate, and their total duration and blocks. */
   load,
   machine: machineSchema,
   generator: z.strictObject({
@@ -238,7 +250,7 @@ export type ClassReport = z.output<typeof benchClass>;
 export type Estimated = z.output<typeof estimate>;
 export type ThresholdResult = z.output<typeof threshold>;
 
-/** ` (429, 503)`, with the most frequent status first. Empty if there are no statuses. */
+/** Formats statuses as ` (429, 503)`, the most frequent first. Returns an empty string if there are none. */
 export function statusesText(strayedAs: ClassReport["strayedAs"]): string {
   const statuses = [...strayedAs].sort((one, other) => other.count - one.count).map(({ status }) => status);
   return statuses.length === 0 ? "" : ` (${statuses.join(", ")})`;

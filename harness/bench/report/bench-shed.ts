@@ -7,7 +7,7 @@ import type { BenchTarget, ClassReport } from "./bench-report.ts";
 
 export const SHED_STATUSES: readonly number[] = [429, 503];
 
-/** A larger share of shed requests moves the p99. */
+/** If a larger share of the requests is rejected or times out (is shed), the p99 is distorted. */
 const SHED_SHARE_MAX = 0.01;
 
 /** The share of shed requests, from 0 to 1. `samples` includes them. */
@@ -28,7 +28,7 @@ export function isDistortedByShed(report: ClassReport): boolean {
   return shedShareOf(report) > SHED_SHARE_MAX;
 }
 
-/** `0 %`, `0.0038 %`, `12.5 %` */
+/** Formats a share as a percentage, such as `0 %`, `0.0038 %`, or `12.5 %`. */
 export function percentText(share: number): string {
   return `${Number((share * 100).toPrecision(share < 0.1 ? 2 : 3))} %`;
 }

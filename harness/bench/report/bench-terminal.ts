@@ -1,4 +1,6 @@
-/** The bench for the terminal: the answer, then each target or one table of routes, and the result last. */
+/**
+ * Formats a bench report for the terminal: the summary, then each target or one table of routes, and the result last.
+ */
 
 import pc from "picocolors";
 import { countOf, NOTHING } from "../../load/report/load-words.ts";

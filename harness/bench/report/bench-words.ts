@@ -60,7 +60,7 @@ export function costText({ costs, costsOfReference }: ClassReport, cost: Cost): 
   return `${text(value)} (${more < 0 ? "−" : "+"}${text(Math.abs(more))})`;
 }
 
-/** Requests that were shed, got an unexpected response or none, or were not sent. */
+/** Describes the requests of a class that were shed, got an unexpected response or none, or were not sent. */
 export function asideText(report: ClassReport): string {
   const { unmeasured, impossible, shed = 0, timedOut = 0 } = report;
   const refusals = report.strayedAs.filter(({ status }) => shed > 0 && SHED_STATUSES.includes(status));
@@ -97,7 +97,7 @@ export function hasRoutes(targets: readonly BenchTarget[]): boolean {
   return firstOfEach(targets).length < targets.length;
 }
 
-/** One entry for each target. */
+/** Keeps the first entry of each target. A target has several entries if several of its routes were measured. */
 export function firstOfEach(targets: readonly BenchTarget[]): BenchTarget[] {
   return targets.filter((one, at) => targets.findIndex(({ target }) => target === one.target) === at);
 }

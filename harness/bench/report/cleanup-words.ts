@@ -1,4 +1,4 @@
-/** How the removal of expired records affects requests, the same in the terminal and in Markdown. */
+/** Texts and tables about latency during the cleanup of expired records. All report formats share them. */
 
 import { countOf, NOTHING } from "../../load/report/load-words.ts";
 import { counted } from "../../report/reporters/counted.ts";

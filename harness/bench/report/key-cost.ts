@@ -1,10 +1,13 @@
-/** What a new key costs, from the best evidence of a bench: the baseline, or else the statements that serve the key. */
+/**
+ * Computes the overhead of a new idempotency key. Uses the difference from requests without a key if those were
+ * measured, and otherwise the statements that handle the key.
+ */
 import type { Cost } from "../../model/run/cost.ts";
 import type { BenchClass } from "./bench-class.ts";
 import type { BenchTarget, ClassReport, Estimated } from "./bench-report.ts";
 
 export interface KeyCost {
-  /** Microseconds. */
+  /** The latency that the key adds, in microseconds. */
   readonly time: Estimated;
   /** `time` as a share of the time of a request without a key. */
   readonly share: number;

@@ -1,4 +1,6 @@
-/** The price of a key and the table of routes, the same in the terminal, in Markdown, and in HTML. */
+/**
+ * Texts and tables about the database work for a key (its "price"), and about routes. All report formats share them.
+ */
 import { countOf, NOTHING } from "../../load/report/load-words.ts";
 import { capacityText } from "./answer.ts";
 import type { BenchTarget, KeyPrice, StoreWork } from "./bench-report.ts";
@@ -32,7 +34,7 @@ export function priceRemarks({ price, priceNote, comparedWith }: BenchTarget): s
   );
 }
 
-/** Times are medians in milliseconds. A column that no route has is left out. */
+/** Builds the table with one row per route. Times are medians in milliseconds. Empty columns are omitted. */
 export function routeTable(targets: readonly BenchTarget[]): { readonly head: string[]; readonly rows: string[][] } {
   const count = (value: number | undefined) => (value === undefined ? undefined : countOf(value));
   const all = targets.map((target) => {

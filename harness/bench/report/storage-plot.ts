@@ -15,7 +15,7 @@ const HEAD = 44;
 const TITLE = 60;
 const FOOT = 40;
 const NAIVE = "#b03060";
-/** From bottom to top. */
+/** The stacked areas of the plot, from bottom to top. */
 const LAYERS = [
   { name: "table", color: "#1f6fb4", bytes: ({ tableBytes }: Moment) => tableBytes },
   { name: "indexes", color: "#7fb2dd", bytes: ({ indexBytes }: Moment) => indexBytes },

@@ -6,9 +6,9 @@ const recordBytes = z.strictObject({
   answer: z.enum(["small", "large"]),
   /** How many records were measured. */
   records: z.int(),
-  /** The body of the response. */
+  /** The size of the response body. */
   body: z.number(),
-  /** The row in a full page, without space for dead rows. */
+  /** The bytes that the row takes in a full database page, not counting dead rows. */
   row: z.number(),
   /** Values that were too long for the row and are stored separately (TOAST), with their index. */
   toast: z.number(),
@@ -41,18 +41,21 @@ const projection = z.strictObject({
   tableBytes: z.number(),
   indexBytes: z.number(),
   bloatBytes: z.number(),
-  /** Tables, indexes, and bloat together, from the end of the first retention on. */
+  /** The steady-state size of tables, indexes, and bloat together, after the first retention period. */
   plateauBytes: z.number(),
   /** The number of records times the size of a response body. */
   naiveBytes: z.number(),
-  /** The corners of the curve, which are connected by straight lines. */
+  /** The points of the chart of storage over time. Straight lines connect them. */
   overTime: z.array(moment),
 });
 
 export const storageSchema = z.strictObject({
   /** The tables that the query of `records` reads. */
   tables: z.array(z.string()),
-  /** The number of tables that contain the records of one size. Partitions are counted, so it can exceed `tables`. */
+  /**
+   * The number of physical tables that held the measured records. Each partition counts, so it can exceed the length of
+   * `tables`.
+   */
   parts: z.int(),
   sizes: z.array(recordBytes),
   /** Why large responses were not measured, or null. */

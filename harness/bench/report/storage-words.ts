@@ -1,4 +1,4 @@
-/** How much space key records take on disk, the same in the terminal and in Markdown. */
+/** Texts and tables about the disk space of key records. All report formats share them. */
 
 import { countOf, NOTHING } from "../../load/report/load-words.ts";
 import type { BenchReport, BenchTarget } from "./bench-report.ts";
@@ -61,7 +61,7 @@ export function projectionRows({ projections, cycle }: Storage): string[][] {
   ]);
 }
 
-/** With fewer records an index has so few pages that the last one, which is not full, distorts the result. */
+/** With fewer records, the index size is only a rough estimate, because its partly filled last page distorts it. */
 const EXACT_RECORDS_MIN = 400;
 
 /** Remarks that explain the tables. */

@@ -1,11 +1,11 @@
-/** What a bench must send to measure the p99 that it has left out. */
+/** Tells the user how long a bench must run to get enough samples for a p99. */
 import { countOf } from "../../load/report/load-words.ts";
 import { type BenchReport, SAMPLES_MIN } from "./bench-report.ts";
 
-/** The number of samples varies from bench to bench. */
+/** Suggests 20 % more samples than the minimum, because their number varies between runs. */
 const MARGIN = 1.2;
 
-/** At most one sentence. */
+/** Returns one sentence of advice, or none if there are enough samples. */
 export function tailAdvice({ targets, load, generator }: BenchReport): readonly string[] {
   const measured = targets.flatMap(({ classes }) => classes).filter(({ samples }) => samples > 0);
   const main = measured.filter((one) => ["baseline", "first-use", "replay"].includes(one.class));

@@ -61,7 +61,7 @@ export class JourneyTarget implements AsyncDisposable {
     this.#ready = ready;
   }
 
-  /** Describes the process that has ended, or null. */
+  /** Describes the target's process that has exited. Null if all are still running. */
   get loss(): string | null {
     return endedProcessOf(this.#ready.stage.running);
   }
@@ -70,7 +70,7 @@ export class JourneyTarget implements AsyncDisposable {
     for (const users of this.#users) await users.finish();
   }
 
-  /** `gaps`: what else makes the verdict inconclusive. */
+  /** Checks the database totals after the load. `gaps` has further reasons that make the verdict inconclusive. */
   async judge(gaps: readonly string[], signal: AbortSignal): Promise<void> {
     const [ready, books, before] = [this.#ready, this.#books, this.#before];
     for (const users of this.#users) users.abandon();
@@ -93,7 +93,7 @@ export class JourneyTarget implements AsyncDisposable {
     this.#judged = { verdict, reasons, violations, booksNote };
   }
 
-  /** Call it after `judge`. */
+  /** Collects one route's measurements and verdict for the report. Call this after `judge`. */
   async measuredAt({ operation, measurements, survey, attempts }: RouteTraffic): Promise<MeasuredTarget> {
     const { priced, exactCosts, step } = survey;
     const storage =

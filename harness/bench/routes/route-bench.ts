@@ -62,7 +62,7 @@ async function measureAll(targets: readonly JourneyTarget[], options: BenchOptio
     progress.step("playing the journeys to their end");
     for (const target of targets) await target.finishUsers();
   } catch (error) {
-    // The routes that were measured keep their figures.
+    // If some routes were already measured, reports them and notes the error, instead of throwing.
     if (loads.length === 0 || !(error instanceof Failure || signal.aborted)) throw error;
     const left = groups.slice(loads.length).flatMap((members) => members.map(({ route }) => route.operation.name));
     if (!signal.aborted) gaps.push(messageOf(error));

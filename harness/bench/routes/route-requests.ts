@@ -1,4 +1,4 @@
-/** The requests of a route in each class. */
+/** Helpers that remove the key from a route's request, and recognise the response to a replay. */
 import type { JourneyStep } from "../../load/journeys/journey.ts";
 import { type Answer, statusOf } from "../../load/journeys/user.ts";
 import type { HttpRequest } from "../../model/target/operation.ts";
@@ -10,7 +10,10 @@ export function withoutKey({ keyHeaders }: JourneyStep): (request: HttpRequest) 
   });
 }
 
-/** A repeat may rightly get another status than the first request, such as 409. */
+/**
+ * Whether this is the expected response to a repeated request. It may correctly have another status than the first,
+ * such as 409.
+ */
 export function isReplayed(step: JourneyStep, answer: Answer): boolean {
   return answer.is === "recorded" || statusOf(answer) === step.repeat?.status;
 }

@@ -35,7 +35,7 @@ export class RouteTraffic implements Subject {
   readonly operation: MeasuredOperation;
   readonly measurements: Measurements;
   readonly survey: RouteSurvey;
-  /** How many requests it has sent to its route. */
+  /** The number of requests sent to this route so far. */
   attempts = 0;
   readonly #step: JourneyStep;
   readonly #parts: Parts;
@@ -53,7 +53,7 @@ export class RouteTraffic implements Subject {
 
   async prepare(classes: readonly BenchClass[], { least, most, withinMs }: Amount): Promise<number> {
     const [step, { ready, users }, { length }] = [this.#step, this.#parts, classes];
-    // The first replay needs a used key.
+    // Sends one request first, so that the first replay has a key to reuse.
     if (this.#used.length === 0) {
       await users.bringTo(step, exactly(1));
       await this.sendOne("first-use");

@@ -26,7 +26,7 @@ interface Parts {
 export class WaitingUsers {
   readonly #steps: readonly JourneyStep[];
   readonly #parts: Parts;
-  /** For each step, the users who send it next. */
+  /** For each step of the journey: the users who are waiting to send that step. */
   readonly #before: readonly User[][];
   #count = 0;
 

@@ -31,10 +31,10 @@ export interface BenchArguments extends EnvironmentChoices, TrafficOptions {
   readonly allowHost?: readonly string[];
 }
 
-/** A longer history would not fit into memory. `idemproof load` runs soak tests. */
+/** The longest bench. The history of a longer one would not fit into memory. For soak tests, use `idemproof load`. */
 const SECONDS_MAX = 3_600;
 const TIMEOUT_MS = 10_000;
-/** This many records take several gigabytes. */
+/** The upper limit of `--expired`. This many records take several gigabytes. */
 const EXPIRED_MAX = 10_000_000;
 const VOLUME_PER_DAY = 1_000_000;
 const RETENTION_DAYS = 1;

@@ -1,4 +1,4 @@
-/** The reports of a bench: one is printed, and all are written beside the histories. */
+/** Prints the result of a bench, and writes its report files. */
 
 import { writeReportFiles } from "../../api/reports/save-reports.ts";
 import { shownPath } from "../../api/reports/shown-path.ts";

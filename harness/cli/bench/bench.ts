@@ -1,4 +1,4 @@
-/** `idemproof bench [target.yaml …]`: measures under load what the key layer costs. */
+/** `idemproof bench [target.yaml …]`: measures what idempotency keys cost under load. */
 
 import { randomInt } from "node:crypto";
 import { join, relative, resolve } from "node:path";

@@ -1,4 +1,7 @@
-/** Fits a bench to `--url`, `--rate-limit`, and `--max-objects`. Its rate and duration are fixed, so its cost is known. */
+/**
+ * Adapts a bench to `--url`, `--rate-limit`, and `--max-objects`. It gets a fixed rate and duration, so the number of
+ * requests is known in advance.
+ */
 import { FIRST_REQUESTS, type TrafficCost } from "../../api/load/traffic-cost.ts";
 import { measuredOperationOf } from "../../bench/measured-operation.ts";
 import { ROUNDS_MS, WITH_THRESHOLDS_MS } from "../../bench/rounds.ts";
@@ -8,7 +11,7 @@ import type { Remote } from "../../model/target/remote.ts";
 import type { Target } from "../../model/target/target.ts";
 import type { BenchArguments } from "./bench-arguments.ts";
 
-/** Requests a second. The capacity of the service is unknown, so they stay low. */
+/** Default rates in requests per second. They are low, because the service's capacity is unknown. */
 const RATE = { withoutLimit: 10, most: 50 };
 /** The default share of a rate limit to use. At this share, the limit delays few requests. */
 const LIMIT_SHARE = 0.6;
@@ -20,7 +23,10 @@ export interface RemoteLoad extends TrafficCost {
   readonly durationMs: number;
 }
 
-/** Undefined without `--url` and `--rate-limit`. */
+/**
+ * Chooses the rate and duration of a bench for a running service. Returns undefined if neither `--url` nor
+ * `--rate-limit` is set.
+ */
 export function remoteLoadOf(targets: readonly Target[], options: BenchArguments): RemoteLoad | undefined {
   const remote = targets[0]?.remote;
   if (!remote?.isDirect && !remote?.rate) return undefined;

@@ -15,7 +15,7 @@ const UNIT_SECONDS: Readonly<Record<string, number>> = {
   week: 7 * DAY_SECONDS,
 };
 const MULTIPLES: Readonly<Record<string, number>> = { "": 1, k: 1_000, m: 1_000_000 };
-/** No service has more keys in a day. A larger number is a typing mistake. */
+/** The upper limit of `--volume` per day. No real service has more keys, so a larger number is a typing mistake. */
 const PER_DAY_MAX = 1e12;
 const RETENTION_DAYS_MAX = 3_650;
 
@@ -43,7 +43,7 @@ export function retentionOf(text: string): number {
   throw unexpected(text, RETENTION_FORMS);
 }
 
-/** NaN without digits, so that every comparison fails. */
+/** Returns NaN for an empty string, so that the caller's range check fails. */
 function numberIn(digits: string): number {
   return digits === "" ? Number.NaN : Number(digits.replace(/[_,]/g, ""));
 }

@@ -1,4 +1,4 @@
-/** The options of `client`, `stutter`, and `serve`, and the program that a command line names. */
+/** Defines the options of `client`, `stutter`, and `serve`, and reads which program to test from the command line. */
 import { type Command, InvalidArgumentError } from "commander";
 import { ownCommand } from "../../api/own-command.ts";
 import { type ClientChoices, readClient } from "../../client/client-file.ts";

@@ -55,7 +55,7 @@ export async function scenarioRunReport(
   return (await storedRun(await runClientScenarios(run, { ...options, version }))).report;
 }
 
-/** The fault-free scenario always stays: the judge compares the others with it. */
+/** Applies `--only` and `--except`. Always keeps the fault-free scenario, because it is the baseline for the others. */
 export function narrowed(
   run: ClientRunner,
   { only, except = [] }: Pick<ProgramOptions, "only" | "except">,

@@ -34,7 +34,7 @@ async function serve(path: string | undefined, options: Options): Promise<void> 
   const stopped = once(interruption(), "abort");
   const client = await readClient(path, options);
   await using reaper = new Reaper();
-  // If the client file defines the success response, that definition is used.
+  // Uses the Stripe preset only if the client file does not define its own success response.
   const isStripe = client.contract.id === "stripe-v1" && client.file.answers.success === undefined;
   const api = mockApi(client, {
     mishaps: options.fault ?? [],

@@ -3,7 +3,7 @@ import { type Command, Help, type Option } from "commander";
 import { grouped } from "../../core/grouped.ts";
 import { HELP_LAYOUTS } from "./layouts.ts";
 
-/** A command without a layout keeps its single list. */
+/** Groups the options in the command's `--help`. A command without an entry in `HELP_LAYOUTS` is returned unchanged. */
 export function withGroupedHelp(command: Command): Command {
   const layout = HELP_LAYOUTS[command.name()];
   if (layout === undefined) return command;
@@ -14,7 +14,7 @@ export function withGroupedHelp(command: Command): Command {
   const examples = layout.examples.map(([purpose, line]) => `  # ${purpose}\n  npx idemproof ${line}`);
   return command.addHelpText("after", `\nExamples:\n${examples.join("\n\n")}`).configureHelp({
     visibleOptions: () => [...new Set([...listed, ...all])],
-    // By default, Commander sorts the groups in the order in which their options were declared.
+    // Keeps the groups in the layout's order. By default, Commander uses the order in which the options were declared.
     groupItems: (_declared, visible, headingOf) => grouped(visible, headingOf),
   });
 }

@@ -1,4 +1,4 @@
-/** The run behind one column of a matrix: a new one, or the one that its folder holds. */
+/** Gets the result for one target (one column) of a matrix: from a new run, or with `--resume` from a saved run. */
 
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
@@ -24,7 +24,10 @@ export async function judgementOf(one: NamedTarget, options: MatrixRunOptions): 
   return stored;
 }
 
-/** Null unless the folder holds a whole run with a verdict, of the same target file, options, and scenarios. */
+/**
+ * Judges the saved run in the target's folder. Returns null unless that run is complete and conclusive, and had the
+ * same target file, options, and scenarios.
+ */
 async function storedRun({ target, path }: NamedTarget, options: MatrixRunOptions): Promise<Judgement | null> {
   const history = await readHistory(join(options.directory, "history.ndjson")).catch((error: unknown) => {
     if (error instanceof Failure) return null;

@@ -1,4 +1,4 @@
-/** The targets of a matrix. All are read before the first run, so that a mistake in the last file costs no time. */
+/** Reads all target files of a matrix before the first run, so that a mistake in the last file is found at once. */
 import { chosenTarget } from "../../api/target/chosen-target.ts";
 import { checkHosts } from "../../api/target/hosts.ts";
 import { laterPartsOf } from "../../api/target/target-parts.ts";
@@ -7,7 +7,7 @@ import type { NamedTarget } from "../named-run.ts";
 /** Names that a target's folder must not take, because the matrix uses them for its own files. */
 const RESERVED = ["matrix.md", "matrix.json", "writing"];
 
-/** A file with operations and deliveries gives two targets. */
+/** Each part of a target file, such as its operations or its deliveries, becomes a separate target. */
 export async function matrixTargets(
   paths: readonly string[],
   allowedHosts: readonly string[],

@@ -3,7 +3,7 @@
 import { type Command, InvalidArgumentError } from "commander";
 import { CONCURRENCY, CONCURRENCY_MAX, ROUNDS, ROUNDS_MAX, SEED_MAX } from "../../api/run/run-size.ts";
 
-/** `quickScenarios` says which scenarios a quick run includes. */
+/** `quickScenarios` is the phrase that describes the scenarios of `--quick` in the help text. */
 export function addSizeOptions(command: Command, quickScenarios = "only the main cases"): Command {
   return command
     .option("--seed <number>", "the random seed, to repeat a run (default: a new one)", upTo(SEED_MAX, 0))

@@ -1,4 +1,4 @@
-/** The flags of `--url` for a load and a bench. */
+/** The options with which `load` and `bench` test a running service: `--url` and its related flags. */
 import type { Command } from "commander";
 import { type DirectOptions, isDirect } from "../../api/target/direct-options.ts";
 import { addUrlOptions } from "./url-options.ts";

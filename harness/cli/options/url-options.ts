@@ -4,7 +4,7 @@ import type { Command } from "commander";
 import { collect, several } from "../../terminal/repeatable-options.ts";
 import { upTo } from "./options.ts";
 
-/** Enough for the first requests and one race. */
+/** The lowest `--max-objects`. It is enough for the initial requests and one race. */
 const OBJECTS_MIN = 10;
 const OBJECTS_MAX = 1_000_000_000;
 

@@ -2,7 +2,10 @@
 import { appendFile, stat } from "node:fs/promises";
 import { messageOf } from "../../core/fail.ts";
 
-/** GitHub shows this file on the page of the job. An error must not change the verdict, so it is only printed. */
+/**
+ * Appends to the file that GitHub shows on the job's page. A write error is only printed, because it must not change
+ * the verdict.
+ */
 export async function writeJobSummary(markdown: string): Promise<void> {
   const file = process.env["GITHUB_STEP_SUMMARY"];
   if (!file) return;

@@ -9,7 +9,10 @@ const OWN_FILES = ["target.yaml", "target.yml"];
 
 let notice: string | null = null;
 
-/** Call it for a command that got no target, and therefore tests the reference. */
+/**
+ * Warns if the current folder has a target file that the user did not pass. Call this if the command has no target, and
+ * so tests the reference service.
+ */
 export function noticeOwnTarget(command: "run" | "explore" | "fuzz" | "load" | "bench"): void {
   const reference = realpathSync(join(packageRoot, "targets", "reference", "target.yaml"));
   const file = OWN_FILES.find((name) => existsSync(name) && realpathSync(name) !== reference);

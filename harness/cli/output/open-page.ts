@@ -6,7 +6,9 @@ const OPENERS: Readonly<Record<string, readonly [command: string, ...first: stri
   win32: ["cmd", "/c", "start", ""],
 };
 
-/** Without a desktop there is no browser to open. That changes no verdict, so it only prints a message. */
+/**
+ * Only prints a message if no browser can be opened, as on a machine without a desktop. The verdict is not affected.
+ */
 export async function openPage(path: string): Promise<void> {
   const [command, ...first] = OPENERS[process.platform] ?? ["xdg-open"];
   const isOpen = await new Promise<boolean>((settle) => {

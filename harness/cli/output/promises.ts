@@ -9,14 +9,14 @@ export function promisesOf({ id: _, title: __, source: ___, asOf: ____, ...promi
   return promises;
 }
 
-/** Lines such as `inFlight.answers  [409]`. */
+/** Formats each field of the contract as an aligned line, such as `inFlight.answers [409]`. */
 export function promiseLines(promises: Promises): readonly string[] {
   const fields = promiseFields(promises);
   const width = Math.max(...fields.map(([name]) => name.length));
   return fields.map(([name, value]) => `${name.padEnd(width)}  ${value}`);
 }
 
-/** Pairs such as `inFlight.answers` and `[409]`. */
+/** Flattens the contract into pairs of name and value, such as `inFlight.answers` and `[409]`. */
 export function promiseFields(promises: Promises): readonly (readonly [string, string])[] {
   return Object.entries(promises).flatMap(([name, value]): readonly [string, string][] =>
     GROUPS.has(name) && isMap(value)
@@ -38,7 +38,7 @@ function inYaml(value: unknown): string {
   return stringify(value, { collectionStyle: "flow", lineWidth: 0 }).trimEnd();
 }
 
-/** A response that is matched only by its status is written as that status. */
+/** Shortens `{ status: 409 }` to `409`. Returns any other value unchanged. */
 function respondAlone(value: unknown): unknown {
   return isMap(value) && Object.keys(value).join() === "status" ? value["status"] : value;
 }

@@ -1,4 +1,7 @@
-/** The reports of a run: one is printed, and all are written beside the history. For a client, `judgement` is null. */
+/**
+ * Prints the report of a run, and writes all report files beside the history. `judgement` is null if the run tested a
+ * client program.
+ */
 
 import { join } from "node:path";
 import { PAGE, saveReports } from "../../api/reports/save-reports.ts";
@@ -39,7 +42,7 @@ export function readableReport(report: Report, options: Printing & TerminalOptio
   const { directory, notice, exitCode = exitCodes.pass } = options;
   if (isIdleShard(report) && exitCode === exitCodes.pass) return idleShardLine(report.shard);
   const text = (isVerbose() ? terminalReport : briefReport)(report, options);
-  // The brief report names report.html itself.
+  // Only verbose output needs this line, because the brief report already shows the path of report.html.
   const folder = isVerbose() && directory !== null ? `reports in ${shownPath(directory)}` : null;
   return withNotice(text, notice, costHint(report, options.isNarrowed), folder);
 }
@@ -54,7 +57,7 @@ export function terminalOptions(judgement: Judgement | null, directory: string |
   };
 }
 
-/** `history`: the file that was judged, if it is not in the folder. */
+/** `history` is the path of the judged history file, if that is not in `directory`. */
 export async function writeReports(
   report: Report,
   judgement: Judgement | null,

@@ -1,4 +1,7 @@
-/** `idemproof zoo --clients`: every broken client must violate exactly what it declares, and every correct one pass. */
+/**
+ * `idemproof zoo --clients`: tests Idemproof with sample clients. Each broken client must violate exactly its declared
+ * invariants, and each correct client must pass.
+ */
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { ownCommand } from "../../api/own-command.ts";
@@ -19,7 +22,7 @@ export interface ZooClient {
   readonly id: string;
   readonly file: string;
   readonly violates: readonly string[];
-  /** Scenarios that show all of these violations. */
+  /** Scenarios that together show all violations in `violates`. */
   readonly seenIn?: readonly string[];
 }
 

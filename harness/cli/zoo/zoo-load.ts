@@ -1,4 +1,7 @@
-/** One load on a target of the zoo that does harm only under overload, and what it violated. */
+/**
+ * Runs a load test on a deliberately broken service (a zoo target) that fails only under overload, and lists the
+ * violated invariants.
+ */
 import { join } from "node:path";
 import type { LoadChoices } from "../../api/load/load-choices.ts";
 import { loadTarget } from "../../api/load/load-target.ts";

@@ -1,4 +1,4 @@
-/** One run of one target of the zoo, and what it violated. */
+/** Runs one deliberately broken service (a zoo target), and lists the violated invariants. */
 
 import { reportOf } from "../../api/reports/run-report.ts";
 import { shownPath } from "../../api/reports/shown-path.ts";
@@ -53,7 +53,10 @@ export async function judged(target: ZooTarget, options: ZooRunOptions): Promise
   };
 }
 
-/** Turns the failure of a run into a reason, if this machine lacks a server or cannot install the target's packages. */
+/**
+ * Marks a target as not run if this machine lacks a server or cannot install the target's packages. Rethrows any other
+ * error.
+ */
 export function asNotRun(id: string, error: unknown): NotRun {
   const isLacking = error instanceof Failure && (error.code === "unavailable" || error.step === "install");
   if (!isLacking) throw error;

@@ -26,7 +26,10 @@ interface SeedsOptions extends ZooRunOptions {
   readonly json?: boolean;
 }
 
-/** Prints the row of each target when its runs are over, since all of them can take hours. */
+/**
+ * Counts with how many seeds each target's defect is found. Prints each row as soon as it is known, because the whole
+ * command can take hours.
+ */
 export async function countCatches(zoo: readonly ZooTarget[], options: SeedsOptions): Promise<number> {
   const seeds = seedsFrom(options.seed ?? randomInt(SEED_MAX), options.seeds);
   const width = Math.max(...zoo.map(({ id }) => id.length));
@@ -61,7 +64,9 @@ function seedsFrom(first: number, count: number): readonly number[] {
   return Array.from({ length: count }, (_, index) => (first + index) % (SEED_MAX + 1));
 }
 
-/** Keeps the reports only where Idemproof was wrong. The reports of all runs would fill gigabytes. */
+/**
+ * Runs the target once per seed. Keeps only the reports with a wrong result, because all reports would take gigabytes.
+ */
 async function withEach(
   seeds: readonly number[],
   target: ZooTarget,

@@ -28,7 +28,7 @@ interface Options extends SizeOptions, EnvironmentChoices {
   readonly reportDir: string;
 }
 
-/** At six seconds for each run, the whole zoo takes two days with so many seeds. */
+/** The upper limit of `--seeds`. At six seconds per run, this many seeds take two days for all targets. */
 const SEEDS_MAX = 1_000;
 /** Clients mostly wait, so several can run at once. More than this would distort their measured waits. */
 const CLIENTS_AT_ONCE = 3;
@@ -54,7 +54,7 @@ async function runZoo(options: Options): Promise<number> {
   await using _ = await ReportDirectory.claim(directory);
   const runOptions = { ...options, scenarios, directory, signal };
   if (options.seeds === undefined) return runOnce(zoo, runOptions);
-  // The reference takes longer than the others, so it runs with many seeds only if the user chooses it.
+  // The reference service is slower than the others, so it is skipped if `--target` names only other targets.
   const withReference = options.target === undefined || options.target.includes(REFERENCE);
   return countCatches(withReference ? [...zoo, REFERENCE_TARGET] : zoo, { ...runOptions, seeds: options.seeds });
 }
@@ -99,8 +99,8 @@ const REFERENCE_TARGET: ZooTarget = {
 };
 
 /**
- * Quick runs of broken targets mostly wait. The reference runs alone, because a busy machine can leave a correct target
- * undecided.
+ * Quick runs of broken targets mostly wait, so they run in parallel. The reference service runs alone, because a busy
+ * machine can make its result inconclusive.
  */
 const QUICK_RUNS_AT_ONCE = 2;
 

@@ -14,7 +14,7 @@ export function shownBy(witnesses: readonly ClientRequest[], proof: Proof & { re
   return { ...proof, key: witnesses[0]?.key ?? null, attempts: witnesses.map(({ id }) => id) };
 }
 
-/** What the client got, to complete "after …". */
+/** Describes the response or fault that the client got. The text follows "after" in a message. */
 export function responseText({ disturbance, answer, status, retryAfterMs }: ClientRequest): string {
   if (disturbance?.startsWith("kill")) return "SIGKILL";
   if (disturbance === "reset") return "a reset connection";
@@ -25,7 +25,7 @@ export function responseText({ disturbance, answer, status, retryAfterMs }: Clie
   return `${status}${answer === "conflict" ? " (in progress)" : ""}${wait}`;
 }
 
-/** Formats a place as in a client file. */
+/** Formats a location in a request as a client file writes it, such as `{ header: "Idempotency-Key" }`. */
 export function placeText(place: Place): string {
   const parts = Object.entries(place).map(([name, value]) => `${name}: ${JSON.stringify(value)}`);
   return `{ ${parts.join(", ")} }`;

@@ -11,7 +11,7 @@ import {
 
 export interface SeenKey {
   readonly key: string;
-  /** When it first arrived, in milliseconds since 1970. */
+  /** When the key first arrived at the server, in milliseconds since 1970. */
   readonly at: number;
 }
 

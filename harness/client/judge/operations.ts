@@ -11,16 +11,16 @@ import {
 
 export interface ClientOperation {
   readonly round: Round;
-  /** In order of arrival. */
+  /** The attempts of this operation, in order of arrival. */
   readonly requests: readonly [ClientRequest, ...ClientRequest[]];
   /** True if an earlier start of the program left the operation without a final response, and this start resumed it. */
   readonly isResumed: boolean;
 }
 
-/** What the invariants of a client read. */
+/** The input of the client invariants: the history, with its requests grouped into operations. */
 export interface Conduct extends ClientHistory {
   readonly operations: readonly ClientOperation[];
-  /** Rounds with more keys than usual, which may be retries or further operations. */
+  /** The runs of the program that sent more keys than usual. The extra keys may be retries or new operations. */
   readonly unclear: readonly Round[];
 }
 
@@ -56,7 +56,8 @@ function onOneRoute(sent: Attempts, usualCount: number): readonly Attempts[] {
   const isNamed = sent.every(({ reference }) => reference !== null);
   const found = isNamed ? [...grouped(sent, ({ reference }) => reference).values()] : byKeyAndBody(sent, usualCount);
   if (usualCount !== 1) return found;
-  // Each start is one operation, unless its requests show the opposite.
+  // The program normally makes one operation per run. So all requests count as one operation, unless they are clearly
+  // different purchases.
   const areOtherPurchases =
     found.every((one) => !isUnfinished(one) && lastOf(one).answer === "success") &&
     grouped(found, ([first]) => first.fingerprint).size === found.length;

@@ -11,7 +11,7 @@ export interface Handled extends Treated {
 }
 
 export interface Counterpart {
-  /** Is the request recorded and judged? Then it goes to `handle`, otherwise to `pass`. */
+  /** Whether the request is recorded and judged. If so, it goes to `handle`, and otherwise to `pass`. */
   isJudged(request: KeyedRequest): boolean;
   handle(request: KeyedRequest): Promise<Handled>;
   pass(request: KeyedRequest): Promise<Reaction>;

@@ -1,4 +1,4 @@
-/** Decides which requests of a round get the faults of its script. */
+/** The mock API for one run of the client program. It decides which requests get the scenario's faults. */
 
 import { ContractApi } from "../../environment/processor/contract-api.ts";
 import { isOperation, type KeyedRequest } from "../../environment/processor/keyed-request.ts";
@@ -64,8 +64,9 @@ function isRetryOf(first: KeyedRequest, request: KeyedRequest, isOnlyOperation: 
 }
 
 /**
- * A request with a missing or malformed key is executed, so that the other checks can still observe the client. All
- * credentials belong to one account, because a client may sign each attempt or renew its token.
+ * Relaxes the contract for the mock API. It executes requests with a missing or malformed key, so that the other checks
+ * can still observe the client. It treats all credentials as one account, because a client may sign each attempt or
+ * renew its token.
  */
 function lenient(client: DescribedClient): DescribedClient {
   const { contract } = client;

@@ -8,9 +8,12 @@ import { isMalformed } from "../../model/target/malformed-key.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 import type { Handled } from "./counterpart.ts";
 
-/** Enough to name the field that a retry changed. The fingerprint covers all of them. */
+/**
+ * The most body fields to record. They only name the field that a retry changed, because the fingerprint covers the
+ * whole body.
+ */
 const FIELDS_MAX = 40;
-/** Longer than any key that an API accepts. */
+/** Longer texts are shortened in the history. The limit is above the length of any key that an API accepts. */
 const TEXT_CHARACTERS_MAX = 300;
 const LIKE_A_KEY = /idempot|(request|client)[-_]?token|(paypal|repeatability)-request-id/i;
 
@@ -40,7 +43,10 @@ export function requestRecord(
   };
 }
 
-/** A part of the path with a digit counts as an id, unless it is a version. */
+/**
+ * The method and path, with ids replaced by `*`. A path segment with a digit counts as an id, unless it is a version
+ * such as `v2`.
+ */
 export function routeOf({ incoming: { method, path } }: KeyedRequest): string {
   const parts = path.split("/").map((part) => (/\d/.test(part) && !/^(v\d+|oauth2)$/.test(part) ? "*" : part));
   return kept(`${method} ${parts.join("/")}`);

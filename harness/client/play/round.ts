@@ -37,7 +37,7 @@ export interface ClientStage {
 
 export interface RoundPlan {
   readonly scenario: string;
-  /** From 1, within the scenario. */
+  /** The number of this round within its scenario, starting at 1. */
   readonly number: number;
   readonly counterpart: Counterpart;
   readonly limits: RoundLimits;
@@ -148,7 +148,10 @@ export class RoundRunner {
     };
   }
 
-  /** Returns why the program has to be stopped, or null if it has ended or its kill is due. */
+  /**
+   * Waits for the program. Returns the reason if it exceeded a limit or was interrupted. Returns null if it exited, or
+   * if a fault must kill it now.
+   */
   async #waitFor(process: KeptProcess): Promise<Pick<RoundEnd, "how" | "words"> | null> {
     for (;;) {
       if (this.#stage.signal.aborted) return { how: "interrupted", words: "was interrupted" };

@@ -1,4 +1,4 @@
-/** Runs scenarios against a program, one start after the other, and writes the history. */
+/** Runs the scenarios against a client program, which is started anew for each round, and writes the history. */
 import { join } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import { lastLines, Reaper } from "../../environment/process/reaper.ts";
@@ -21,7 +21,7 @@ export interface ClientRunner {
   readonly scenarios: readonly ClientScenario[];
   counterpart(script: Script, earlier: readonly Round[]): Counterpart;
   limits(script: Script): RoundLimits;
-  /** What to tell the user if a fault-free start sends nothing that is judged, or reports no success. */
+  /** Advice for the user if, without any fault, the program sends no request to judge, or reports no success. */
   readonly advice: { readonly noRequest: string; readonly noSuccess: string };
 }
 

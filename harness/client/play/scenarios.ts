@@ -8,10 +8,12 @@ import {
 } from "../../model/client/client-history.ts";
 import type { Contract } from "../../model/target/contract.ts";
 
-/** What happens to the first attempts of an operation. Later attempts get normal responses. */
+/**
+ * The faults to inject into the first attempts of an operation, one per attempt. Later attempts get normal responses.
+ */
 export interface Script {
   readonly steps: readonly PlacedFault[];
-  /** The remaining steps are dropped this long after the first one. */
+  /** No more faults are injected once this time has passed since the first one. */
   readonly forMs?: number;
   /**
    * Injects the faults into only this operation of a start, because they end the client's work. By default, the first

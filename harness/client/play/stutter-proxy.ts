@@ -19,7 +19,10 @@ interface Exchange {
 
 export function stutterProxy(api: URL, contract: Contract, step: PlacedFault | null): Counterpart {
   const seenKeys = new Set<string | null>();
-  /** Fingerprints whose last response was lost. The next equal request gets through, whatever its key. */
+  /**
+   * The fingerprints of requests whose response was dropped. The next equal request counts as the retry and gets no
+   * fault, even with another key.
+   */
   const waiting = new Set<string>();
 
   /**

@@ -8,7 +8,7 @@ export interface RoundLimits {
   readonly requests: number;
 }
 
-/** A client that backs off may wait this many times as long as it did before. */
+/** A client counts as hung only after this multiple of its longest wait so far, to allow for exponential backoff. */
 const NEXT_WAIT_FACTOR = 4;
 
 export class Watch {

@@ -1,4 +1,4 @@
-/** What a contract means for a client, one statement for each promise that it makes. */
+/** Turns an API's idempotency contract into advice for its clients, with one statement per promise. */
 
 import { counted } from "../../core/counted.ts";
 import type { InvariantId } from "../../model/run/invariant.ts";
@@ -7,14 +7,14 @@ import type { Harm } from "../../model/target/harm.ts";
 import type { TargetFile } from "../../model/target/target.ts";
 
 export interface Advice {
-  /** Markdown. */
+  /** The statement, in Markdown. */
   readonly text: string;
   /** A run verifies the statement if all of these invariants held, and one of the scenarios passed. */
   readonly invariants?: readonly InvariantId[];
   readonly scenarios?: readonly string[];
-  /** The statement says that this harm never happens, so the run's result for the harm is its result too. */
+  /** The kind of harm that this statement says never happens. The statement fails if the run found that harm. */
   readonly denies?: Harm;
-  /** The statement may be untrue if one of these harms was found anywhere, or if a question about one is open. */
+  /** The statement is not marked as verified if the run found one of these harms, or has an open question about one. */
   readonly doubts?: readonly Harm[];
 }
 

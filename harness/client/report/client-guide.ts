@@ -39,12 +39,15 @@ export function clientGuide(
   return `${[`# Retry requests to ${plain(file.name)}`, ...sections, ...legend].join("\n\n")}\n`;
 }
 
-/** An invariant can hold in a run that never reached the situation, so its scenario must have passed too. */
+/**
+ * Returns ✓, ✗, or no mark for a statement. ✓ also needs a passed scenario, because an invariant can hold in a run that
+ * never tested it.
+ */
 function markOf({ invariants = [], scenarios = [], denies, doubts = [] }: Advice, run: LastRun): string {
   const verdicts = invariants.map((id) => run.invariants.find((one) => one.id === id)?.verdict);
   const denied = denies && run.summary?.[denies];
   if (denied && denied.scenarios.length > 0) return denied.state === "inconclusive" ? "" : " ✗";
-  // A violation in an inconclusive run may come from the test environment.
+  // Shows no ✗ for an inconclusive run, because its violation may come from the test environment.
   if (verdicts.includes("fail")) return run.verdict === "inconclusive" ? "" : " ✗";
   if (denied && denied.state !== "held") return "";
   const isDoubted = doubts

@@ -1,4 +1,7 @@
-/** Makes the report of a client. It has the format of a target's report, so the same reporters lay it out. */
+/**
+ * Builds the report for a tested client program. It uses the same format as a service's report, so the same reporters
+ * can render it.
+ */
 
 import { grouped } from "../../core/grouped.ts";
 import { notReconciled, type UsualClass } from "../../judge/reconciliation.ts";

@@ -22,7 +22,7 @@ type Move = (value: string, name: string, place: string) => string;
 /** The minimum length of a secret inside another value. A shorter one could match unrelated text. */
 const INNER_CHARACTERS_MIN = 6;
 
-/** `keyHeader`: the header of the idempotency key, if the user named it. */
+/** `keyHeader` is the idempotency key header, if the user named one. It is never treated as a credential. */
 export function withoutCredentials(
   sample: Sample,
   env: Environment,
@@ -97,7 +97,10 @@ function inForm(body: string, change: Move): string {
   });
 }
 
-/** The user's shell may have filled in a variable. The target file then uses the name of that variable. */
+/**
+ * Chooses the environment variable for a credential. Reuses a variable that already has this value, because the user's
+ * shell may have expanded it.
+ */
 export function variableFor(value: string, name: string, env: Environment): string {
   const known = Object.keys(env).find((one) => env[one] === value && /^\w+$/.test(one) && isCredentialHeader(one));
   const usual = `IDEMPROOF_AUTH_${name.toUpperCase().replaceAll(/\W/g, "_")}`;

@@ -8,18 +8,20 @@ import { REDACTED } from "../../model/target/secrets.ts";
 import type { CurlOption } from "./options.ts";
 import { fileBytes, withVariables } from "./values.ts";
 
-/** The last value of an option, with its variables filled in. Undefined: the command lacks the option. */
+/**
+ * Returns the last value of a curl option with its variables expanded, or undefined if the command lacks the option.
+ */
 type ValueOf = (name: string) => string | undefined;
 
 const HONOURED = /^((proxy-)?(cert|cert-type|key|key-type|pass|cacert|insecure)|proxy|proxy-user|noproxy|location)$/;
-/** The colon before a password, and not that of `${env:NAME}` or of a drive. */
+/** Splits `path:password` at its colon. Skips the colon in `${env:NAME}` and the one after a Windows drive letter. */
 const PASSWORD = /(?<!\$\{env|^[A-Za-z](?=:[\\/])):(.*)/s;
 
 export function isHonoured({ name }: CurlOption): boolean {
   return HONOURED.test(name);
 }
 
-/** From now on, all requests to this origin use these options. */
+/** Applies curl's TLS and proxy options to all later requests to the origin of `base`. */
 export function reachLikeCurl(base: URL, options: readonly CurlOption[]): void {
   const given: ValueOf = (name) => {
     const option = options.findLast((one) => one.name === name);
@@ -30,7 +32,10 @@ export function reachLikeCurl(base: URL, options: readonly CurlOption[]): void {
   setAccess(base, { tls, proxy: proxyOf(base, given), headers: { accept: "*/*" } });
 }
 
-/** For a report. A password that is a variable stays, so that a replay can read it again. */
+/**
+ * Redacts the password in a curl option, for a report. Keeps `${env:NAME}`, so that a replay can read the variable
+ * again.
+ */
 export function withoutPassword({ name, value }: CurlOption): CurlOption {
   const hidden = (secret: string): string => (/(^|:)\$\{env:\w+\}$/.test(secret) ? secret : REDACTED);
   if (/(pass|user)$/.test(name)) return { name, value: hidden(value) };
@@ -38,7 +43,7 @@ export function withoutPassword({ name, value }: CurlOption): CurlOption {
   return { name, value: /(^|-)cert$/.test(name) ? value.replace(PASSWORD, (_, one) => `:${hidden(one)}`) : value };
 }
 
-/** `prefix`: `proxy-` for the connection to an HTTPS proxy. */
+/** `prefix` is `proxy-` to read the TLS options for an HTTPS proxy, and empty to read those for the service. */
 function tlsOf(given: ValueOf, prefix: string, usualAuthority?: string): ConnectionOptions {
   const authority = given(`${prefix}cacert`) ?? usualAuthority;
   const ca = authority ? fileBytes(`${prefix}cacert`, authority) : undefined;
@@ -84,7 +89,8 @@ function namedProxy(base: URL, address: string): URL {
   const url = proxyUrl(address);
   if (url === undefined)
     throw new Failure("usage", "--proxy of the curl command: expected an HTTP proxy, such as http://proxy:3128");
-  // The requests would reach the machine of the proxy, which no --allow-host has named.
+  // Refuse a remote proxy for a loopback URL. The requests would reach the proxy's machine, which `--allow-host` has
+  // not allowed.
   if (isLoopback(base.hostname) && !isLoopback(url.hostname))
     throw new Failure(
       "usage",

@@ -1,4 +1,4 @@
-/** Reads a curl command, as browsers and documentation give it. */
+/** Parses a curl command, such as one copied from a browser or from documentation. */
 
 import { unescape as percentDecoded } from "node:querystring";
 import { Failure } from "../../core/fail.ts";
@@ -15,7 +15,7 @@ export interface CurlRequest {
   readonly sample: Sample;
 }
 
-/** Headers that every client sets by itself. */
+/** These headers are dropped, because each HTTP client sets its own. */
 const OWN_HEADERS = /^(content-length|connection|accept-encoding|sec-.*|priority)$/i;
 /** These headers cannot hold a list. If one is repeated, servers differ in which line they use. */
 const SINGLE_HEADERS = /^(authorization|content-type|host)$/;
@@ -24,7 +24,10 @@ const OF_THE_REQUEST =
 /** These change only what curl prints, or ask for what Idemproof does anyway. */
 const WITHOUT_EFFECT =
   /^([sSvifoOwDgNq#]|silent|show-(error|headers)|verbose|include|fail.*|output.*|write-out|dump-header|trace.*|stderr|.*progress-.*|no-buffer|globoff|basic|compressed|http1\.1|)$/;
-/** Ignoring these options would change the request, or send it to another server. */
+/**
+ * The curl options that are rejected, each with advice. Ignoring them would change the request, or send it to another
+ * server.
+ */
 const UNSUPPORTED: readonly (readonly [names: RegExp, advice: string])[] = [
   [/^upload-file$/, "a JSON body or a form with -d or -F: write the target file by hand for others"],
   [/^(config|variable|expand-.*|next|request-target)$/, "one request with all its options in the command"],
@@ -82,7 +85,7 @@ function optionsOf(words: readonly string[]): readonly CurlOption[] {
   return optionsIn((words.length === 1 ? commandWords(words[0] ?? "") : words).slice(1));
 }
 
-/** `-H` replaces what other options set. */
+/** Collects the request's headers. A `-H` header overrides one that another option sets, such as `--user`. */
 function headersOf(options: readonly CurlOption[], url: URL): Record<string, string> {
   const headers: Record<string, string> = {};
   if (url.username !== "") headers["authorization"] = basic(percentDecoded(`${url.username}:${url.password}`));
@@ -108,7 +111,7 @@ function headersOf(options: readonly CurlOption[], url: URL): Record<string, str
   return headers;
 }
 
-/** Repeated lines of a header mean the same as one line with a list (RFC 9110, section 5.3). */
+/** Joins the values of a repeated header into one list, which has the same meaning (RFC 9110, section 5.3). */
 function joined(name: string, earlier: string | undefined, value: string): string {
   if (earlier === undefined) return value;
   if (!SINGLE_HEADERS.test(name)) return `${earlier}${name === "cookie" ? ";" : ","} ${value}`;

@@ -1,4 +1,4 @@
-/** The options of a curl command, each under its long name and with its value. */
+/** Parses the options of a curl command into pairs of a long name and a value. */
 
 export interface CurlOption {
   /** The long name without dashes. A word that is not an option gets the name `url`. */
@@ -28,7 +28,9 @@ const LONG_NAMES: Readonly<Record<string, string>> = {
   x: "proxy",
 };
 const SHORT_WITH_VALUE = "AbCcDdEeFHKmoPQrTtUuwXxYyz";
-/** From `curl --help all`, without the options of other protocols. */
+/**
+ * The long options that take a value. Taken from `curl --help all`, without the options for protocols other than HTTP.
+ */
 const LONG_WITH_VALUE = new Set(
   `abstract-unix-socket alt-svc aws-sigv4 cacert capath cert cert-type ciphers config connect-timeout connect-to continue-at
   cookie cookie-jar create-file-mode crlfile curves data data-ascii data-binary data-raw data-urlencode delegation
@@ -57,7 +59,9 @@ export function optionsIn(words: readonly string[]): readonly CurlOption[] {
   return options;
 }
 
-/** `-sSo file` and `-sXPOST`: the first letter that takes a value ends the group. */
+/**
+ * Parses combined short options, such as `-sSo file` or `-sXPOST`. The first letter that takes a value ends the group.
+ */
 function shortOptions(word: string, next: () => string): readonly CurlOption[] {
   const options: CurlOption[] = [];
   for (const [index, letter] of [...word.slice(1)].entries()) {

@@ -1,4 +1,4 @@
-/** What the value of a curl option stands for: it may name a file, or need encoding. */
+/** Resolves the values of curl options: reads the files that they name, and applies URL encoding. */
 
 import { readFileSync } from "node:fs";
 import { homedir } from "node:os";
@@ -15,14 +15,17 @@ export function dataOf(option: CurlOption): string {
   return name === "data" || name === "data-ascii" ? text.replaceAll(/[\r\n]/g, "") : text;
 }
 
-/** `content`, `=content`, `name=content`, `@file`, or `name@file`. */
+/**
+ * Encodes a `--data-urlencode` value, which has the form `content`, `=content`, `name=content`, `@file`, or
+ * `name@file`.
+ */
 function encodedField(option: CurlOption): string {
   const [, name = "", sign, rest = option.value] =
     /^([^=]*)(=)(.*)$/s.exec(option.value) ?? /^([^@]*)(@)(.*)$/s.exec(option.value) ?? [];
   return `${name && `${name}=`}${withNames(encodeURIComponent(sign === "@" ? fileText(option, rest) : rest))}`;
 }
 
-/** `name=content`, `name="content"`, or `name=<file`, each with an optional `;type=`. */
+/** Parses a `--form` value: `name=content`, `name="content"`, or `name=<file`, each with an optional `;type=`. */
 export function partOf(option: CurlOption): Part {
   const [, name, content = ""] = /^([^=]+)=(.*)$/s.exec(option.value) ?? [];
   if (name === undefined)
@@ -50,7 +53,10 @@ export function headerLines(option: CurlOption): readonly string[] {
   return option.value.startsWith("@") ? fileText(option, option.value.slice(1)).split(/\r?\n/) : [option.value];
 }
 
-/** A value without `=` names a cookie jar. Only the cookies of this URL are taken from it. */
+/**
+ * Reads a `--cookie` value. Without `=`, it names a cookie jar file, from which only the cookies for this URL are
+ * taken.
+ */
 export function cookiesOf(option: CurlOption, { hostname, pathname }: URL): readonly string[] {
   if (option.value.includes("=")) return [option.value];
   if (option.value === "") return [];

@@ -23,12 +23,12 @@ const ESCAPES: Readonly<Record<string, string>> = {
   "?": "?",
 };
 
-/** Does the text begin with `curl`, also after a prompt or comment lines? */
+/** Whether the text is a curl command. A shell prompt or comment lines may come first. */
 export function isCurl(text: string): boolean {
   return /^\s*(#.*\s+)*([$>]\s+)?curl(\.exe)?(\s|$)/.test(text);
 }
 
-/** `$TOKEN` becomes `${env:TOKEN}`. */
+/** Splits a pasted command into unquoted words. A shell variable such as `$TOKEN` becomes `${env:TOKEN}`. */
 export function commandWords(pasted: string): readonly string[] {
   const command = pasted
     .trim()
@@ -71,7 +71,7 @@ function fromEnvironment(text: string): string {
   return text.replace(VARIABLE, (_, name: string) => `\${env:${name}}`);
 }
 
-/** Octal and hexadecimal escapes are bytes of UTF-8. */
+/** Decodes an escape sequence in a `$'…'` string. Octal and hexadecimal escapes are read as UTF-8 bytes. */
 function ansiCharacter(whole: string, single?: string): string {
   if (single === undefined) {
     const codes = whole.split("\\").slice(1);
@@ -81,7 +81,10 @@ function ansiCharacter(whole: string, single?: string): string {
   return point <= 0x10ffff ? String.fromCodePoint(point) : (ESCAPES[single] ?? whole);
 }
 
-/** cmd.exe removes each caret. The program then reads quotes and backslashes. */
+/**
+ * Splits a Windows command. First removes the `^` escapes as cmd.exe does, and then handles quotes and backslashes as
+ * the program does.
+ */
 function cmdWords(command: string): readonly string[] {
   const line = command.replaceAll(/\^\n(\n?)|\^(.)/g, (_, feed?: string, one?: string) => one ?? feed ?? "");
   return (line.match(/(?:"(?:\\.|[^"\\])*"|\S)+/gs) ?? []).map((word) =>

@@ -1,4 +1,7 @@
-/** Finds the tables that may hold the effects of an operation, from the rows that contain the marker of one request. */
+/**
+ * Finds the tables ("ledgers") that may store an operation's effects, by looking at the rows that contain one request's
+ * unique marker.
+ */
 
 import type { SqlSyntax } from "../../stores/sql-syntax.ts";
 import { bare, type Cell, holds, sqlText, type WrittenRow } from "../../stores/written-row.ts";
@@ -14,7 +17,7 @@ export interface Ledger {
   readonly condition: string | null;
   /** Columns that a run can compare with the response. */
   readonly columns: readonly string[];
-  /** Columns that hold a number of the request. */
+  /** The numeric columns that have the same name as a request field. */
   readonly numbers?: readonly string[];
   /** The one of `numbers` that a duplicate increases instead of inserting a row. */
   readonly total?: string;
@@ -26,7 +29,7 @@ export interface Ledger {
 
 type Sent = Pick<Exchange, "key" | "reference" | "path" | "answer">;
 
-/** Rows of these tables are removed again, or are written for each attempt. */
+/** Matches tables that cannot count effects, because their rows are deleted later or are written for every attempt. */
 const PASSING = /idempot|dedup|(^|-)(outbox|inbox|audits?|logs?|jobs?|queues?|cache|keys)(-|$)/;
 const NUMBER = /int$|integer|numeric|decimal|double|real/;
 export const OF_A_RECORD = /fingerprint|response|answer|request_?hash/i;
@@ -74,8 +77,8 @@ export function ledgersIn(
 function referenceIn(row: WrittenRow, { reference, key }: Sent, dialect: SqlSyntax): string | null {
   const whole = row.cells.find(({ text }) => text === reference);
   if (whole !== undefined) return whole.column;
-  // JSON beside the key is the stored request or response. It exists once, no matter how often the operation took
-  // effect.
+  // Ignore JSON in a row that also has the key. It is the stored request or response, which exists only once even after
+  // a duplicate effect.
   if (holds(row, traces(key))) return null;
   for (const { column, text } of row.cells.filter(({ type }) => type.startsWith("json"))) {
     const leaf = leavesIn(text ?? "").find(({ value }) => value === reference);

@@ -3,7 +3,7 @@ import type { Row } from "../../probes/reading.ts";
 import type { Commit } from "../../probes/tables/change-log.ts";
 import type { WrittenRow } from "../../stores/written-row.ts";
 
-/** A table of the catalogue. Its names are written as SQL needs them. */
+/** A table from the database catalogue. Table and column names are quoted for use in SQL. */
 export interface Table {
   readonly table: string;
   readonly columns: readonly Row[];
@@ -14,12 +14,12 @@ export interface LoggedRow extends WrittenRow {
   readonly isDeleted: boolean;
 }
 
-/** Leaves out what no query can read, such as a logical message. */
+/** Skips changes that belong to no table in `tables`, such as a logical replication message. */
 export function loggedRows(commits: readonly Commit[], tables: readonly Table[]): readonly LoggedRow[] {
   const byName = new Map(tables.map((one) => [unquoted(one.table), one]));
   return commits.flatMap(({ position, isMerged, changes }) =>
     changes.flatMap(({ table: { name }, kind, before, after }): readonly LoggedRow[] => {
-      // The catalogue leaves out a schema that is in the search path.
+      // Also look up the name without its schema, because the catalogue omits a schema that is in the search path.
       const found = byName.get(name) ?? byName.get(name.slice(name.indexOf(".") + 1));
       if (found === undefined) return [];
       const cells = found.columns.map((column) => ({

@@ -1,4 +1,4 @@
-/** Proposes the query that reads the key records: the table in which a request left its key. */
+/** Proposes the query that reads the table in which the service stores its idempotency keys. */
 import { hash } from "node:crypto";
 import type { SqlSyntax } from "../../stores/sql-syntax.ts";
 import { bare, type Cell, holds, type WrittenRow } from "../../stores/written-row.ts";
@@ -15,7 +15,7 @@ export interface Records {
 const KEYS = /idempot|key|dedup|request/i;
 const RESPONSE = /response|answer|result|reply|status|body/i;
 
-/** The key, and its usual hashes. */
+/** The forms in which a service may store a key: unchanged, or as a common hash. */
 export function traces(key: string): readonly string[] {
   const hashes = ["sha256", "sha1", "md5"].map((name) => hash(name, key, "hex"));
   return [key, ...hashes, hash("sha256", key, "base64url"), hash("sha256", key, "base64")];
@@ -60,7 +60,7 @@ export function recordsIn(rows: readonly WrittenRow[], key: string, effect: Writ
   };
 }
 
-/** The SQL for the state of a record, and its value at the end. */
+/** Returns the SQL expression for a key record's state, and the value that means "completed". */
 function stateOf(first: WrittenRow, last: WrittenRow): readonly [sql: string, completed: string] {
   const words = last.cells.filter(({ text }) => /^[a-z_ -]{1,20}$/i.test(text ?? ""));
   const before = ({ column }: Cell): string | null => first.cells.find((one) => one.column === column)?.text ?? null;

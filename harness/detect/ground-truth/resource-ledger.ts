@@ -1,4 +1,7 @@
-/** Finds the table that gets one row for each operation with a `setup`, by a value of that setup: `captures.payment_id`. */
+/**
+ * For an operation with a `setup`, finds the table that gets one row per effect. Searches for a column that holds a
+ * value from the setup, such as `captures.payment_id`.
+ */
 import { bare, sqlText } from "../../stores/written-row.ts";
 import type { Client } from "../client.ts";
 import { Identity } from "../identity.ts";
@@ -18,7 +21,7 @@ type Marks = Readonly<Record<string, string | number>>;
 
 /** A shorter value can occur in other columns by chance, so its column is found only by name. */
 const DISTINGUISHING_CHARACTERS = 8;
-/** Two operations, and one of them again with another key. */
+/** The number of requests that the search sends: two operations, and a repeat of one with a new key. */
 export const RESOURCE_REQUESTS = 3;
 
 export interface ResourceLedgers {

@@ -1,6 +1,6 @@
 /**
- * Shows which rows a request wrote. The store's change log does so without reading a table. A search is the fallback
- * for a database without a log, and for tables that the log leaves out. No row is written.
+ * Shows which rows a request wrote, without changing any row. Uses the database's change log, and falls back to
+ * searching the tables that no change log covers.
  */
 import { Failure, messageOf } from "../../core/fail.ts";
 import { grouped } from "../../core/grouped.ts";
@@ -17,18 +17,18 @@ import { loggedRows, type Table } from "./logged-rows.ts";
 const STATEMENT_MS = 10_000;
 /** The most rows that one request is expected to write to one table. */
 const FOUND_MAX = 20;
-/** The newest rows of the log that stay in memory. */
+/** The most change log rows to keep in memory. The oldest are dropped first. */
 const KEPT_MAX = 50_000;
 
 type Ownership = Omit<ChangeLogOptions, "signal">;
 
 export class WatchedDatabase implements AsyncDisposable {
   readonly dialect: SqlSyntax;
-  /** Tables that the search had to leave out, each with the reason. */
+  /** The tables that could not be searched, each with its error message. */
   readonly unread = new Map<string, string>();
   readonly #url: string;
   readonly #signal: AbortSignal;
-  /** Tables that the log has shown. */
+  /** The tables that have appeared in the change log. */
   readonly #logged = new Set<string>();
   /** The change log, or a string that says why there is none. */
   #log: ChangeLog | string = "none was opened";
@@ -40,7 +40,7 @@ export class WatchedDatabase implements AsyncDisposable {
     this.#signal = signal;
   }
 
-  /** Opens the change log only with `ownership`. Throws a `Failure` if the database cannot be read. */
+  /** Opens the change log only if `ownership` is given. Throws a `Failure` if the database cannot be read. */
   static async open(url: string, signal: AbortSignal, ownership?: Ownership): Promise<WatchedDatabase> {
     const database = new WatchedDatabase(url, signal);
     await database.query("select 1");
@@ -52,7 +52,7 @@ export class WatchedDatabase implements AsyncDisposable {
     return typeof this.#log !== "string";
   }
 
-  /** The log has shown a write to this table, so a run can watch it. */
+  /** Whether the change log has shown a write to this table, which means that a run can watch it. */
   isLogged(table: string): boolean {
     return this.hasLog && this.#logged.has(table);
   }
@@ -85,7 +85,7 @@ export class WatchedDatabase implements AsyncDisposable {
     return (await this.queryAll([sql]))[0] ?? [];
   }
 
-  /** Runs in a read-only transaction, as a run does when it reads the database. */
+  /** Executes the queries in a read-only transaction, in the same way as `idemproof run`. */
   async queryAll(queries: readonly string[]): Promise<readonly (readonly Row[])[]> {
     if (queries.length === 0) return [];
     try {
@@ -97,7 +97,10 @@ export class WatchedDatabase implements AsyncDisposable {
     }
   }
 
-  /** After an error the log has a gap, so the search takes over. */
+  /**
+   * Reads new commits from the change log. After an error the log is incomplete, so it is closed and the tables are
+   * searched instead.
+   */
   async #commits(): Promise<readonly Commit[]> {
     const log = this.#log;
     if (typeof log === "string") return [];

@@ -8,7 +8,10 @@ import { PLAIN_TEXT } from "./mismatch-code.ts";
 /** Matches a constant error message. A text with a digit may differ for each request. */
 const FIXED_SENTENCE = /^(?!(bad request|unprocessable \w+)$)[^\d\n<{]{1,80} [^\d\n]{1,80}$/i;
 
-/** `invalid`: the response to an invalid request. */
+/**
+ * `refusal` is the response to the retry. `invalid` is the response to an invalid request, which the suggested setting
+ * must not match.
+ */
 export function alreadyDoneAdvice(refusal: Responded, invalidStatus: Statuses, invalid?: Responded): string {
   const narrow = patternsOf(refusal).find((one) => invalid === undefined || !matches(one, invalid));
   const isShared = matchesAny(invalidStatus, refusal) || invalid?.status === refusal.status;

@@ -1,4 +1,4 @@
-/** Compares what a service was seen to do with a contract, promise by promise. */
+/** Compares a service's observed behaviour with each promise of a contract. */
 import { isDeepStrictEqual } from "node:util";
 import { isMap, valueAt } from "../../core/json.ts";
 import type { Contract } from "../../model/target/contract.ts";
@@ -7,14 +7,14 @@ import type { Observation } from "./observation.ts";
 import { byPromise } from "./observe.ts";
 
 export interface ComparedPromise {
-  /** Such as `key.missing`. */
+  /** The name of the contract setting, such as `key.missing`. */
   readonly promise: string;
   readonly claimed: unknown;
-  /** `undocumented` if nothing decides it. */
+  /** The observed value, or `undocumented` if no observation decides it. */
   readonly observed: unknown;
-  /** Nothing that was seen contradicts the contract. */
+  /** True if no observation contradicts the contract. */
   readonly agrees: boolean;
-  /** What the service did. */
+  /** Describes the observed behaviour for the user. */
   readonly seen: string;
 }
 
@@ -47,7 +47,7 @@ const NEAREST = 3;
  */
 const DIFFERENCE_WEIGHT = 3;
 
-/** The contracts that agree with most of what was seen. */
+/** Returns the contracts that best match the observations. */
 export function nearest(contracts: readonly Contract[], observations: readonly Observation[]): readonly Nearness[] {
   const all = contracts.map((contract) => {
     const promises = compared(contract, observations).filter(
@@ -59,8 +59,8 @@ export function nearest(contracts: readonly Contract[], observations: readonly O
 }
 
 /**
- * If the contract allows several values, any of them agrees. If it leaves a promise undocumented, everything but a
- * second effect agrees.
+ * Whether an observation fits the contract's value `claimed`. A list allows any of its values. `undocumented` allows
+ * everything except harmful responses to concurrent duplicates.
  */
 function agrees(claimed: unknown, { promise, value, actual, isOpen, fits }: Observation): boolean {
   if (claimed === "undocumented") return promise !== "inFlight.answers" || actual === undefined;
@@ -71,7 +71,7 @@ function agrees(claimed: unknown, { promise, value, actual, isOpen, fits }: Obse
   return isDeepStrictEqual(claimed, observed);
 }
 
-/** A service may accept more than UUIDs, unless its contract says that it refuses other keys. */
+/** Accepting keys other than UUIDs does not contradict a contract, unless the contract says that they are refused. */
 function takesMoreKeys({ key }: Contract, { promise, value }: Observation): boolean {
   return promise === "key.format" && value === "visible-ascii" && key.malformed === "undocumented";
 }

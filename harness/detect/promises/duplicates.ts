@@ -81,7 +81,10 @@ function ofResponses(conflicts: readonly Exchange[], ofHandler: readonly Exchang
   };
 }
 
-/** Harmful behaviour is never written as a promise. */
+/**
+ * Adds harmful behaviour to an observation as `actual`. `value` stays unchanged, so the harm is never written into the
+ * contract as a promise.
+ */
 function withHarm(
   { promise, value, seen, isOpen }: Observation,
   happened: string,

@@ -1,11 +1,11 @@
-/** Which keys a service accepts. */
+/** Probes which idempotency keys a service accepts. */
 import { randomBytes } from "node:crypto";
 import type { Client, Exchange } from "../client.ts";
 import { answered, type Observation, type Trial, unseen } from "./observation.ts";
 
 /** The longest key to try. No published API allows longer keys, and every web server accepts such a header. */
 const LENGTH_MAX = 1_025;
-/** The shortest key that a run sends, unless keys are UUIDs. */
+/** The length of the shortest key that a run sends, unless keys must be UUIDs. */
 const SHORT = 17;
 /** The usual statuses for a bad key. They are proposed if the service responds with a server error. */
 const REFUSALS = [400, 422];
@@ -18,7 +18,7 @@ export async function ofKeys(trial: Trial): Promise<readonly Observation[]> {
   const short = await sendWith(client, () => newKey(SHORT));
   const takesText = short.isSuccess;
   const tooLong = takesText ? await shortestTooLong(client, first.key.length) : null;
-  // The keys of the scenario `malformed-keys`.
+  // Sends the same kinds of bad keys as the scenario `malformed-keys`.
   const bad: Readonly<Record<string, Exchange>> = {
     ...(missing?.isSuccess === false && { "an empty key": await client.send({ key: "" }) }),
     ...(takesText
@@ -94,7 +94,7 @@ async function ofFormat(client: Client, short: Exchange): Promise<Observation> {
 function ofLength(tooLong: Exchange | null): Observation {
   if (tooLong === null) return unseen("key.maxLength", `a key of ${LENGTH_MAX} characters was accepted`);
   const value = tooLong.key.length - 1;
-  // A run sends keys of the longest promised length, so this value makes the run show the error.
+  // Propose the failing length as `maxLength`. A run sends keys of that length, and so reports the server error.
   if (tooLong.isError) {
     const seen = `a key of ${value + 1} characters got ${tooLong.shown}, which a run reports. Write \`maxLength: ${value}\` when it gets a 4xx, or to accept this`;
     return { promise: "key.maxLength", value: value + 1, actual: value, seen };

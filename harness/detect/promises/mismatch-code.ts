@@ -16,7 +16,7 @@ const SENTENCES = ["/detail/code", "/detail", "/error/message", "/message", "/ti
 /** Matches the whole of a body that is not JSON. */
 export const PLAIN_TEXT = "^\\s*(.*?)\\s*$";
 const SENTENCE_CHARACTERS_MAX = 160;
-/** These statuses suggest a mismatch even without a code. */
+/** These statuses indicate a payload mismatch even if the response has no error code. */
 const TELLING = [409, 422];
 
 /**

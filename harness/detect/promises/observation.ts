@@ -1,9 +1,12 @@
-/** What a service was seen to do about one promise of a contract. */
+/** An `Observation` records how a service behaved with respect to one promise of a contract. */
 import { matchesAny, type ResponsePattern } from "../../model/target/contract.ts";
 import type { Client, Exchange } from "../client.ts";
 import type { Identity } from "../identity.ts";
 
-/** Every promise in the order of a target file, with its value in the profile `neutral`. */
+/**
+ * The default of each promise that was not observed, taken from the `neutral` contract. The order is the same as in a
+ * target file.
+ */
 export const UNSEEN = {
   "key.missing": "undocumented",
   "key.malformed": "undocumented",
@@ -37,14 +40,14 @@ export interface Observation {
   readonly promise: PromiseName;
   /** The value to write into the target file. */
   readonly value: unknown;
-  /** What the service did. */
+  /** Describes the observed behaviour for the user. */
   readonly seen: string;
   /**
-   * What the service does instead of `value`. It would harm a client, so it is not written as a promise, and a run
-   * reports it.
+   * Set if the observed behaviour would harm a client. The target file then promises `value` instead, so that a run
+   * reports the difference.
    */
   readonly actual?: unknown;
-  /** The refusal that a retry got, and the line that accepts it. */
+  /** Set if a retry was refused: a message with the response, and the setting that would accept it. */
   readonly refusedRetry?: string;
   /**
    * Set if concurrent duplicates got different successes. `seen` is the wording for a target file whose run can read
@@ -57,7 +60,7 @@ export interface Observation {
   readonly fits?: (claimed: unknown) => boolean;
 }
 
-/** An operation that the service has acknowledged. */
+/** A successful first request, on which further probes are based. */
 export interface Trial {
   readonly client: Client;
   readonly first: Exchange;

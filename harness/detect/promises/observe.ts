@@ -19,10 +19,10 @@ import { sendSettled } from "./settled.ts";
 export const OBSERVING_REQUESTS_MAX = 60;
 /** The most extra requests for a further caller, query, or failure that a file names. */
 export const OPTIONAL_REQUESTS_MAX = 13;
-/** A busy service may store a response this long after it has sent it. */
+/** The wait before a failed retry is sent again. A busy service may store its response this long after sending it. */
 const STORED_LATE_MS = 1_000;
 
-/** A plain request failed although others succeeded. */
+/** Thrown if an ordinary request with a new key fails, although earlier requests succeeded. */
 export class PlainRequestFailed extends Failure {
   readonly exchange: Exchange;
 
@@ -104,7 +104,7 @@ function keptByAll(all: SamePromise): Observation {
   return harm ?? (lengths.length > 0 ? { promise, value: Math.min(...lengths), seen } : unseen(promise, seen));
 }
 
-/** The contract of a file with the operations that were observed. */
+/** Merges the observations of all operations into the target file's single contract. */
 export function contractFrom(observations: readonly Observation[]): readonly Observation[] {
   const groups = byPromise(observations);
   const keysDiffer = groups.some(

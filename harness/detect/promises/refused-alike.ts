@@ -1,9 +1,12 @@
-/** A refusal is about a used key only if the same request with a new key does not get it too. */
+/**
+ * Compares two refusals. A reused key caused a refusal only if the same request with a new key is not refused in the
+ * same way.
+ */
 import { isDeepStrictEqual } from "node:util";
 import { errorCodeOf } from "../../model/target/error-code.ts";
 import type { Exchange } from "../client.ts";
 
-/** An id, a time, or a count. */
+/** Matches ids, times, and counts, which the comparison ignores. */
 const WORD_WITH_DIGIT = /[\w-]*\d[\w-]*/g;
 
 export function isRefusedAlike(one: Exchange, other: Exchange): boolean {

@@ -7,7 +7,7 @@ import type { Observation, Trial } from "./observation.ts";
 const REPEATED_HEADERS = ["content-type", "location"];
 const MARKER = /replay|idempot|repeat|duplicate|cached?$/i;
 
-/** `invalid`: an invalid request, whose refusal must not be taken for that of the retry. */
+/** `invalid` is an invalid request with its response. It is used to tell a refused retry from a validation error. */
 export function ofReplay(
   { client, first, identity }: Trial,
   retry: Exchange,

@@ -82,7 +82,10 @@ async function ofSpellings({ client, identity, first }: Trial): Promise<Observat
   };
 }
 
-/** `other` and `plan` send a request that differs from those of `client` in its caller, its operation, or its query. */
+/**
+ * Tests the scope of keys by reusing a key of `client` in another request. `other` and `plan` give that request a
+ * different caller, operation, or query.
+ */
 export async function ofScope(
   promise: PromiseName,
   client: Client,
@@ -112,7 +115,7 @@ export async function ofScope(
   };
 }
 
-/** `plan` makes a request fail. */
+/** Observes whether a failed request stores its error or releases its key. `plan` describes the request that fails. */
 export async function ofError(promise: PromiseName, client: Client, plan: Partial<AttemptPlan>): Promise<Observation> {
   const failed = await sendSettled(client, plan);
   const { operation, answer } = failed;

@@ -1,4 +1,7 @@
-/** Waits for what a service writes after its response. Some libraries store a response only after they have sent it. */
+/**
+ * Waits for writes that a service makes after responding. Some idempotency libraries store a response only after
+ * sending it.
+ */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { AttemptPlan } from "../../model/run/scenario.ts";
 import type { Client, Exchange } from "../client.ts";

@@ -1,4 +1,4 @@
-/** The prefix below which a project serves a route. */
+/** Finds the path prefix under which a project mounts a route. */
 import type { ProjectFiles, SourceFile } from "./project-files.ts";
 
 export const PATH = "[\"'`](/[^\"'`\\s]*)[\"'`]";
@@ -18,7 +18,7 @@ export function mountOf(files: ProjectFiles, { path, text }: SourceFile, level =
     );
     return /prefix\s*=\s*["']([\w/-]+)/.exec(text)?.[1] ?? (found ? `${above(found)}/${found.match[1]}` : "");
   }
-  // Fastify's autoload takes the prefix from the folder.
+  // Fastify's autoload plugin uses the file's folder as the route prefix.
   if (/\bfastify\.post\b/.test(text) && files.find(/autoload/i)) return /routes(\/.*)\//.exec(path)?.[1] ?? "";
   if (!/Router\(|fastify|Hono\(|function \w*\((app|server)\b/i.test(text)) return "";
   const file = `["'][./\\w@-]*/${module.replace(/.*\//, "").replaceAll(/\W/g, ".")}(?:/index)?(?:\\.[cm]?[jt]s)?["']`;
@@ -30,7 +30,10 @@ export function mountOf(files: ProjectFiles, { path, text }: SourceFile, level =
   return found ? `${above(found)}${found.match[1] ?? found.match[2]}` : "";
 }
 
-/** Groups of Gin, Echo, and Fiber, subrouters of gorilla, and the blocks of chi. `before`: the code up to `.POST(`. */
+/**
+ * Finds a Go route's prefix from Gin, Echo, or Fiber groups, gorilla subrouters, or chi `Route` blocks. `before` is the
+ * code up to `.POST(`.
+ */
 export function groupOf(before: string): string {
   const [, receiver] = /(\w+)$/.exec(before.slice(-100)) ?? [];
   const made = new RegExp(`\\b${receiver} :?= (\\w+)\\.(?:Group|PathPrefix)\\("([^"]*)"`, "g");
@@ -47,7 +50,7 @@ export function groupOf(before: string): string {
   return prefix;
 }
 
-/** The prefixes of APIs that the code names, and the usual ones. */
+/** The API prefixes that appear in the code, followed by common prefixes such as `api/v1`. */
 export function usualPrefixes({ sources }: ProjectFiles): readonly string[] {
   const named = sources.flatMap(({ text }) => text.match(/(?<=["'`]\/?)(api(\/v\d+)?|v\d+)(?=\/?["'`])/g) ?? []);
   return [...new Set(["", ...[...new Set(named)].slice(0, PREFIXES_MAX), "api", "api/v1", "v1"])];

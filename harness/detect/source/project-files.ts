@@ -1,9 +1,9 @@
-/** The files of a project's folder. `init` only reads them. */
+/** Read-only access to the files in a project's folder, for `init`. */
 import { type Dirent, existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 
 export interface SourceFile {
-  /** Relative to the folder. */
+  /** The path relative to the project's folder. */
   readonly path: string;
   readonly text: string;
 }
@@ -18,15 +18,15 @@ const OTHER_TEXT =
   /\.(rb|php|rs|cs|exs?|scala|swift|sql|graphql|proto)$|(openapi|swagger|schema)[\w.-]*\.(json|ya?ml)$/i;
 const TEST = /[._](test|spec|e2e-spec|d|min)\.\w+$|(^|\/)(test_\w+|tests|conftest)\.py$/;
 const IMPORTED = /(?<=from ["'])\.\.\/[\w./-]+\.[cm]?[jt]s(?=["'])/g;
-/** Such a line is minified code or data, and would make the searches slow. */
+/** Very long lines are removed. They are minified code or data, and would slow down searches. */
 const GENERATED_LINE = /^.{500,}$/gm;
 /** Larger files are assumed to be generated, and are skipped. */
 const FILE_BYTES_MAX = 512 * 1024;
-/** Keeps `init` fast in a folder that is far more than a service, such as a home folder. */
+/** Limits the paths to list, so that `init` stays fast in a huge folder such as a home directory. */
 const PATHS_MAX = 10_000;
 const ABOVE = ["..", "../..", "../../.."];
 
-/** Code that only accompanies the service, such as a fake payment provider or a load test. */
+/** Whether the file is supporting code and not part of the service, such as a fake payment provider or a load test. */
 export function isAside(path: string): boolean {
   return /mock|fake|stub|simulat|sandbox|demo|bench|stress|load.?(test|gen)|(^|\/)(scripts|tools|providers?|psp)\b/i.test(
     path.replace(/^src\/main\/.*\//, ""),
@@ -91,7 +91,7 @@ export class ProjectFiles {
     return this.#sources;
   }
 
-  /** The sources, code in other languages, schemas, and OpenAPI documents. */
+  /** All files of `sources`, plus code in other languages, schemas, and OpenAPI documents. */
   get texts(): readonly SourceFile[] {
     const inDocs = () =>
       ["doc", "docs"].flatMap((folder) => this.#entries(folder).map(({ name }) => join(folder, name)));
@@ -113,7 +113,10 @@ export class ProjectFiles {
       .map(({ name }) => join(folder, name));
   }
 
-  /** The first line of the code that matches, outside comments. `place`: such as `src/main.ts:7`. */
+  /**
+   * Finds the first source line that matches and is not a comment. `place` in the result is its location, such as
+   * `src/main.ts:7`.
+   */
   find(pattern: RegExp): (SourceFile & { readonly place: string; readonly match: RegExpExecArray }) | undefined {
     const anywhere = new RegExp(pattern, `${pattern.flags}m`);
     for (const source of this.sources) {

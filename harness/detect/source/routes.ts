@@ -27,10 +27,13 @@ const ROUTES = [
   // Go's `Handle` and `HandleFunc`, where the handler checks the method.
   `\\.Handle(?:Func)?\\("(/(?!health|ready|metrics)[^"]+)"(?!.*Methods\\()`,
 ].map((source) => new RegExp(source, "g"));
-/** A server without a router compares the path by itself. A pattern for `/orders/{id}` suggests `/orders`. */
+/**
+ * Matches path comparisons in a server without a router. A regular expression for `/orders/{id}` is taken as evidence
+ * of `/orders`.
+ */
 const COMPARED =
   /(?:\b(?:path|pathname|url)\b[^\n=!]{0,20}[=!]==? *|case )["'](\/(?!health|ready)[\w/-]+)["']|case "POST", \[("[\w", -]+")\]|\/\^\\\/([\w-]+)\\\//g;
-/** NestJS and Spring. */
+/** Matches the POST annotations of NestJS and Spring. */
 const ANNOTATED = /@Post(?:Mapping)?\b(?:\(\s*(?:(?:value|path)\s*=\s*)?["']([^"']*))?/g;
 export const OF_A_CLASS = /@(?:Controller|RequestMapping)\(\s*(?:\{\s*path:\s*|(?:value|path)\s*=\s*)?["']([^"']*)/;
 const OF_DJANGO = /\b(?:path|register)\(\s*r?["']([^"']*)["'],\s*(?:csrf_exempt\()?(?:\w+\.)*?(\w+)(?:\.as_view|[,)])/g;
@@ -93,13 +96,14 @@ function withPaths({ mount, own, source, code }: Found, prefixes: readonly strin
   const others = [mount, stem.replace(/s?$/, "s"), stem].flatMap((middle) =>
     prefixes.map((one) => normal(one, middle, own)),
   );
-  // A router that is mounted below its own name has routes such as `/` and `/:id`.
+  // Also try the file's name as a prefix. A router that is mounted under its own name declares only paths such as `/`
+  // and `/:id`.
   const paths = [...new Set([normal(mount, own), ...others, normal(own)])];
   const [path = "/", ...otherPaths] = ranked(paths, (one) => Number(one === "/" && /Router\(/.test(source.text)));
   return { path, otherPaths, source, code };
 }
 
-/** The views that take a POST. */
+/** Finds the routes of the Django views that accept POST. */
 function djangoRoutes(files: ProjectFiles, { text }: SourceFile, mount: string): readonly Found[] {
   const [, ofRouter = ""] = /path\(\s*["']([^"']*)["'],\s*include\(router\.urls/.exec(text) ?? [];
   return [...text.matchAll(OF_DJANGO)].flatMap(([whole, path = "", view]) => {

@@ -1,6 +1,6 @@
 /**
- * The process of the burst benchmark's target. It records when each request is complete, and responds after 20 ms
- * without blocking. It sends its records to the benchmark on request, and ends when the benchmark does.
+ * The server process of the burst benchmark. It records when each request has fully arrived, and responds after 20 ms
+ * without blocking. It sends these times to the benchmark when asked, and exits with the benchmark.
  */
 import { createServer as createHttp, type RequestListener, type ServerResponse } from "node:http";
 import { createServer as createHttp2, type Http2ServerRequest, type Http2ServerResponse } from "node:http2";
@@ -9,15 +9,15 @@ import type { BurstTargetMessage } from "./burst-target.ts";
 import { SegmentRelay } from "./segment-relay.ts";
 
 const WORK_MS = 20;
-/** Longer than a round, so that connections stay open. */
+/** The keep-alive timeout is longer than a benchmark round, so that connections stay open. */
 const KEEP_ALIVE_MS = 120_000;
 
 /** The arrival times of the complete requests since the last message to the benchmark, in microseconds. */
 let arrivals: number[] = [];
-/** Requests that arrived in the current turn of the event loop. Their work begins after it. */
+/** The pending responses to requests that arrived in this turn of the event loop. Their work starts after the turn. */
 let arrivedNow: ServerResponse[] = [];
 
-/** Does as little as possible, because its time adds to the measured distance between two requests. */
+/** This handler does as little as possible, because its run time adds to the measured gap between two arrivals. */
 const answer: RequestListener = (request, response) => {
   request.on("data", () => undefined);
   request.on("end", () => {

@@ -12,7 +12,7 @@ export interface Ports {
 }
 
 export interface Arrivals {
-  /** Microseconds on the target's clock at which each request was complete. */
+  /** The time at which each request had fully arrived, in microseconds on the server's clock. */
   readonly arrivals: readonly number[];
   /** The number of HTTP/2 requests through the relay, and of the TCP segments that ended them. */
   readonly release: Release;

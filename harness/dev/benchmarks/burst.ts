@@ -19,7 +19,7 @@ const WARM_UP_ROUNDS = 20;
 /** The number of bursts that go through the relay. They measure TCP segments, not time. */
 const COUNTED_BURSTS = 20;
 const TIMEOUT_MS = 5_000;
-/** Time for the previous client to close its connections. */
+/** A pause before each burst, so that the previous client can close its connections. */
 const PAUSE_MS = 5;
 
 const REQUEST: HttpRequest = {

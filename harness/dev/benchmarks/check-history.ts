@@ -1,7 +1,7 @@
 /**
- * Writes the history of a long run without running one. Of each burst of duplicates, one request executes and the
- * others get a conflict. Retries get the stored response, other payloads are refused, and some responses are lost. The
- * same seed gives the same file.
+ * Generates a synthetic history of a long run. In each burst of duplicates, one request executes and the others get a
+ * conflict. Retries get the stored response, changed payloads are rejected, and some responses are lost. The same seed
+ * gives the same file.
  */
 import { closeSync, openSync, writeSync } from "node:fs";
 import { strict } from "../../contracts/strict.ts";
@@ -13,7 +13,7 @@ import { attemptOf, type Operation, operationOf, RUN_ID, responsesOf, sentAt } f
 export interface HistorySize {
   readonly keys: number;
   readonly attemptsPerKey: number;
-  /** All attempts of a key come at once. Each but one gets a conflict or no response. */
+  /** If true, all attempts with a key are concurrent. One executes, and the others get a conflict or no response. */
   readonly isOverlapping: boolean;
   readonly keysPerScenario: number;
   /** One in this many keys executes twice, so that the history has violations. With 0, no key does. */
@@ -24,7 +24,7 @@ const LOST_SHARE = 0.1;
 const MISMATCH_SHARE = 0.05;
 /** The share of lost responses where the client disconnected. Such attempts do not make the run inconclusive. */
 const ABORTED_SHARE = 0.7;
-/** Keys that are in flight at the same time. */
+/** The number of keys that have requests in flight at the same time. */
 const KEYS_AT_ONCE = 32;
 const BURST_MICROS = 100;
 const EXECUTION_MICROS = 20_000;

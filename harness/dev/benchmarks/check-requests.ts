@@ -7,7 +7,7 @@ import { type Attempt, fingerprintOf, type Outcome, type Payload } from "../../m
 
 export const RUN_ID = "ip5eed0bec";
 
-/** What the attempts with one key have in common. */
+/** One order or refund. All attempts with its idempotency key share these fields. */
 export interface Operation {
   readonly id: string;
   readonly name: string;

@@ -1,7 +1,7 @@
 /**
- * Measures how long it takes to judge a long history, compared with a loop that only parses its lines. Both take turns
- * in one run, with a limited heap. Also measures whether one key with many attempts costs more than many keys.
- * Run it with `npm run bench:check`.
+ * `npm run bench:check` compares the time to judge a long history with the time to only parse its lines. The two
+ * measurements alternate, and have a limited heap. It also measures whether one key with many attempts takes longer to
+ * judge than many keys.
  */
 import { execFile } from "node:child_process";
 import { mkdtempSync, rmSync, statSync } from "node:fs";
@@ -12,7 +12,7 @@ import { parseArgs, promisify } from "node:util";
 import { median } from "../../core/median.ts";
 import { type HistorySize, writeCheckHistory } from "./check-history.ts";
 
-/** The result of one process. */
+/** One measurement, as printed by `check-process.ts`. */
 export interface Measured {
   readonly seconds: number;
   readonly cpuSeconds: number;
@@ -26,7 +26,7 @@ export interface Measured {
 const ATTEMPTS_PER_KEY = 10;
 const KEYS_PER_SCENARIO = 5_000;
 const DOUBLED_EVERY = 5_000;
-/** The heap of a measured process, young objects included. A process that needs more is killed. */
+/** The heap limit of a measured process, including the young generation. A process that needs more is killed. */
 const HEAP_MIB = 256;
 /** The young generation of the heap is three times this size. The value is Node's default. */
 const SEMI_SPACE_MIB = 16;
@@ -113,7 +113,7 @@ interface Timed extends Way {
   last?: Measured;
 }
 
-/** Each round measures every way once, so that a slow moment of the machine affects all of them. */
+/** Measures each of `ways` once per round, so that a temporary slowdown of the machine affects all of them. */
 async function inTurns(ways: readonly Way[]): Promise<readonly Timed[]> {
   const timed = ways.map((way): Timed => ({ ...way, seconds: [] }));
   for (let round = 0; round < rounds; round += 1) {

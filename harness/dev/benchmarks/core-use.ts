@@ -1,4 +1,4 @@
-/** How much processor time a process has used, as Linux counts it. */
+/** Reads the CPU time of a process from /proc on Linux. */
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 
@@ -12,7 +12,10 @@ export function coreSecondsOfEnded(): number | null {
   return secondsIn(process.pid, ["cutime", "cstime"]);
 }
 
-/** Positions in /proc/<pid>/stat after the name, which is in brackets and may contain spaces (proc(5)). */
+/**
+ * Field indexes in /proc/<pid>/stat (proc(5)). They start after the process name, which is in parentheses and may
+ * contain spaces.
+ */
 const POSITIONS = { utime: 11, stime: 12, cutime: 13, cstime: 14 } as const;
 
 function secondsIn(pid: number, fields: readonly (keyof typeof POSITIONS)[]): number | null {

@@ -1,4 +1,4 @@
-/** The service of the benchmarks of journeys, with 100 tables. */
+/** Generates the service that the journey benchmarks test. It has 100 tables. */
 
 const TABLES = Array.from(
   { length: 100 },

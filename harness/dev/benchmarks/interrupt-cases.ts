@@ -1,4 +1,4 @@
-/** The commands that `interrupt.ts` interrupts, and the moments at which it does. */
+/** Lists the commands that `interrupt.ts` runs, and when each gets its signal. */
 import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
 import { cp, writeFile } from "node:fs/promises";

@@ -48,7 +48,7 @@ function problemsOf(name: string, { wasSignalled, ending, ms, output, left }: In
   if (!wasSignalled) return ["ENDED BEFORE THE SIGNAL"];
   return [
     ...(ms > STOP_MS_MAX ? ["TOO SLOW"] : []),
-    // Ctrl-C is the usual end of `serve`.
+    // Ctrl-C is the normal way to stop `serve`, so it must exit with 0.
     ...(ending === (name === "serve" ? 0 : 130) ? [] : [`ENDED WITH ${ending}`]),
     ...(/^PASS /m.test(output) ? ["PRINTED PASS"] : []),
     ...left.map((one) => `LEFT ${one.slice(0, 60)}`),

@@ -72,7 +72,7 @@ try {
   rmSync(directory, { recursive: true });
 }
 
-/** autocannon sends the same bytes each time, which is the least that a tool can do. */
+/** Here autocannon repeats one identical request, which is the cheapest possible work for a load tool. */
 async function compareAtTrivialServer(): Promise<void> {
   await using server = await startTrivialServer();
   const target = writeTarget(server.url, { name: "trivial", contract: "neutral" });
@@ -190,7 +190,7 @@ async function loadAt(target: string, seconds: number, shape: readonly string[])
   const verdictSeconds = (performance.now() - from) / 1000;
   if (stdout === "") throw new Error(stderr);
   const { judged, total, figures, violations, reasons } = JSON.parse(stdout) as LoadReport;
-  // The trivial server has no effects, so a load cannot pass there. It must still judge every operation.
+  // The trivial server has no effects, so the result cannot be a pass. Check instead that every operation was judged.
   const hasGaps = judged.hasGroundTruth && judged.gaps.length > 0;
   if (judged.operations < total.operations || hasGaps || violations.length > 0) throw new Error(reasons.join("\n"));
   const times = [...stderr.matchAll(/(\d+)m([\d.]+)s/g)].slice(-2);

@@ -14,7 +14,7 @@ export interface LoadServer extends AsyncDisposable {
   readonly url: URL;
   readonly pid: number;
   readonly target: Target;
-  /** The URL of its PostgreSQL, if it has one. */
+  /** The URL of the server's PostgreSQL database, if any. */
   readonly database?: string;
 }
 

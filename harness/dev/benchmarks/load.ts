@@ -1,7 +1,7 @@
 /**
- * How much load a bench can generate while it records every attempt, compared with wrk, which records nothing. Both
- * send in a closed loop, in turns within one run, to a trivial server and to the reference. Then the open loop shows
- * how late the generator starts requests at a high rate. `npm run bench:load`.
+ * `npm run bench:load` compares the throughput of our load generator, which records every attempt, with wrk, which
+ * records nothing. The tools take turns in a closed loop, against a trivial server and the reference service. An open
+ * loop also measures how late our generator starts requests at a high rate.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -25,9 +25,9 @@ const TIMEOUT_MS = 10_000;
 const WARM_UP_ATTEMPTS = 20_000;
 const WARM_UP_MS = 1_000;
 const WARM_UP_PIECES_MAX = 5;
-/** At most 1 % of the requests may start later than this. */
+/** The goal for the delay between the planned and the actual start of a request. At most 1 % may exceed it. */
 const LATE_MICROS_MAX = 1_000;
-/** With more requests in flight, the trivial server does not keep up. */
+/** The limit of concurrent requests. Reaching it means that the trivial server cannot keep up. */
 const IN_FLIGHT_MAX = 5_000;
 const USAGE = 2;
 
@@ -104,7 +104,7 @@ async function compareWithWrk(all: Loaded): Promise<number> {
   await sendWithWrk(all, 1);
   const ratios: number[] = [];
   for (let round = 0; round < rounds; round += 1) {
-    // The order changes, because the second client may find a warmer machine.
+    // Alternate which client runs first, because the second may benefit from a warmed-up machine.
     const isFirst = round % 2 === 0;
     const before = isFirst ? null : await sendWithWrk(all, seconds);
     const ours = await sendOurs(all, seconds * 1000);

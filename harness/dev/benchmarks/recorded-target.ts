@@ -1,4 +1,4 @@
-/** A target under load whose attempts are all recorded in a history, as in a bench. */
+/** Wraps a benchmark server so that every request to it is recorded in a history, as `idemproof bench` does. */
 import { createReadStream } from "node:fs";
 import { createInterface } from "node:readline";
 import type { LoadTarget } from "../../bench/load-target.ts";

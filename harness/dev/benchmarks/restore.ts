@@ -1,4 +1,4 @@
-/** Times the checkpoints of PostgreSQL: `node dist/harness/dev/benchmarks/restore.js`. */
+/** Measures the time to take and restore a PostgreSQL checkpoint: `node dist/harness/dev/benchmarks/restore.js`. */
 import assert from "node:assert/strict";
 import { Reaper } from "../../environment/process/reaper.ts";
 import { startPostgres } from "../../stores/postgres/postgres.ts";

@@ -1,6 +1,6 @@
 /**
- * Counts our queries and socket writes for each play: `node dist/harness/dev/benchmarks/round-trips.js`. The service
- * does not poll, so the counts hardly depend on the machine.
+ * Counts Idemproof's queries and socket writes per play (one execution of a trial). The service does not poll, so the
+ * counts hardly depend on the machine. Usage: `node dist/harness/dev/benchmarks/round-trips.js`.
  */
 import assert from "node:assert/strict";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
@@ -10,7 +10,7 @@ import { runCommand } from "../../cli/run.ts";
 import { generatedServer, SCHEMA, TEST } from "./generated-service.ts";
 import { countTrips, type Trips } from "./trip-counter.ts";
 
-/** About a third above the measured counts. */
+/** The benchmark fails above these limits, which are about a third higher than the measured counts. */
 const PER_PLAY_MAX: Trips = { queries: 20, writes: 70 };
 
 const directory = await mkdtemp(join(tmpdir(), "idemproof-round-trips-"));
@@ -35,7 +35,7 @@ try {
   await rm(directory, { recursive: true, force: true });
 }
 
-/** The attempts of a play have its id. */
+/** Counts the executed trials by their distinct ids, which appear in the recorded attempts. */
 function playsIn(history: string): number {
   return new Set(history.match(/[\w-]*trial-\d+/g)).size;
 }

@@ -9,7 +9,7 @@ import { type AddressInfo, connect, createServer, type Server, type Socket } fro
 export interface Release {
   /** Requests that ended with a DATA frame. */
   readonly requests: number;
-  /** Segments that contained any part of those frames. */
+  /** The number of TCP segments that carried any part of the final DATA frames. */
   readonly segments: number;
 }
 

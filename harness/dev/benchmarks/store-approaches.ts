@@ -2,7 +2,7 @@
 import type { Situation } from "../../model/target/harm.ts";
 
 export interface Approach {
-  /** The name in its target file. */
+  /** The `name` in the target file of this approach. */
   readonly name: string;
   /** The target's folder, relative to the root of the project. */
   readonly path: string;

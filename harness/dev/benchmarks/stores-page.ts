@@ -9,7 +9,7 @@ import type { Report } from "../../report/report.ts";
 import { table } from "../docs/markdown.ts";
 import { APPROACHES, type Approach, OBSERVED, type Observed } from "./store-approaches.ts";
 
-/** What the runs of one approach have shown. */
+/** The results of the test runs of one idempotency design. */
 export type RunResults = Pick<Report, "scenarios" | "limits">;
 
 export interface StoresResults {

@@ -19,7 +19,7 @@ const MAIN = join(ROOT, "dist", "harness", "cli", "main.js");
 const BENCH_FILES = ["bench.md", "percentiles.svg", "differences.svg", "storage.svg"];
 
 const WHOLE_SECONDS = 300;
-/** A bench of all approaches takes this much longer than its load. */
+/** The time that `idemproof bench` needs for all approaches, in addition to the load itself. */
 const BESIDE_LOAD_SECONDS = 110;
 /** A shorter load has too few requests for a p90. A longer load adds little information. */
 const LOAD_SECONDS = { min: 30, max: 60 };
@@ -27,7 +27,7 @@ const LOAD_SECONDS = { min: 30, max: 60 };
 const { values } = parseArgs({
   options: {
     rate: { type: "string", default: "60" },
-    /** Seconds of load. Default: what is left of the time for the whole command. */
+    /** The duration of the load in seconds. By default, the load gets the time that remains of `WHOLE_SECONDS`. */
     duration: { type: "string" },
     seed: { type: "string", default: "1" },
     to: { type: "string", default: join(ROOT, "reports", "stores") },

@@ -1,11 +1,11 @@
-/** Counts the queries and the socket writes of this thread. They still happen as usual. */
+/** Counts the queries and socket writes of this thread, without changing their behaviour. */
 import { Socket } from "node:net";
 import { PostgresSession } from "../../stores/postgres/session.ts";
 
 export interface Trips {
   /** Our own round trips to PostgreSQL. */
   readonly queries: number;
-  /** With those of the queries, the proxies, the mocks, and the requests. */
+  /** All socket writes, including the writes for queries, proxies, mocks, and requests. */
   readonly writes: number;
 }
 

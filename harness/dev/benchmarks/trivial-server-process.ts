@@ -5,7 +5,7 @@
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 
-/** Longer than a round, so that connections stay open. */
+/** The keep-alive timeout is longer than a benchmark round, so that connections stay open. */
 const KEEP_ALIVE_MS = 120_000;
 const RESPONSE = '{"id":"1","amount":1999,"currency":"usd"}';
 

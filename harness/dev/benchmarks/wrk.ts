@@ -1,4 +1,4 @@
-/** Runs wrk with one thread. Each request has a new key and a new marker. */
+/** Runs wrk with one thread. Each request gets a new idempotency key and a new `reference` in its body. */
 import { execFile, execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { promisify } from "node:util";
@@ -13,7 +13,7 @@ export interface WrkOptions {
   readonly script: string;
 }
 
-/** A request, and the two texts in it that differ in every request. */
+/** A request template. wrk changes the strings `key` and `reference` in each request that it sends. */
 export interface Pattern {
   readonly request: HttpRequest;
   readonly key: string;
@@ -41,7 +41,10 @@ export async function wrk(base: URL, pattern: Pattern, options: WrkOptions): Pro
   return Number(requests) / (Number(micros) / 1_000_000);
 }
 
-/** This many hex digits of a key or marker are replaced by a number. All requests then have the same length. */
+/**
+ * A number per request replaces this many hex digits of the key and the reference. All requests thus have the same
+ * length.
+ */
 const NUMBER_DIGITS = 8;
 
 /**
@@ -67,7 +70,7 @@ end
 `;
 }
 
-/** A Lua string. For keys and plain bodies, JSON and Lua escape the same characters in the same way. */
+/** Quotes text as a Lua string. For keys and simple bodies, JSON escaping is also valid in Lua. */
 function literal(text: string): string {
   return JSON.stringify(text);
 }

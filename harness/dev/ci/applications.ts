@@ -63,7 +63,7 @@ function resultOf(file: string): Result {
   });
   const verdict = (["pass", "fail", "inconclusive"] as const).find((one) => exitCodeOf(one) === status);
   if (verdict === undefined) return { verdict: `exit code ${status}`, causes: [] };
-  // Each part of a target file prints a report of its own.
+  // A target file with several parts prints one JSON report per part, so split the output.
   const causes = stdout.split(/^(?=\{)/m).flatMap((text) => (JSON.parse(text) as Report).causes ?? []);
   return { verdict, causes: causes.map(({ harm = "promise", repair = "unknown" }) => `${harm} ${repair}`) };
 }

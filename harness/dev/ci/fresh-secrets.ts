@@ -1,6 +1,6 @@
 /**
- * Runs before every test file. The files of a worker share their modules, and secrets belong to the whole process.
- * Without this, the order of the files would decide which texts a test finds redacted.
+ * Clears the registered secrets before each test file. The files of a Vitest worker share one global list of secrets.
+ * Without the reset, redaction in a test would depend on the files that ran before it.
  */
 import { forgetSecrets } from "../../model/target/secrets.ts";
 

@@ -1,6 +1,6 @@
 /**
- * What tests may need beyond Node.js. Each need is a tag of vitest: `test("…", { tags: "mysql" }, …)`. Tests with the
- * tag of a missing need are skipped.
+ * The prerequisites of tests, other than Node.js. A test declares one as a Vitest tag: `test("…", { tags: "mysql" },
+ * …)`. The test is skipped if the prerequisite is missing.
  */
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
@@ -12,7 +12,7 @@ import { chromiumPath } from "../testing/browser.ts";
 import { programPath } from "../testing/programs.ts";
 
 export interface Need {
-  /** What the user does to meet the need. */
+  /** Tells the user how to get the prerequisite, such as "install git". */
   readonly advice: string;
   readonly isMet: () => boolean;
   /** CI cannot install this need, so its tests may be skipped in CI too. */

@@ -1,4 +1,6 @@
-/** Ends a test run with the reasons for its skips, and gives CI the result of each test and the time of each file. */
+/**
+ * A Vitest reporter that prints why tests were skipped. For CI, it records each test's result and each file's duration.
+ */
 import type { Reporter, TestCase, TestModule } from "vitest/node";
 import { counted } from "../../core/counted.ts";
 import { NEEDS, type Need } from "./needs.ts";

@@ -1,4 +1,4 @@
-/** Adds to the summary that `.ci/steps.sh` prints. Does nothing outside of `.ci/run`. */
+/** Records results for the summary that `.ci/steps.sh` prints. Does nothing outside `.ci/run`. */
 import { appendFileSync } from "node:fs";
 
 /** `left` is a check that this seed leaves out. `file` gives the duration in seconds and the name of a test file. */

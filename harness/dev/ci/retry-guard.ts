@@ -1,7 +1,7 @@
 /**
- * Runs before every test file. A retry must hide neither a false alarm nor a missed defect. So a failed test is retried
- * only if no judge gave a verdict during it, in this process or in a child, or if its last verdict was inconclusive.
- * Vitest never retries what `beforeAll` did.
+ * Limits test retries, so that a retry cannot hide a false positive or a missed defect. Runs before every test file. A
+ * failed test is retried only if Idemproof gave no verdict during it, or if the last verdict was inconclusive. Verdicts
+ * of child processes count too. Vitest never retries `beforeAll`.
  */
 import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

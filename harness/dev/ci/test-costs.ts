@@ -1,4 +1,7 @@
-/** The recorded costs of the slow live tests. `IDEMPROOF_TEST_COSTS=record` updates them for the tests of a run. */
+/**
+ * Stores the durations ("costs") of the slow live tests. `IDEMPROOF_TEST_COSTS=record` updates them for the tests that
+ * run.
+ */
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
@@ -15,7 +18,7 @@ export interface TimedFile {
 }
 
 const PATH = "harness/dev/ci/test-costs.json";
-/** A faster file gets no entry, so it always runs. */
+/** A test file that takes less time than this gets no recorded cost, so CI always runs it. */
 const SLOW_FILE_SECONDS = 8;
 
 export function readCosts(project: string): TestCosts {

@@ -14,9 +14,12 @@ interface Batch {
   seconds: number;
 }
 
-/** The budget of one turn. Three workers share it. */
+/** The total duration of the group of slow tests that one CI run selects. Three workers share this time. */
 export const TURN_SECONDS = 1_450;
-/** One worker runs a batch. A longer one would leave the other workers idle at the end. */
+/**
+ * The maximum duration of a batch. One worker runs the whole batch, so a longer batch would leave the other workers
+ * idle at the end.
+ */
 const BATCH_SECONDS = 100;
 
 /** Tests that have one of these in their path or name always run. */

@@ -1,4 +1,7 @@
-/** The step `journeys` of `.ci/run`: targets of the zoo must fail as journeys, and correct targets must pass. */
+/**
+ * The `journeys` step of `.ci/run`. It runs a journey on each chosen service: the broken services of the zoo must fail,
+ * and correct services must pass.
+ */
 import { shippedTargets, zooTargets } from "../../api/target/targets.ts";
 import { runAsJourney } from "../testing/zoo-journey-run.ts";
 import { CI_SEED } from "./part.ts";

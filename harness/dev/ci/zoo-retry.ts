@@ -1,4 +1,4 @@
-/** Decides which members of the zoo CI runs a second time: only those whose run was inconclusive. */
+/** Decides which zoo targets and clients CI retries. Only an inconclusive run is retried. */
 import type { ClientRow } from "../../cli/zoo/zoo-clients.ts";
 import type { KillMatrix } from "../../report/matrix/kill-matrix.ts";
 

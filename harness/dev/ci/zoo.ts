@@ -1,4 +1,7 @@
-/** The zoo steps of `.ci/run`: `idemproof zoo --quick` with the targets, or with `--clients`. */
+/**
+ * The zoo steps of `.ci/run`. They run `idemproof zoo --quick` on the broken services, or with `--clients` on the
+ * clients.
+ */
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { zooTargets } from "../../api/target/targets.ts";

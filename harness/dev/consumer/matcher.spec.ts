@@ -1,4 +1,4 @@
-/** A user's Vitest file. try.sh compiles and runs it. */
+/** Uses the Vitest matcher as a user of the package would. try.sh compiles and runs this file. */
 import "idemproof/vitest";
 import { expect, test, vi } from "vitest";
 

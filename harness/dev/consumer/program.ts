@@ -1,4 +1,6 @@
-/** A user's program: two runs at once, one of them aborted. try.sh compiles and runs it. */
+/**
+ * Uses the public API as a user would: starts two concurrent runs, and aborts one. try.sh compiles and runs this file.
+ */
 import { check, defineTarget, explore, IdemproofError, type Progress, type Report, run } from "idemproof";
 
 function assert(isTrue: boolean, claim: string): void {

@@ -1,4 +1,6 @@
-/** The reference for clients: the keys of a client file, the scenarios, the invariants, and the faults of the mock. */
+/**
+ * Builds the reference page for client tests: the keys of a client file, scenarios, invariants, and the mock's faults.
+ */
 
 import { clientInvariants } from "../../client/judge/invariants/list.ts";
 import { clientScenarios } from "../../client/play/scenarios.ts";

@@ -1,4 +1,7 @@
-/** The reference of the contract: each promise, and its value in the two usual profiles. */
+/**
+ * Builds the reference page for contracts. It lists each setting, with its value in the `neutral` and `strict`
+ * profiles.
+ */
 import { promiseFields, promisesOf } from "../../cli/output/promises.ts";
 import { contracts } from "../../contracts/list.ts";
 import { contractSchema } from "../../model/target/contract.ts";

@@ -1,4 +1,4 @@
-/** Does the task of a guide as its reader would: in one shell, in a new project that has Idemproof installed. */
+/** Runs the commands of a guide as a reader would: in one shell, in a new project that has Idemproof installed. */
 import { mkdir, mkdtemp, rm, symlink, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -11,7 +11,10 @@ import { type Guide, stepsOf } from "./guide.ts";
 const END_OF_STEP = "-- end of a step --";
 /** Guides start their servers on port 3000. The run replaces it with a free port. */
 const PORT = /(?<=PORT=|127\.0\.0\.1:)3000\b/g;
-/** This `npx` never asks a registry. The trap ends the servers that a guide has left running. */
+/**
+ * Shell setup. It replaces `npx` with a function that needs no registry. On exit, it kills the servers that are still
+ * running.
+ */
 const PRELUDE = `exec 2>&1
 npx() { node "node_modules/.bin/$@"; }
 trap 'kill $(jobs -p) 2>/dev/null' EXIT`;

@@ -13,7 +13,7 @@ import { PROJECT } from "../testing/command.ts";
 const GUIDES = join(PROJECT, "docs", "guides");
 const BLOCK = /^(?:<!-- (save|from): (\S+) -->\n\n?)?```(\w*)\n([\s\S]*?)^```/gm;
 
-/** The name of docs/start/scorecard.md, which marks its blocks as a guide does. */
+/** Selects docs/start/scorecard.md. That page is outside docs/guides, but marks its code blocks in the same way. */
 export const SCORECARD = "scorecard";
 
 export interface Block {

@@ -1,4 +1,4 @@
-/** The reference of the command line, made from what `--help` prints. It describes a shared option once. */
+/** Builds the CLI reference page from the `--help` texts. An option that several commands share is described once. */
 import type { Command } from "commander";
 import { COMMANDS } from "../../cli/commands.ts";
 import { withGroupedHelp } from "../../cli/help/grouped-help.ts";
@@ -13,7 +13,10 @@ interface Entry {
   /** The name with its parameter, such as `--seed <number>`. */
   readonly term: string;
   readonly meaning: string;
-  /** Such as ` (default: 10s)`, or empty. Commands that share an option may give it different defaults. */
+  /**
+   * The default as shown in the help, such as ` (default: 10s)`, or empty. A shared option may have a different default
+   * per command.
+   */
   readonly defaultText: string;
 }
 

@@ -1,6 +1,6 @@
 /**
- * `node dist/harness/dev/docs/report-picture.js` makes docs/report.png, the picture in the README. It runs the wallet
- * of the demo, and takes a screenshot of the scorecard in its HTML report. It needs Chromium.
+ * `node dist/harness/dev/docs/report-picture.js` generates docs/report.png for the README. It tests the wallet example,
+ * and takes a screenshot of the scorecard in the HTML report. It needs Chromium.
  */
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";

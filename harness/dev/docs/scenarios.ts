@@ -1,4 +1,4 @@
-/** The reference of the scenarios. */
+/** Builds the reference page that lists all scenarios. */
 import type { Scenario } from "../../model/run/scenario.ts";
 import { code, table, text } from "./markdown.ts";
 
@@ -9,7 +9,10 @@ const HOOKS = `A service with a [store proxy](faults.md#faults-between-statement
 
 \`--quick\` has fewer rounds, and leaves out the scenarios that are marked **long**. Of those marked **core**, it runs only the essential faults, such as a crash after the effect.`;
 
-/** Needs that many scenarios share: their text, a short name for it, and what that name means. */
+/**
+ * Abbreviations for prerequisites that many scenarios share. Each entry has the full text, a short name, and its
+ * definition.
+ */
 const SHARED_NEEDS = [
   ["`contract.leaseMs` of at most 10000, or undocumented", "short lease", "a `leaseMs` of at most 10 s, or none"],
   [

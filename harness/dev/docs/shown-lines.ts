@@ -9,7 +9,9 @@ export function missingLines(shown: string, output: string): readonly string[] {
   return shown.split("\n").filter((line) => line !== "" && !lines.some((one) => matches(line, one)));
 }
 
-/** Replaces each line that the output lacks by the line of the output that shares the most words with it. */
+/**
+ * Updates the sample output of a guide. Replaces each outdated line with the most similar line of the real `output`.
+ */
 export function refreshed(shown: string, output: string): string {
   const missing = missingLines(shown, output);
   const refresh = (line: string): string => {

@@ -1,10 +1,10 @@
-/** The reference of the target file, made from its schema. */
+/** Builds the reference page for the target file from its schema. */
 import { type Form, formOf } from "../../target-file/schema/form.ts";
 import { targetFileSchema } from "../../target-file/schema/target-file-schema.ts";
 import { KeyTables } from "./key-tables.ts";
 import { code, sentence } from "./markdown.ts";
 
-/** These keys hold so much that each has a section of its own. */
+/** These keys have many nested keys, so each gets its own section on the page. */
 const SECTIONS = ["start", "callers", "operations", "deliveries", "related", "dependencies"];
 /** These keys share a section, because they support the same ways to read rows. */
 const QUERIES = ["effects", "totals", "records"];

@@ -19,7 +19,10 @@ export class ControlPlane implements AsyncDisposable {
     this.#directory = directory;
   }
 
-  /** Its namespace `tests` refuses pods that break the `restricted` policy, such as those that may run as root. */
+  /**
+   * Starts the cluster. Its `tests` namespace enforces the `restricted` policy, which rejects pods that may run as
+   * root, for example.
+   */
   static async start(): Promise<ControlPlane> {
     const plane = new ControlPlane(await mkdtemp(join(tmpdir(), "idemproof-kubernetes-")));
     try {

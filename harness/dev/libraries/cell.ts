@@ -48,7 +48,8 @@ export function cellOf(target: Target, situation: Situation, observed: Observed)
   // then look clean.
   const own = all.filter(({ symptom }) => situation === "retry" || !isOfEveryRetry(symptom, observed));
   const findings = own.length > 0 ? own : all;
-  // A library that refuses every retry also refuses another payload or user, without comparing anything.
+  // If a library rejects every retry, it also rejects another payload or user without comparing them. That result
+  // proves nothing.
   const isMasked = (situation === "payload" || situation === "user") && isOfEveryRetry("refused", observed);
   const state = findings.length > 0 ? "found" : isMasked ? "masked" : stateWithoutFindings(played);
   return { situation, state, findings, played, plain };

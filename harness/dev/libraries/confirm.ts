@@ -1,6 +1,7 @@
 /**
- * `npm run libraries:confirm -- <library> [situation]` looks for the harms of the table without Idemproof's proxies and
- * judge, and prints each step. The situation `ietf-07` runs `idemproof run --url` on the same plain server instead.
+ * `npm run libraries:confirm -- <library> [situation]` reproduces the findings of the library table without Idemproof's
+ * proxies and judge, and prints each step. With `ietf-07` as the situation, it runs `idemproof run --url` against the
+ * same server instead.
  */
 import { DRAFT, draftResult } from "./draft.ts";
 import { libraries } from "./library.ts";

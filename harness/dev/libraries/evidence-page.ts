@@ -1,4 +1,7 @@
-/** The page of one library: for each cell, the steps that were seen and the commands that repeat them. */
+/**
+ * Builds the evidence page of one library. For each cell of the comparison table, it shows the observed steps and the
+ * commands that reproduce them.
+ */
 import { counted } from "../../core/counted.ts";
 import { cell as escaped } from "../../report/reporters/markdown/markdown-cell.ts";
 import type { Cell, Finding } from "./cell.ts";

@@ -1,13 +1,13 @@
-/** A published library in targets/third-party, with what the table says about it before any run. */
+/** Loads the third-party idempotency libraries in targets/third-party, with their version, language, and store. */
 import { readdir } from "node:fs/promises";
 import { shippedTargets } from "../../api/target/targets.ts";
 import type { Target } from "../../model/target/target.ts";
 import { readTarget } from "../../target-file/target-file.ts";
 
 export interface Library {
-  /** The name of its target, and of its page of evidence. */
+  /** The name of the library's target folder and of its evidence page. */
   readonly id: string;
-  /** The first package of `versions`, with its version. */
+  /** The name and version of the first package under `versions` in the target file. */
   readonly title: string;
   readonly language: string;
   readonly store: "Redis" | "PostgreSQL";

@@ -1,4 +1,4 @@
-/** The short text of a cell, in the table and above its evidence. */
+/** Formats the result labels, such as "❌ twice", for the library table and the evidence pages. */
 import type { Cell, Finding } from "./cell.ts";
 import type { DraftResult } from "./draft.ts";
 import type { Symptom } from "./vocabulary.ts";

@@ -1,4 +1,6 @@
-/** What one run of a library saw in each situation: the symptoms with their steps, and the scenarios that were played. */
+/**
+ * Extracts the results of one library's run: the symptoms in each situation, their steps, and the scenarios that ran.
+ */
 import { isConflict, isSuccess } from "../../judge/evidence/responses/responses.ts";
 import type { Judgement } from "../../judge/judge.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
@@ -9,7 +11,7 @@ import { isInTable, situationOf } from "./situation-of.ts";
 import { stepsOf } from "./steps.ts";
 import type { Situation, Symptom } from "./vocabulary.ts";
 
-/** One key with one symptom. */
+/** One occurrence of a symptom, such as a duplicate effect, for one idempotency key. */
 export interface Sighting {
   readonly situation: Situation;
   readonly symptom: Symptom;
@@ -18,7 +20,10 @@ export interface Sighting {
   readonly steps: readonly string[];
 }
 
-/** The attempts of one scenario in one situation. Only keys that were sent more than once count. */
+/**
+ * Counts the attempts with which one scenario tested one situation (table column). Keys that were sent only once are
+ * excluded.
+ */
 export interface Played {
   readonly situation: Situation;
   readonly scenario: string;
@@ -53,7 +58,7 @@ export function sightingsIn(judgement: Judgement): readonly Sighting[] {
   });
 }
 
-/** The symptoms of each scenario that has no column, if it has any. */
+/** Returns the symptoms found by the scenarios that the library table does not cover, keyed by scenario. */
 export function outsideSymptomsIn(judgement: Judgement): ReadonlyMap<string, readonly Symptom[]> {
   const found = foundIn(judgement);
   const outside = judgement.history.scenarios.filter((history) => !isInTable(history));

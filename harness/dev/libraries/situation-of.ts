@@ -15,14 +15,14 @@ const OF_SCENARIO: Readonly<Record<string, Situation>> = {
   "orders-of-two-callers": "user",
 };
 
-/** A wrong clock and keys that resemble each other are situations of their own, which have no column. */
+/** The library table has no column for clock skew or similar keys, so it excludes these scenarios. */
 const OUTSIDE = ["skewed-clock", "keys-with-suffixes", "look-alike-keys"];
 
 export function isInTable({ scenario }: History): boolean {
   return !OUTSIDE.includes(scenario.id);
 }
 
-/** A handler that hangs or is delayed looks frozen to the library. */
+/** These faults count as a freeze, because the library cannot tell a hanging or delayed handler from a frozen one. */
 const FREEZES = ["hang", "delay"];
 
 /** These symptoms belong to the retry itself, even in a scenario about another payload or user. */
@@ -32,14 +32,15 @@ const OF_ANY_RETRY: readonly (Symptom | undefined)[] = ["twice", "refused"];
 const NO_PROOF: Proof = { kind: "extra-effect", message: "", expected: "", actual: "" };
 
 export function situationOf(history: History, attempts: readonly Recorded[], symptom?: Symptom): Situation {
-  // A client may still be retrying when a later scenario makes Redis lose its keys.
+  // For a duplicate effect, include the faults of other scenarios. A client may still be retrying when a later scenario
+  // wipes the Redis keys.
   const faults = symptom === "twice" ? [...history.faults, ...history.otherFaults] : history.faults;
   if (faults.some((one) => one.fault.startsWith("store-") && isDuring(one, attempts))) return "lost-keys";
   const aimed = faultsOf(history, attempts);
   if (symptom === "twice" && isOnlyRace(history, attempts, aimed)) return "at-once";
   if (aimed.some(({ fault, operation }) => FREEZES.includes(fault) && operation !== null)) return "crash";
   const [own] = situationsOf(history, violation(attempts, NO_PROOF));
-  // To the service, a crash of its database is an error.
+  // A database crash belongs in the column "error", because the service only sees a failed query.
   if (own === "after-restart" && aimed.some(({ fault }) => fault === "database-crash")) return "error";
   if (own === "after-crash" || own === "after-restart") return "crash";
   if (own === "after-failure") return "error";
@@ -61,7 +62,7 @@ export function faultsOf({ faults }: History, attempts: readonly Recorded[]): re
  * ended before two duplicates succeeded.
  */
 function isOnlyRace(history: History, attempts: readonly Recorded[], faults: readonly FaultWindow[]): boolean {
-  // After a server error, the first effect may be that of the failed request.
+  // A server error rules out a pure race, because the failed request may have caused the first effect.
   if (faults.length === 0 || attempts.some(isServerError)) return false;
   if (faults.every(({ fault, phase }) => fault === "delay" && phase === "before-claim")) return true;
   const late = attempts.filter((one) => faults.every(({ until }) => until <= one.invokedAt));

@@ -1,4 +1,4 @@
-/** The steps of one key in a history, as short lines. */
+/** Formats the attempts and faults of one idempotency key as a short timeline. */
 import { hasResponse } from "../../judge/evidence/responses/responses.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
 import { faultsOf } from "./situation-of.ts";

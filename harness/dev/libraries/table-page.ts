@@ -1,4 +1,4 @@
-/** The published table. Each cell links to its section in the library's page of evidence. */
+/** Builds the published comparison table of libraries. Each cell links to a section of the library's evidence page. */
 import { DRAFT_TITLE, evidencePath, WRITTEN_BY } from "./evidence-page.ts";
 import { cellMark, draftMark } from "./marks.ts";
 import type { Row } from "./row.ts";
@@ -32,7 +32,7 @@ export function tablePage(rows: readonly Row[]): string {
 
 function rowLine({ library, cells, draft }: Row): string {
   const page = evidencePath(library);
-  // The anchor that GitHub gives to a heading.
+  // Links to a heading, using the anchor that GitHub generates for it.
   const link = (text: string, title: string): string =>
     `[${text}](${page}#${title.toLowerCase().replaceAll("'", "").replaceAll(" ", "-")})`;
   return lineOf([

@@ -1,4 +1,7 @@
-/** The columns of the table, and the words of its cells. The run and the plain script use the same ones. */
+/**
+ * Names the situations (columns) and symptoms (cell values) of the library table. The Idemproof run and the script in
+ * `plain/` share them.
+ */
 
 export const SITUATIONS = {
   retry: "a retry",

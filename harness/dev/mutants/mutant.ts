@@ -4,7 +4,10 @@ import type { Files, Service } from "./service.ts";
 import { variationsOf, varied } from "./variations.ts";
 
 export interface Mutant {
-  /** Such as `lease/check-3fa2+audit+routes`, or `lease/none+audit` without a mutation. */
+  /**
+   * The format is `service/mutation+variations`, such as `lease/check-3fa2+audit+routes`. `lease/none+audit` has no
+   * mutation.
+   */
   readonly name: string;
   readonly does: string;
   readonly service: Pick<Service, "install" | "build" | "migrate" | "start" | "env" | "answers" | "effects">;
@@ -44,7 +47,9 @@ export function mutantOf(service: Service, choice: string): Mutant {
   };
 }
 
-/** The name of each mutation of the service, with the harmless changes that the seed gives it. */
+/**
+ * Returns the names of a service's mutants. The seed chooses the harmless variations that are added to each mutation.
+ */
 export function namesOf(service: Service, seed: number): readonly string[] {
   const fitting = variationsOf(service);
   const controls = Array<string>(Math.ceil(service.mutations.length / MUTATIONS_PER_CONTROL)).fill(NONE);

@@ -1,4 +1,6 @@
-/** Writes a mutant as the project of a user. The mutants of one service share its installed packages. */
+/**
+ * Writes a mutant's files to a project folder, and builds it. All mutants of a service share the installed packages.
+ */
 import { existsSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { hashOf } from "../../core/random.ts";

@@ -24,7 +24,10 @@ export function resultOf({ harmless }: Pick<Mutant, "harmless">, verdict: Verdic
   return (harmless === undefined ? OF_HARMFUL : OF_HARMLESS)[verdict];
 }
 
-/** A known miss counts in the totals, but does not fail the command. */
+/**
+ * Whether a result fails the command. A wrong pass of a mutant that is labelled `missed` is known, so it only counts in
+ * the totals.
+ */
 export function isNewMistake({ missed }: Pick<Mutant, "missed">, result: Result): boolean {
   return (
     result === "failed falsely" || result === "no verdict" || (result === "passed wrongly" && missed === undefined)

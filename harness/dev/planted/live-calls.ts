@@ -1,4 +1,7 @@
-/** Plants defects in front of the mocks, as a faulty gateway would: a mock records only what gets through. */
+/**
+ * Drops or repeats outgoing calls before they reach a mock, as a faulty gateway would. The mock records only the calls
+ * that reach it.
+ */
 import { CallFaults } from "../../environment/dependencies/call-faults.ts";
 import { CallLog } from "../../environment/dependencies/call-log.ts";
 import { StandIn } from "../../environment/dependencies/stand-in.ts";

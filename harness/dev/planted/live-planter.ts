@@ -29,11 +29,11 @@ export class Planter {
   /** The operations, indexed by both their marker and their key. */
   readonly #named = new Map<string, SeenOperation>();
   readonly #inFlight = new Map<string, { readonly scenario: string; readonly operation: SeenOperation }>();
-  /** The planned operation that last used each marker. */
+  /** Maps each marker (the unique `reference` of a request) to the name of the last planned operation that used it. */
   readonly #planned = new Map<string, string>();
   /** Operations that share their marker with others on purpose. Their counts prove nothing, so they are left out. */
   readonly #shared = new Set<SeenOperation>();
-  /** The scenario of each active fault. */
+  /** Maps the id of each active fault to its scenario. */
   readonly #faults = new Map<string, string>();
   readonly #disturbed = new Set<SeenOperation>();
   readonly #chances = new Map<string, Evidence["chances"][number]>();
@@ -68,7 +68,7 @@ export class Planter {
       if (scenarios.has(scenario)) this.#disturbed.add(operation);
   }
 
-  /** The operations whose marker or key is in the text. */
+  /** Returns the operations whose idempotency key or marker (unique `reference`) appears in `text`. */
   operationsIn(text: string): readonly SeenOperation[] {
     return this.#distinct([...this.#named].flatMap(([name, operation]) => (text.includes(name) ? operation : [])));
   }

@@ -1,4 +1,4 @@
-/** Compares the harm that a live defect really did with the report of its run. */
+/** Checks whether the report of a live run shows the harm that a planted defect really caused. */
 import type { ControlResult, Reaction } from "../../model/run/proof.ts";
 import { baseNameOf } from "../../model/run/writes.ts";
 import type { Report } from "../../report/report.ts";

@@ -13,7 +13,10 @@ const ASKS_FOR_ENCRYPTION = [80_877_103, 80_877_104];
 /** The message types of a COPY's data. They are forwarded at once. */
 const UNGROUPED = ["d", "c", "f"];
 
-/** The statements that a clean run has tried to repeat. */
+/**
+ * The SQL texts that were already tested for whether a second execution changes data. Only a run without a defect tests
+ * this.
+ */
 const tried = new Set<string>();
 
 export class PlantingSession {
@@ -52,7 +55,7 @@ export class PlantingSession {
   #storeSent(bytes: Buffer): void {
     for (const one of this.#fromStore.read(bytes)) {
       const asked = this.#asked;
-      // A notification belongs to no statement.
+      // Always forward a notification (type A), because it is not part of a statement's response.
       if (asked === null || one.type === "A") this.#deliver(one);
       else if (one.type !== "Z") asked.messages.push(one);
       else {

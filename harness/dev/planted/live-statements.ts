@@ -9,9 +9,9 @@ import type { Fate } from "./live-plant.ts";
 import { hasFoundRow, hasRows, resultOf } from "./live-transaction.ts";
 
 export interface Server {
-  /** The service has begun a transaction. */
+  /** Whether the service is inside an explicit transaction block. */
   readonly isInBlock: boolean;
-  /** Resolves to the responses, of which the last is ReadyForQuery. */
+  /** Sends protocol messages to PostgreSQL. Resolves to its responses, up to and including ReadyForQuery. */
   ask(bytes: Buffer): Promise<readonly Message[]>;
 }
 
@@ -22,7 +22,7 @@ export interface Altered {
 }
 
 const UNDO = ["rollback to savepoint planted", "release planted"];
-/** A row that is visible and not yet committed is a write of this transaction. */
+/** Matches the rows that this transaction wrote. Only those rows are visible while still uncommitted. */
 const IS_OWN = "pg_xact_status(planted.xmin::text::xid8) = 'in progress'";
 /** Where the first value of a DataRow begins: after the type, the length, the column count, and the value's length. */
 const VALUE_OFFSET = 11;

@@ -1,4 +1,6 @@
-/** Follows the responses of one PostgreSQL session, and tells the planter which writes were committed. */
+/**
+ * Tracks the transactions of one PostgreSQL session from its responses, and reports committed writes to the `Planter`.
+ */
 import type { Group } from "../../stores/postgres/group.ts";
 import { BodyReader, type Message } from "../../stores/postgres/messages.ts";
 import { PostgresResponse } from "../../stores/postgres/response.ts";
@@ -11,7 +13,7 @@ const VERBS: Readonly<Record<string, LivePlace["verb"]>> = {
   UpdateStmt: "update",
   DeleteStmt: "delete",
 };
-/** CommandComplete, PortalSuspended, EmptyQueryResponse, and ErrorResponse. */
+/** The message types that end a statement: CommandComplete, PortalSuspended, EmptyQueryResponse, and ErrorResponse. */
 const RESULTS = ["C", "s", "I", "E"];
 
 interface Expected {
@@ -89,7 +91,8 @@ export class Transaction {
     for (const place of placesOf(sent)) {
       if (hasFoundRow(sent, result) && this.#operations.size > 0) this.#planter.noteChance("hidden-row", place);
       if (fate === "hidden") this.#planter.note(this.#operations, place, fate);
-      // A batch counts once, because its size says nothing about one of its operations.
+      // Count a batch of writes to one table only once, because its size does not show how often a single operation
+      // wrote.
       const isCounted = this.#written.some((one) => one.group === group && isSamePlace(one.place, place));
       if (writes.length > 0 && hasRows(result) && fate !== "hidden" && !isCounted)
         this.#written.push({ group, place, fate });

@@ -22,7 +22,7 @@ export interface LiveOptions {
 
 export interface LiveResult extends LiveOutcome, Pick<LivePlant, "kind" | "rate"> {
   readonly target: string;
-  /** Such as `insert ledger`, or `call POST /send at mail`. */
+  /** The statement or call that got the defect, such as `insert ledger` or `call POST /send at mail`. */
   readonly place: string;
   readonly directory: string;
 }
@@ -32,7 +32,10 @@ export const NOT_COVERED =
   "pipelined statements, or writes and calls that name no operation by its marker or key.";
 
 const RUN = join(import.meta.dirname, "live-run.js");
-/** Single requests, retries, and a race. A correct service executes each of their operations once. */
+/**
+ * These scenarios cover retries, single requests, and a race. In all of them, a correct service executes each operation
+ * once.
+ */
 const SCENARIOS = ["retry-after-answer", "distinct-keys-at-once", "duplicates-at-once"];
 const FAULT_SCENARIOS = ["fault-before-commit"];
 /** A defect skips fewer opportunities than this. Each scenario has more, so the defect can still fire. */

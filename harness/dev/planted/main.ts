@@ -71,7 +71,7 @@ async function plantIntoLoad(path: string): Promise<void> {
   report(`${path}, load`, await plantedIntoLoad(path, seed));
 }
 
-/** Resolves to the history of the clean run. */
+/** Plants defects into live runs of `target`. Returns the path of the history of the run without a defect. */
 async function plantIntoRuns(target: string): Promise<string> {
   const { short: isShort = false } = values;
   const { results, history } = await plantLive(target, {

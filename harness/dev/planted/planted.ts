@@ -3,11 +3,11 @@ import { grouped } from "../../core/grouped.ts";
 import type { Reaction } from "../../model/run/proof.ts";
 
 export interface Planted {
-  /** Such as `often missing`. */
+  /** The kind of defect, such as `often missing`. */
   readonly kind: string;
   readonly target: string;
   readonly place: string;
-  /** The scenario, or how many operations got the defect. */
+  /** Describes where the defect was planted, such as a scenario id or "12 operations". */
   readonly where: string;
   /**
    * `excused` means that the defect passed, and the run says that the target file or the evidence allows it. `unproved`
@@ -18,7 +18,7 @@ export interface Planted {
 
 const COLUMNS = { fails: "failed", asks: "asked", excused: "excused", unproved: "unproved", passes: "passed" } as const;
 
-/** A line for each defect that passed, and then a row for each kind. */
+/** Formats the summary: one line for each undetected defect, and then a table with one row per kind of defect. */
 export function plantedLines(all: readonly Planted[]): readonly string[] {
   const passed = all.filter(({ reaction }) => reaction === "passes");
   const byPlace = grouped(passed, ({ target, place, kind }) => `${target}, ${place}: ${kind}`);

@@ -1,11 +1,14 @@
-/** Answers the open questions of a run as the author of the service would. */
+/**
+ * A run may ask whether writes to a table are business effects. This module answers for a generated service, as its
+ * author would.
+ */
 import type { Report } from "../../report/report.ts";
 import { singleQuestions } from "../../report/reporters/questions.ts";
 import type { Axes } from "./axes.ts";
 import { blueprintOf } from "./service/blueprint.ts";
 import { namerOf } from "./service/names.ts";
 
-/** The lists `tables.count`, `tables.ignore`, and `tables.sometimes`. */
+/** The values for `tables.count`, `tables.ignore`, and `tables.sometimes` in the target file. */
 export interface Answers {
   readonly count: readonly string[];
   readonly ignore: readonly string[];
@@ -40,7 +43,7 @@ function isAbout(question: string, name: string, axes: Axes): boolean {
     .every((word) => words.includes(word));
 }
 
-/** A history as it would be if its target file had these answers. */
+/** Rewrites the table rules in a history, as if the target file had contained `answers`. */
 export function withAnswers(history: string, answers: Answers): string {
   const lines = history.split("\n").map((line) => {
     if (!line.includes('"rules":')) return line;

@@ -1,4 +1,7 @@
-/** The ways in which generated services differ. With `DEFECT=none`, every combination takes effect exactly once. */
+/**
+ * An axis is one dimension in which generated services differ, such as the store. With `DEFECT=none`, every combination
+ * is a correct, idempotent service.
+ */
 
 /** The defects that need a background worker. */
 export const WORK_DEFECTS = [

@@ -1,9 +1,9 @@
-/** The combinations that make no sense, or that a store cannot run. */
+/** Lists the invalid combinations of axis values, which make no sense or which a store does not support. */
 import { type Axes, type Axis, WORK_DEFECTS } from "./axes.ts";
 
 type Values = { readonly [Name in Axis]?: readonly Axes[Name][] };
 
-/** Shapes whose row is deleted, or that have no row. */
+/** These SHAPE values leave no permanent row: they delete their row, or never write one. */
 const FLEETING = ["voucher", "outbox", "message", "redeem"] as const;
 const OTHER_STORES = ["mysql", "sqlite"] as const;
 const PROVIDER_DEFECTS = ["throttle-repeats-calls", "refund-lost", "refund-twice"] as const;
@@ -85,7 +85,10 @@ const RULES: readonly { readonly when: Values; readonly unless?: Values; readonl
   },
 ];
 
-/** Why a combination makes no sense, or undefined. A rule applies only when all its axes have a value. */
+/**
+ * Returns why a combination of axis values is invalid, or undefined if it is valid. A rule applies only if all its axes
+ * are set.
+ */
 export function conflictOf(axes: Partial<Axes>): string | undefined {
   if (axes.RELATED !== undefined && (axes.DEFECT ?? "none") !== "none") return "a run of related messages sends no key";
   const isOutside = [axes.SECOND, axes.CLUTTER].some((value = "none") => value !== "none");

@@ -82,7 +82,7 @@ function withWorkers(drawn: readonly Axes[], random: Random, fixed: Partial<Axes
   const defects = dealer([...WORK_DEFECTS, undefined], random);
   return drawn.map((axes) => {
     const choices = [workers(), random.pick(["replicas", "beside"] as const), "none" as const];
-    // The spread of AXES puts the axes in their usual order.
+    // `...AXES` only sets the order of the keys. The later entries overwrite its values.
     const services = choices.map((WORKER) => ({ ...AXES, ...axes, WORKER, ...fixed }));
     const service = services.find((one) => conflictOf(one) === undefined) as Axes;
     if (service.WORKER === "none" || service.DEFECT === "none") return service;

@@ -1,7 +1,7 @@
-/** The part of a generated target file that describes the action of the axis KEYLESS. */
+/** Builds the target file entries for the axis KEYLESS, which adds an action without an idempotency key. */
 import { type Axes, keylessOf } from "./axes.ts";
 
-/** The two buyers want 4 and 3 units. */
+/** The initial stock for the race, in which two buyers want 4 and 3 units. It is enough for one buyer, or for both. */
 const STOCK = { forOne: 5, forBoth: 12 };
 
 export function keylessLines(axes: Axes): object {

@@ -1,4 +1,7 @@
-/** `npm run test:shapes`: generates services, runs Idemproof on each, and scores its verdicts against their tallies. */
+/**
+ * `npm run test:shapes` generates services, and runs Idemproof on each. It compares each verdict with the service's
+ * tally, which is its own log of what it really did.
+ */
 import { writeFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { Command, InvalidArgumentError } from "commander";
@@ -70,7 +73,7 @@ async function work(): Promise<void> {
   for (let plan = waiting.shift(); plan; plan = waiting.shift()) {
     const original = await score(plan);
     if (!options.renamed) continue;
-    // Names that suggest a log are the most likely to change a verdict.
+    // Prefer table names that look like logs, because they are the most likely to change a verdict.
     const NAMES = plan.axes.NAMES === "loglike" ? "opaque" : "loglike";
     await score(planOf(`${basename(plan.folder)}-${NAMES}`, { ...plan.axes, NAMES }), original);
   }

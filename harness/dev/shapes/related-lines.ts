@@ -1,4 +1,6 @@
-/** The part of a generated target file that describes the messages of the axis RELATED. */
+/**
+ * The target file entries for the axis RELATED, which adds webhooks and a return page that report on the same object.
+ */
 
 const MARKER = "${operation}";
 

@@ -6,7 +6,7 @@ import type { Judgement, Trial } from "./trial.ts";
 /** `unprovoked` means that the service has a defect, but it did no harm in this run. No verdict is wrong then. */
 export type Truth = "broken" | "correct" | "unprovoked";
 
-/** The repairs that would remove each defect. */
+/** For each defect, the ids of the repair suggestions that count as correct advice. */
 const REPAIRS: Record<Axes["DEFECT"], readonly string[]> = {
   none: [],
   "check-then-act": ["atomic-claim"],
@@ -120,7 +120,7 @@ export function mistakesOf(trial: Trial, original?: Trial): readonly string[] {
   return checks.filter(([isMade]) => isMade).map(([, mistake]) => mistake);
 }
 
-/** A stalled machine can leave a run inconclusive. No other wrong result gets a second try. */
+/** Allows a retry only for an unexplained inconclusive verdict, which a stalled machine can cause. */
 export function mayRetry(trial: Trial): boolean {
   const { verdict, questions } = trial.answered;
   const isUnexplained = verdict === "inconclusive" && questions.length === 0;

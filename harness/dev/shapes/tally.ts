@@ -10,7 +10,10 @@ import { grouped } from "../../core/grouped.ts";
 
 export interface BusinessWrite {
   readonly operation: string;
-  /** A job is `enqueued`, writes a `parcel` and an `invoice`, and is marked as `done`. An event sets a `state`, or a `stale` one. */
+  /**
+   * The kind of write. An order has a `main` and a `side` write. Its job logs `enqueued`, `parcel`, `invoice`, and
+   * `done`. An event logs `state`, or `stale` if it overwrites newer data.
+   */
   readonly part: "main" | "side" | "enqueued" | "parcel" | "invoice" | "done" | "state" | "stale";
   /** For a main write, the id that the response reports. */
   readonly id?: string;
@@ -19,7 +22,7 @@ export interface BusinessWrite {
 export type Outcome = "committed" | "aborted" | "unknown";
 
 export type Note =
-  /** The store can tell from the `receipt` whether the transaction has committed. */
+  /** Logged before a commit. With `receipt`, the driver can later check whether the transaction committed. */
   | {
       readonly kind: "committing";
       readonly transaction: string;
@@ -36,9 +39,9 @@ export type Note =
 interface Fate {
   readonly main: readonly BusinessWrite[];
   readonly sides: number;
-  /** How often an old event has overwritten a newer state. */
+  /** How many times an old event overwrote newer state. */
   readonly stale: number;
-  /** How often its job was enqueued and marked as done, and how often each step was written. */
+  /** How many times the operation's job was enqueued and marked as done, and how many times each step was written. */
   readonly job: { readonly enqueued: number; readonly done: number; readonly steps: readonly number[] };
   /** The id in each successful response, or undefined if that response had no id. */
   readonly told: readonly (string | undefined)[];
@@ -47,7 +50,7 @@ interface Fate {
   readonly isBlocked: boolean;
   /** The number of the operation's writes outside the database, by kind. */
   readonly made: ReadonlyMap<string, number>;
-  /** The outcome of one of its transactions is unknown. */
+  /** True if it is unknown whether one of the operation's transactions committed. */
   readonly isInDoubt: boolean;
 }
 
@@ -124,7 +127,7 @@ export function outcomesOf(notes: readonly Note[]): ReadonlyMap<string, Outcome>
   return outcomes;
 }
 
-/** Leaves out a last line that is still being written. */
+/** Parses one note per line. Skips an incomplete last line, which another process is still writing. */
 function notesIn(text: string): readonly Note[] {
   const lines = text.split("\n").slice(0, -1);
   return lines.map((line) => JSON.parse(line) as Note);

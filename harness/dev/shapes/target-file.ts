@@ -1,4 +1,7 @@
-/** The target file of a generated service: the minimal file of the README, with no query and no list of tables. */
+/**
+ * Builds the target file of a generated service. Like the minimal file in the README, it has no effects query and no
+ * list of tables.
+ */
 import { join } from "node:path";
 import { stringify } from "yaml";
 import { type Axes, axesInWords } from "./axes.ts";

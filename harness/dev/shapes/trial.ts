@@ -1,4 +1,7 @@
-/** Runs Idemproof on one generated service, answers its questions, and reads the tally of that run. */
+/**
+ * Runs Idemproof on one generated service, and answers the questions in the report. Also reads the tally, which is the
+ * service's own log of what it did.
+ */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -15,11 +18,11 @@ import { targetFileOf } from "./target-file.ts";
 export interface Judgement {
   /** `error` means that Idemproof gave no verdict. */
   readonly verdict: "pass" | "fail" | "inconclusive" | "error";
-  /** The repair of the first cause. */
+  /** The id of the suggested repair for the first failure cause in the report. */
   readonly repair?: string | undefined;
   /** The repair of each cause that fails the run, or null for a cause without a repair. */
   readonly causes?: readonly (string | null)[];
-  /** The scenarios that show these causes. */
+  /** The ids of the scenarios that failed because of `causes`. */
   readonly scenarios?: readonly string[];
   readonly questions: readonly string[];
 }
@@ -36,7 +39,7 @@ export interface Trial {
 
 export interface TrialPlan {
   readonly axes: Axes;
-  /** An absolute path, which the trial empties first. */
+  /** The absolute path of the working folder. `runTrial` empties it first. */
   readonly folder: string;
   /** The `main.js` of the build under test. */
   readonly main: string;
@@ -85,7 +88,7 @@ export function commandOf({ axes, folder, main, options }: TrialPlan): string {
   return ["node", program, "run", target, "--quick", ...options].map(shellWord).join(" ");
 }
 
-/** Removes the large files of a trial. Its target file still runs. */
+/** Deletes the large reports and histories of a trial. Keeps the target file, so that the trial can be rerun. */
 export function dropReports({ folder }: TrialPlan): void {
   for (const name of ["run", "rerun", "answered", "answered.ndjson"])
     rmSync(join(folder, name), { recursive: true, force: true });
@@ -110,7 +113,9 @@ async function answer(plan: TrialPlan, first: Judgement): Promise<Pick<Trial, "a
   return { answered, answers: answersTo([...asked], plan.axes) };
 }
 
-/** Writes the reports to the folder `name`, and what Idemproof prints to `name.txt`. */
+/**
+ * Runs the CLI, and returns its verdict. The reports go to the folder `<name>`, and the console output to `<name>.txt`.
+ */
 async function judgementOf({ folder, main }: TrialPlan, name: string, args: readonly string[]): Promise<Judgement> {
   const output = openSync(join(folder, `${name}.txt`), "w");
   const child = spawn(process.execPath, [main, ...args, "--report-dir", name], {

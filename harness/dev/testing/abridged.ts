@@ -1,4 +1,7 @@
-/** Shortens a long list of texts without loss: it counts equal neighbours, and shows only the ends of a series. */
+/**
+ * Compresses a list of strings without losing information. Consecutive duplicates get a count, and a numbered series
+ * shows only its first and last items.
+ */
 
 /** A series needs at least this many repetitions. */
 const REPETITIONS_MIN = 3;

@@ -48,7 +48,7 @@ export const outcomes: fc.Arbitrary<Outcome> = fc.oneof(
   ),
 );
 
-/** Copies the values of getters, so that tests compare them. */
+/** Converts a recorded attempt to a plain object, so that equality checks also compare the values of its getters. */
 export function plain({ attempt, invokedAt, completedAt, outcome }: Recorded): unknown {
   const { id, scenario, operation, reference, endpoint, key, caller, query, replica, payload } = attempt;
   const { fingerprint, condition, malformed, forged, persistent, request } = attempt;

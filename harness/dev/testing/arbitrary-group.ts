@@ -1,4 +1,7 @@
-/** Random groups of related messages, of each kind. Each table `t<n>` has a column `c<n>`, and `r0` is a route. */
+/**
+ * Generates random runs of related messages for property tests. Tables are named `t<n>`, and have one column `c<n>`.
+ * Outgoing calls go to the route `r0`.
+ */
 import fc from "fast-check";
 import type { Event } from "../../model/run/event.ts";
 import type { RelatedMeasure, RelatedTrait, TrialKind } from "../../model/run/related.ts";
@@ -48,7 +51,7 @@ export const anyGroup: fc.Arbitrary<readonly Event[]> = fc
     const plans = [...OTHERS, ...[...clean, ...clean].map((sent) => ["clean", sent] as const)];
     const trials = plans.map(([of, sent], trial): TrialSketch => {
       const values = writers.map((one, index) => valuesOf(one, index, sent.split(" ").filter(Boolean), trial));
-      // One effect is always right, so that a pass is possible.
+      // Table `t2` always gets the correct write, so that the run has an effect and can pass.
       return [of, sent, Object.assign(sent === "" ? {} : { t2: 1 }, ...values), of === "fault" ? { fault } : {}];
     });
     const measures = Object.assign({ t2: rowsIn("t2") }, ...writers.map(measuresOf));

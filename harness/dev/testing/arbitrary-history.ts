@@ -60,17 +60,17 @@ const contract: fc.Arbitrary<Partial<Contract>> = fc.oneof(
   },
 );
 
-/** Replaces the default distribution of these parts, for tests that need some cases more often. */
+/** Overrides parts of the history generator, for tests that need certain cases more often. */
 export interface Emphasis {
   readonly contract?: fc.Arbitrary<Partial<Contract>>;
-  /** Fields that replace those of each attempt. */
+  /** Generates overrides for the fields of each attempt. */
   readonly sketch?: fc.Arbitrary<AttemptSketch>;
   /** When attempts begin, in milliseconds. */
   readonly from?: fc.Arbitrary<number>;
   readonly outcome?: fc.Arbitrary<Outcome>;
 }
 
-/** Most attempts use one key, with plain requests and few different responses. */
+/** Generator overrides that give all attempts the same key and scope, and only a few different responses. */
 export const onOneKey = {
   sketch: fc.record({
     operation: fc.constantFrom("one", "one", "one", "two"),
@@ -172,7 +172,9 @@ export function historiesWith(emphasis: Emphasis): fc.Arbitrary<History> {
 
 export const anyHistory: fc.Arbitrary<History> = historiesWith({});
 
-/** Histories of one key whose attempts mostly follow each other, so that many come after the key's first success. */
+/**
+ * Generates histories with one key and mostly sequential attempts, so that many attempts start after the first success.
+ */
 export const oneKeyHistory: fc.Arbitrary<History> = fc
   .record({
     attempts: fc.array(
@@ -203,12 +205,12 @@ export const oneKeyHistory: fc.Arbitrary<History> = fc
     return sketch.build();
   });
 
-/** `npm test` tries only the first histories. `npm run test:integration` tries all. */
+/** The number of random histories that `npm test` checks. `npm run test:integration` checks the full number. */
 const SAMPLE_RUNS = 100;
 
 /**
- * Asserts that an invariant and a brute-force checker agree on thousands of small histories. The checker returns
- * "fail", "pass", "skip", or "inconclusive", and is as simple as the invariant's sentence allows.
+ * Asserts that an invariant and a brute-force checker agree on thousands of small histories. The checker is the
+ * simplest possible implementation of the same rule. It returns "fail", "pass", "skip", or "inconclusive".
  */
 export function agreesWith(
   invariant: Invariant,
@@ -229,7 +231,7 @@ export function agreesWith(
     { numRuns: isSample ? SAMPLE_RUNS : runs, seed: 20261201 },
   );
   if (isSample) return;
-  // Agreement means little if only one result occurred.
+  // Require both a pass and a failure. Agreement proves little if all histories have the same result.
   for (const needed of ["pass", "fail"]) {
     if (!seen.has(needed)) throw new Error(`the result of ${invariant.id} was never ${needed} on these histories`);
   }

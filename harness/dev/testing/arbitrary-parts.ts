@@ -1,4 +1,7 @@
-/** Random parts of small histories. Every field has few values, so that coincidences are common. */
+/**
+ * Generators for the parts of small random histories. Every field has few possible values, so that values often
+ * collide.
+ */
 import fc from "fast-check";
 import type { Effect, KeyRecord } from "../../model/run/event.ts";
 import type { Outcome, Payload } from "../../model/target/operation.ts";

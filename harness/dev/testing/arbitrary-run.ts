@@ -1,6 +1,7 @@
 /**
- * Small random runs with every source of effects: a query, totals, the writes to tables, the processor's account, and
- * calls to dependencies. Most clients behave ordinarily, so that passes and each single harm are common.
+ * Generates small random runs that cover every source of effects: a query, totals, table writes, the payment
+ * processor's records, and calls to dependencies. Most operations are correct, so runs often pass or have only one kind
+ * of harm.
  */
 import fc from "fast-check";
 import type { Event, RunFacts } from "../../model/run/event.ts";
@@ -28,7 +29,7 @@ const usual = fc.record({
   counts: fc.record({ rows: times, total: times, notes: times, charges: times, mails: times }),
 });
 
-/** The first request fails and its retry is refused, after none, a part, or all of the work. */
+/** An operation whose first request fails and whose retry gets a 400. It has none, some, or all of its effects. */
 const refused = fc.record({
   first: fc.constantFrom("lost" as const, 500 as const, 400 as const),
   retry: fc.constant(400 as const),
@@ -109,7 +110,10 @@ function rows(table: string, net: number): Write {
   return { table, kind: "rows", net, commits: net, states: { usual: net } };
 }
 
-/** The response shows the row of `orders`. Nothing shows what `notes` is, so it can raise a question. */
+/**
+ * Builds the observed table writes. The row of `orders` appears in the response, so it is clearly an effect. The role
+ * of `notes` is unclear, so the judge may ask the user about it.
+ */
 function readingOf(operations: readonly Operation[]): TableReading {
   const learned = (table: string, traits: readonly Trait[], net: number, transaction: number): SampleWrite => ({
     ...rows(table, net),

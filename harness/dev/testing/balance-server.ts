@@ -1,4 +1,6 @@
-/** Withdrawals with a key, on SQLite. With `BROKEN`, a retry lowers the balance again. */
+/**
+ * A test service for withdrawals with idempotency keys, on SQLite. With `BROKEN` set, a retry debits the balance again.
+ */
 import { createServer } from "node:http";
 import { json } from "node:stream/consumers";
 import Database from "libsql";

@@ -1,4 +1,7 @@
-/** A small order API with a key layer, and with a path that avoids it, for tests of the bench. */
+/**
+ * A small order API for tests of `idemproof bench`. `/orders` checks idempotency keys, and `/plain` is the baseline
+ * without them.
+ */
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";

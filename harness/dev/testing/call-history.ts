@@ -1,4 +1,4 @@
-/** Adds calls to dependencies to a sketched history. */
+/** Test helpers that add outgoing calls to a history built with `HistorySketch`. */
 
 import { historyOf } from "../../history/history-builder.ts";
 import type { Event, RunFacts } from "../../model/run/event.ts";
@@ -8,7 +8,7 @@ import type { HistorySketch } from "./history-builder.ts";
 
 export const CHARGE = { dependency: "pay", route: "POST /charges", noun: "charge" };
 
-/** A charge of the operation `op` that took effect, unless `changes` say otherwise. */
+/** Builds an outgoing call at time `ms`. By default, it is a successful charge for the operation `op`. */
 export function callAt(ms: number, changes: Partial<OutboundCall> = {}): OutboundCall {
   const tie = { reference: "op", endpoint: "create", by: "name" } as const;
   return { ...CHARGE, at: ms * 1000, key: "k", result: "executed", tie, ...changes };

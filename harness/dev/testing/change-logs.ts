@@ -1,4 +1,4 @@
-/** What the tests of all change logs share. */
+/** Shared helpers for the tests of each store's `ChangeLog`. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "vitest";
 import type { ChangeLog, Commit } from "../../probes/tables/change-log.ts";
@@ -12,7 +12,7 @@ export async function commitsIn(log: ChangeLog): Promise<readonly Commit[]> {
   return found;
 }
 
-/** The table of each change, and its row before and after. */
+/** Returns each change in the log as `[table name, old row, new row]`. */
 export async function changesIn(log: ChangeLog): Promise<readonly unknown[]> {
   return (await commitsIn(log)).flatMap(({ changes }) => changes.map((one) => [one.table.name, one.before, one.after]));
 }

@@ -16,7 +16,7 @@ const { DEFECT, DATABASE_URL, PORT } = process.env;
 const PAID: Reply = [400, { code: "payment_already_exists" }];
 
 const pool = new pg.Pool({ connectionString: DATABASE_URL });
-// A lost connection also fails its query, and the request gets a 500.
+// Ignore connection errors here. The query on a lost connection also fails, so the request gets a 500.
 pool.on("error", () => undefined).on("connect", (client) => client.on("error", () => undefined));
 await pool.query(`select pg_advisory_xact_lock(1);
   create table if not exists orders (key text primary key);

@@ -1,9 +1,9 @@
-/** The smoke test of club-server.ts. It sends the requests that `ROUTES` names. */
+/** The smoke test of club-server.ts. It calls each route in the comma-separated environment variable `ROUTES`. */
 
 const { IDEMPROOF_URL, ROUTES = "" } = process.env;
 const guests = ["bob", "ann"];
 
-// The second guest does not exist yet when the first one sends a key.
+// Send `tips` twice, each time as a new guest. So the second guest does not exist yet when the first guest uses a key.
 for (const name of ROUTES.split(",").flatMap((one) => (one === "tips" ? [one, one] : one))) {
   const { status } = await fetch(`${IDEMPROOF_URL}/${name}`, { method: "POST", ...(await contentOf(name)) });
   if (status >= 400) throw new Error(`${name} got ${status}`);

@@ -1,13 +1,14 @@
 /**
- * A service without failpoints that repeats the write of its effect after any error, and completes its key afterwards.
- * `/safe` has a unique constraint that makes the repeat harmless. `/unsafe` sends the same statements without one.
+ * A test service that retries its insert after any error, and then marks the key as done. It has no fault injection
+ * hooks. On `/safe`, a unique constraint makes the retry harmless. `/unsafe` runs the same statements without that
+ * protection.
  */
 import { createServer, type IncomingMessage } from "node:http";
 import { json } from "node:stream/consumers";
 import pg from "pg";
 
 const pool = new pg.Pool({ connectionString: process.env["DATABASE_URL"] });
-// A cut connection also fails its query, which handles the error.
+// Ignore pool errors. The query on a lost connection also fails, and its caller handles the error.
 pool.on("error", () => undefined);
 await pool.query(`select pg_advisory_xact_lock(1);
   create table if not exists keys (key text primary key, until timestamptz, is_done boolean default false);

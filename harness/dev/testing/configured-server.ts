@@ -1,6 +1,6 @@
 /**
- * A service that starts as real applications do. It reads a JSON config file, has an admin port, and ends if another
- * replica is setting up the data folder. It responds with its config.
+ * A test service with a realistic startup. It reads a JSON config file, and opens an extra admin port. It crashes if
+ * another replica is initialising the data folder. Every response contains the config.
  */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";

@@ -1,4 +1,4 @@
-/** The smoke test of depot-server.ts. It sends the requests that `ROUTES` names. */
+/** The smoke test of depot-server.ts. It calls each route in the comma-separated environment variable `ROUTES`. */
 
 const { IDEMPROOF_URL, ROUTES = "" } = process.env;
 

@@ -30,7 +30,7 @@ const MARKDOWN_MARKS: Readonly<Record<string, string>> = { "✅": "✓", "❌": 
 const PLAIN = { color: false, callerHeaders: {} };
 
 type Views = Readonly<Record<"brief" | "verbose" | "markdown" | "html" | "junit", string>>;
-/** What must hold, and whether it does. */
+/** One consistency check: its description, and whether it passed. */
 type Claim = readonly [text: string, holds: boolean];
 
 export function disagreementsIn(judgement: Judgement): readonly string[] {
@@ -127,7 +127,7 @@ function ofKeys(judgement: Judgement, { verbose, html }: Views): readonly Claim[
     ["HTML has the keys of the terminal", html.includes(line)],
     ["keys: counts duplicates exactly if they were found", Number(duplicated) > 0 === isFound(judgement, "twice")],
     ["keys: counts losses only if they were found", Number(lost) === 0 || isFound(judgement, "lost")],
-    // A key with both harms counts as duplicated.
+    // Add both counts, because the report counts a key with a lost and a duplicate effect only as duplicated.
     ["keys: counts the losses that were found", !isFound(judgement, "lost") || Number(lost) + Number(duplicated) > 0],
   ];
 }

@@ -1,4 +1,4 @@
-/** Divides the faults among the test files of `faults/`. A fault without a test does not compile. */
+/** Types that assign each fault to a test file in `faults/`. A fault without a test causes a compile error. */
 import { inject, prepare } from "../../faults/list.ts";
 import type { Controls, Injection } from "../../model/run/controls.ts";
 import type { DatabaseFault, FaultStep, NetworkFault } from "../../model/run/fault.ts";
@@ -8,7 +8,7 @@ import type { StatementFault } from "../../model/run/statement-fault.ts";
 export type StoreFault = DatabaseFault | "write-refused" | "store-evicts" | "store-restarts" | "store-fails-over";
 export type ProcessFault = Exclude<FaultStep["fault"], StoreFault | StatementFault | NetworkFault>;
 
-/** Prepares and injects a fault, does `meanwhile`, and heals it. Returns whether the fault says that it has fired. */
+/** Injects a fault, runs `meanwhile`, and then removes the fault. The result reports whether the fault fired. */
 export async function during(
   step: FaultStep,
   given: { readonly controls: Controls; readonly worker?: string },

@@ -1,6 +1,7 @@
 /**
- * A service whose only store is the folder DATA. It writes a file for each order through a temporary file, a line of a
- * ledger, and a request log. `/again` writes the order again for each retry, and `/memory` writes only the log.
+ * A test service that stores its data as files in the folder `DATA`. Each order creates a file (by renaming a temporary
+ * one), a ledger line, and a request log line. `/again` also stores the order on each retry. `/memory` writes only the
+ * log.
  */
 import { randomUUID } from "node:crypto";
 import { appendFileSync, mkdirSync, renameSync, writeFileSync } from "node:fs";

@@ -1,4 +1,4 @@
-/** Builds groups of related messages for tests, from what each trial left behind. */
+/** Builds `RelatedGroup` fixtures for tests. Each trial is described by the messages sent and the resulting values. */
 import type { Event } from "../../model/run/event.ts";
 import type { RelatedGroup, RelatedTrial, TrialKind } from "../../model/run/related.ts";
 import { HistorySketch, SCENARIO } from "./history-builder.ts";

@@ -16,7 +16,9 @@ export function answer(status: number, body: unknown = {}, headers: Headers = {}
   return { kind: "responded", status, headers, body: { text, bytes: Buffer.byteLength(text) } };
 }
 
-/** The same response serialized differently, as from a store that keeps JSON as a value and not as text. */
+/**
+ * Adds spaces to the JSON body of a response. This simulates a replay from a store that parses and re-serializes JSON.
+ */
 export function respelled(outcome: Outcome): Outcome {
   if (outcome.kind !== "responded") return outcome;
   const text = outcome.body.text.replaceAll(/([:,])/g, "$1 ");
@@ -25,7 +27,7 @@ export function respelled(outcome: Outcome): Outcome {
 
 export const lost: Outcome = { kind: "indeterminate", reason: "reset" };
 
-/** When a sketch ends, and its database is read for the last time. */
+/** The time at which a test history ends, and at which its final database snapshot is taken. */
 const LAST_MS = 1_000;
 
 export interface FaultSketch {
@@ -59,7 +61,9 @@ export interface AttemptSketch {
   readonly body?: string;
 }
 
-/** Times are in milliseconds, which are easier to read in tests. The history has microseconds. */
+/**
+ * A builder for test histories. Its methods take times in milliseconds for readability, and store them as microseconds.
+ */
 export class HistorySketch {
   readonly #events: Event[] = [];
   #attempts = 0;
@@ -75,7 +79,7 @@ export class HistorySketch {
 
   #isReceiver = false;
 
-  /** The operations are deliveries of messages. */
+  /** Marks the service as a message receiver, so that each operation is a message delivery. */
   receiver(): this {
     this.#isReceiver = true;
     return this;
@@ -102,7 +106,7 @@ export class HistorySketch {
     return this;
   }
 
-  /** How long a slow request of `create` takes. */
+  /** Sets the duration of a deliberately slow request to the `create` endpoint. */
   slow(ms: number): this {
     this.#slowMs = ms;
     return this;
@@ -163,7 +167,7 @@ export class HistorySketch {
     return this.fault("pause-replica", { replica }, from, until);
   }
 
-  /** A fault. If `until` is null, it is never healed. */
+  /** Adds a fault that is active from `from` to `until`. If `until` is null, the fault never ends. */
   fault(fault: string, place: FaultSketch, from: number, until: number | null): this {
     const id = `f${this.#events.length}`;
     const event = { type: "fault", scenario: SCENARIO, id, fault, ...place, replica: place.replica ?? null } as const;
@@ -173,8 +177,9 @@ export class HistorySketch {
   }
 
   /**
-   * The processor's account in the last reading. For each call, `result` is that of a charge (such as `charged` or
-   * `declined`) or of a status query (`found`, `unknown`, or `query-in-flight`). The default key is "derived".
+   * Sets the calls that the payment processor has recorded by the end of the run. `result` is the outcome of a charge
+   * (such as `charged` or `declined`) or of a status query (`found`, `unknown`, or `query-in-flight`). The default key
+   * is "derived".
    */
   account(calls: readonly CallSketch[]): this {
     const charges: Charge[] = [];
@@ -204,7 +209,7 @@ export class HistorySketch {
     return this;
   }
 
-  /** The last reading of the database. Without it, the effects are unknown. */
+  /** Sets the final database snapshot. If a test does not call this method, the effects count as unknown. */
   books(
     effects: readonly Effect[],
     { quiet = true, records = [] }: { quiet?: boolean; records?: readonly KeyRecord[] } = {},

@@ -31,11 +31,14 @@ export interface SandboxOptions {
   /** Changes each success. `isReplay`: its key had a response before. */
   readonly respond?: (body: object, isReplay: boolean) => Reply;
   readonly retryAfter?: string;
-  /** The status for a duplicate in flight. */
+  /** The HTTP status for a duplicate that arrives while the first request is in progress. Default: 409. */
   readonly conflict?: number;
-  /** With `race` and `always`, a duplicate creates an object, and still gets the first response. */
+  /**
+   * The bug to simulate. With `race` or `always`, a duplicate creates a second object, but gets the first request's
+   * response.
+   */
   readonly defect?: "race" | "always" | "loses" | "stores-429";
-  /** The origin of the links to further pages. */
+  /** The URL origin to use in pagination links. By default, the sandbox uses its own origin. */
   readonly linksTo?: string;
 }
 

@@ -11,7 +11,7 @@ import { leftAfter, livingOf, TEST_RUN } from "./processes.ts";
 export const MAIN = join(import.meta.dirname, "..", "..", "cli", "main.js");
 /** The manual promises that a command stops within this time after a signal. */
 export const STOP_MS_MAX = 10_000;
-/** A command that takes longer is killed. */
+/** A command that still runs this long after the signal gets SIGKILL. */
 const PATIENCE_MS = 30_000;
 
 export interface Moment {

@@ -1,4 +1,4 @@
-/** A raw server that keeps its connections open and responds to every whole request, several over one connection. */
+/** A low-level test server with HTTP keep-alive. It calls `reply` for each complete request on a connection. */
 import { isWhole, type RawConnection, RawServer, until } from "./raw-server.ts";
 
 export function keepAliveServer(reply: (connection: RawConnection) => unknown): Promise<RawServer> {

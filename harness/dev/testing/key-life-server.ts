@@ -1,6 +1,6 @@
 /**
- * A payment service with a lease of 30 s and a retention of 7 days. Each route but `/right` and `/right-job` makes the
- * one mistake that it is named after.
+ * A payment service whose idempotency keys have a lease of 30 s and a retention of 7 days. `/right` and `/right-job`
+ * are correct. Every other route is named after its one bug, such as `/long-lease`.
  */
 import { randomUUID } from "node:crypto";
 import { createServer, type ServerResponse } from "node:http";

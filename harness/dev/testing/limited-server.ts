@@ -1,6 +1,7 @@
 /**
- * An order API in memory with a known capacity, for tests of a load: `SLOTS` orders at once, each for `WORK_MS`.
- * With `SHEDS=yes` a request that finds no free slot gets 503. Otherwise it waits. `DEFECT` makes it wrong in one way.
+ * An in-memory order API with a known capacity, for tests of `idemproof load`. It handles `SLOTS` orders at once, each
+ * for `WORK_MS`. If no slot is free, a request waits, or gets a 503 with `SHEDS=yes`. `DEFECT` selects one behaviour
+ * below.
  */
 import { createServer, type ServerResponse } from "node:http";
 import { text } from "node:stream/consumers";

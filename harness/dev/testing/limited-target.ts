@@ -4,7 +4,7 @@ import { writeTargetFolder } from "./target-folder.ts";
 
 export const LIMITED_SERVER = `exec ${process.execPath} ${join(import.meta.dirname, "limited-server.js")}`;
 
-/** `others` replace parts of the file. Resolves to the folder. */
+/** `others` overrides top-level keys of the target file. Resolves to the path of the folder. */
 export function writeLimitedTarget(folder: string, env: Record<string, string> = {}, others = {}): Promise<string> {
   const request = { method: "POST", path: "/orders", body: { amount: 1, reference: "${operation}" } };
   return writeTargetFolder(folder, {

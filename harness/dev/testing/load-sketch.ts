@@ -26,7 +26,10 @@ function figuresOf(atMs: number, durationMs: number, offeredRate: number): LoadF
   };
 }
 
-/** Each step lasts `stepMs`, and has `pointsPerStep` points in the timeline. */
+/**
+ * Builds a load report with one step per entry of `rates`. Each step lasts `stepMs`, and has `pointsPerStep` timeline
+ * points.
+ */
 export function loadSketch(
   rates: readonly (readonly [LoadStep["kind"], number])[],
   more: Partial<LoadReport> = {},

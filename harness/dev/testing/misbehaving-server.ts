@@ -1,7 +1,7 @@
 /**
- * A target that keeps its promises at first, and then misbehaves: `misbehaving-server.js BEHAVIOUR [AFTER]`. AFTER is
- * the number of correct orders, or `start` to misbehave even before the first one. It is one process, and shows its
- * effects at GET /ledger.
+ * A test service that works correctly at first, and then misbehaves: `misbehaving-server.js BEHAVIOUR [AFTER]`. AFTER
+ * is the number of orders to handle correctly, or `start` to misbehave from startup. It runs as one process, and lists
+ * its effects at GET /ledger.
  */
 import { spawn } from "node:child_process";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
@@ -44,7 +44,7 @@ const misbehaviours: Readonly<Record<string, Misbehave>> = {
     server.close();
     server.closeAllConnections();
     socket.destroy();
-    // Keeps the process running without a port.
+    // This timer keeps the process alive after its server has closed.
     setInterval(() => undefined, 1_000);
   },
   /** Acknowledges orders without executing them. */
@@ -55,7 +55,10 @@ const misbehaviours: Readonly<Record<string, Misbehave>> = {
 const [behaviour = "none", after = "0"] = process.argv.slice(2);
 const misbehave = misbehaviours[behaviour];
 const ledger: { readonly operation: string; readonly caller: string }[] = [];
-/** Key records. Each is written a moment after its response, with a state that the target file must name. */
+/**
+ * The stored idempotency keys. Each record is added shortly after its response, with the state `done`. The target file
+ * must declare that state.
+ */
 const records: { readonly key: string; readonly state: string }[] = [];
 const RECORDED_AFTER_MS = 200;
 const responses = new Map<string, { readonly fingerprint: string; readonly text: string }>();
@@ -113,7 +116,7 @@ async function serve(request: IncomingMessage, response: ServerResponse): Promis
   setTimeout(() => records.push({ key, state: "done" }), RECORDED_AFTER_MS);
 }
 
-/** Repeats its secrets in responses and logs, like a careless debug mode. */
+/** Leaks the caller's authorization header into the response and the logs, as a careless debug mode would. */
 function echo(caller: string, text: string, response: ServerResponse): void {
   const { reference } = JSON.parse(text) as { reference: string };
   ledger.push({ operation: reference, caller });

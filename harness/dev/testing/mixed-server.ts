@@ -1,6 +1,7 @@
 /**
- * A shop with orders, captures, and signed webhooks, on PostgreSQL. Each order adds its amount to the balance of its
- * customer. FLAW names the write that a retry repeats once a load has begun: `order`, `balance`, `capture`, or `hook`.
+ * A shop with orders, captures, and signed webhooks, on PostgreSQL. Each order adds its amount to the customer's
+ * balance. `FLAW` selects a write that retries wrongly repeat: `order`, `balance`, `capture`, or `hook`. The bug
+ * appears only after the load test has begun.
  */
 import { createHmac, randomUUID } from "node:crypto";
 import { createServer, type IncomingMessage } from "node:http";

@@ -1,7 +1,8 @@
 /**
- * What responses mean to brute-force checkers, written from the text of the contract. It shares no code with the judge,
- * so that the two can disagree. It is only for the histories of `arbitrary-history.ts`, in which 201 is a success, 400
- * refuses an invalid request, and patterns consist of a status.
+ * Classifies responses for the brute-force checkers that tests compare with the judge. It follows the text of the
+ * contract, and shares no code with the judge, so that it is an independent check. It supports only histories from
+ * `arbitrary-history.ts`: 201 is a success, 400 rejects an invalid request, and response patterns match only the
+ * status.
  */
 
 import type { FaultWindow, History, Recorded } from "../../model/run/history.ts";
@@ -76,7 +77,10 @@ export function sameResponse({ replay }: Contract, one: Recorded, other: Recorde
   return statusOf(one) === statusOf(other) && (replay.body === "current-state" || saidIn(one) === saidIn(other));
 }
 
-/** Are the responses equal, byte for byte if the contract promises it? */
+/**
+ * Whether two responses are identical, byte for byte. If the contract replays the current state, only the statuses must
+ * match.
+ */
 export function sameBytes(contract: Contract, one: Recorded, other: Recorded): boolean {
   return (
     sameResponse(contract, one, other) && (contract.replay.body === "current-state" || bodyOf(one) === bodyOf(other))
@@ -140,7 +144,7 @@ export function remembered({ retentionMs }: Contract, ofOneKey: readonly Recorde
   });
 }
 
-/** The success that was received first. Of two received at the same time, it is the one that was sent first. */
+/** Returns the successful attempt that completed first. In a tie, the attempt that was sent first wins. */
 export function earliestSuccess(attempts: readonly Recorded[]): Recorded | undefined {
   const successes = attempts.filter(succeeded);
   return successes.find((one) => successes.every(({ completedAt }) => one.completedAt <= completedAt));
@@ -160,7 +164,10 @@ export function faultsOver(history: History, one: Recorded): readonly FaultWindo
   return history.faults.filter((window) => wasOn(window, one) && mayReach(history, window, one));
 }
 
-/** Like `underFault`, but without killed and paused replicas that held the key, because a lease covers that case. */
+/**
+ * Whether a fault may explain why the attempt had to wait. Unlike `underFault`, it ignores a kill or pause that hit
+ * only the key's holder, because the lease must handle that case.
+ */
 export function waitsUnderFault(history: History, one: Recorded): boolean {
   return history.faults.some((window) => {
     const isOfReplica = ["pause-replica", "kill-replica"].includes(window.fault);

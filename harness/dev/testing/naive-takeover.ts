@@ -1,16 +1,17 @@
 /**
- * For brute-force checkers: finds takeovers by combining every pause with every key. It shares no code with the judge.
+ * Finds takeovers, in which a retry acquires the key of a stalled request. It tries every fault with every key. The
+ * brute-force checkers use it, so it shares no code with the judge.
  */
 import type { FaultWindow, History, Recorded } from "../../model/run/history.ts";
 import { certainKeys, earliestSuccess, remembered, sameRequest, succeeded, toldToWait } from "./naive-responses.ts";
 
 export interface NaiveTakeover {
-  /** All attempts with the key. */
+  /** All attempts that used the key that was taken over. */
   readonly all: readonly Recorded[];
   readonly window: FaultWindow;
   readonly taker: Recorded;
   readonly holders: readonly Recorded[];
-  /** Successes of other replicas during the pause. */
+  /** The attempts that succeeded while the key's holder was stalled, for example on another replica. */
   readonly successes: readonly Recorded[];
   /** Whether the fault is a pause that ended before the key could expire. */
   readonly isSafe: boolean;

@@ -2,7 +2,7 @@
 import type { History, Recorded } from "../../model/run/history.ts";
 import { groupOf, idOf, ownerOfAll, saidIn, scopes, succeeded } from "./naive.ts";
 
-/** Did all keys with the same request get different responses? */
+/** Whether requests like `a` got a different response body for each key. Only then do equal bodies prove a replay. */
 export function areDistinguishable(history: History, a: Recorded): boolean {
   const said = (one: Recorded): string => (idOf(one) === one.attempt.reference ? "" : idOf(one));
   const alike = new Map<string, string>();
@@ -16,14 +16,17 @@ export function areDistinguishable(history: History, a: Recorded): boolean {
   return alike.size >= 2 && new Set(alike.values()).size === alike.size;
 }
 
-/** Does every acknowledged operation with this marker have an effect? */
+/** Whether there is a stored effect for every successful operation with this attempt's `reference`. */
 export function tookEffect({ effects, attempts }: History, { attempt: { reference } }: Recorded): boolean {
   const acknowledged = attempts.filter((one) => succeeded(one) && one.attempt.reference === reference);
   const needed = new Set(acknowledged.map(({ attempt }) => attempt.operation)).size;
   return effects.known && (effects.value.get(reference)?.length ?? 0) >= needed;
 }
 
-/** For a body that names another operation: did the request leave no effect, or did that operation get this body? */
+/**
+ * Whether `b` received another operation's response, given that its body names that operation. True if `b` had no
+ * effect, or if that operation got the same body.
+ */
 export function isBorrowed(history: History, b: Recorded): boolean {
   const isSame = (one: Recorded): boolean =>
     one.attempt.reference === idOf(b) && succeeded(one) && saidIn(one) === saidIn(b);

@@ -1,6 +1,7 @@
 /**
- * What brute-force checkers need to know about a history, computed in the simplest way. It shares no code with the
- * judge, so that the two can disagree. It is only for sketches, whose responses are known by their status.
+ * Simple history queries for the brute-force checkers that tests compare with the judge. They share no code with the
+ * judge, so that the check is independent. They support only test histories, in which the status alone classifies a
+ * response.
  */
 import type { History, Recorded } from "../../model/run/history.ts";
 
@@ -57,7 +58,10 @@ export function inTime({ contract: { retentionMs } }: History, first: Recorded, 
   return end < first.invokedAt + (retentionMs - margin) * 1000;
 }
 
-/** The first success of a group within the retention. Null if a key in the group is malformed. */
+/**
+ * Returns the first attempt in `group` that succeeded before the key could expire. Returns null if there is none, or if
+ * a key is malformed.
+ */
 export function ownerOfAll(history: History, group: readonly Recorded[]): Recorded | null {
   const [first] = group;
   if (first === undefined || group.some(({ attempt }) => attempt.malformed !== null)) return null;
@@ -80,7 +84,10 @@ export function followers(history: History): readonly { readonly owner: Recorded
   });
 }
 
-/** Is the key's text used in no other scope? The contract may allow a target to ignore its case. */
+/**
+ * Whether no other caller, endpoint, or query uses the same key string. Ignores case if the contract lets the service
+ * do so.
+ */
 export function hasKeyToItself(history: History, one: Recorded): boolean {
   const mayIgnoreCase = history.contract.key.caseSensitive === "undocumented";
   const textOf = ({ attempt: { key } }: Recorded) => (mayIgnoreCase ? key?.toLowerCase() : key);
@@ -149,7 +156,7 @@ export function requestsOf({ attempts, operations, contract }: History, referenc
   return seen.reduce((sum, { requests }) => sum + Math.max(1, requests.size), 0);
 }
 
-/** May the target have forgotten the key of an operation with this marker before its last attempt? */
+/** Whether the key of an operation with this `reference` may have expired before the operation's last attempt. */
 export function isForgotten(history: History, reference: string): boolean {
   const operations = history.operations.filter((one) => one.reference === reference);
   const attempts = history.attempts.filter(({ attempt }) => attempt.reference === reference);
@@ -162,7 +169,7 @@ export function resultOf(violated: number, checked: number): "fail" | "pass" | "
   return violated > 0 ? "fail" : checked > 0 ? "pass" : "skip";
 }
 
-/** Was there an attempt when the target may already have forgotten the key? */
+/** Whether any of the attempts was so late that its key may already have expired. */
 export function outlives(history: History, { attempts }: { readonly attempts: readonly Recorded[] }): boolean {
   return attempts.some((first) => attempts.some((one) => !inTime(history, first, one)));
 }

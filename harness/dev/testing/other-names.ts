@@ -1,4 +1,4 @@
-/** Other names for the tables and columns of a service. A verdict must not depend on them. */
+/** Renames the tables and columns of a service, to test that verdicts do not depend on names. */
 
 /** `logs` has names typical of logs and retry counters, `keys` of key records, and `plain` has meaningless names. */
 export const NAMINGS = ["own", "logs", "keys", "plain"] as const;

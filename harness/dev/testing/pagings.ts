@@ -1,4 +1,4 @@
-/** The ways in which providers page their lists. */
+/** Simulates the pagination styles that providers use for their list endpoints. */
 
 export interface Reply {
   readonly status?: number;

@@ -1,6 +1,6 @@
 /**
- * Payouts through a bank that takes no keys. The first part of the path names the one mistake of the route, or is `right`.
- * A retry that takes a key over asks the bank first.
+ * A test service that pays out through a bank without idempotency keys. The first path segment names the route's bug,
+ * or is `right`. When a retry takes over an expired lease, it first asks the bank whether the transfer exists.
  */
 import { randomUUID } from "node:crypto";
 import { createServer, type IncomingMessage } from "node:http";

@@ -1,4 +1,7 @@
-/** A service in the test's process with a login, accounts, three formats, and jobs. Each trait changes one thing. */
+/**
+ * An in-process test service with a login, accounts, background jobs, and JSON, form, or XML bodies. Each `Trait`
+ * switches on one feature or bug.
+ */
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { createServer, type IncomingMessage } from "node:http";

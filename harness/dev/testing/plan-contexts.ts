@@ -80,7 +80,9 @@ const charge: Endpoint = {
   isDownstream: true,
 };
 
-/** The reference target with everything that Idemproof can add to it, in a run of ordinary length with few rounds. */
+/**
+ * The reference service with every capability and fault available. The run is a normal (not quick) run with few rounds.
+ */
 export const richTarget: TargetFacts = {
   seed: 1,
   comesBackMs: 3_000,
@@ -110,7 +112,9 @@ export const richTarget: TargetFacts = {
   contract: { ...strict, retentionMs: 7_000, leaseMs: 1_000 },
 };
 
-/** A service of one operation that Idemproof starts, with a database and a slow handler, in a quick run. */
+/**
+ * A quick run of a small service that Idemproof starts. The service has one operation, a database, and a slow handler.
+ */
 export const smallTarget: TargetFacts = {
   ...richTarget,
   seesStatements: true,

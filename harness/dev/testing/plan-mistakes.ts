@@ -43,7 +43,7 @@ function innerSteps(step: Step): readonly Step[] {
   return step.do === "while-fired" ? [...step.injections, ...(step.inTime ?? [])] : [];
 }
 
-/** What an attempt asks of the target that the target does not offer. */
+/** Returns one message for each feature that the planned attempt needs but the service does not have. */
 function notOffered(attempt: AttemptPlan, facts: TargetFacts): readonly string[] {
   const { operation, payload, condition, replica = 0 } = attempt;
   const endpoint = facts.endpoints.find(({ name }) => name === attempt.endpoint);

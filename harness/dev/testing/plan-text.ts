@@ -92,7 +92,7 @@ function duringText(step: Extract<Step, { do: "during" }>, facts: TargetFacts): 
   return steps.length === 0 ? `during ${lines}` : `during ${lines}:\n${indented(stepsText(steps, facts))}`;
 }
 
-/** One line for each kind of fault, with all operations that it is placed at. */
+/** Returns one line per kind of fault, which lists the operations that get that fault. */
 function faultLines(faults: readonly FaultStep[]): readonly string[] {
   const named = faults.map((fault) => ({
     before: `${faultText(fault)} `,

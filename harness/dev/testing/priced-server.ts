@@ -38,7 +38,7 @@ app.post("/orders", async (request) => {
   return { id };
 });
 
-/** The key is in the row of the effect. */
+/** This route stores the idempotency key in the business row itself, in the column `ticket`. */
 app.post("/notes", async (request) => {
   const ticket = keyOf(request);
   const insert = "insert into notes (ticket, item) values ($1, $2) returning id";
@@ -54,7 +54,9 @@ app.post("/tips", async (request) => {
   return { id };
 });
 
-/** The key is optional, and shares the transaction of the effect. A savepoint surrounds its claim. */
+/**
+ * On this route the idempotency key is optional. The route inserts it in the order's transaction, inside a savepoint.
+ */
 app.post("/gifts", (request) =>
   inTransaction(async (client) => {
     const stub = request.headers["idempotency-key"];

@@ -11,7 +11,7 @@ export interface LivingProcess {
   readonly command: string;
 }
 
-/** Finds processes with the test's mark in their environment, or with a working directory inside its directory. */
+/** Finds a test's processes. They have `mark` in the `TEST_RUN` variable, or a working directory inside `directory`. */
 export async function livingOf(mark: string, directory: string): Promise<readonly LivingProcess[]> {
   const pids = (await readdir("/proc")).filter((name) => /^\d+$/.test(name) && Number(name) !== process.pid);
   const found = await Promise.all(
@@ -40,7 +40,10 @@ export async function portsOf(living: readonly LivingProcess[]): Promise<readonl
   ];
 }
 
-/** Waits until nothing is left. After the time limit, it returns a line for each process, directory, and port. */
+/**
+ * Waits until a run's processes, directories, and open ports are gone. Returns one line for each that remains after
+ * `withinMs`.
+ */
 export async function leftAfter(
   withinMs: number,
   { mark, directory, ports = [] }: { mark: string; directory: string; ports?: readonly number[] },

@@ -1,6 +1,6 @@
 /**
- * An order API that keeps the contract `strict` on the route /orders, and never takes effect twice. Each other route
- * breaks the one promise that its path names.
+ * An order API that never creates a duplicate. `/orders` follows the `strict` contract. Every other route violates one
+ * rule of that contract, and is named after the rule.
  */
 import { createServer, type IncomingMessage } from "node:http";
 import { text } from "node:stream/consumers";

@@ -17,21 +17,21 @@ export interface Response {
 
 /** The rules from a provider's documentation. */
 export interface Page {
-  /** The header of the key, or a path to it through the body, such as `/variables/key`. */
+  /** The name of the idempotency key header, or a JSON pointer to the key in the body, such as `/variables/key`. */
   readonly header: string;
   /** Whether the key must be in quotes, as a string of an HTTP structured field. */
   readonly isQuoted?: boolean;
   /** The maximum length of a key. Longer keys are rejected. */
   readonly longest?: number;
-  /** The response to a request without a key. Default: it is executed. */
+  /** The response to a request without a key. By default, the server executes such a request. */
   readonly missing?: Response;
   /** Normalises the key before it is stored. By default, the key is stored as sent. */
   readonly storedKey?: (key: string) => string;
-  /** All callers share the keys, and the key of another caller is a mismatch. */
+  /** If true, all users share one key namespace. Reusing another user's key then gets the `mismatch` response. */
   readonly refusesOtherCallers?: boolean;
   /** What a retry must have in common with the first request. By default, nothing is compared. */
   readonly compares?: "payload" | "bytes";
-  /** The response to another payload, or to another route. */
+  /** The response if a key is reused with a different payload or route. */
   readonly mismatch?: Response;
   /** The response while the first request is in progress. Default: the duplicate waits. */
   readonly inFlight?: Response;
@@ -39,7 +39,7 @@ export interface Page {
    * Whether a first response with this status is stored. If not, the key is freed. By default, successes are stored.
    */
   readonly keeps?: (status: number) => boolean;
-  /** The response to a retry, made from the first response. Default: the same. */
+  /** Builds the response to a retry from the first response. By default, the first response is replayed unchanged. */
   readonly replay?: (first: Response) => Response;
 }
 

@@ -32,7 +32,7 @@ export async function startRawHttp2(onRequest: OnRequest, { isMute = false } = {
   });
 }
 
-/** Reads the frames from `from` on, and returns where the next one begins. */
+/** Handles all complete frames from offset `from` on. Returns the offset of the first unread frame. */
 function responseFrames(socket: Socket, bytes: Buffer, from: number, onRequest: OnRequest): number {
   let at = from;
   while (at + FRAME_HEADER_BYTES <= bytes.length) {

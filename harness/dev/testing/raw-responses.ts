@@ -1,4 +1,7 @@
-/** How servers may react to a whole request, and the outcome that every client of Idemproof must report. */
+/**
+ * Test cases for Idemproof's HTTP clients. Each has a raw server behaviour, and the outcome that every client must
+ * report.
+ */
 import { createHash } from "node:crypto";
 import type { Socket } from "node:net";
 import { gzipSync } from "node:zlib";

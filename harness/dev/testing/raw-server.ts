@@ -16,13 +16,14 @@ type OnData = (connection: RawConnection, piece: Buffer) => void;
 
 export class RawServer implements AsyncDisposable {
   readonly connections: RawConnection[] = [];
-  /** Sockets of this process when the server started. Earlier tests may have left some. */
+  /** The number of open sockets in this process when the server started. Earlier tests may have left sockets open. */
   readonly socketsBefore = countOf("TCPSocketWrap");
   readonly #server: Server;
   readonly #open = new Set<Socket>();
 
   private constructor(onData: OnData) {
-    // Like real servers, it responds to clients that have finished sending.
+    // Allow half-open connections, as real servers do, so that a client still gets a response after it has closed its
+    // side.
     this.#server = createServer({ allowHalfOpen: true }, (socket) => this.#accept(socket, onData));
   }
 

@@ -31,7 +31,9 @@ interface Event {
   readonly data: { readonly object: { readonly id: string; readonly status?: string; readonly seats?: number } };
 }
 type Query = (sql: string, ...values: unknown[]) => Promise<pg.QueryResult>;
-/** Resolves to a status if it refuses the event, or to a function that runs after the commit. */
+/**
+ * An event handler. It may resolve to an HTTP status to reject the event, or to a callback that runs after the commit.
+ */
 type Receiver = (query: Query, event: Event) => Promise<unknown>;
 
 const pool = new pg.Pool({ connectionString: process.env["DATABASE_URL"] });

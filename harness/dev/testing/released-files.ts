@@ -1,4 +1,4 @@
-/** Files that earlier releases wrote, and what must stay the same when today's version reads them. */
+/** Helpers for compatibility tests, which check that files from earlier releases still give the same verdicts. */
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";

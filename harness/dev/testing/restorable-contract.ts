@@ -1,4 +1,4 @@
-/** The tests that every `RestorableStore` with data of its own must pass. */
+/** The shared test suite for each `RestorableStore` implementation that holds its own data. */
 import { expect, test } from "vitest";
 import type { RestorableStore, Row, StoreState } from "../../model/run/store-state.ts";
 import { rowsOf, tableOf } from "../../model/run/table-state.ts";
@@ -14,7 +14,7 @@ export interface Subject {
   change(): Promise<unknown>;
   /** Returns an exact dump of all data. */
   dump(): Promise<unknown>;
-  /** The tables that `change` changes. */
+  /** The names of the tables that `change()` modifies. */
   readonly changed: readonly string[];
   /** Consumes and returns the next auto-increment id. */
   nextId?(): Promise<number>;

@@ -1,4 +1,7 @@
-/** Builds the report of a journey for tests. A clean request of each route inserts one row into its table. */
+/**
+ * Builds journey reports for tests. By default, one fault-free request to a route inserts one row into the route's
+ * table.
+ */
 
 import { reportOf } from "../../api/reports/run-report.ts";
 import { historyOf } from "../../history/history-builder.ts";
@@ -35,7 +38,7 @@ export interface RouteSketch extends Partial<RouteFacts> {
   readonly statements?: readonly StatementSketch[];
 }
 
-/** The report of a run with this one route. */
+/** Builds the report of a run that tested only the route in `group`. */
 export function reportOfGroup(group: RouteGroup): Report {
   const sketch = new HistorySketch().withoutGroundTruth();
   for (const { reference } of group.trials) sketch.attempt({ operation: reference, key: null }, 0, 20, answer(201));

@@ -29,7 +29,10 @@ export interface Race {
 
 let keys = 0;
 
-/** Runs the minimum set of interleavings of two equal requests, until one of them does not have exactly one effect. */
+/**
+ * Races two identical requests through the minimum set of interleavings. Stops at the first interleaving with a missing
+ * or duplicate effect.
+ */
 export async function floorOf({ requestsFor, effectsOf, catalogue = EMPTY_CATALOGUE, blockersOf }: Race) {
   const search = new InterleavingSearch("at-start");
   const coverage = new InterleavingCoverage(() => catalogue);

@@ -1,7 +1,4 @@
-/**
- * A server that speaks PostgreSQL's protocol and responds as a script says, and a client that reaches it through a
- * store proxy.
- */
+/** A fake PostgreSQL server with scripted responses. Test clients connect to it through a `StoreProxy`. */
 import { once } from "node:events";
 import { connect, createServer, type Socket } from "node:net";
 import { StoreProxy } from "../../store-proxy/store-proxy.ts";

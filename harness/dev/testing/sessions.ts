@@ -1,4 +1,4 @@
-/** Sessions of callers whose headers are in the target file. */
+/** Creates `CallerSessions` for tests in which users need no login, because the target file has their headers. */
 
 import type { Target } from "../../model/target/target.ts";
 import { CallerSessions } from "../../runner/sending/caller-sessions.ts";

@@ -1,4 +1,4 @@
-/** A correct order API whose effects a test chooses. It remembers keys in memory. */
+/** A correct order API that stores idempotency keys in memory. Each test supplies the side effects as callbacks. */
 import { once } from "node:events";
 import { createServer, type IncomingMessage } from "node:http";
 import type { AddressInfo } from "node:net";

@@ -1,6 +1,6 @@
 /** The choices that a contract leaves to a correct server. The judge must accept every combination. */
 export interface ServerChoices {
-  /** When a key record is forgotten after its retention: at once, or at the next cleanup. */
+  /** Whether a key expires exactly at the end of its retention, or only when the next cleanup deletes it. */
   readonly expiry: "exact" | "when-cleaned";
   /** Whether a key stays bound to its payload after a failure without an effect, or counts as unused. */
   readonly released: "remembers-payload" | "forgets";

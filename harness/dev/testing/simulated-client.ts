@@ -1,6 +1,6 @@
 /**
- * The clients, and the network between them and the replicas. Messages take time, and some are lost. A client stops
- * waiting at its time limit, or when the plan says so. The server is not told why.
+ * Simulates the clients and their network connection to the replicas. Messages are delayed, and some are lost. A client
+ * disconnects at its timeout, or at a planned abort. The server cannot tell these two cases apart.
  */
 
 import type { Random } from "../../core/random.ts";
@@ -11,7 +11,7 @@ import type { SimulatedServer } from "./simulated-server.ts";
 import { type Process, Task, type VirtualTime } from "./virtual-time.ts";
 
 const TIMEOUT_MS = 10_000;
-/** The wait at the barrier before the release, as in `burst.ts`. */
+/** How long the requests of a burst wait before they are released together, as in `burst.ts`. */
 const SETTLE_MS = 3;
 
 export interface TimedOutcome {
@@ -35,7 +35,7 @@ export class SimulatedClient {
     this.#options = options;
   }
 
-  /** Sends all attempts together, and calls `onOutcome` for each outcome at its time. */
+  /** Sends all attempts concurrently, and calls `onOutcome` as each attempt completes. */
   *send(
     built: readonly BuiltAttempt[],
     isAtBarrier: boolean,

@@ -6,13 +6,13 @@ export type Defect =
   | "check-then-act"
   /** The cleanup removes claims whose holder is still working. The holder then has no record to complete. */
   | "cleanup-deletes-live-claim"
-  /** A claim never expires. */
+  /** An in-progress key has no lease, so it never expires. */
   | "claim-without-lease"
-  /** A holder completes its operation although its claim was taken over. */
+  /** A request still commits after a retry has taken over its key. */
   | "takeover-without-fencing"
-  /** A holder whose claim was taken over has no effect, but overwrites the stored response. */
+  /** A request that lost its key to a retry writes no effect, but still overwrites the stored response. */
   | "zombie-overwrites-answer"
-  /** Of several requests that see an expired lease, each takes over the claim. */
+  /** If several retries see the same expired lease, all of them take over the key. */
   | "takeover-unconditional"
   /** Each replica stores its own key records. */
   | "process-local-store"
@@ -33,17 +33,17 @@ export type Defect =
   | "malformed-key-accepted"
   /** A request that carries the replay header bypasses the idempotency layer. */
   | "marker-skips-key-layer"
-  /** A request with the header that marks replays gets it back, as if the response were a replay. */
+  /** The server copies the replay header from the request to the response, so the response looks like a replay. */
   | "marker-echoed"
   | "server-error-stored"
   | "validation-error-released"
-  /** The failure that releases the key happens after the effect. */
+  /** The handler fails after it has written the effect, but still releases the key. */
   | "failure-after-effect"
-  /** The 422 for another payload replaces the stored response. */
+  /** If a key is reused with a different payload, the 422 error overwrites the stored response. */
   | "rejection-overwrites-record"
-  /** The 422 for another payload contains the first request. */
+  /** If a key is reused with a different payload, the 422 error leaks the body of the first request. */
   | "rejection-leaks"
-  /** Another payload is rejected with 422, and executed. */
+  /** If a key is reused with a different payload, the server responds with 422 but still executes the request. */
   | "ghost-effect"
   /** The operation is acknowledged, and then rolled back. */
   | "lost-effect"
@@ -56,12 +56,12 @@ export type Defect =
   | "conflict-after-completion"
   | "conflict-without-retry-after"
   | "conflict-with-absurd-retry-after"
-  /** A duplicate in flight gets a status that the contract does not name. */
+  /** A concurrent duplicate gets a status that the contract does not allow. */
   | "conflict-undocumented"
   | "duplicate-gets-server-error"
-  /** A duplicate in flight gets a success that is not the stored response. */
+  /** A concurrent duplicate gets an empty success response instead of the stored one. */
   | "duplicate-gets-made-up-success"
-  /** A duplicate in flight gets no response at all. */
+  /** A concurrent duplicate never gets a response. */
   | "duplicate-hangs";
 
 /** The defects of one server. A correct server has none. */

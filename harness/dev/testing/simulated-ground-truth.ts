@@ -3,7 +3,10 @@ import type { GroundTruthReading } from "../../model/run/event.ts";
 import type { SimulatedServer } from "./simulated-server.ts";
 import type { Process, VirtualTime } from "./virtual-time.ts";
 
-/** The same values as in a real run. */
+/**
+ * The data counts as stable if two reads `QUIET_MS` apart are equal. Both constants have the same values as in a real
+ * run.
+ */
 const QUIET_MS = 250;
 const QUIET_WITHIN_MS = 10_000;
 

@@ -1,6 +1,6 @@
 /**
- * The lifecycle of a request at the simulated server, like that of the reference. Each phase has the defects that can
- * occur in it.
+ * Handles a request in the simulated server, in the same phases as the reference service. Each phase also implements
+ * its optional defects.
  *
  *   key → fingerprint → claim → decide → (execute → complete | replay | refuse)
  */
@@ -20,7 +20,7 @@ import { Condition, type Process } from "./virtual-time.ts";
 
 const WORK_MS = 20;
 
-/** With these defects, a holder completes its operation even if it has lost its claim. */
+/** These defects disable fencing: a request commits even if it no longer holds its key. */
 const UNFENCED: readonly Defect[] = ["check-then-act", "takeover-without-fencing", "cleanup-deletes-live-claim"];
 
 export interface LifecycleOptions extends ClaimOptions {
@@ -76,7 +76,7 @@ export class SimulatedLifecycle {
     return yield* this.#settle(at, work, claim);
   }
 
-  /** After a failure before any effect, the holder releases its key. */
+  /** Releases the key of a request that failed before it had an effect. */
   #release({ store }: SimulatedReplica, claim: Claim): void {
     if (!store.isHeldBy(claim)) return;
     if (this.#has("server-error-stored")) store.change(claim, { state: "completed", answer: unavailable() });
@@ -87,7 +87,7 @@ export class SimulatedLifecycle {
   *#settle(at: SimulatedReplica, work: Work, claim: Claim): Process<StoredResponse | null> {
     const response = yield* this.#complete(at, work, claim);
     if (response !== null) return response;
-    // The new holder has finished, or soon will. This client gets the response that a retry would get.
+    // Another request has taken over the key, and has finished or soon will. Respond to this client as to a retry.
     const again = yield* this.#claims.claimOrResponse(at, work);
     if ("answer" in again) return again.answer;
     yield* at.rowStatement(work, () => this.#release(at, again.claim));
@@ -95,8 +95,8 @@ export class SimulatedLifecycle {
   }
 
   /**
-   * The effect and the response become durable together, in one transaction. Returns null if another attempt has taken
-   * over the claim meanwhile.
+   * Commits the effect and the stored response in one transaction. Returns null if another attempt has taken over the
+   * key.
    */
   *#complete(at: SimulatedReplica, work: Work, claim: Claim): Process<StoredResponse | null> {
     const { ledger } = this.#options;

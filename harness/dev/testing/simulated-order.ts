@@ -10,7 +10,9 @@ export type Order = Readonly<Record<OrderField, string>>;
 
 type Value = null | boolean | string | readonly Value[] | { readonly [name: string]: Value };
 
-/** Marks a text that was a number in the body. No string in a plan begins with it. */
+/**
+ * The parser converts each JSON number to a string with this prefix. No real string in a test request starts with it.
+ */
 const NUMBER_MARK = "\u0001";
 
 /** Returns null if the body is not an order. */

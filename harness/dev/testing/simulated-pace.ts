@@ -1,6 +1,6 @@
 /**
- * How long messages and statements take in one simulated run. The seed decides how fast the network and the database
- * are. Sometimes one message takes much longer. Together, this makes events happen in every possible order.
+ * Generates the random latencies of a simulated run. The seed chooses the speed of the network and the database, and
+ * occasional messages are much slower. This variation lets events occur in every possible order.
  */
 
 import type { Random } from "../../core/random.ts";

@@ -34,7 +34,9 @@ export class SimulatedReplica {
     yield* this.untilResumed();
   }
 
-  /** One atomic step in the store. Once sent, it runs even if the replica is paused. */
+  /**
+   * Runs one atomic statement in the store. A statement that was already sent still runs if the replica is then paused.
+   */
   *statement<Result>(run: () => Result): Process<Result> {
     yield* this.untilResumed();
     yield this.#pace.statement();

@@ -1,4 +1,7 @@
-/** How the simulated server reads a request: its effective key, its fingerprint, and Idemproof's control headers. */
+/**
+ * Parses a request for the simulated server: the idempotency key, the payload fingerprint, and Idemproof's `lab-` test
+ * headers.
+ */
 import type { HttpRequest } from "../../model/target/operation.ts";
 import type { Behaviour } from "./simulated-defects.ts";
 import { canonicalBody, ORDER_FIELDS, type Order, orderOf } from "./simulated-order.ts";
@@ -7,13 +10,13 @@ import type { KeyIdentity } from "./simulated-store.ts";
 const KEY_CHARACTERS_MAX = 255;
 const CUT_KEY_CHARACTERS = 40;
 
-/** A request as the key layer sees it. */
+/** A parsed request, with everything that the idempotency check needs. */
 export interface Work extends KeyIdentity {
   readonly request: HttpRequest;
   readonly fingerprint: string;
   /** The parsed order, or null if the body is not a valid order. */
   readonly order: Order | null;
-  /** The client no longer waits for the response. */
+  /** Returns true if the client has disconnected. */
   readonly isHungUp: () => boolean;
 }
 

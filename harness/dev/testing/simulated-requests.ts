@@ -26,7 +26,10 @@ export interface Transaction {
   readonly hasSnapshot: boolean;
 }
 
-/** Stages run one after the other, and the transactions of a stage in parallel. */
+/**
+ * The database work of one request, as a list of stages. Stages run in sequence. The transactions within a stage run in
+ * parallel.
+ */
 export type Program = readonly (readonly Transaction[])[];
 
 interface Session {
@@ -39,7 +42,7 @@ interface Session {
   hasSeenWrite: boolean;
 }
 
-/** `query` is null for a commit. */
+/** A statement that is waiting to run. `query` is null for a commit. */
 export type Pending = Move & { readonly session: Session; readonly query: Query | null };
 
 export class SimulatedRequests {
@@ -59,7 +62,7 @@ export class SimulatedRequests {
     for (const side of [0, 1] as const) this.#nextStage(side);
   }
 
-  /** What each read returned, and what the tables hold. */
+  /** Serializes the results of all reads and the contents of all tables, so that tests can compare interleavings. */
   get outcome(): string {
     return JSON.stringify([this.#results.toSorted(), [...this.#tables].sort()]);
   }

@@ -1,10 +1,10 @@
-/** The responses of the simulated server: as its store keeps them, and as it sends them. */
+/** Builds the responses of the simulated server, both in their stored form and in the form sent to the client. */
 import type { Effect } from "../../model/run/event.ts";
 import type { Micros, Responded } from "../../model/target/operation.ts";
 import type { StoredResponse } from "./simulated-store.ts";
 
 export const REPLAYED_HEADER = "idempotency-replayed";
-/** The server's clock differs from Idemproof's. */
+/** An offset for the server's timestamps, which simulates a server clock that differs from Idemproof's clock. */
 const CLOCK_OFFSET_MICROS = 7_000_000_000;
 
 /** `receipt` makes the responses of two executions differ, even if their rows are equal. */

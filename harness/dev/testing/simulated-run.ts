@@ -1,6 +1,6 @@
 /**
- * A run without a target, a network, or a clock. It runs scenarios with the simulated server in virtual time, and
- * returns the events that a history would contain. The same options always give the same events.
+ * Runs scenarios against the simulated server in virtual time, without a real service, network, or clock. Returns the
+ * events that the history of a real run would contain. The same options always give the same events.
  */
 
 import { randomOf } from "../../core/random.ts";

@@ -18,7 +18,7 @@ import type { Pace } from "./simulated-pace.ts";
 import type { SimulatedServer } from "./simulated-server.ts";
 import type { Process, Task, VirtualTime } from "./virtual-time.ts";
 
-/** The same values as in the real runner. */
+/** These two constants have the same values as in the real runner. */
 const BURST_TRIES = 5;
 const LEASE_UNKNOWN_MS = 10_000;
 
@@ -37,7 +37,7 @@ export class SimulatedRunner {
   readonly #scenario: string;
   readonly #builder: AttemptBuilder;
   #started: Task<unknown>[] = [];
-  /** Operations that have their final response. */
+  /** The names of the operations that have received a final response. */
   readonly #responded = new Set<string>();
   /** Operations whose final response was a success. */
   readonly #succeeded = new Set<string>();

@@ -1,5 +1,5 @@
 /**
- * The key records of the simulated server. Every method is one atomic statement, as a database executes it with a
+ * The idempotency key table of the simulated server. Each method simulates one atomic statement of a database with a
  * unique key, row locks, and its own clock.
  */
 import type { Micros } from "../../model/target/operation.ts";
@@ -16,7 +16,7 @@ export interface KeyIdentity {
   readonly key: string;
 }
 
-/** The values of a new claim. */
+/** The fields to store when a request claims an idempotency key. */
 export interface NewClaim extends KeyIdentity {
   readonly fingerprint: string;
   readonly body: string;
@@ -62,7 +62,7 @@ export class SimulatedStore {
     return seen === null ? { claim: this.put(newClaim, 1, now) } : { seen };
   }
 
-  /** Inserts the record, or overwrites it even if it is held. */
+  /** Inserts the record. Overwrites an existing record, even if another request holds its key. */
   put(newClaim: NewClaim, token: number, now: Micros): Claim {
     const { scope, key } = newClaim;
     const name = nameOf(newClaim);
@@ -113,7 +113,7 @@ export class SimulatedStore {
     this.#records.delete(nameOf(identity));
   }
 
-  /** Removes records after their retention, except those that are held or locked. */
+  /** Deletes expired records, unless they have an active lease or a row lock. */
   cleanUp(now: Micros): void {
     for (const [name, record] of this.#records) {
       if (record.expiresAt > now) return;
@@ -122,7 +122,10 @@ export class SimulatedStore {
     }
   }
 
-  /** Removes all claims made before a limit, even if their holders are still working. */
+  /**
+   * Deletes all in-progress records that were claimed before the time `limit`, even if their requests are still
+   * running.
+   */
   dropClaimsBefore(limit: Micros): void {
     for (const [name, { state, claimedAt }] of this.#records) {
       if (state === "in_progress" && claimedAt < limit) this.#records.delete(name);

@@ -8,7 +8,10 @@ export const SMALL_HEAP = { NODE_OPTIONS: "--max-old-space-size=512" };
 /** The timeout of the process. It is far longer than any test needs, even on a busy machine. */
 const HANG_MS = 100_000;
 
-/** The URL of a built module, by its path below `harness/`, as a literal for a script. */
+/**
+ * Returns the URL of a built module as a string literal, for use in a generated script. `path` is relative to
+ * `harness/`.
+ */
 export function moduleAt(path: string): string {
   return JSON.stringify(pathToFileURL(join(import.meta.dirname, "..", "..", `${path}.js`)).href);
 }

@@ -18,7 +18,7 @@ export function sqliteSession(path: string) {
     stdio: ["ignore", "ignore", "inherit", "ipc"],
   });
   return {
-    /** Resolves to the rows of each query. */
+    /** Executes `statements`, and then resolves to the result rows of each of the `queries`. */
     async run(statements: string, ...queries: readonly string[]): Promise<unknown> {
       child.send([statements, ...queries]);
       const [result] = await once(child, "message");

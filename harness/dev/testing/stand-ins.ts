@@ -1,4 +1,4 @@
-/** The mocks of one environment without a target, for tests that make the calls themselves. */
+/** Starts dependency mocks without a service, for tests that call the mocks directly. */
 import { Failure } from "../../core/fail.ts";
 import { CallFaults } from "../../environment/dependencies/call-faults.ts";
 import { Dependencies } from "../../environment/dependencies/dependencies.ts";

@@ -29,7 +29,7 @@ export const defectiveRoutes: Routes = {
   "POST /hours": repeatedDespiteKey("update @@members set @hours = @hours - 4"),
   "POST /notices": repeatedDespiteKey("insert into @@notices (@topic) values ('welcome')"),
   "POST /extensions": repeatedDespiteKey("update @@members set @paid_until = @paid_until + interval '2 hours'"),
-  // A race loses a visit.
+  // Without `FIXED`, concurrent requests lose an increment of the visit counter.
   "POST /visits": () =>
     transaction(async (query) => {
       const [visits] = (await query(`select @visits from @@members ${LOCK}`)) ?? [];
@@ -46,7 +46,7 @@ export const defectiveRoutes: Routes = {
     if (isFixed) return transaction((query) => mark(query).then(() => insert(query)));
     return mark(query).then(() => insert(query).catch(console.error));
   },
-  // Two deliveries at once both credit the balance.
+  // Without `FIXED`, two concurrent requests with the same key both credit the balance.
   "POST /topups": ({ key, sent, body }) =>
     transaction(async (query) => {
       const [seen] = (await query("select @sent from @@receipts where @key = $1", key)) ?? [];
@@ -68,15 +68,15 @@ export const defectiveRoutes: Routes = {
       await query("insert into @@refunds (@sum) values ($1)", body["amount"]);
       if (sum === 0) await query("insert into @@notices (@topic) values ('first')");
     }),
-  // Any refusal removes the record of the key.
+  // Without `FIXED`, any failed or rejected request deletes the record of its idempotency key.
   "POST /cards": (call) =>
     issueCard(call, true).catch(async (error: unknown) => {
       if (!isFixed) await query("delete from @@tickets where @key = $1", call.key);
       throw error;
     }),
-  // An owner whose lease has expired still commits.
+  // Without `FIXED`, a request still commits after its lease has expired and a retry has taken over the key.
   "POST /vouchers": (call) => issueCard(call, isFixed),
-  // A double click saves the form twice.
+  // Without `FIXED`, submitting the form twice saves two comments.
   "POST /comments": async ({ body, response }) => {
     await transaction(async (query) => {
       await query(`select id from @@members ${LOCK}`);
@@ -85,7 +85,7 @@ export const defectiveRoutes: Routes = {
     });
     response.writeHead(303, { location: "/comments" }).end();
   },
-  // A repeat gets 500.
+  // Without `FIXED`, a repeated request violates the primary key and gets a 500.
   "POST /rooms": async () => {
     if (!(await query(`insert into @@rooms values ('blue') ${isFixed ? "on conflict do nothing" : ""} returning 1`)))
       throw refusal(409);

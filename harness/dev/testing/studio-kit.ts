@@ -1,4 +1,7 @@
-/** The router and the database of studio-server.ts. `NAMES` renames each table and column that its SQL marks with `@`, except `OWN_NAMES`. */
+/**
+ * The router and database helpers of studio-server.ts. SQL marks tables with `@@` and columns with `@`. The environment
+ * variable `NAMES` selects other names for them, except for those listed in `OWN_NAMES`.
+ */
 import { createServer, type ServerResponse } from "node:http";
 import { text } from "node:stream/consumers";
 import pg from "pg";
@@ -6,7 +9,7 @@ import { type Naming, renamer } from "./other-names.ts";
 
 export interface Call {
   readonly id: string;
-  /** The path and the body. */
+  /** The request's path and raw body as one string. Routes use it as the request fingerprint. */
   readonly sent: string;
   readonly key: string;
   readonly body: Readonly<Record<string, string | number>>;

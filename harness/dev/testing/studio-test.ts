@@ -1,4 +1,7 @@
-/** The smoke test of studio-server.ts. It sends the requests that `ROUTES` names, in that order. */
+/**
+ * The smoke test of studio-server.ts. It calls the routes in the comma-separated environment variable `ROUTES`, in
+ * order.
+ */
 
 const { IDEMPROOF_URL, ROUTES = "" } = process.env;
 const KEYED = ["lessons", "hours", "notices", "extensions", "topups", "cards", "vouchers", "bookings"];

@@ -6,7 +6,7 @@ import { text } from "node:stream/consumers";
 import { onTestFinished } from "vitest";
 
 export interface SwitchableApi {
-  /** The text of its target file. */
+  /** The contents of a target file that describes this API. */
   readonly target: string;
   /** If true, the API ignores keys, so a retry creates a second order. */
   isBroken: boolean;

@@ -21,7 +21,10 @@ const TABLES = `
   insert into accounts values ('shop', 0, 0, now()) on conflict do nothing;
   insert into quotas values ('shop', 0) on conflict do nothing;
   commit`;
-/** Each order gets one row, whether or not the job runs between two orders with the same reference. */
+/**
+ * The background job adds one index row per order id. So its timing does not change the row count, even if two orders
+ * share a reference.
+ */
 const INDEX = `
   insert into search_index (reference, source)
   select reference, md5(id::text) from orders where md5(id::text) not in (select source from search_index)`;
@@ -68,7 +71,7 @@ async function handle(request: IncomingMessage): Promise<readonly [number, strin
 async function execute(client: pg.PoolClient, path: string, key: string, order: Order): Promise<string> {
   await client.query("update quotas set used = used + 1");
   await client.query("insert into sessions values ($1, $2)", [randomUUID(), key]);
-  // The key table has an unusual name, and only a hash of the key.
+  // The idempotency table is hard to recognise: it is called `replies`, and stores only a hash of the key.
   const name = createHash("sha256").update(key).digest("hex");
   const { rows } = await client.query<{ reply: string }>("select reply from replies where name = $1", [name]);
   const [stored] = path === "/ignores-keys" ? [] : rows;

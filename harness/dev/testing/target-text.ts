@@ -1,21 +1,21 @@
-/** Target files as text, and what `readTarget` says about their mistakes, for tests. */
+/** Test helpers that build the text of a target file, and collect the errors that `readTarget` reports for it. */
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import { readTarget } from "../../target-file/target-file.ts";
 
-/** A correct target file, one entry for each line or group of lines. */
+/** The lines of a valid target file. Each entry has a name, so that a test can replace it. */
 const LINES = {
   name: "name: orders",
   start: "start: { command: node server.js, env: { PORT: '${port}', URL: '${postgres}' }, ready: GET /health }",
   operations:
     "operations:\n  create:\n    request: { method: POST, path: /orders, body: { amount: 1, id: '${operation}' } }",
   success: "    success: [201]",
-  /** Further keys of the operation. */
+  /** A slot for extra YAML keys inside the operation. */
   more: "",
   effects: "effects: { sql: select id as operation from ledger, on: postgres }",
-  /** Further keys of the file. */
+  /** A slot for extra top-level YAML keys. */
   rest: "",
 };
 
@@ -29,7 +29,7 @@ export function targetText(changes: ChangedLines = {}): string {
 
 const NOT_OUR_WORDS = /invalid input|zod|undefined\b|\[object/i;
 
-/** The mistakes that are reported for a file, each without the file's path. */
+/** Returns the errors that `readTarget` reports for a file with this content, without the file path. */
 export async function mistakesIn(content: string | Buffer): Promise<readonly string[]> {
   const directory = await mkdtemp(join(tmpdir(), "idemproof-target-text-"));
   const file = join(directory, "target.yaml");

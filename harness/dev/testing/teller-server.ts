@@ -1,4 +1,7 @@
-/** Routes with keys whose rows look right. With `BROKEN`, each misleads its client in the way that its name says. */
+/**
+ * A test service with idempotency keys, whose database rows look correct. With `BROKEN` set, each route misleads its
+ * client. The route's path names the bug.
+ */
 import { randomInt, randomUUID } from "node:crypto";
 import { type Call, type Query, query, refusal, serve, transaction } from "./studio-kit.ts";
 
@@ -17,7 +20,7 @@ async function book(run: Query, { body }: Call): Promise<object> {
   return { slip };
 }
 
-/** Stores the status and the body of `work`, and replays them. */
+/** Runs `work` once per idempotency key. Stores the status and the body, and replays them to retries. */
 async function once(call: Call, work = book): Promise<object> {
   const [sent, status, response] = await transaction(async (run) => {
     if (await run("insert into keys values ($1, $2) on conflict do nothing returning 1", call.key, call.sent)) {
@@ -68,7 +71,8 @@ serve(
         if (hasLock || BROKEN) await query("delete from locks where key = $1", call.key);
       }
     },
-    // The id comes after 16 KiB of text, and beside an id that is new in each response.
+    // With `BROKEN`, a replay has the wrong `slip` id. That is hard to spot: it follows over 16 KiB of text, and
+    // `ray_id` changes in every response anyway.
     "POST /other-id": async (call) => {
       let isFirst = false;
       const made = await once(call, async (run) => {

@@ -1,7 +1,7 @@
 /**
- * Sells each ticket once, without a key. `DEFECT=races` reads the ticket without a lock, and `DEFECT=claims-first` marks
- * it as sold before it writes the sale. `POST /sell-all` is its scheduled run. `POST /sell-all/NAME` runs it
- * under the lock of that name.
+ * A test service that sells each ticket once, without idempotency keys. With `DEFECT=races`, it reads the ticket
+ * without a lock. With `DEFECT=claims-first`, it marks the ticket as sold before it writes the sale. `POST /sell-all`
+ * is a scheduled job that sells all open tickets. `POST /sell-all/NAME` runs that job under the advisory lock NAME.
  */
 import { createServer } from "node:http";
 import { text } from "node:stream/consumers";
@@ -38,7 +38,7 @@ async function sell(id: string): Promise<unknown> {
   return (await pool.query(`with claimed as (${CLAIM}) ${SALE}`, [id])).rows[0];
 }
 
-/** It sends at most one mail. After a failure, the ticket stays claimed. */
+/** Sends at most one mail per ticket. If sending fails, the ticket stays claimed, so a retry gets a 409. */
 async function mail(id: string): Promise<Response> {
   if ((await pool.query(CLAIM, [id])).rowCount === 0) return [409, { error: "already sent" }];
   await fetch(`${process.env["MAIL_URL"]}/send`, { method: "POST", body: JSON.stringify({ id }) });
@@ -57,7 +57,7 @@ async function underLock(name: string, work: () => Promise<Response>): Promise<R
     await client.query("select pg_advisory_lock(hashtext($1))", [name]);
     return await work();
   } finally {
-    // The lock ends with its connection.
+    // Close the connection, which releases the advisory lock.
     client.release(true);
   }
 }

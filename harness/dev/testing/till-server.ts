@@ -1,4 +1,7 @@
-/** A service whose keys and ids have unusual names and forms. `BROKEN` switches its defects on. Its test is till-test.ts. */
+/**
+ * A test service whose idempotency keys and ids have unusual names and formats. `BROKEN` enables its bugs. Its smoke
+ * test is till-test.ts.
+ */
 import { createHmac } from "node:crypto";
 import { type Call, type Query, query, refusal, serve, transaction } from "./studio-kit.ts";
 
@@ -14,7 +17,7 @@ await query(`select pg_advisory_xact_lock(1);
 const headerOf = ({ response }: Call, name: string) => response.req.headers[name];
 const add = (run: Query, cents: unknown) => run("update tills set balance = balance + $1", cents);
 
-/** Books the amount once for each `mark`. */
+/** Credits the amount once per `mark`, which acts as the idempotency key. */
 function book(call: Call, mark: unknown, { compares = true, credit = add } = {}) {
   const { cents } = call.body;
   return transaction(async (run) => {
@@ -40,7 +43,8 @@ function verified(call: Call): Call {
 
 function close({ id }: Call, state: string, cents: number) {
   return transaction(async (run) => {
-    // With a lock of its own, each route is safe only against its duplicates.
+    // With `BROKEN`, capture and void take different locks. Each is then safe against its own duplicates, but they can
+    // race with each other.
     await run("select pg_advisory_xact_lock($1)", BROKEN ? state.length : 2);
     if (!(await run("select 1 from holds where id = $1 and state = 'open'", id))) throw refusal(409);
     await run("update holds set state = $2 where id = $1", id, state);

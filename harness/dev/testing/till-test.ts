@@ -1,4 +1,4 @@
-/** The smoke test of till-server.ts. It sends the requests that `ROUTES` names. */
+/** The smoke test of till-server.ts. It calls each route in the comma-separated environment variable `ROUTES`. */
 import { createHmac, randomUUID } from "node:crypto";
 
 const { IDEMPROOF_URL, ROUTES = "", TILL_PHRASE = "" } = process.env;

@@ -1,6 +1,6 @@
 /**
- * A wallet on PostgreSQL that is topped up through Stripe Checkout. Only its webhook writes. With SWALLOWS, the webhook
- * acknowledges an event whose write has failed.
+ * A wallet service on PostgreSQL, with top-ups through Stripe Checkout. Only the webhook handler writes to the
+ * database. With `SWALLOWS` set, the handler responds with 200 even if its write fails.
  */
 import { createServer, type IncomingMessage } from "node:http";
 import { text } from "node:stream/consumers";

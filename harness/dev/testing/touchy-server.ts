@@ -1,9 +1,9 @@
 /**
- * Keeps its keys correctly, and has the weakness that its argument names:
+ * A test service that never duplicates an order, but is fragile. Its argument selects how:
  *
- * - `identity`: it fails if the replica identity of a table has changed.
- * - `port`: it does not start unless it reaches PostgreSQL at the server's own port.
- * - `retry`: it fails each retry, whatever Idemproof does.
+ * - `identity`: requests fail if a table's PostgreSQL replica identity has changed.
+ * - `port`: startup fails unless it connects to PostgreSQL directly, without a proxy.
+ * - `retry`: every retry fails, regardless of what Idemproof does.
  */
 import { createServer } from "node:http";
 import pg from "pg";

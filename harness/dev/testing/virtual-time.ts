@@ -78,7 +78,7 @@ export class VirtualTime {
     return task;
   }
 
-  /** Runs until this process is done. Other processes stop where they are. */
+  /** Advances the simulation until `process` is done. Other processes are left unfinished. */
   run(process: Process): void {
     const main = this.start(process);
     while (!main.isDone) {

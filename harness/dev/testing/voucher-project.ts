@@ -1,4 +1,7 @@
-/** A project with in-process tests. Its service pays a voucher twice in a race, unless the variable GUARD is set. */
+/**
+ * Generates a sample project with an in-process test suite. Concurrent requests can redeem one voucher twice, unless
+ * the environment variable `GUARD` is set.
+ */
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Report } from "../../report/report.ts";
@@ -91,7 +94,10 @@ export function voucherProject(test: string, variables: object = {}): Promise<st
   return temporaryFiles({ ...voucherFiles(test), "target.yaml": JSON.stringify(target) });
 }
 
-/** Runs the repeats and the duplicates. `routes` has the result of each route that the suite reaches. */
+/**
+ * Runs Idemproof with only the scenarios for retries and concurrent duplicates. The returned `routes` has the result of
+ * each route that the test suite calls.
+ */
 export async function runVouchers(directory: string, ...flags: readonly string[]) {
   const only = "retry-after-answer,duplicates-against-slow-handler";
   const args = ["run", "target.yaml", "--quick", "--only", only, "--report-dir", "out", ...flags];

@@ -1,6 +1,7 @@
 /**
- * Takes orders, and pays each in a job. `api` serves, and `worker` polls a table. DEFECT chooses one wrong line. With
- * `unnamed`, the job runs in the API and only adds to a balance.
+ * A test service that accepts orders, and pays each in a background job. Its argument selects a role: `api` serves
+ * HTTP, and `worker` polls the job table. With `unnamed`, the job runs in the API process and only adds to a balance.
+ * `DEFECT` selects one bug.
  */
 import { createServer } from "node:http";
 import { json } from "node:stream/consumers";

@@ -30,7 +30,7 @@ export async function runWorkflowJob(repository: string, runners: Runners): Prom
   const { steps, defaults } = parse(text).jobs.idemproof;
   const variables = {
     ...process.env,
-    // The package managers keep their settings and downloads, and only Idemproof gets an empty cache.
+    // Give Idemproof an empty cache. HOME stays unchanged, so the package managers keep their settings and downloads.
     XDG_CACHE_HOME: join(home, ".cache"),
     GITHUB_WORKSPACE: workspace,
     GITHUB_RUN_ID: randomUUID(),

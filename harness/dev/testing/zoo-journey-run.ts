@@ -1,4 +1,4 @@
-/** Runs a shipped target as a journey of one request. */
+/** Converts one of the services in `targets/` to a journey of one request, and runs Idemproof on it. */
 import { mkdir, rm } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { readReport } from "../../api/reports/report-file.ts";
@@ -10,7 +10,7 @@ import { writeJourneyOf } from "./zoo-journey.ts";
 type Shipped = Pick<ZooTarget, "id" | "path"> & Partial<ZooTarget>;
 
 export interface JourneyRun extends Ran {
-  /** One line for each cause. */
+  /** A one-line description of each failure cause in the report. */
   readonly failures: readonly string[];
 }
 
@@ -25,7 +25,8 @@ export async function runAsJourney(
   await mkdir(directory, { recursive: true });
   if ((await writeJourneyOf(target.path, directory, isAboutCalls(target), hasContract)) === undefined) return undefined;
   const ran = await idemproof(command.split(" "), { directory });
-  // A run that does not start has no report. Its exit code and its output say why.
+  // Allow a missing report, because a run that fails to start writes none. The exit code and the output then show the
+  // reason.
   const report = await readReport(join(directory, "reports", "latest", "report.json")).catch(() => undefined);
   const causes = report ? toldCauses(report).filter(({ isAdvice }) => !isAdvice) : [];
   return { ...ran, failures: causes.map(({ lead }) => lead.route?.problem ?? `${lead.invariant} in ${lead.scenario}`) };

@@ -1,4 +1,4 @@
-/** What two builds must agree on when they judge one history. Wording is left out, because it may change freely. */
+/** Compares the reports that two builds produce for the same history. It ignores wording, which may change freely. */
 import type { Report } from "../../report/report.ts";
 
 /** Each function extracts the facts of one topic from a report. It must also work on reports of earlier builds. */
@@ -16,10 +16,12 @@ const TOPICS: Readonly<Record<string, (report: Report) => readonly string[]>> = 
   repairs: ({ causes = [] }) => causes.flatMap(({ repair }) => repair ?? []),
 };
 
-/** One line for each topic that differs, with the facts that only one of the reports has. */
+/**
+ * Returns one line per differing topic, such as `verdict: pass -> fail`. Values that both reports share are omitted.
+ */
 export function differencesBetween(before: Report, after: Report): readonly string[] {
   return Object.entries(TOPICS).flatMap(([topic, factsOf]) => {
-    // Reports before 4f3c183b have no routes.
+    // Skip this topic if the other build is too old to report routes (before commit 4f3c183b).
     if (topic === "routes" && before.routes === undefined) return [];
     const gone = onlyIn(factsOf(before), factsOf(after));
     const added = onlyIn(factsOf(after), factsOf(before));

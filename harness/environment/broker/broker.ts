@@ -19,7 +19,7 @@ export class Broker implements AsyncDisposable {
   readonly url: string;
   readonly #publisher: Publisher;
   readonly #sent = new SentMessages((queue) => this.#publisher.purge(queue));
-  /** By name, and then by queue: two queues can get the same message. */
+  /** The published messages, by id and body, and then by queue. Two queues can get the same message. */
   readonly #messages = new Map<string, Map<string, PublishedMessage>>();
   /** When the most recent delivery ended. */
   #progressAt = 0;
@@ -31,7 +31,7 @@ export class Broker implements AsyncDisposable {
     this.#publisher = publisher;
   }
 
-  /** Each replica has its own listener in front of the broker. */
+  /** Connects to the broker, and opens one proxy (`Listener`) in front of it for each replica. */
   static async open(url: string, replicas: number): Promise<Broker> {
     const broker = new Broker(url, await Publisher.open(url));
     broker.#listeners = await Promise.all(
@@ -50,7 +50,10 @@ export class Broker implements AsyncDisposable {
     return url.href;
   }
 
-  /** The URL for one more worker. Its listener learns the queues that a restore must drain. */
+  /**
+   * Opens a proxy for a worker, and returns its URL. The proxy records which queues to drain when a checkpoint is
+   * restored.
+   */
   async openForWorker(): Promise<string> {
     if (!this.url.startsWith("amqp:")) return this.url;
     const listener = await this.#listen((delivery) => this.#sent.delivered(delivery), true);
@@ -69,9 +72,9 @@ export class Broker implements AsyncDisposable {
   }
 
   /**
-   * Publishes the message when it is released. Its outcome is how a replica finally handles it; until then the broker
-   * delivers it again. `onSeen` is called for every delivery, also for those after the outcome. Without a `replica`,
-   * the broker chooses one.
+   * Prepares a message, which is published when the exchange is released. The broker redelivers it until a replica
+   * acknowledges or rejects it, and that is the outcome. `onSeen` is called for every delivery, even after the outcome.
+   * If `replica` is null, the broker chooses one.
    */
   exchange(request: HttpRequest, replica: number | null, { timeoutMs }: ExchangeOptions, onSeen: OnSeen): Exchange {
     const { path: queue, body, headers } = request;
@@ -135,7 +138,7 @@ export class Broker implements AsyncDisposable {
 
   #deliver(delivery: Delivery, replica: number): ReturnType<OnDelivery> {
     const byQueue = this.#messages.get(nameOf(delivery.messageId, delivery.body));
-    // A message that comes back from a retry queue may have another routing key.
+    // Fall back to the first queue, because a message that returns from a retry queue may have another routing key.
     const message = byQueue?.get(delivery.routingKey) ?? byQueue?.values().next().value;
     // Idemproof did not publish this message. Other publishers may use the queue too.
     if (message === undefined) return this.#sent.delivered(delivery);

@@ -19,7 +19,7 @@ export function definitionsOf(virtualHosts: readonly string[]): string {
   });
 }
 
-/** As RabbitMQ stores passwords: the salt, and the hash of the salt with the password. */
+/** Hashes a password in RabbitMQ's format: the salt, followed by the hash of the salt and the password. */
 function passwordHash(password: string): string {
   const hash = createHash("sha256").update(SALT).update(password).digest();
   return Buffer.concat([SALT, hash]).toString("base64");

@@ -6,18 +6,19 @@ export interface Delivery extends Envelope {
   /** The `messageId` property, or "". */
   readonly messageId: string;
   readonly body: string;
-  /** The message can be withheld from the consumer. */
+  /** True if the proxy can withhold the message from the consumer. */
   readonly canBeKept: boolean;
 }
 
 /**
- * `returned`: back to the queue, at the consumer's request. `lost`: back to the queue, because the consumer was gone.
+ * How a delivery ended. `returned` means that the consumer requeued the message. `lost` means that it was requeued
+ * because the consumer disconnected.
  */
 export type Ending = "acknowledged" | "rejected" | "returned" | "lost";
 
 /**
- * Called before the consumer has the message. Returns what to call at the end of the delivery, or `remove`: the message
- * leaves the queue, and the consumer does not get it.
+ * Called before the consumer gets the message. Returns a callback for the end of the delivery, or `remove` to delete
+ * the message without delivering it.
  */
 export type OnDelivery = (delivery: Delivery) => ((ending: Ending) => void) | "remove";
 
@@ -32,7 +33,7 @@ interface Coming {
 }
 
 class Channel {
-  /** By the tags of consumers: whether their messages need no acknowledgement. */
+  /** For each consumer tag: whether the consumer uses automatic acknowledgement. */
   readonly isAutomatic = new Map<string, boolean>();
   /** The auto-acknowledge flags of `consume` and `get` requests that the broker has not answered yet. */
   readonly consuming: boolean[] = [];
@@ -83,7 +84,7 @@ export class DeliveryWatch {
     return this.#deliver(number, channel, coming) ? coming.frames : [];
   }
 
-  /** Must be called before the frame is passed on. */
+  /** Reads a frame from the consumer. Call this before forwarding the frame to the broker. */
   fromConsumer({ type, channel, payload }: Frame): void {
     if (type !== FRAME.method) return;
     const method = methodOf(payload);
@@ -145,7 +146,7 @@ export class DeliveryWatch {
     }
   }
 
-  /** Whether the consumer gets the message. */
+  /** Passes a complete message to `onDelivery`. Returns false if the message must not reach the consumer. */
   #deliver(number: number, channel: Channel, coming: Coming): boolean {
     const { envelope, isAutomatic, isAskedFor, messageId, body } = coming;
     const canBeKept = !isAutomatic && !isAskedFor;
@@ -164,7 +165,10 @@ function comingOf(envelope: Envelope, isAutomatic: boolean, isAskedFor: boolean)
   return { envelope, isAutomatic, isAskedFor, frames: [], messageId: "", missingBytes: 0, body: [] };
 }
 
-/** `isMultiple`: every message up to the tag. The tag 0 then means all. */
+/**
+ * The delivery tags that an acknowledgement or a rejection covers. With `isMultiple`, it covers all tags up to `tag`,
+ * and 0 means all tags.
+ */
 function tagsOf(
   { unsettled }: Channel,
   { tag, isMultiple }: { readonly tag: bigint; readonly isMultiple: boolean },

@@ -1,6 +1,6 @@
 /** Settings of Erlang that shorten the start of a RabbitMQ. They change nothing in how it treats messages. */
 
-/** RabbitMQ looks for its boot steps in every module of these applications. */
+/** The Erlang applications to preload. RabbitMQ searches all their modules for boot steps. */
 const APPLICATIONS =
   "rabbit_common rabbit compiler mnesia ra stdlib kernel public_key ssl inets xmerl syntax_tools asn1 tools".split(" ");
 

@@ -1,7 +1,7 @@
 /** Splits a stream of AMQP 0-9-1 into frames (section 4.2 of the protocol). */
 import { ByteQueue } from "../../core/byte-queue.ts";
 
-/** Type, channel, and size come before the payload. */
+/** The size of a frame header, which holds the type, the channel, and the payload size. */
 const HEAD_BYTES = 7;
 const END_BYTES = 1;
 const END = 0xce;
@@ -41,7 +41,7 @@ function lengthOf(head: Buffer): number {
   return HEAD_BYTES + head.readUInt32BE(3) + END_BYTES;
 }
 
-/** A frame with a method, as it is sent. */
+/** Encodes a method frame. */
 export function methodFrame(channel: number, payload: Buffer): Buffer {
   const head = Buffer.alloc(HEAD_BYTES);
   head.writeUInt8(FRAME.method, 0);

@@ -53,7 +53,7 @@ export class Listener implements AsyncDisposable {
     await once(this.#server.close(), "close");
   }
 
-  /** `look` returns the frames that are passed on. */
+  /** Forwards frames from one socket to the other. `look` receives each frame, and returns the frames to forward. */
   #pass(from: Socket, to: Socket, look: (frame: Frame) => readonly Frame[]): void {
     const splitter = new FrameSplitter();
     this.#sockets.add(from);
@@ -70,7 +70,7 @@ export class Listener implements AsyncDisposable {
         () => from.destroy(),
       ),
     );
-    // An error is followed by "close".
+    // Ignore errors, because a "close" event always follows.
     from.on("error", () => undefined);
     from.once("end", () => to.end());
     from.once("close", () => {

@@ -20,7 +20,10 @@ export type Method =
   | { readonly name: "close-connection" }
   | { readonly name: "close-channel" };
 
-/** `isAutomatic`: the broker treats the message as acknowledged as soon as it has sent it. */
+/**
+ * Parses a method frame, or returns null for an ignored method. `isAutomatic` means that the broker treats a message as
+ * acknowledged once it is sent.
+ */
 export function methodOf(payload: Buffer): Method | null {
   const reader = new Reader(payload);
   switch (`${reader.short()}.${reader.short()}`) {
@@ -81,7 +84,7 @@ export function destinationOf(payload: Buffer): Destination | null {
   return { exchange: isPublished ? reader.text() : "", key: reader.text(), isPublished };
 }
 
-/** `basic.ack`, after which the broker forgets the message. */
+/** Encodes a `basic.ack`, which makes the broker delete the message. */
 export function acknowledgementOf(tag: bigint): Buffer {
   const payload = Buffer.alloc(13);
   payload.writeUInt16BE(60, 0);
@@ -102,7 +105,7 @@ export interface ContentHeader {
   readonly messageId: string;
 }
 
-/** In the order of the protocol. The highest bit of the flags stands for the first property. */
+/** The message properties, in protocol order. The highest bit of the flags stands for the first property. */
 const PROPERTIES = [
   "content-type",
   "content-encoding",

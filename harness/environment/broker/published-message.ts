@@ -90,8 +90,9 @@ export class PublishedMessage {
   }
 
   /**
-   * At its delivery limit the broker drops a copy without notice. Such a copy must not take the deliveries of later ones, so
-   * a first delivery goes to a new copy, and a redelivery to the latest returned one.
+   * Chooses the copy to which a delivery belongs: a new copy for a first delivery, and the latest requeued copy for a
+   * redelivery. The broker silently drops a copy at its delivery limit, and later deliveries must not be assigned to
+   * that copy.
    */
   #copyFor(replica: number, isRedelivered: boolean): Copy {
     const queued = this.#open.filter(({ heldBy }) => heldBy === null);

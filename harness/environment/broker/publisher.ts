@@ -18,7 +18,7 @@ export class Publisher implements AsyncDisposable {
   readonly #channel: ConfirmChannel;
   /** Bodies that the broker sent back, because it has no such queue. It confirms them anyway, a moment later. */
   readonly #returned: string[] = [];
-  /** Why nothing can be published any more, or null. */
+  /** The error message once the connection or the channel has failed, or null while publishing works. */
   #lost: string | null = null;
 
   private constructor(connection: ChannelModel, channel: ConfirmChannel) {
@@ -65,7 +65,10 @@ export class Publisher implements AsyncDisposable {
     });
   }
 
-  /** Removes the messages that no consumer has. It uses its own channel, because the broker closes one after an error. */
+  /**
+   * Removes the messages that wait in a queue. Uses a separate channel, because the broker closes a channel after an
+   * error.
+   */
   async purge(queue: string): Promise<void> {
     const channel = await this.#connection.createChannel();
     // Ignore the event, because `purgeQueue` rejects with the same error.

@@ -1,4 +1,6 @@
-/** RabbitMQ for targets that name it: the broker of a URL, a program of this machine, or a container. */
+/**
+ * Provides RabbitMQ for services that need it: an existing broker at a given URL, an installed program, or a container.
+ */
 import { existsSync } from "node:fs";
 import { readdir, writeFile } from "node:fs/promises";
 import { delimiter, dirname, join } from "node:path";
@@ -30,7 +32,7 @@ export interface RabbitmqOptions extends ServerOptions {
 }
 
 export interface RunningRabbitmq extends RunningServer {
-  /** The broker was already running, so the environment cannot give it virtual hosts. */
+  /** True for an existing broker that the user provides. Idemproof cannot create virtual hosts there. */
   readonly isGiven: boolean;
 }
 
@@ -66,7 +68,7 @@ const DEBIAN = "/usr/lib/rabbitmq/lib";
 
 async function findProgram(): Promise<string | null> {
   const folders = (process.env["PATH"] ?? "").split(delimiter).filter((folder) => folder !== "");
-  // Debian puts the command in a folder that is not on the PATH of ordinary users.
+  // Also search `sbin`, where Debian installs the command. That folder is not on the PATH of ordinary users.
   const places = folders.flatMap((folder) => [folder, join(dirname(folder), "sbin")]);
   const found = places.map((folder) => join(folder, "rabbitmq-server")).find((file) => existsSync(file));
   if (found === undefined) return null;

@@ -19,7 +19,7 @@ interface Sent {
   isHeld: boolean;
 }
 
-/** Replies, and the heartbeats and commands of Celery's workers. */
+/** Matches the queues and exchanges to ignore: reply queues, and the heartbeats and commands of Celery's workers. */
 const BOOKKEEPING = /^amq\.(gen-|rabbitmq\.reply-to)|^celeryev|\.pidbox/;
 /** Limit for tracked queues, because a service may declare a queue for each request. */
 const QUEUES_MAX = 1_000;
@@ -29,11 +29,11 @@ export class SentMessages implements RestorableStore {
   readonly #queues = new Set<string>();
   /** The exchanges and queues, as table names, whose messages the service itself consumes. */
   readonly #consumed = new Set<string>();
-  /** Since the last restore: the messages that no consumer has acknowledged. */
+  /** The messages that were published since the last restore and are not acknowledged yet. */
   #open: Sent[] = [];
   /** Messages that a consumer held during a restore. A purge misses them, so they are removed when redelivered. */
   #stale: readonly Sent[] = [];
-  /** Null until the first reading, so that a load keeps no messages. */
+  /** The published messages as tables. Null until the first `read`, so that a load test keeps no messages in memory. */
   #tables: StoreState["tables"] | null = null;
 
   constructor(purge: (queue: string) => Promise<void>) {
@@ -121,7 +121,10 @@ export class SentMessages implements RestorableStore {
     });
   }
 
-  /** A consumer can recognize a copy by its message id, so such a copy adds no row. */
+  /**
+   * Records a published message as a row. A duplicate with the same message id adds no row, because a consumer can
+   * detect it.
+   */
   #add({ exchange, key, messageId, body }: Coming, isOfWorker: boolean): void {
     if (this.#tables === null || BOOKKEEPING.test(exchange || key)) return;
     const name = `amqp:${exchange || key}`;

@@ -12,7 +12,10 @@ const STAGES: readonly StageName[] = ["calm", "faulty-1", "faulty-2", "faulty-3"
 export class SharedRabbitmq {
   #started: Promise<RunningRabbitmq> | null = null;
 
-  /** The first caller's reaper ends the broker. The environments of a run end together. */
+  /**
+   * Starts the broker on the first call. The first caller's reaper stops it, which is safe because all environments of
+   * a run end together.
+   */
   async start(reaper: Reaper, logs: string, stage: StageName, options: ServerOptions): Promise<RunningServer> {
     this.#started ??= startRabbitmq(reaper, logs, { ...options, virtualHosts: STAGES });
     const { url, ended, isGiven } = await this.#started;

@@ -15,7 +15,10 @@ export interface ComposeStore {
   readonly otherPorts?: readonly number[];
   /** The port, if the service sets one. */
   portOf(service: StoreService): string | undefined;
-  /** The settings that Idemproof needs. They do not change what the application sees. */
+  /**
+   * Returns the command and variables that Idemproof needs for this store. They do not change what the application
+   * sees.
+   */
   adapt?(
     service: StoreService,
     purpose: { readonly isBench: boolean; readonly showsChanges?: boolean },
@@ -24,7 +27,7 @@ export interface ComposeStore {
   logins(service: StoreService, read: (path: string) => Promise<string>): Promise<readonly Login[]>;
   /** Throws while the server does not accept this URL. */
   check(url: string): Promise<void>;
-  /** Called once when the server is ready. */
+  /** Returns the controls that faults use on this server, such as a restart. Called once, when the server is ready. */
   controls?(url: string, container: StoreContainer): Promise<Pick<RunningServer, "controls" | "store">>;
 }
 
@@ -58,7 +61,10 @@ export function loginIn({ username, password, pathname }: URL): Login {
   return { user: decoded(username), password: decoded(password), path: decoded(pathname.slice(1)) };
 }
 
-/** The value of an option in the command, also inside the script of `sh -c`. `names` is a pattern. */
+/**
+ * Finds an option's value in the service's command, including a script after `sh -c`. `names` is a regular expression
+ * for the option's names.
+ */
 export function optionIn({ entrypoint, command, env }: StoreService, names: string): string | undefined {
   const words = [...entrypoint, ...command];
   const at = words.findLastIndex((word) => new RegExp(`^(?:${names})$`).test(word));

@@ -1,4 +1,7 @@
-/** The files of the replicas and workers of a stack: the volumes that this process can restore, and changes to all others. */
+/**
+ * Tracks the files of a compose stack's replicas and workers. Finds the volumes that can be restored, and detects
+ * changed files elsewhere.
+ */
 import { accessSync, constants } from "node:fs";
 import type { StackContainer } from "./stack-container.ts";
 

@@ -71,7 +71,10 @@ export class Containers {
     return relay;
   }
 
-  /** `names` has the URLs by which this container reaches each server. `added` are the variables of a fault. */
+  /**
+   * Starts a container. `given` holds the URLs by which it reaches each server. `added` holds extra variables that a
+   * fault sets.
+   */
   async start(unit: Unit, given: Names, added: Variables = {}): Promise<KeptProcess> {
     const names = withUrlParts(given);
     if (unit.relay !== null) await this.#route(unit, names);
@@ -97,7 +100,7 @@ export class Containers {
       const proxy = unit.replica === null && !unit.isWorker ? null : loopbackIn(names[store?.name ?? ""]);
       return proxy ? relay.leadOut(at, proxy) : relay.forward(at, { host: directNameOf(this.#plan, service), port });
     });
-    // The URLs in `start.env` name loopback ports of this machine. The same ports work in the container.
+    // The URLs in `start.env` use loopback ports of this machine, so forward the same ports from the container.
     const servers = Object.values(names).flatMap((url) => loopbackIn(url) ?? []);
     await settleAll([...routes, ...servers.map((server) => relay.leadOut(server, server))]);
   }
@@ -124,7 +127,10 @@ export class Containers {
     return withProxy(inherited, { ...own, NO_PROXY: direct.flat().join(",") }, inContainer);
   }
 
-  /** Each folder is copied once, through a container that may write to it. */
+  /**
+   * Copies bind-mounted folders into volumes. Each folder is copied once, through a container that has write access to
+   * it.
+   */
   async #copyFolders(): Promise<void> {
     const { mounts } = this.#plan;
     const all = this.units.flatMap((unit) =>

@@ -38,12 +38,13 @@ export async function openVolume(container: StackContainer, source: string, targ
   const facts = await stat(source).catch(() => null);
   if (facts === null) return;
   const archive = Readable.from([folderEntry(basename(target), facts), Buffer.alloc(1024)]);
-  // The engine refuses this for a container with a read-only root. The volume then keeps its owner.
+  // Ignore a failure: Docker rejects this for a container with a read-only root. The volume then keeps its owner.
   await container.extract(archive, dirname(target)).catch(() => undefined);
 }
 
 /**
- * The header of a folder in a tar archive (POSIX, "ustar Interchange Format"). `tar` cannot set an owner everywhere.
+ * Builds the tar header of a folder (POSIX, "ustar Interchange Format"), because not every `tar` program can set an
+ * owner.
  */
 function folderEntry(name: string, { uid, gid }: Stats): Buffer {
   const octal = (value: number): string => `${value.toString(8).padStart(7, "0").slice(-7)}\0`;
@@ -55,7 +56,7 @@ function folderEntry(name: string, { uid, gid }: Stats): Buffer {
   return header;
 }
 
-/** Links stay links. Sockets, the history of Git, and the files of databases are left out. */
+/** Yields the paths to copy, without following symbolic links. Skips sockets, `.git`, and database folders. */
 function* pathsIn(root: string, folder: string, omitted: ReadonlySet<string>): Generator<string> {
   for (const entry of entriesOf(join(root, folder))) {
     const path = `${folder}/${entry.name}`;

@@ -14,7 +14,7 @@ export interface Docker {
   readonly env: Variables;
 }
 
-/** What the commands of one environment share. */
+/** The settings that all Docker commands of one test environment share. */
 export interface DockerContext extends Docker {
   readonly reaper: Reaper;
   /** The name of our compose project, and the value of the label on all its parts. */
@@ -23,13 +23,16 @@ export interface DockerContext extends Docker {
   readonly directory: string;
   readonly logs: string;
   readonly secrets: readonly string[];
-  /** `start.prepareMs` */
+  /** The timeout of a command, from `start.prepareMs` in the target file. */
   readonly limitMs: number;
   readonly signal: AbortSignal;
   readonly onStep: (step: string) => void;
 }
 
-/** These variables would add the developer's own files, profiles, or project name to our commands. */
+/**
+ * Matches the variables to remove, because they would add the developer's files, profiles, or project name to our
+ * commands.
+ */
 const PROJECT_VARIABLE = /^COMPOSE_(FILE|PROFILES|PROJECT_NAME|ENV_FILES|REMOVE_ORPHANS)$/;
 
 export async function findDocker(): Promise<Docker> {

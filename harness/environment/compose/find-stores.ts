@@ -9,14 +9,17 @@ import { rabbitmqService } from "./rabbitmq-service.ts";
 
 export interface FoundStore {
   readonly service: string;
-  /** `postgres` for the first of its kind, `postgres.SERVICE` for a further one, and `amqp` for RabbitMQ. */
+  /**
+   * The store's name in a target file, such as `postgres` for the first PostgreSQL, `postgres.SERVICE` for another one,
+   * or `amqp` for RabbitMQ.
+   */
   readonly name: string;
   readonly id: string;
   readonly title: string;
   readonly kind: ComposeStore;
   readonly facts: StoreService;
   readonly port: number;
-  /** From `start.compose.stores`. */
+  /** The store's URL, if the user gave one in `start.compose.stores`. */
   readonly givenUrl?: URL;
 }
 
@@ -24,7 +27,7 @@ export interface StoreSearch {
   readonly project: Project;
   /** The service under test. */
   readonly service: string;
-  /** Empty before the images exist. */
+  /** The image configuration of each service. Empty until the images are built or pulled. */
   readonly configs: Readonly<Record<string, ImageConfig>>;
   readonly declared: Variables;
   readonly stores: readonly StartedStore[];

@@ -13,7 +13,7 @@ import type { StackContainer } from "./stack-container.ts";
 
 /** Docker's defaults. */
 const DEFAULTS = { intervalMs: 30_000, timeoutMs: 30_000, retries: 3 };
-/** Each check starts a process in the container, so the pause grows. */
+/** The pause between health checks. It grows, because each check starts a process in the container. */
 const PAUSE_MS = { first: 100, max: 2_000 };
 const UNIT_MS: Readonly<Record<string, number>> = { h: 3_600_000, m: 60_000, s: 1_000, ms: 1 };
 
@@ -45,7 +45,7 @@ function millisOf(text: string | undefined, nanos = 0): number {
   return parts.reduce((sum, [, amount, unit = ""]) => sum + Number(amount) * (UNIT_MS[unit] ?? 0), 0);
 }
 
-/** `isDone` says that the service has ended as it should, so it needs no check. */
+/** Waits until the service's health check passes, or until `isDone` reports that the service has exited as expected. */
 export async function untilHealthy(
   { signal, secrets, onStep }: DockerContext,
   plan: Plan,
@@ -53,7 +53,7 @@ export async function untilHealthy(
 ): Promise<void> {
   const check = healthCheckOf(plan, service);
   if (check === null) return;
-  // Several stacks start at once, so a service may need longer than it does alone.
+  // Allow at least `readyMs`, because a service may start more slowly when several stacks start at once.
   const limitMs = Math.min(Math.max(check.limitMs, plan.start.readyMs), plan.start.prepareMs);
   const end = performance.now() + limitMs;
   for (let pauseMs = PAUSE_MS.first; !isDone(); pauseMs = Math.min(pauseMs * 1.5, PAUSE_MS.max)) {

@@ -17,7 +17,7 @@ export interface Image {
   readonly config: ImageConfig;
 }
 
-/** By the name of the service. */
+/** The image of each service, by service name. */
 export type Images = Readonly<Record<string, Image>>;
 
 /** `run` is the prefix of the tags. `chosen` are the services that will start. */

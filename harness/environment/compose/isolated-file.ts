@@ -31,8 +31,8 @@ const REMOVED = new Set(
 const OF_NAMESPACE = ["hostname", "domainname", "dns", "dns_opt", "dns_search", "sysctls"];
 
 /**
- * Without an address on the bridge, this machine and the stack cannot reach each other, whatever the packet filter
- * does.
+ * The settings of an isolated network. The bridge gets no IP address, so the host and the stack cannot reach each other
+ * under any firewall rules.
  */
 const ISOLATED = { internal: true, driver_opts: { "com.docker.network.bridge.inhibit_ipv4": "true" } };
 
@@ -85,7 +85,8 @@ function servicesOf(context: DockerContext, plan: Plan, unit: Unit): readonly [s
     container_name: `${project}-${name}`,
     labels: { [LABEL]: project },
     pull_policy: "never",
-    // Idemproof reads the output itself, and runs the health check only until it passes.
+    // Disable Docker's logging and health check. Idemproof reads the output itself, and runs the check only until it
+    // passes.
     logging: { driver: "none" },
     healthcheck: { disable: true },
   });

@@ -22,7 +22,10 @@ export interface LocalRoutes {
 const HOST_NAMES = ["host.docker.internal", "gateway.docker.internal", "host.containers.internal"];
 const HOST_ADDRESS = "127.0.2.1";
 
-/** `proxied`: the stores whose names lead to the relay. `ownPorts`: where the service itself listens. */
+/**
+ * Computes the host entries and forwarded ports of one service. `proxied` lists the stores that it reaches through the
+ * relay. `ownPorts` lists the ports on which it listens.
+ */
 export function localRoutesOf(
   project: Project,
   name: string,

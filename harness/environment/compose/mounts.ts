@@ -8,13 +8,16 @@ import { Failure } from "../../core/fail.ts";
 import type { Mount, Project } from "./project.ts";
 
 export interface PlannedMount {
-  /** `volume`: an empty volume. `folder` and `file`: a copy. `drop`: no mount. */
+  /**
+   * What happens to the mount. `volume` replaces it with an empty volume, `folder` and `file` replace it with a copy,
+   * and `drop` removes it.
+   */
   readonly action: "keep" | "volume" | "folder" | "file" | "drop";
   readonly mount: Mount;
 }
 
 export interface MountOwner {
-  /** `application`: the team's own code. */
+  /** The kind of service that has the mount. `application` means that it runs the user's own code. */
   readonly role: "application" | "store" | "other";
   /** The paths that the image or the variables declare as data. */
   readonly dataPaths: readonly string[];
@@ -30,7 +33,7 @@ const DATA_PATH = /^\/(data|bitnami|var\/lib)(\/[^/]+)?(\/data)?$/;
 const SETUP_PATH = /^\/etc\/|init|conf|script|seed|schema|migration|fixture|cert|ssl|secret|\/sql\b/;
 const DATA_FILE = /^(PG_VERSION|ibdata1|aria_log_control|WiredTiger|appendonlydir|mnesia)$/;
 
-/** By the name of the service. */
+/** Decides what to do with each mount. Returns the planned mounts by service name. */
 export function planMounts(
   project: Project,
   ownerOf: (service: string) => MountOwner,
@@ -100,13 +103,13 @@ function isDataPath(target: string, { role, dataPaths }: MountOwner): boolean {
   return DATA_PATH.test(target) || dataPaths.some((path) => isWithin(target, path));
 }
 
-/** The folder is the data folder of a database. */
+/** Whether the folder contains the data files of a database. */
 export function holdsData(folder: string): boolean {
   return entriesOf(folder).some(({ name }) => DATA_FILE.test(name));
 }
 
 /**
- * The paths on this machine that a copy of `source` leaves out: data, and what another mount hides in every service.
+ * The host paths to skip when `source` is copied: data folders, and paths that another mount hides in every service.
  */
 export function omittedFrom(
   source: string,
@@ -140,7 +143,7 @@ function factsOf(path: string): Stats | undefined {
   }
 }
 
-/** Empty for a folder that this user may not read. */
+/** Lists a folder. Returns an empty list if the folder cannot be read. */
 export function entriesOf(folder: string) {
   try {
     return readdirSync(folder, { withFileTypes: true });

@@ -118,7 +118,7 @@ export class OtherService {
     }
   }
 
-  /** A migration that failed runs again only if its restart policy says so. */
+  /** True if the service must not be restarted: it is a one-off task, such as a migration, without a restart policy. */
   get #isFinal(): boolean {
     return this.#isOneOff && !restartsAfterFailure(this.#definition);
   }

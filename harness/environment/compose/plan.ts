@@ -1,4 +1,7 @@
-/** What all environments of a run know about a stack: its services, images, stores, and mounts. It is made once. */
+/**
+ * The plan of a compose stack: its services, images, stores, and mounts. It is built once, and all environments of a
+ * run share it.
+ */
 
 import { Failure } from "../../core/fail.ts";
 import { suggestion } from "../../core/nearest-name.ts";
@@ -27,7 +30,7 @@ export interface ComposeTarget {
 }
 
 export interface Plan extends ComposeTarget {
-  /** Only the services that start. */
+  /** The compose project, reduced to the services that will be started. */
   readonly project: Project;
   readonly images: Images;
   readonly relay: RelayImage;
@@ -133,7 +136,7 @@ function warnAboutLimits({ services }: Project, mounts: Plan["mounts"]): void {
 
 type Services = Pick<Plan, "project" | "compose">;
 
-/** The service under test, or a service with the same image or build context, such as its worker. */
+/** Whether `name` is the service under test or shares its image or build context, as a worker does. */
 export function isApplication({ project, compose }: Services, name: string): boolean {
   const originOf = (one: string): string | undefined =>
     project.services[builderOf(project, one) ?? ""]?.build?.context ?? project.services[one]?.image;

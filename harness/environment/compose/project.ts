@@ -19,7 +19,7 @@ export interface Mount {
   readonly volume?: { readonly nocopy?: boolean };
 }
 
-/** Only the keys that Idemproof reads. It passes the others on. */
+/** A service of a compose file. This type lists only the keys that Idemproof reads. Other keys are passed through. */
 export interface Service {
   readonly image?: string;
   readonly build?: { readonly context?: string; readonly [key: string]: unknown };
@@ -51,7 +51,7 @@ export interface Service {
   readonly init?: boolean;
 }
 
-/** Times are texts such as `1m30s`. */
+/** A service's health check. Durations are strings such as `1m30s`. */
 interface HealthCheck {
   readonly test?: readonly string[];
   readonly disable?: boolean;
@@ -76,7 +76,10 @@ type Source = Partial<Pick<ComposeStart, "file" | "envFile" | "profiles" | "serv
 const CONFIG_MS = 60_000;
 const CONFIG_BYTES_MAX = 64 * 1024 * 1024;
 
-/** Needs no engine. Paths in `source` are relative to `directory`. */
+/**
+ * Reads the compose project, which works without a running Docker engine. Paths in `source` are relative to
+ * `directory`.
+ */
 export async function readProject(source: Source, directory: string): Promise<Project> {
   const project = await resolved(source, directory);
   const { service, profiles = [] } = source;
@@ -133,7 +136,10 @@ export function composeText(project: object): string {
   return JSON.stringify(project).replaceAll("$", () => "$$");
 }
 
-/** Writes secrets or configs with inline contents to files. Compose supports those only where it starts a container. */
+/**
+ * Writes inline secrets or configs to files, because Compose supports inline content only if it starts the container
+ * itself.
+ */
 export async function asFiles(entries: Files | undefined, kind: string, directory: string): Promise<object> {
   const files: Record<string, object> = { ...entries };
   for (const [index, [name, { content }]] of Object.entries(entries ?? {}).entries()) {
@@ -146,7 +152,7 @@ export async function asFiles(entries: Files | undefined, kind: string, director
   return files;
 }
 
-/** A variable without a value is not set. */
+/** The service's environment variables, without those whose value is null. */
 export function variablesOf({ environment = {} }: Service): Variables {
   return Object.fromEntries(
     Object.entries(environment).flatMap(([name, text]) => (text === null ? [] : [[name, text]])),

@@ -7,7 +7,7 @@ export const rabbitmqService: ComposeStore = {
   program: /\brabbitmq-server\b|rabbitmq\/run\.sh/,
   schemes: /^amqp$/,
   defaultPort: 5672,
-  // Management, metrics, and streams.
+  // The ports of RabbitMQ's management, metrics, and stream plug-ins.
   otherPorts: [15672, 15692, 5552],
   portOf: ({ env }) => env["RABBITMQ_NODE_PORT"] ?? env["RABBITMQ_NODE_PORT_NUMBER"],
   logins: async ({ env, clientUrls }) => [

@@ -1,6 +1,6 @@
 /**
- * What a relay container runs. On Linux it runs this machine's Node.js in an empty image, so nothing is downloaded.
- * Where the engine cannot mount that program, such as on macOS, it runs an image of Node.js.
+ * Chooses the image for relay containers, which forward a stack's connections. On Linux it is an empty image with the
+ * host's Node.js mounted, so nothing is downloaded. Where that mount fails, as on macOS, a Node.js image is used.
  */
 import { readFile, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
@@ -17,7 +17,7 @@ const EMPTY_ARCHIVE = Buffer.alloc(1024);
 
 export interface RelayImage {
   readonly service: Service;
-  /** The engine can mount files of this machine and run its programs. */
+  /** True if the Docker engine can mount the host's files and run its programs. */
   readonly sharesFiles: boolean;
 }
 

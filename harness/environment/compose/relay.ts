@@ -1,6 +1,7 @@
 /**
- * Idemproof's end of a relay container. The relay owns the network namespace of one service. So it can listen on that
- * service's loopback addresses, and it keeps its address when the service is killed.
+ * Controls a relay container, which forwards connections between the host and one service. The relay owns the service's
+ * network namespace. So it can listen on the service's loopback addresses, and the IP address stays when the service is
+ * killed.
  */
 import { once } from "node:events";
 import { createServer, type Socket } from "node:net";
@@ -17,10 +18,10 @@ const SOCKET_PATH_MAX = 100;
 
 export class Relay {
   readonly process: KeptProcess;
-  /** The address of the namespace in the stack's network. */
+  /** The IP address that the relay and its service share in the stack's network. */
   readonly address: string;
   readonly #tunnel: Tunnel;
-  /** The only places on this machine that the stack can reach. */
+  /** The host endpoints to which the relay may forward, by route name. The stack can reach no others. */
   readonly #routes: Map<string, Endpoint>;
 
   private constructor(process: KeptProcess, address: string, tunnel: Tunnel, routes: Map<string, Endpoint>) {
@@ -30,9 +31,13 @@ export class Relay {
     this.#routes = routes;
   }
 
-  /** The container has `folder` mounted if the engine shares files with this machine. */
+  /**
+   * Starts the relay. `folder` holds its Unix socket, and is mounted in the container if Docker can share the host's
+   * files.
+   */
   static async start(container: StackContainer, folder: string): Promise<Relay> {
-    // If the path is too long or the engine is in a virtual machine, the relay uses its standard streams.
+    // Offer a Unix socket. The relay falls back to stdin and stdout if the path is too long or Docker runs in a virtual
+    // machine.
     const server = createServer().on("error", () => undefined);
     const path = join(folder, basename(SOCKET_IN_RELAY));
     if (path.length < SOCKET_PATH_MAX) server.listen(path).unref();

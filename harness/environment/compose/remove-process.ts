@@ -1,6 +1,6 @@
 /**
- * The reaper starts this process at the end of a run, also after SIGKILL. It removes all that has the label of one
- * environment. If it fails, its last line is the reason.
+ * Removes all Docker resources with one environment's label. The reaper runs this script at the end of a run, even
+ * after SIGKILL. On failure, the last output line gives the reason.
  */
 
 import { spawnSync } from "node:child_process";
@@ -27,7 +27,7 @@ for (let round = 0; round < ROUNDS_MAX; round += 1) {
   const found = PARTS.map(({ list, remove }) => removeAll([...list, "--quiet"], remove));
   if (round > 0 && !wasCreating && problem === "" && !found.includes(true)) {
     removeBuildLeftovers();
-    // The environments of a run share the images. The engine refuses this until the last environment is removed.
+    // Try to remove the run's images. Its environments share them, so this succeeds only for the last environment.
     removeAll(["images", `--filter=reference=${run}`, "--format={{.Repository}}:{{.Tag}}"], ["rmi"]);
     process.exit(0);
   }
@@ -36,14 +36,20 @@ for (let round = 0; round < ROUNDS_MAX; round += 1) {
 console.error(problem || "Compose was still creating containers");
 process.exit(1);
 
-/** Whether Compose still works on our file. On Linux the reaper has ended it. */
+/**
+ * Whether a Compose process is still using our compose file. Always false on Linux, where the reaper has already killed
+ * it.
+ */
 function isCreating(): boolean {
   if (process.platform === "linux") return false;
   const { stdout } = spawnSync("ps", ["-A", "-ww", "-o", "args="], { encoding: "utf8", ...TOOL_LIMIT });
   return stdout?.includes(`${project}.json`) ?? false;
 }
 
-/** Without BuildKit, a build leaves the container of a failed step, and images of its stages. They have no label. */
+/**
+ * Removes what a build without BuildKit leaves: the container of a failed step, and intermediate images. They have no
+ * label, so their ids come from the build log.
+ */
 function removeBuildLeftovers(): void {
   const log = existsSync(buildLog) ? readFileSync(buildLog, "utf8") : "";
   const inLog = (list: readonly string[], prefix: string): readonly string[] =>
@@ -57,7 +63,7 @@ function removeBuildLeftovers(): void {
     if (Date.parse(docker(["inspect", "--format={{.Created}}", id]).trim()) > Number(began)) docker(["rmi", id]);
 }
 
-/** Returns whether it found anything. */
+/** Removes the resources that the `list` command finds. Returns true if there were any. */
 function removeAll(list: readonly string[], remove: readonly string[]): boolean {
   const ids = docker(list).split("\n").filter(Boolean);
   if (ids.length > 0) docker([...remove, ...ids]);

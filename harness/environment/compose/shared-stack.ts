@@ -1,4 +1,4 @@
-/** Opens a stack for each environment of a run. The first one resolves the file and builds the images for all. */
+/** Opens a compose stack for each environment of a run. The compose file is read and the images are built only once. */
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -15,7 +15,7 @@ import { type ComposeTarget, makePlan, type Plan } from "./plan.ts";
 import { type Project, readProject, variablesOf } from "./project.ts";
 import { Stack } from "./stack.ts";
 
-/** A busy engine needs about a second for each container. */
+/** The timeout for removing a stack. A busy Docker engine needs about a second per container. */
 const REMOVE_MS = 120_000;
 const SECRET_NAME = /PASS|SECRET|TOKEN|KEY$/i;
 /** Shorter secrets are not redacted, because that would make the logs unreadable. */

@@ -1,4 +1,7 @@
-/** One container of a stack. Each start looks like a process, so faults and readiness checks treat both alike. */
+/**
+ * One container of a compose stack. A started container has the interface of a process, so faults and readiness checks
+ * work on both.
+ */
 import { once } from "node:events";
 import { type Duplex, PassThrough, type Readable } from "node:stream";
 import { text as textOf } from "node:stream/consumers";
@@ -11,7 +14,7 @@ import { ProcessLog } from "../process/process-log.ts";
 import type { Exit, KeptProcess } from "../process/reaper.ts";
 import type { DockerContext } from "./docker.ts";
 
-/** Limit for the last lines of a container to reach its log. */
+/** How long to wait after a container exits for its remaining output to reach the log. */
 const LAST_LINES_MS = 1_000;
 const EXEC_MS = 30_000;
 
@@ -42,7 +45,7 @@ export class StackContainer {
     return (await this.#launch(added, false)).process;
   }
 
-  /** The caller gets the standard input and output. Only the errors go to the log. */
+  /** Starts the container, and returns its stdin and stdout. Only stderr goes to the log. */
   startPiped(): Promise<{ readonly process: KeptProcess; readonly input: Duplex; readonly output: Readable }> {
     return this.#launch({}, true);
   }
@@ -127,7 +130,8 @@ export class StackContainer {
     const signal = async (name: NodeJS.Signals): Promise<void> => {
       if (process.exit !== null) return;
       await this.#send(name).catch(async (error: unknown) => {
-        // As for a process, it is no error if the container has ended or is already in that state.
+        // Ignore the error if the container has exited or is already in the requested state. Signals to a process
+        // behave the same way.
         const { State } = await container.inspect();
         if (State.Running && (name !== "SIGSTOP" || !State.Paused) && (name !== "SIGCONT" || State.Paused)) throw error;
       });
@@ -160,7 +164,7 @@ export class StackContainer {
       Env,
       HostConfig,
     };
-    // Without `_query`, the client library also puts the variables into the URL.
+    // Pass `_query` explicitly. Otherwise the Docker client library also puts the environment variables into the URL.
     await this.#context.engine.createContainer({ _query: { name: this.name }, _body });
     this.#added = added;
   }

@@ -76,7 +76,7 @@ export class Stack implements ReplicaContainers {
     );
   }
 
-  /** Call it when all services have started. */
+  /** Pairs each worker with its running service. Call this only after all services have started. */
   workersAmong(routed: readonly RoutedWorker[]): readonly Worker[] {
     return routed.flatMap((worker) => {
       const supervised = this.#others.get(worker.name);
@@ -84,7 +84,9 @@ export class Stack implements ReplicaContainers {
     });
   }
 
-  /** Starts what can run before the replicas, and waits for what they need. */
+  /**
+   * Starts the services that do not depend on the service under test, and waits until its own dependencies are ready.
+   */
   async startBeforeReplicas(names: Names, namesOfWorkers: ReadonlyMap<string, Names>): Promise<void> {
     const { project, compose } = this.plan;
     this.#names = names;
@@ -105,7 +107,7 @@ export class Stack implements ReplicaContainers {
     const relay = await this.#containers.relayOf(unit);
     const { port } = this.plan;
     const candidates = port === undefined ? [] : [relay.address, "127.0.0.1", "::1"].map((host) => ({ host, port }));
-    // If the port cannot be opened, the check of `ready` reports it.
+    // Ignore a failure to open the port, because the readiness check reports it.
     if (port !== undefined) relay.leadIn(Number(names["port"]), candidates, process).catch(() => undefined);
     return process;
   }
@@ -126,7 +128,7 @@ export class Stack implements ReplicaContainers {
     await this.#all(up);
   }
 
-  /** The variables that skew the clock of a replica. Null: its image cannot load this machine's libfaketime. */
+  /** The variables that skew a replica's clock, or null if its image cannot load the host's libfaketime. */
   async skewedClock(): Promise<Variables | null> {
     const env = this.plan.relay.sharesFiles ? skewedClock(CLOCK_LIBRARY) : null;
     const command = [LOADERS[process.arch] ?? "", "--list", CLOCK_LIBRARY];
@@ -171,7 +173,7 @@ export class Stack implements ReplicaContainers {
   #untilDependenciesMet(name: string): Promise<unknown> {
     const { services } = this.plan.project;
     const isStore = this.plan.stores.some(({ service }) => service === name);
-    // The replicas wait for every store, so a store cannot wait for them.
+    // Ignore a store's dependency on the service under test. The replicas wait for every store, so it would deadlock.
     const dependencies = Object.entries(services[name]?.depends_on ?? {}).filter(
       ([other]) => other in services && !(isStore && this.#needs(other, this.plan.compose.service)),
     );

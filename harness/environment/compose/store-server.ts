@@ -70,7 +70,8 @@ async function loginsOf({ kind, facts, givenUrl }: FoundStore, container: StackC
     const { code, output } = await container.exec(["cat", path], undefined, "0");
     return code === 0 ? output.replace(/\r?\n$/, "") : "";
   };
-  // The images of stores read `NAME_FILE` in place of `NAME`.
+  // Resolve variables such as `POSTGRES_PASSWORD_FILE`. Store images read the value of `NAME` from the file in
+  // `NAME_FILE`.
   const env = { ...facts.env };
   for (const [name, path] of Object.entries(facts.env))
     if (/(PASSWORD|PASS|USER|USERNAME|DB|DATABASE)_FILE$/.test(name) && path !== "")

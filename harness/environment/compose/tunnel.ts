@@ -13,7 +13,10 @@ export interface Endpoint {
   readonly port: number;
 }
 
-/** `listen` sends connections through the tunnel to the route of that name. `forward` keeps them in the stack. */
+/**
+ * A command for the relay. `listen` sends connections through the tunnel to the named route. `forward` sends them to
+ * another address in the stack.
+ */
 export type RelayRequest =
   | { readonly do: "probe"; readonly to: Endpoint }
   | { readonly do: "listen"; readonly at: Endpoint; readonly route: string }
@@ -32,7 +35,7 @@ const HEAD_BYTES = 9;
  */
 const GREETING = "idemproof-tunnel\n";
 const SOCKET_OPTIONS = { noDelay: true, allowHalfOpen: true };
-/** A burst opens hundreds of connections at once. */
+/** The listen backlog. It is large because a burst of requests opens hundreds of connections at once. */
 const BACKLOG = 4096;
 const PROBE_MS = 1_000;
 
@@ -48,7 +51,9 @@ export class Tunnel {
   #isGreeted = false;
   #isClosed = false;
 
-  /** `resolve` says where a connection from the other end may go. */
+  /**
+   * `resolve` returns the destination for a route that the other end requests, or undefined to refuse the connection.
+   */
   constructor(input: Readable, output: Writable, isRelay: boolean, resolve: (route: string) => Endpoint | undefined) {
     this.#output = output;
     this.#resolve = resolve;
@@ -89,14 +94,16 @@ export class Tunnel {
     socket.on("data", (chunk: Buffer) => this.#send("data", id, chunk));
     socket.on("drain", () => this.#send("resume", id));
     socket.once("end", () => this.#send("end", id));
-    // An error is followed by "close".
+    // Ignore errors, because a "close" event always follows.
     socket.on("error", () => undefined);
     socket.once("close", (hadError) => {
       if (this.#sockets.delete(id) && hadError) this.#send("reset", id);
     });
   }
 
-  /** The frames of one turn of the event loop leave together, so the requests of a burst stay together. */
+  /**
+   * Queues a frame. All frames of one event loop turn are written at once, so that concurrent requests arrive together.
+   */
   #send(kind: Kind, id: number, body: Buffer = Buffer.alloc(0)): void {
     const head = Buffer.allocUnsafe(HEAD_BYTES);
     head.writeUInt8(KINDS.indexOf(kind), 0);

@@ -8,7 +8,7 @@ import { isApplication, type Plan, variablesFor } from "./plan.ts";
 import { isAwaited, portsOf } from "./project.ts";
 
 export interface Unit {
-  /** Its name in our compose file, such as `api.0`. */
+  /** The container's name in the generated compose file, such as `api.0`. */
   readonly name: string;
   readonly service: string;
   /** The replica's number, or null if the container is not a replica of the service under test. */

@@ -1,4 +1,7 @@
-/** Variables that a compose file uses and that have no value. Compose refuses a required one, and empties the others. */
+/**
+ * Reports variables that a compose file uses but that are not set. Compose fails on required variables, and replaces
+ * others with an empty string.
+ */
 import { warn } from "../../core/warning.ts";
 
 const UNSET = /required variable \\?"?(\w+)\\?"? is missing|The \\?"(\w+)\\?" variable is not set/g;

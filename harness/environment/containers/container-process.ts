@@ -1,6 +1,6 @@
 /**
- * Starts one container and writes down where its server listens. Then it writes the container's log to its own output,
- * until the container ends.
+ * A helper process that starts one container and writes its server's address to a file. It then prints the container's
+ * log until the container exits.
  */
 import { renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -27,8 +27,8 @@ try {
   writeFileSync(join(order.directory, "engine-found"), "");
   const { id, ...place } = await start(order, containers);
   answer(place);
-  // The end of this process tells Idemproof that the container has ended. The stream of the log does not keep the
-  // process alive, because testcontainers unrefs its connection.
+  // Wait for the container, because Idemproof treats the exit of this process as the container's exit. The log stream
+  // does not keep the process alive, because testcontainers unrefs its connection.
   await containers.getContainer(id).wait();
 } catch (error) {
   answer({ reason: messageOf(error) });

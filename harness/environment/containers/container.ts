@@ -1,10 +1,10 @@
 /**
- * Starts a server in a container of the run's own.
+ * Starts a server in a dedicated container.
  *
- * A process of the reaper starts the container and passes its log on, so that an interrupted run does not wait for a
- * download. At the end the reaper removes every container with the run's label, however Idemproof ended. Ryuk, the
- * cleanup of testcontainers, needs an image of its own and waits ten seconds. `TESTCONTAINERS_RYUK_DISABLED=false`
- * turns it on as well.
+ * A helper process starts the container and forwards its log, so that an interrupted run does not wait for a download.
+ * The reaper removes every container with the run's label, even if Idemproof is killed. Ryuk, the cleanup container of
+ * testcontainers, is off because it needs another image and waits ten seconds. `TESTCONTAINERS_RYUK_DISABLED=false`
+ * turns it on.
  */
 import { randomUUID } from "node:crypto";
 import { readFile } from "node:fs/promises";
@@ -15,7 +15,7 @@ import { Failure } from "../../core/fail.ts";
 import { type KeptProcess, lastLines, ownEnvironment, type Reaper } from "../process/reaper.ts";
 import type { ServerOptions } from "../server.ts";
 
-/** The engine may first download an image of some hundred megabytes. */
+/** The timeout for starting a container. Docker may first have to download an image of several hundred megabytes. */
 const START_MS = 300_000;
 const BETWEEN_LOOKS_MS = 25;
 
@@ -26,7 +26,7 @@ export const REQUEST_VARIABLE = "IDEMPROOF_CONTAINER";
 
 export interface ContainerServer {
   readonly image: string;
-  /** The environment variable that names another image. */
+  /** The environment variable with which the user can override `image`. */
   readonly imageVariable: string;
   readonly environment: Readonly<Record<string, string>>;
   readonly command: readonly string[];
@@ -39,14 +39,14 @@ export interface ContainerServer {
 export interface ContainerRequest {
   readonly server: ContainerServer;
   readonly label: string;
-  /** The folder of `answer.json` and `engine-found`. */
+  /** The folder in which the helper process writes `answer.json` and `engine-found`. */
   readonly directory: string;
 }
 
 export type ContainerResponse = { readonly host: string; readonly port: number } | { readonly reason: string };
 
 export interface ContainerOptions extends ServerOptions {
-  /** The option that asked for a container, for messages. */
+  /** The command-line option that requested the container. Error messages mention it. */
   readonly option: string;
   /** The file for the container's log. */
   readonly log: string;
@@ -55,7 +55,7 @@ export interface ContainerOptions extends ServerOptions {
 export interface StartedContainer {
   readonly host: string;
   readonly port: number;
-  /** Ends when the container does. */
+  /** The helper process, which exits when the container exits. */
   readonly process: KeptProcess;
 }
 

@@ -6,7 +6,7 @@ import { readdirSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 
-/** The only strategy that reads `DOCKER_HOST`. */
+/** The only testcontainers module for finding an engine that reads `DOCKER_HOST`. */
 const NAMED_HOST = "configuration-strategy.js";
 
 interface Strategy {
@@ -18,11 +18,11 @@ interface HostResolver {
 }
 
 export interface EngineSearch {
-  /** An engine has responded. The search may have failed after that. */
+  /** True once a Docker engine has responded, even if the search failed afterwards. */
   hasResponse: boolean;
 }
 
-/** `entry`: the main file of the package. Call it once, before the first search. */
+/** Patches testcontainers, whose main file is `entry`. Call this once, before it first searches for an engine. */
 export function correctSearch(entry: string): EngineSearch {
   const load = createRequire(entry);
   const folder = join(dirname(entry), "container-runtime");

@@ -1,6 +1,6 @@
 /**
- * The reaper starts this process at the end of a run to remove its containers. Its last line is the reason when it
- * fails.
+ * Removes a run's containers. The reaper runs this script at the end of the run. On failure, the last output line gives
+ * the reason.
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";

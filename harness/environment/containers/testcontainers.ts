@@ -147,7 +147,10 @@ function resolved(place: string | URL): string | null {
   }
 }
 
-/** Throws when no engine responds. It tries `DOCKER_HOST`, or else the usual sockets. */
+/**
+ * Connects to the Docker engine at `DOCKER_HOST` or, if that is not set, at the default sockets. Throws if no engine
+ * responds.
+ */
 export async function engine(): Promise<Engine> {
   const { getContainerRuntimeClient } = await testcontainers();
   try {

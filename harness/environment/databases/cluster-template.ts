@@ -16,14 +16,14 @@ export interface ClusterMaker {
   /** Everything that the result of `initdb` depends on. */
   readonly madeFrom: readonly unknown[];
   initialise(): Promise<void>;
-  /** Runs as the user of Idemproof, because no other user can reach the cache. */
+  /** Runs `tar` as Idemproof's own system user, because no other user can access the cache. */
   tar(args: readonly string[]): Promise<KeptProcess>;
 }
 
 export class ClusterTemplate {
   #kept: Promise<Kept> | null = null;
 
-  /** Makes the data of a cluster from the cached archive, or with `initdb`. */
+  /** Fills a cluster's data folder from the cached archive, or else by running `initdb`. */
   async fill(cluster: ClusterMaker): Promise<void> {
     this.#kept ??= keep(cluster);
     const { archive, maker } = await this.#kept;
@@ -36,7 +36,7 @@ export class ClusterTemplate {
 interface Kept {
   /** Null if the result could not be cached. */
   readonly archive: string | null;
-  /** The cluster that ran `initdb`. Its data is already there. */
+  /** The cluster that ran `initdb` and so needs no copy of the data. Null if the archive was already cached. */
   readonly maker: ClusterMaker | null;
 }
 

@@ -4,7 +4,7 @@ import { hostOf } from "../../core/host.ts";
 import { accepts } from "../network/port.ts";
 
 export interface GivenServer {
-  /** The environment variable. */
+  /** The name of the environment variable that holds the server's URL. */
   readonly variable: string;
   /** The server's name in messages, such as "Redis". */
   readonly title: string;
@@ -12,7 +12,10 @@ export interface GivenServer {
   readonly port: number;
 }
 
-/** The URL, or null if there is none. It may hold a password, so messages have only its host and port. */
+/**
+ * Reads and checks the server's URL, or returns null if the variable is not set. Errors show only the host and port,
+ * because the URL may hold a password.
+ */
 export async function givenUrl({ variable, title, protocols, port }: GivenServer): Promise<string | null> {
   const url = process.env[variable];
   if (!url) return null;

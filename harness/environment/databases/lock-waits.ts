@@ -1,4 +1,4 @@
-/** Asks the databases of an environment which session waits for the locks of which other one. */
+/** Queries the databases for lock waits, to find out which session blocks which. */
 
 import type { LockWait } from "../../model/run/lock-wait.ts";
 import type { Catalogue } from "../../store-proxy/catalogue.ts";
@@ -32,7 +32,7 @@ export class LockWaits implements AsyncDisposable {
     return new Map(await Promise.all(each));
   }
 
-  /** Every wait, by database. */
+  /** The current lock waits of each database. */
   all(): Promise<readonly (readonly [string, readonly LockWait[]])[]> {
     return Promise.all([...this.#monitors].map(async ([name, monitor]) => [name, await monitor.waits()] as const));
   }
@@ -42,7 +42,10 @@ export class LockWaits implements AsyncDisposable {
   }
 }
 
-/** The sessions with these ids. `storeProxies` has one for each replica. Two databases can use the same id. */
+/**
+ * Finds the proxied sessions with these process ids in `database`. Ids are unique only within a database.
+ * `storeProxies` is indexed by replica.
+ */
 export function sessionsOf(
   storeProxies: readonly StoreProxy[],
   database: string,

@@ -1,4 +1,4 @@
-/** Finds the stores that a service uses and that Idemproof cannot read. Its variables and its connections show them. */
+/** Detects stores that a service uses but Idemproof cannot read, from the service's variables and open connections. */
 import { readFile } from "node:fs/promises";
 import { treeOf } from "../process/process-group.ts";
 import { socketsOf } from "../sandbox/listeners.ts";
@@ -22,7 +22,7 @@ const KINDS = [
 
 const SCHEME = /^(?:jdbc:)?([a-z][\w+]*):(?:\/\/|thin:)/;
 const PORT = /:(\d{4,5})(?=[/,?;]|$)/;
-/** The remote port and the inode of an established connection. */
+/** Matches an established connection in `/proc/net/tcp`, and captures its remote port and inode. */
 const CONNECTION = /:([\dA-F]{4}) 01 (?:\S+ +){5}(\d+)/g;
 
 /**

@@ -6,7 +6,7 @@ export interface SessionStatement {
   readonly runningId: string | null;
 }
 
-/** Reads the current or last statement of each other session. */
+/** Reads the current or last statement of every database session except the reader's own. */
 export type StatementReader = (
   url: string,
   signal: AbortSignal,

@@ -6,7 +6,7 @@ import { exitInWords } from "../process/exit-in-words.ts";
 import { lastLines, ownEnvironment, type Reaper } from "../process/reaper.ts";
 
 export interface Snapshots {
-  /** Everything that must be equal where a snapshot is restored, such as the server's version. */
+  /** The values that must match for a snapshot to be reusable, such as the server's version. */
   readonly madeFrom: readonly unknown[];
   save(file: string): Promise<void>;
   /** Like `save`, but the connections of paused clients stay open. Resolves to false if that is not possible now. */

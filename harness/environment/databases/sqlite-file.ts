@@ -1,4 +1,7 @@
-/** The SQLite file in which a run may inject faults. A file outside `${scratch}` is the user's, and is only read. */
+/**
+ * Finds the SQLite file into which a run may inject faults. It must be in the temporary folder `${scratch}`. Other
+ * files belong to the user, and are only read.
+ */
 import type { TargetFile } from "../../model/target/target.ts";
 
 /**

@@ -26,8 +26,8 @@ export function controlsOverStores(
 }
 
 /**
- * Triggers and table locks reach only the first database. Exactly one write must fail, and locks in two servers can
- * deadlock with the target where neither server detects it.
+ * Combines the controls of several databases. Triggers and table locks apply only to the first: exactly one write must
+ * fail, and locks in two servers can cause a deadlock that neither server detects.
  */
 function allDatabases(first: DatabaseControls, all: readonly DatabaseControls[]): DatabaseControls {
   const crashes = all.flatMap(({ crash }) => crash ?? []);

@@ -2,9 +2,9 @@
 import type { RunningTarget } from "../running-target.ts";
 
 export interface UsedDatabase {
-  /** Its name in the target file, such as `postgres.eu`. */
+  /** The store's name in the target file, such as `postgres.eu`. */
   readonly store: string;
-  /** The name of another database on the server of that store. */
+  /** The database's name, if it is an additional database on the store's server. */
   readonly further?: string;
 }
 

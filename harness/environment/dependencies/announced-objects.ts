@@ -1,6 +1,6 @@
 /**
- * The objects that the Stripe events of a target file announce. Stripe sends an event after its object has changed, so a
- * receiver or a return page that fetches the object must find it in that state.
+ * Remembers the objects in the Stripe events that a target file sends. Stripe sends an event after the object has
+ * changed, so the mock must return that state when the service fetches the object.
  */
 import { parseJson, valueAt } from "../../core/json.ts";
 import { jsonReply } from "../processor/processor-server.ts";
@@ -9,7 +9,7 @@ import type { Executed, Handler, Preset, Restore } from "./preset.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** What the type of an event says about its object. A target file need not repeat it. */
+/** The object fields that each event type implies, so that a target file need not list them. */
 const IMPLIED: Readonly<Record<string, Fields>> = {
   "payment_intent.succeeded": { status: "succeeded" },
   "payment_intent.processing": { status: "processing" },
@@ -49,7 +49,7 @@ export class AnnouncedObjects {
     };
   }
 
-  /** The preset, with the announced fields in each object that a call retrieves. */
+  /** Wraps a mock's preset, so that a retrieved object includes the fields from its events. */
   over(preset: Preset): Preset {
     if (this.#byId.size === 0) return preset;
     const handlerFor: Preset["handlerFor"] = (request, text) => {

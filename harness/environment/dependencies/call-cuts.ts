@@ -9,7 +9,7 @@ export interface CallCut {
   /** Which of an operation's calls to this route fails, from 1. Default: any. */
   readonly nth?: number;
   readonly position: CallPosition;
-  /** The call fails only after `release`, so that its process can be killed first. */
+  /** If true, the call is held and fails only after `release`, so that the calling process can be killed first. */
   readonly holds: boolean;
   readonly withinMs: number;
 }
@@ -25,7 +25,9 @@ export class CallCuts {
   #armed: { readonly cut: CallCut; fire(caller: CutCaller | null): void } | null = null;
   #release = (): void => undefined;
 
-  /** Resolves to the process that made the call, or to null if none came in time. */
+  /**
+   * Sets up the fault for the next matching call. Resolves to the calling process, or to null if no call came in time.
+   */
   arm(cut: CallCut): Promise<CutCaller | null> {
     return new Promise((resolve) => {
       const fire = (caller: CutCaller | null): void => {
@@ -42,7 +44,7 @@ export class CallCuts {
     this.#release();
   }
 
-  /** As `CallFaults.pass`. */
+  /** Decides whether a call or its response continues or fails, like `CallFaults.pass`. */
   async pass(call: SeenCall, position: CallPosition): Promise<"go" | "fail"> {
     if (position === "before" && call.noun !== null) this.#count(call);
     if (this.#armed === null) return "go";

@@ -1,4 +1,4 @@
-/** Recognizes two calls that ask for the same thing. */
+/** Computes digests of calls to a mock, to recognise duplicate calls. */
 import { type Fields, formFields } from "../../model/client/request-fields.ts";
 import type { KeyPlace } from "../../model/target/target-dependencies.ts";
 import { digestOf } from "../processor/keyed-request.ts";
@@ -11,7 +11,7 @@ import type { Incoming } from "../processor/processor-server.ts";
 const ACCOUNT_HEADERS = ["authorization", "x-api-key", "stripe-account", "stripe-context"];
 
 const WORDS = /[\w+/=:.@%-]+/g;
-/** A longer word may be a random token, even without a digit. */
+/** Longer words are left out of the digest, because they may be random tokens even without a digit. */
 const WORD_LENGTH_MAX = 19;
 const CHARACTERS_MAX = 64 * 1024;
 

@@ -1,4 +1,7 @@
-/** Faults at the calls of one operation. They need no failpoints: the mock holds the call, or its response. */
+/**
+ * Injects faults into an operation's outgoing calls. The mock holds the call or its response, so the service needs no
+ * failpoints.
+ */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Injection as FiredFault } from "../../model/run/controls.ts";
 import type { ProcessorBehaviour } from "../../model/run/fault.ts";
@@ -10,7 +13,10 @@ import { CallPlans } from "./call-plans.ts";
 import type { LateCalls } from "./late-calls.ts";
 import type { SeenCall } from "./seen-call.ts";
 
-/** A request that does not wait for a call responds within this time while the call is held. */
+/**
+ * How long a call is held to see whether the request waits for it. A request that does not wait responds within this
+ * time.
+ */
 const AWAITED_MS = 150;
 /** SDKs retry a call up to three times by themselves, and wait less than `withinMs` before each try. */
 const SDK_RETRIES = { count: 3, withinMs: 2_500 };
@@ -24,9 +30,9 @@ interface Instruction {
   fired?: FiredFault;
   /** When this instruction last made a call fail. */
   cutAt: number;
-  /** The call that its SDK may retry, and how many of these retries still fail. */
+  /** An ongoing outage: the call that failed, and how many more SDK retries of it must fail. */
   outage?: { readonly call: SeenCall; left: number } | undefined;
-  /** The operation's next read at this dependency fails. */
+  /** The name of the dependency at which the operation's next read must fail. */
   failsReadAt?: string | undefined;
 }
 
@@ -36,18 +42,21 @@ type Strike = (replica: number | null, place: string, worker?: string) => Promis
 interface Armed extends Placed {
   readonly strike: Strike;
   passes: number;
-  /** Ends the calls that hang. */
+  /** Resolves when the fault is removed, which releases the hanging calls. */
   readonly healed: Promise<void>;
 }
 
-/** `fail`: the target gets a server error. `close`: it gets no response. */
+/**
+ * What happens to a call: it continues (`go`), gets a server error (`fail`), or loses its connection without a response
+ * (`close`).
+ */
 export type Passage = "go" | "fail" | "close";
 
 export class CallFaults {
-  /** Holds every call for a moment, which shows whether its request waits for it. */
+  /** While true, each write call is delayed briefly, to learn whether the service's response waits for it. */
   isLearning = false;
   readonly plans = new CallPlans();
-  /** Left out if the target has no dependencies. */
+  /** Waits for calls that the service makes after it has responded. Undefined if it has no dependencies. */
   late: LateCalls | undefined;
   /** If set, each call waits for this function before the mock handles it. */
   gate: ((call: SeenCall) => Promise<void>) | undefined;
@@ -83,7 +92,7 @@ export class CallFaults {
     };
   }
 
-  /** As `Failpoints.arm`. */
+  /** Sets up a fault at a call, like `Failpoints.arm`. Returns a function that removes the fault. */
   arm(placed: Placed, injection: Strike): () => void {
     const { promise: healed, resolve: heal } = deferred();
     const armed = { ...placed, strike: injection, passes: 0, healed };
@@ -94,13 +103,16 @@ export class CallFaults {
     };
   }
 
-  /** `isRetried`: an SDK may retry any error of this call by itself. */
+  /**
+   * Returns the injected behaviour for this call, if any. `isRetried` means that the SDK may retry any error
+   * automatically.
+   */
   behaviourFor(call: SeenCall, isRetried = false): ProcessorBehaviour | undefined {
     if (this.#forced.has(call)) return this.#forced.get(call);
     const instruction = [...this.#instructions].find((one) => one.left.length > 0 && this.#isFor(one, call));
     const behaviour = instruction?.left.shift();
     if (instruction === undefined || behaviour === undefined) return undefined;
-    // The faults of `${processor}` name no place, since it has only one route.
+    // Report no `place` for the `${processor}` mock, because it has only one route.
     instruction.fired = { hasFired: true, ...(call.marker === undefined && { place: siteOf(call) }) };
     instruction.cutAt = performance.now();
     if (isRetried && behaviour.do.startsWith("outage")) instruction.outage = { call, left: SDK_RETRIES.count };
@@ -114,7 +126,8 @@ export class CallFaults {
   isDown(call: SeenCall): boolean {
     for (const instruction of this.#instructions) {
       const isOwn = call.guess?.owner.reference === instruction.reference;
-      // A lookup, such as a list of the latest payments, often names no operation.
+      // Also fail a read whose operation is unknown. A lookup, such as a list of recent payments, often has no id of
+      // the operation.
       const isLookup = call.noun === null && instruction.failsReadAt === call.dependency && (isOwn || !call.guess);
       if (isLookup) instruction.failsReadAt = undefined;
       else if (!isOwn || !this.#takesRetry(instruction, call)) continue;

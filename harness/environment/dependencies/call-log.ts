@@ -1,4 +1,4 @@
-/** Every call of one environment, with the operations that could have made it at that moment. */
+/** Logs every call to an environment's mocks, with the operations that could have made the call. */
 
 import { siteOf } from "../../model/run/outbound.ts";
 import { redacted } from "../../model/target/secrets.ts";
@@ -31,7 +31,7 @@ export class CallLog {
   #lastAt = -Infinity;
   #lastLateAt = -Infinity;
 
-  /** `isKept`: false for a bench, which judges no calls. */
+  /** If `isKept` is false, calls are not stored. A benchmark uses this, because it does not check calls. */
   constructor(isKept: boolean, isLate: (site: string) => boolean, secrets: readonly string[] = []) {
     this.#secrets = secrets;
     this.#isKept = isKept;
@@ -39,7 +39,7 @@ export class CallLog {
     this.#guesses = new Ties(this.owners, { isLate, isGuess: true });
   }
 
-  /** For how long no call was open. */
+  /** The time since the last write call ended, or 0 while any call is in progress. */
   get quietMs(): number {
     return this.#open > 0 ? 0 : performance.now() - this.#lastAt;
   }

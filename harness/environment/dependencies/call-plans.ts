@@ -1,19 +1,25 @@
-/** What fault-free operations were seen to call. All environments of a run learn it from the first one. */
+/**
+ * The outgoing calls that each operation makes without faults. They are learned in a run's first environment, and
+ * shared with the others.
+ */
 import type { Compensation } from "../../model/run/compensation.ts";
 import { type CallPoint, type CallSite, type MainCall, siteOf } from "../../model/run/outbound.ts";
 import type { Payload } from "../../model/target/operation.ts";
 
 export interface CallPlan {
-  /** The routes at which faults can be placed, in the order of the operation. */
+  /** The routes at which faults can be injected, in the order in which the operation calls them. */
   readonly sites: readonly CallSite[];
   readonly points?: readonly CallPoint[];
-  /** The route that the scenarios of the processor target. Left out if the operation calls `${processor}`. */
+  /**
+   * The route into which the payment processor scenarios inject faults. Absent if the operation calls the
+   * `${processor}` mock.
+   */
   readonly usual?: string;
   /** The fault phases around the `usual` call, except those that the operation declares as failpoints. */
   readonly phases: readonly string[];
   readonly main?: MainCall;
   readonly compensation?: Compensation;
-  /** With this payload, a second operation on one resource makes a call of its own. */
+  /** A payload with which a second operation on the same resource makes its own outgoing call. */
   readonly secondOperation?: Payload;
 }
 
@@ -21,9 +27,9 @@ export interface CallPlan {
 export interface LateTraits {
   /** The longest observed wait for such a call. */
   delayMs: number;
-  /** Routes whose calls name no operation. */
+  /** The routes whose calls contain no id that identifies an operation. */
   readonly unnamed: Set<string>;
-  /** Routes whose calls do not follow operations one by one, such as a heartbeat or a digest. */
+  /** The routes that are not called once per operation, such as a heartbeat or a periodic summary. */
   readonly background: Set<string>;
 }
 
@@ -41,7 +47,7 @@ export class CallPlans {
   lesson: Lesson | null = null;
   /** Null if no call is known to follow a response. */
   late: LateTraits | null = null;
-  /** Whether the response waits for the call, by route. */
+  /** For each route of a dependency: whether the service waits for that call before it responds. */
   readonly awaited = new Map<string, boolean>();
   readonly #byEndpoint = new Map<string, CallPlan>();
 

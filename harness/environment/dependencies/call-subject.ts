@@ -15,11 +15,11 @@ export interface Subject {
   readonly route: string;
   readonly path: string;
   readonly isWrite: boolean;
-  /** Equal for calls that differ only in their provider key. */
+  /** A hash of the call without its idempotency key. */
   readonly digest: string;
   /** Equal for calls that differ only in their ids. */
   readonly form: string;
-  /** The ids in its path, its query, and its body. */
+  /** The ids in the call's path, query, and body. */
   readonly names: readonly string[];
   /** The ids that the service seems to have chosen itself for a new object. */
   readonly references: readonly string[];

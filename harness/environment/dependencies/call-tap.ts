@@ -1,4 +1,4 @@
-/** Lets a trace listen to the calls at some mocks, with their payloads and responses. */
+/** Lets a tracer observe calls to mocks, including their payloads and responses. */
 import type { Incoming, Reaction } from "../processor/processor-server.ts";
 import type { SeenCall } from "./seen-call.ts";
 
@@ -8,7 +8,7 @@ export interface ServedCall {
 }
 
 export class CallTap {
-  /** Gets each call as it arrives. The function that it returns gets the result, or null if the call could not be read. */
+  /** Called when a call arrives. Returns a callback that receives the result, or null if the call could not be read. */
   listener: ((request: Incoming) => (served: ServedCall | null) => void) | null = null;
 
   async pass(request: Incoming, serving: Promise<ServedCall>): Promise<ServedCall> {

@@ -1,4 +1,7 @@
-/** The routes that the target file gives a dependency: fixed responses, and the rest forwarded to the team's own server. */
+/**
+ * Handles the mock routes that the target file declares. A call gets a fixed response, or is forwarded to the user's
+ * own mock server.
+ */
 
 import { messageOf } from "../../core/fail.ts";
 import { filledIn } from "../../core/placeholder.ts";
@@ -72,7 +75,7 @@ function fixedHandler(file: DependencyFile, request: Incoming, noun: string): Ha
   };
 }
 
-/** The first entry of `respond` that matches. */
+/** Finds the first fixed response in the target file's `respond` that matches the request. */
 export function responseTo({ respond = {} }: DependencyFile, request: Target) {
   return Object.entries(respond).find(([pattern]) => matches(pattern, request));
 }

@@ -26,7 +26,7 @@ const HOST = "127.0.0.1";
 
 type Options = Pick<ServerOptions, "isBench" | "isLoad" | "secrets"> & Partial<Pick<ServerOptions, "signal">>;
 type Tls = ProxyOptions["tls"];
-/** A replica, the name of a worker, or null for any other process. */
+/** The process that calls a mock: a replica's number, a worker's name, or null for any other process. */
 type Caller = number | string | null;
 
 export class Dependencies implements Disposable {
@@ -35,7 +35,10 @@ export class Dependencies implements Disposable {
   readonly log: CallLog;
   readonly tap = new CallTap();
   readonly late: LateCalls;
-  /** One store proxy for each replica. It makes the replica's calls steps of an interleaving. */
+  /**
+   * The store proxy of each replica. It also holds the replica's outgoing calls, so that they can be interleaved with
+   * statements.
+   */
   storeProxies: readonly StoreProxy[] = [];
   /** Set only for a load, whose mocks run in this separate thread. */
   thread: StandInThread | undefined;

@@ -10,7 +10,7 @@ type Fields = Readonly<Record<string, unknown>>;
 
 const ID = /^id$|_id$|[a-z](Id|ID)$/;
 const UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i;
-/** Ids in this range fit a column of 32 bits, and are too long to occur by chance. */
+/** The range of generated numeric ids. They fit a 32-bit column, and are too long to match another value by chance. */
 const NUMBERS = { from: 100_000_000, to: 1_000_000_000 };
 let lastNumber = randomInt(NUMBERS.from, NUMBERS.to);
 

@@ -39,7 +39,7 @@ export class ExecutedCalls implements RestorableStore {
     mismatchedCalls: [],
   };
 
-  /** `save` keeps the rest of the mock's state. */
+  /** `save` takes a snapshot of the mock's other state, and returns a function that restores it. */
   constructor(save: () => Restore, forwarded?: ForwardedCalls) {
     this.#save = save;
     this.forwarded = forwarded;
@@ -137,7 +137,7 @@ export function callRow({ path, query }: Incoming, fields: Fields, place: KeyPla
   const members = [...fields]
     .filter(([pointer]) => pointer !== key.body)
     .map(([pointer, text]) => {
-      // A form can give one field several values.
+      // Wrap the text in an array if it is not one JSON value, because a form field can have several values.
       const value = parseJson(text) === undefined ? `[${text}]` : text;
       return `${JSON.stringify(pointer.slice(1).replaceAll("/", ".") || "text")}:${value}`;
     });

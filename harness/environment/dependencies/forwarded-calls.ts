@@ -21,11 +21,13 @@ const LOST_ACCESS = [401, 403, 429];
 export interface ForwardedCall {
   readonly request: Incoming;
   readonly subject: Subject;
-  /** Its provider key. Null for a read. */
+  /** The idempotency key of the call, or null for a read. */
   readonly key: string | null;
 }
 
-/** One call of the present play, or of the recording before its checkpoint. */
+/**
+ * A node in the linked list of calls so far: those of the current trial, and the recorded calls before its checkpoint.
+ */
 interface Step {
   readonly previous: Step | undefined;
   readonly exchange: Exchange;
@@ -36,7 +38,7 @@ interface Step {
 
 interface Situation {
   readonly id: string;
-  /** The steps in the same situation, the latest first. */
+  /** The earlier equal calls that followed the same writes, latest first. */
   readonly same: readonly Step[];
   /** The previous call with the same key. */
   readonly keyed: Exchange | undefined;
@@ -160,7 +162,8 @@ export class ForwardedCalls implements Disposable {
     if (LOST_ACCESS.includes(reply.status) && this.#server.workingRoutes.has(subject.route)) return true;
     if (!subject.isWrite)
       return disturbing.length > 0 && !this.#server.certainReads.has(readDigest(subject, situation, reply));
-    // Only a refusal can hide an effect. An accepted write shows as an effect, and a write with a used key has no effect.
+    // Trust the response unless it rejects a new write, because only that can hide an effect. An accepted write is
+    // recorded, and a write with a used key has no effect.
     if (reply.status < 400 || first !== undefined) return false;
     if (disturbing.length > 0) return true;
     // Other plays may have used up something that no call mentions, such as a balance.
@@ -180,7 +183,7 @@ export class ForwardedCalls implements Disposable {
   }
 }
 
-/** Equal if the same read gets the same response after writes to the same routes. */
+/** A hash of a read, its response, and the routes of the earlier writes that affect it. */
 function readDigest({ digest }: Subject, { own }: Situation, { status, body }: Reply): string {
   return digestOf([digest, own.map(({ subject }) => subject.route).sort(), status, String(body)]);
 }

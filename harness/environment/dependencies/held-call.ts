@@ -1,4 +1,7 @@
-/** A call as a step of an interleaving: it waits at the store proxy of its replica until the scheduler releases it. */
+/**
+ * Makes an outgoing call one step of an interleaving. The call waits at its replica's store proxy until the scheduler
+ * releases it.
+ */
 
 import type { HeldSession, SessionEvents, Step, StepResult } from "../../store-proxy/held-session.ts";
 import type { Statement } from "../../store-proxy/statement.ts";
@@ -17,7 +20,7 @@ export function asStep(proxy: StoreProxy, parts: Parts): Promise<Reaction> {
   return new Promise((resolve) => {
     proxy.admit((events) => {
       const session = new HeldCall(parts, events, resolve);
-      // The store proxy must know the session before it is told about its step.
+      // Report the step in a microtask, because the store proxy must register the session first.
       queueMicrotask(() => session.held && events.onHeld(session.held));
       return session;
     });
@@ -56,7 +59,7 @@ class HeldCall implements HeldSession {
       isSplitCommit: false,
       heldAt: performance.now(),
     };
-    // A call that was sent takes effect, even if its sender has stopped waiting.
+    // Execute the call if the service stops waiting, because a call that was sent still takes effect.
     parts.left.addEventListener("abort", () => this.#end(this.#execute(), true));
   }
 

@@ -7,7 +7,7 @@ import { isMarker, namesInText } from "./names.ts";
 import type { News, OpenPayment, StripeEvent } from "./news-feed.ts";
 import type { SeenCall } from "./seen-call.ts";
 
-/** The texts by which an operation claims its calls. */
+/** The values that are used to match calls to an operation. */
 export interface Claim {
   /** The operation's marker, and the forms of its key. */
   readonly names: readonly string[];

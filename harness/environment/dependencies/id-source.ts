@@ -1,11 +1,14 @@
-/** The bytes of the ids that mocks make. They are random, unless a call must get the same ids after a restore. */
+/**
+ * Generates the bytes for ids in mock responses. They are random, or seeded if a call must get the same ids after a
+ * checkpoint is restored.
+ */
 import { createHash, randomBytes } from "node:crypto";
 
 const ID_BYTES = 16;
 
 let seeded: { readonly seed: string; count: number } | null = null;
 
-/** The ids that `work` makes before its first `await` follow from the seed. */
+/** Runs `work`. The ids that it generates before its first `await` are derived from `seed`. */
 export function withSeededIds<Value>(seed: string, work: () => Value): { value: Value; hasIds: boolean } {
   seeded = { seed, count: 0 };
   try {
@@ -15,7 +18,7 @@ export function withSeededIds<Value>(seed: string, work: () => Value): { value: 
   }
 }
 
-/** Null outside of `withSeededIds`. */
+/** Returns the bytes of the next seeded id, or null if called outside `withSeededIds`. */
 export function seededBytes(): Buffer | null {
   if (seeded === null) return null;
   seeded.count += 1;

@@ -8,7 +8,7 @@ export type KeyHash = (key: string) => string;
 
 const BY_LENGTH: Readonly<Record<number, string>> = { 32: "md5", 40: "sha1", 64: "sha256", 128: "sha512" };
 const SEPARATORS = [":", "|", "-", "_", "/", ".", " ", "\n", "\0", ""];
-/** The users of a fresh database have small ids. */
+/** The user ids to try in a hash formula. A fresh database has only small ids. */
 const SMALL_IDS = Array.from({ length: 100 }, (_, id) => String(id));
 
 export function digestsIn(names: readonly string[]): readonly string[] {

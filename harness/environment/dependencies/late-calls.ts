@@ -1,6 +1,6 @@
 /**
- * Waits for the calls that follow a response. The waits grow with the measured delay of these calls, and last while a
- * backlog drains.
+ * Waits for outgoing calls that the service makes after it has responded. The waits scale with the measured delay of
+ * those calls, and continue while a backlog drains.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { siteOf } from "../../model/run/outbound.ts";
@@ -14,14 +14,14 @@ const PATIENCE = { leastMs: 5_000, factor: 4 };
 const BACKLOG_MS = 30_000;
 /** Job libraries that retry quickly do so within 3 s. The run's final read catches a later retry. */
 const RETRY_MS = 3_500;
-/** A call that follows a failed one so closely is still part of the same try of its job. */
+/** A call within this time after a failed call belongs to the same attempt of the job, and is not a retry. */
 const SAME_TRY_MS = 200;
 const LOOK_EVERY_MS = 20;
 
 interface Wait {
   /** The wait ends when no call has come for this long. */
   readonly idleMs: () => number;
-  /** The idle time begins no earlier than this. Default: the end of the last request. */
+  /** Returns the earliest time from which idle time is counted. Default: the end of the last request. */
   readonly since?: () => number;
   readonly isDone?: () => boolean;
   readonly backlogMs?: number;
@@ -46,7 +46,7 @@ export class LateCalls {
       !log.isBackground(siteOf(call)) && (this.isLearning || (plans.late?.unnamed.has(siteOf(call)) ?? false));
   }
 
-  /** Work that is due makes its next call within this time. */
+  /** After this long without a call, all due background work is assumed to be finished. */
   get quietMs(): number {
     return Math.max(QUIET.leastMs, QUIET.factor * this.#delayMs + QUIET.marginMs);
   }
@@ -71,7 +71,9 @@ export class LateCalls {
     return isSettled;
   }
 
-  /** Waits until the work of this operation has reached a fault, or will not reach it. */
+  /**
+   * Waits until `isDone` reports that the operation has hit the injected fault, or until no more calls are expected.
+   */
   async untilReached(reference: string, isDone: () => boolean): Promise<void> {
     const from = performance.now();
     const since = (): number => Math.min(from, this.#log.owners.byReference.get(reference)?.at(-1)?.landedAt ?? from);
@@ -90,7 +92,9 @@ export class LateCalls {
     }
   }
 
-  /** Waits until the operation has called again after a fault at `cutAt()`, and its calls have ended. */
+  /**
+   * Waits until the operation has retried a failed call and stopped calling. `cutAt` returns the time of the failure.
+   */
   async untilRetried(reference: string, cutAt: () => number): Promise<void> {
     const own = () => this.#log.calls.findLast(({ guess }) => guess?.owner.reference === reference);
     const isDone = (): boolean => {

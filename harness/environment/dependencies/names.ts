@@ -1,4 +1,6 @@
-/** The words of a text that can name one operation: markers, UUIDs, hashes, and other long ids. */
+/**
+ * Finds the strings in a text that can identify an operation: Idemproof's markers, UUIDs, hashes, and other long ids.
+ */
 import { unescape as decoded } from "node:querystring";
 import type { Incoming } from "../processor/processor-server.ts";
 
@@ -26,7 +28,10 @@ export function isMarker(name: string): boolean {
   return /^ip[0-9a-f]{8}-/.test(name);
 }
 
-/** The ids that a response has made, such as that of the charge of a payment. A later call may have only one of them. */
+/**
+ * The ids in a response that are not in `known`, such as a payment's charge id. A later call may refer to only one of
+ * them.
+ */
 export function newNamesIn(response: string | Buffer, known: readonly string[]): string {
   const names = namesInText(String(response)).filter((name) => !known.includes(name));
   return names.slice(0, NEW_NAMES_MAX).join(" ");

@@ -6,7 +6,7 @@ import { SerialQueue } from "../serial-queue.ts";
 import type { SeenCall } from "./seen-call.ts";
 
 export interface News {
-  /** In the order in which they happened. */
+  /** The webhook events, oldest first. */
   readonly events: readonly StripeEvent[];
   readonly payments: readonly OpenPayment[];
   /** The possible later changes of each subscription that the call started. */
@@ -17,7 +17,7 @@ export interface StripeEvent {
   readonly id: string;
   readonly type: string;
   readonly objectId: string;
-  /** Each delivery is signed anew. `changes` replace fields of the event. */
+  /** Builds the webhook request with a fresh signature. `changes` overrides fields of the event. */
   request(changes?: object): HttpRequest;
 }
 
@@ -44,7 +44,7 @@ export interface Paid {
   readonly sequels: readonly Sequel[];
 }
 
-/** What may later happen to a subscription at Stripe, without a call of the target. */
+/** A later change that Stripe can make to a subscription without a call from the service. */
 export interface Sequel {
   readonly name: "renewal" | "cancellation";
   /** Applies the change. Returns no events if the subscription has ended or is not set to renew. */
@@ -65,7 +65,10 @@ export class NewsFeed {
     if (count > 0) await (this.#listener ?? this.otherwise)?.(news, call);
   }
 
-  /** Listens while `work` runs. Listeners take turns, so that each gets only the news of its own work. */
+  /**
+   * Installs `listener` while `work` runs. Calls of this method are queued, so each listener gets only the events of
+   * its own work.
+   */
   during<Value>(listener: Listener, work: () => Promise<Value>): Promise<Value> {
     return this.#queue.run(() => {
       this.#listener = listener;

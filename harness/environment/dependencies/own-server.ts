@@ -17,7 +17,7 @@ export interface Exchange {
   readonly number: number;
   readonly request: Incoming;
   readonly subject: Subject;
-  /** The provider key that the server got. */
+  /** The idempotency key that was sent to the user's mock. */
   readonly sentKey: string | null;
   readonly reply: Reply;
   /** The ids in the call and in its response. */
@@ -35,9 +35,9 @@ export class OwnServer implements Disposable {
   /** The first response to each call, keyed by the call and the writes that affect it. */
   readonly responses = new Map<string, Exchange>();
   readonly effects: Exchange[] = [];
-  /** Digests of the reads and responses that no other play can have changed. */
+  /** Hashes of reads and their responses that are reliable, because no other trial can have affected them. */
   readonly certainReads = new Set<string>();
-  /** The routes that have had a success. */
+  /** The routes that have returned a successful response at least once. */
   readonly workingRoutes = new Set<string>();
   /**
    * Undefined if the key is in the body or the query. There it may also identify an object, so it must not be changed.
@@ -69,7 +69,7 @@ export class OwnServer implements Disposable {
     return this.#keys.has(key);
   }
 
-  /** The key itself, or one of the same form that the server has not seen. */
+  /** Returns `key` if the server has not seen it, and otherwise a new key in the same format. */
   unusedKey(key: string): string {
     const unused = this.#keys.has(key) ? otherLike(key) : key;
     this.#keys.add(unused);
@@ -97,7 +97,7 @@ export class OwnServer implements Disposable {
   }
 }
 
-/** A random key or reference of the same form. */
+/** Generates a random key or reference in the same format as `key`. */
 export function otherLike(key: string): string {
   if (/^\d+$/.test(key)) return key.replace(/\B\d/g, () => String(randomInt(10)));
   const suffix = randomBytes(SUFFIX_BYTES).toString("hex");

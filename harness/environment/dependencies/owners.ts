@@ -8,34 +8,34 @@ import type { Attempt } from "../../model/target/operation.ts";
 import { digestsIn, type KeyHash, keyHashOf } from "./key-hashes.ts";
 import { namesInText } from "./names.ts";
 
-/** After its client has left, a handler may continue for this long after its last call. */
+/** After its client disconnects, a handler is assumed to keep running for this long after its last outgoing call. */
 const LINGER_MS = 700;
-/** A retry, a reconciler, or a replica that wakes up may take this long to continue an unfinished operation. */
+/** How long an interrupted operation may still make calls, through a retry, a reconciler, or a resumed replica. */
 const UNFINISHED_MS = 10_000;
 
 /** Limit for searches for a key's hash formula. Each takes several milliseconds, and most services send no hash. */
 const SEARCHES_MAX = 2;
 
-/** An operation, or its `setup`. */
+/** The sender to which an outgoing call is attributed: an operation, or its `setup` step. */
 export interface Owner {
   readonly reference: string;
   readonly endpoint: string;
   readonly key: string | null;
-  /** Equal for requests that the target may treat as one operation. */
+  /** An id shared by requests that the service may treat as one operation: same user, endpoint, query, and key. */
   readonly scope: string;
   readonly isSetup: boolean;
-  /** Left out for a `setup`. */
+  /** The user and the path of the request. Absent for a `setup` step. */
   readonly asked?: { readonly caller: string; readonly path: string };
-  /** Its request fails by design after its charge. */
+  /** True if the request is meant to fail after its charge, to test compensation. */
   readonly isCompensated?: boolean;
   readonly beganAt: number;
   /** The routes at which one of its calls was executed or declined. */
   readonly decided: Set<string>;
-  /** How many calls it has made, by route. */
+  /** The number of outgoing calls that the operation has made to each route. */
   readonly arrivals: Map<string, number>;
   hasFinalResponse: boolean;
   isAcknowledged: boolean;
-  /** When its first attempt ended. */
+  /** The time at which the operation's first attempt ended. */
   landedAt: number;
   lastLandedAt: number;
   /** When an attempt last ended without a response, or with a server error. */
@@ -51,10 +51,10 @@ export interface Flight {
 }
 
 export interface Landing {
-  /** `abandoned`: no response came, so the handler may still be running. */
+  /** How the request ended. `abandoned` means that no response came, so the handler may still be running. */
   readonly kind: "final" | "wait" | "error" | "abandoned";
   readonly isAcknowledged?: boolean;
-  /** The response, or the values of a `setup`. */
+  /** The text to search for ids: the response, or the values that a `setup` step returned. */
   readonly text: string;
 }
 
@@ -70,9 +70,9 @@ export class Owners {
 
   /** True when a load has taken over. It matches calls in another thread, so nothing more is recorded here. */
   isClosed = false;
-  /** When a request last ended. */
+  /** The time at which the most recent request ended. */
   landedAt = -Infinity;
-  /** The marker of the only operation that has begun since `expectAlone`. */
+  /** The id of the operation that was sent since `expectAlone` was called. Undefined unless there was exactly one. */
   alone: string | undefined;
   #expectsAlone = false;
 
@@ -114,7 +114,7 @@ export class Owners {
     for (const reference of this.byReference.keys()) if (isOld(reference)) this.byReference.delete(reference);
   }
 
-  /** Call it before the request is sent, and the returned function when it has ended. */
+  /** Registers a request before it is sent. Call the returned function when the request has ended. */
   request(attempt: Attempt, replica: number | null): (landing: Landing) => void {
     if (this.isClosed) return () => undefined;
     const { operation, reference, endpoint, key, caller, query } = attempt;
@@ -139,7 +139,7 @@ export class Owners {
     return [...this.#flights].filter((one) => replica === null || one.replica === null || one.replica === replica);
   }
 
-  /** Operations that may call this route although no client waits for them. */
+  /** The interrupted operations that may still call this route, although no client waits for them. */
   lingering(site: string, now: number): readonly Owner[] {
     for (const owner of this.#interrupted)
       if (now - owner.interruptedAt > UNFINISHED_MS) this.#interrupted.delete(owner);
@@ -150,7 +150,7 @@ export class Owners {
     );
   }
 
-  /** Some operation was interrupted a short time ago. */
+  /** Whether a request recently ended with a server error or without a response. */
   get hasInterrupted(): boolean {
     return this.#interrupted.size > 0;
   }

@@ -16,7 +16,7 @@ type Call = Pick<SeenCall, "dependency" | "route" | "result" | "at">;
 type Fixed = NonNullable<DependencyFile["respond"]>[string];
 type Body = Readonly<Record<string, unknown>>;
 
-/** One request of a test. `atMs`: by `performance.now()`. */
+/** One request of the user's test. `atMs` is a `performance.now()` time. */
 export interface TestRequest {
   readonly method: string;
   readonly status: number | undefined;
@@ -112,7 +112,7 @@ function findingOf({ route, dependency, fixed, missing }: PoorCall): string {
   return `${route} at ${dependency} ${got}. ${reads ? `The service seems to read ${reads}` : "Add the fields that the service reads"}`;
 }
 
-/** The first route that matches counts, so the new ones come first. */
+/** The lines of the suggested `respond` section. Corrected routes come first, because the mock uses the first match. */
 function routesOf(file: DependencyFile | undefined, poor: readonly PoorCall[]): readonly string[] {
   const others = Object.entries(file?.respond ?? {}).filter(([route]) => poor.every((one) => one.route !== route));
   return [...poor.map((one) => lineOf(one.route, betterOf(one))), ...others.map((one) => lineOf(...one))];

@@ -1,4 +1,7 @@
-/** A preset knows the routes of one kind of dependency. Keys, faults, and the record of calls are the same for all. */
+/**
+ * A preset implements the routes of one kind of mock, such as Stripe. Shared code handles idempotency keys, faults, and
+ * call logging.
+ */
 import type { ProcessorBehaviour } from "../../model/run/fault.ts";
 import type { KeyPlace } from "../../model/target/target-dependencies.ts";
 import { type Incoming, jsonReply, type Reaction, type Reply } from "../processor/processor-server.ts";
@@ -36,7 +39,7 @@ export interface Handler {
    * operation.
    */
   readonly marker?: string;
-  /** A parameter that the preset does not model. The call is refused. */
+  /** The name of a parameter in the call that the preset does not support. If set, the mock rejects the call. */
   readonly unmodelled?: string;
   /** Executes an injected decline, if that takes more than returning the preset's error. */
   decline?(): Executed;
@@ -45,7 +48,7 @@ export interface Handler {
   execute(lookup: KeyLookup): Executed | Promise<Executed>;
 }
 
-/** `fatal` is a server error that an SDK does not retry by itself. */
+/** The kinds of error that a mock can return. `fatal` is a server error that SDKs do not retry automatically. */
 export type Problem =
   | "declined"
   | "invalid"
@@ -62,28 +65,28 @@ export type Problem =
 export interface Preset {
   readonly key: KeyPlace | null;
   readonly keyLengthMax?: number;
-  /** Every POST uses its key, even one that is safe to repeat. On other methods, a key has no effect. */
+  /** If true, idempotency keys apply to every POST, even one that is safe to repeat, and to no other method. */
   readonly keysOnlyPosts?: boolean;
   /** How long it takes until a search finds a write. */
   readonly searchLagMs?: number;
-  /** Each account has its own keys. Default: there is one account. */
+  /** Returns the account of a request. Idempotency keys are scoped per account. Default: a single account. */
   readonly accountOf?: (request: Incoming) => string;
   /** The header that marks a replay. */
   readonly replayHeader?: string;
   /** The preset executes every call, and uses keys only for lookups. */
   readonly ignoresKeys?: boolean;
-  /** What the caller gets for a fault, where that differs from other presets. */
+  /** Overrides how the mock responds for particular injected faults. */
   readonly reactions?: Partial<Record<ProcessorBehaviour["do"], Reaction>>;
   /** `text` is the body. Returns null if the preset has no such route. */
   handlerFor(request: Incoming, text: string): Handler | null;
   errorReply(problem: Problem, noun: string | null, message?: string): Reply;
-  /** As `StandIn.forgetBefore`, for a preset that keeps objects. */
+  /** Deletes stored objects older than `time`. See `StandIn.forgetBefore`. */
   forgetBefore?(time: number): void;
   /** Saves the state of a preset that keeps objects. */
   save?(): Restore;
 }
 
-/** Brings back a saved state, any number of times. */
+/** Restores a saved state. It can be called repeatedly. */
 export type Restore = () => void;
 
 export const PROBLEMS: Readonly<Record<Problem, readonly [status: number, message: string]>> = {
@@ -91,7 +94,7 @@ export const PROBLEMS: Readonly<Record<Problem, readonly [status: number, messag
   invalid: [400, "The call was refused."],
   unavailable: [500, "An internal error occurred."],
   fatal: [500, "An internal error occurred."],
-  // A service may copy these words into a final refusal, so they must not ask its client for a retry.
+  // This message must not suggest a retry, because a service may copy it into a final error for its own client.
   throttled: [429, "Request rate limit exceeded."],
   busy: [503, "The service is unavailable."],
   mismatch: [422, "The idempotency key was used for another request."],
@@ -101,7 +104,7 @@ export const PROBLEMS: Readonly<Record<Problem, readonly [status: number, messag
   undeclared: [404, "Idemproof does not know this route. Add it to `dependencies` in the target file."],
 };
 
-/** For a dependency that has only `respond` or `forward`. */
+/** The empty preset, for a mock that the target file defines only with `respond` or `forward`. */
 export const NO_PRESET: Preset = {
   key: null,
   handlerFor: () => null,

@@ -31,7 +31,10 @@ export function processorApi(standIn: StandIn, tap = new CallTap()): Api {
   };
 }
 
-/** A stalled call never gets a response, so the target needs a timeout of its own. */
+/**
+ * How the processor mock responds to faults. A stalled call never gets a response, so the service needs its own
+ * timeout.
+ */
 const REACTIONS = {
   "fail-before": jsonReply(503, { error: "unavailable" }),
   "stall-before": "none",

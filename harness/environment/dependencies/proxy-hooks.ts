@@ -1,7 +1,7 @@
 /**
- * The file that Node.js loads before the target's code. It catches the clients that ignore `HTTPS_PROXY` where
- * these open a connection. The proxy finds the host in the TLS handshake or in the request.
- * `idemproof_proxy/` does the same for Python.
+ * A script that Node.js preloads in the service. It patches `Socket.connect` to send clients that ignore `HTTPS_PROXY`
+ * to our proxy. The proxy reads the host from the TLS handshake or the request. `idemproof_proxy/` does the same for
+ * Python.
  */
 
 export const NODE_TEXT = `// Written by Idemproof. Sends connections to a declared host, and all of HTTPS, to its proxy.

@@ -1,6 +1,6 @@
 /**
- * What makes the target's processes use the proxy and trust its authority. Variables are enough for most clients. Stripe's
- * Node.js SDK ignores `HTTPS_PROXY` and its Python SDK has its own authorities, so both runtimes also load a small file.
+ * Makes the service use our HTTPS proxy and trust its CA. Environment variables are enough for most clients. Stripe's
+ * Node.js SDK ignores `HTTPS_PROXY` and its Python SDK has its own CA list, so both runtimes also preload a script.
  */
 import { readFile, writeFile } from "node:fs/promises";
 import { delimiter, join } from "node:path";
@@ -11,7 +11,10 @@ import { NODE_TEXT } from "./proxy-hooks.ts";
 
 const NODE_FILE = "use-proxy.cjs";
 
-/** Resolves to the path of the bundle. It also has the usual authorities, which a database may need. */
+/**
+ * Writes the certificates and preload scripts, and returns the CA bundle's path. The bundle includes the standard CAs,
+ * which a database client may need.
+ */
 export async function writeProxyFiles(directory: string, authority: string, hosts: readonly string[]): Promise<string> {
   const extra = process.env["NODE_EXTRA_CA_CERTS"];
   // Ignore a missing file, as Node.js does.

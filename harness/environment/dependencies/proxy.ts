@@ -24,7 +24,7 @@ export function proxyServer({ tls, apiOf, onRefused }: ProxyOptions): Server {
   };
   const byHost: Api = async (request) => {
     const host = hostIn(request.headers.host ?? "");
-    // A request to a proxy has the whole URL in its first line.
+    // Remove the scheme and host, because a request to a proxy contains the absolute URL.
     const path = request.path.replace(/^http:\/\/[^/]*/, "") || "/";
     const reaction = isDeclared(host) ? apiOf(host)?.({ ...request, path }) : undefined;
     return reaction ?? jsonReply(403, { error: `Idemproof refuses ${host}. Add it to \`dependencies\`.` });
@@ -36,7 +36,7 @@ export function proxyServer({ tls, apiOf, onRefused }: ProxyOptions): Server {
   });
   const plain = processorServer(byHost).on("connect", ({ url = "" }, socket: Duplex) => {
     if (!isDeclared(hostIn(url))) return void socket.end("HTTP/1.1 403 Not declared in dependencies\r\n\r\n");
-    // Some clients also send plain HTTP through a tunnel.
+    // Accept the tunnel and detect the protocol again, because some clients also send plain HTTP through it.
     socket.write("HTTP/1.1 200 Connection established\r\n\r\n");
     dispatch(socket);
   });

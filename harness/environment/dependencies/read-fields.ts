@@ -1,12 +1,12 @@
 /**
- * Guesses from the source which fields of a response the service reads. It follows the result of the call through its
- * variables, and through the function that returns it. It only shapes an advice, so a wrong guess changes no verdict.
+ * Guesses from the service's source code which response fields it reads. It follows a call's result through variables
+ * and return values. The guess is used only for advice, and never changes a verdict.
  */
 import type { SourceText } from "../../model/target/target.ts";
 
 const FIELDS_MAX = 8;
 const PLACES_MAX = 20;
-/** A result is mostly used soon after its call. */
+/** How many lines after a call are searched. Code usually reads a result soon after the call. */
 const LINES_AFTER = 25;
 /** Through how many returning functions a result is followed. */
 const DEPTH_MAX = 2;
@@ -33,7 +33,7 @@ export interface ReadField {
   readonly path: readonly string[];
   /** A value that the code compares the field with, or else one that suits the field's name. */
   readonly value: unknown;
-  /** Such as `src/shop.ts:7`. */
+  /** Where the code reads the field, such as `src/shop.ts:7`. */
   readonly place: string;
 }
 
@@ -47,7 +47,7 @@ interface Reading extends Omit<ReadField, "value"> {
   readonly compared: string | undefined;
 }
 
-/** `route`: such as `GET /v2/payments/*`. */
+/** Guesses the fields that the service reads from the response of `route`, such as `GET /v2/payments/*`. */
 export function readFields(sources: readonly SourceText[], route: string): readonly ReadField[] {
   const readings = callsOf(sources, route).flatMap((site) => readingsAfter(site, sources, 0));
   const names = [...new Set(readings.map(({ path }) => path.join(".")))];
@@ -63,7 +63,7 @@ export function readFields(sources: readonly SourceText[], route: string): reado
 function callsOf(sources: readonly SourceText[], route: string): readonly Site[] {
   const [method = "", path = ""] = route.split(" ");
   const parts = path.split("/").slice(1);
-  // The start of the path may be a part of the base URL.
+  // Try shorter and shorter endings of the path, because its start may be part of the base URL.
   for (let from = 0; from < parts.length && parts[from] !== "*"; from += 1) {
     const pattern = parts
       .slice(from)
@@ -89,7 +89,7 @@ function sitesOf(sources: readonly SourceText[], pattern: RegExp): readonly Site
 }
 
 function readingsAfter({ file, lines, at }: Site, sources: readonly SourceText[], depth: number): readonly Reading[] {
-  // A call may have its arguments on lines of their own.
+  // Start one line earlier if this line is an argument of a multi-line call.
   const start = /[(,]$/.test(lines[at - 1]?.trim() ?? "") ? at - 1 : at;
   const indent = String(lines[start]).search(/\S/);
   const found: Reading[] = [];
@@ -133,7 +133,7 @@ function readingsAfter({ file, lines, at }: Site, sources: readonly SourceText[]
   return [...withJsonNames(found, sources), ...callers.flatMap((site) => readingsAfter(site, sources, depth + 1))];
 }
 
-/** `rest`: what follows a result in its line. */
+/** Parses the field access in `rest`, which is the source text after a variable that holds the call's result. */
 function readingsIn(rest: string, place: string, isRaw: boolean): readonly Reading[] {
   const toBody = TO_BODY.exec(rest)?.[0] ?? "";
   const path: string[] = [];
@@ -154,7 +154,10 @@ function readingsIn(rest: string, place: string, isRaw: boolean): readonly Readi
     : [{ path, place, compared: literal?.toLowerCase() ?? (text ? JSON.stringify(text) : undefined) }];
 }
 
-/** For `const { a, b: c } = result`. A response has its body in `data` or `body`. */
+/**
+ * The fields that a destructuring such as `const { a, b: c } = result` reads. For an HTTP client's response, it tracks
+ * `data` or `body` instead.
+ */
 function membersOf(pattern: string, place: string, results: Map<string, boolean>, isRaw: boolean): readonly Reading[] {
   return [...pattern.matchAll(/(\w+)(?:: (\w+))?/g)].flatMap(([, name = "", alias = name]) => {
     if (isRaw && /^(data|body)$/.test(name)) results.set(alias, false);
@@ -171,7 +174,10 @@ function withJsonNames(readings: readonly Reading[], sources: readonly SourceTex
   return readings.map((one) => (/\.go:\d+$/.test(one.place) ? { ...one, path: one.path.map(jsonName) } : one));
 }
 
-/** `compared`: literals in JSON. */
+/**
+ * Guesses a value of this field that means success. `compared` holds the JSON literals with which the code compares the
+ * field.
+ */
 function likelyValue(name: string, compared: readonly string[]): unknown {
   const values = compared.map((literal): unknown => (/^\d/.test(literal) ? Number(literal) : JSON.parse(literal)));
   const good = values.find((one) => SUCCESS.test(String(one))) ?? values.find((one) => !FAILURE.test(String(one)));

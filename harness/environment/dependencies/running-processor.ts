@@ -1,4 +1,4 @@
-/** Starts the mock behind `${processor}`, and reads its account. */
+/** Starts the payment processor mock behind `${processor}`, and reads its list of calls and charges. */
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { messageOf } from "../../core/fail.ts";
@@ -16,7 +16,7 @@ import type { StandIn } from "./stand-in.ts";
 
 const HOST = "127.0.0.1";
 const READY_MS = 10_000;
-/** Limit for one request. The processor runs on this machine. */
+/** The timeout for one request to the processor mock, which runs locally. */
 const ASK_MS = 5_000;
 
 const PROCESS = fileURLToPath(new URL("./processor-process.js", import.meta.url));
@@ -65,11 +65,11 @@ export async function spawnProcessor(
   return { url, ended, account: () => accountAt(url), [Symbol.dispose]: () => undefined };
 }
 
-/** What the processor at this URL has done so far. */
+/** Fetches the calls and charges that the processor mock at this URL has recorded. */
 export async function accountAt(url: string): Promise<Account> {
   const asked = fetch(new URL("/lab/account", url), { signal: AbortSignal.timeout(ASK_MS) });
   const response = await asked.catch((error: unknown) => {
-    // `fetch` only says that it failed. Its cause has the reason.
+    // Report the error's `cause`, because the message of a `fetch` error gives no reason.
     const reason = error instanceof Error && error.cause !== undefined ? error.cause : error;
     throw new Error(`the processor does not respond to /lab/account (${messageOf(reason)})`, { cause: error });
   });

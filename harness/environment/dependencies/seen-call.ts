@@ -1,4 +1,4 @@
-/** One call to a dependency, with all that can tie it to an operation. It stays in memory. */
+/** The in-memory record of one call to a mock, with the evidence that can attribute it to an operation. */
 import type { CallPosition, OutboundResult, Route, TiedBy } from "../../model/run/outbound.ts";
 import type { Flight, Owner } from "./owners.ts";
 
@@ -13,12 +13,12 @@ export interface Arrival extends Route {
   /** What the call creates, such as "charge". Null for a read or a call that is safe to repeat. */
   readonly noun: string | null;
   readonly key: string | null;
-  /** Equal for calls that differ only in their provider key. */
+  /** A hash of the call without its idempotency key. */
   readonly digest: string;
-  /** As in `OutboundCall`. */
+  /** A hash of the call's text without words that vary between retries. See `OutboundCall`. */
   readonly likeness?: string | undefined;
   readonly undeclaredKey?: string | undefined;
-  /** As in `TracedCall`. */
+  /** Set if the call has an idempotency key that the provider ignores. See `TracedCall`. */
   readonly hasIgnoredKey?: true;
   /** The marker in the call, as in `Handler.marker`. */
   readonly marker?: string | undefined;
@@ -36,13 +36,13 @@ export interface Arrival extends Route {
 }
 
 export interface SeenCall extends Arrival {
-  /** By the clock of `performance.now`. */
+  /** The `performance.now()` time at which the call arrived. */
   readonly at: number;
   readonly flights: readonly Flight[];
   readonly lingering: readonly Owner[];
   /** A handler whose request was interrupted may have made the call. */
   readonly followsInterruption: boolean;
-  /** The marker of the only operation that began since all work had ended. */
+  /** The id of the only operation that was sent since the service was last idle, if there is exactly one. */
   alone?: string | undefined;
   /**
    * Set if no request waited for the call: the time since its operation's response, or since the previous late call.
@@ -51,15 +51,15 @@ export interface SeenCall extends Arrival {
   /** The call's number, from 1, among the guessed operation's calls to this route. */
   nth?: number;
   cut?: CallPosition;
-  /** As in `OutboundCall`. */
+  /** The status with which the mock throttled the call. See `OutboundCall`. */
   throttled?: number;
   isUnstored?: true;
   result: OutboundResult;
-  /** These are as in `OutboundCall`. `names` has the new ids in its response. */
+  /** The details of the call's result, as documented in `OutboundCall`. `names` holds the new ids in the response. */
   made: Partial<Record<"id" | "amount" | "undoes" | "parameter" | "names", string | undefined>>;
   /** The operation that was guessed when the call arrived. Faults are placed by this guess. */
   guess: Tie | null;
-  /** A fault was injected at this call for the guessed operation. */
+  /** True if this call hit a fault that was meant for the operation in `guess`. */
   isFired: boolean;
   /** A request was in flight for the whole duration of the call. */
   isAwaited: boolean;

@@ -5,17 +5,20 @@ import type { Owner } from "./owners.ts";
 import type { SeenCall, Tie } from "./seen-call.ts";
 import { Ties } from "./ties.ts";
 
-/** An id in more calls than this is assumed to be shared, such as that of a customer. */
+/** An id that appears in more calls than this is assumed to be shared between operations, as a customer id is. */
 export const CALLS_OF_ONE_ID_MAX = 12;
 
 export interface SettledCall {
   readonly call: SeenCall;
   readonly tie: Tie | null;
-  /** Another operation that used its provider key first. */
+  /** Another operation that sent the same idempotency key to the provider earlier, or null. */
   readonly sharedWith: Owner | null;
 }
 
-/** `awaited` says of each route of a fault-free operation whether the response waits for it. */
+/**
+ * Attributes each logged call to an operation. `awaited` tells for each route whether the service waits for the call
+ * before it responds, in a run without faults.
+ */
 export function settledCalls(log: CallLog, awaited: ReadonlyMap<string, boolean>): readonly SettledCall[] {
   const late = lateSites(log.calls, awaited);
   const uses = new Map<string, number>();

@@ -1,4 +1,4 @@
-/** Speaks SMTP for a mock. It accepts any sender and any password, and delivers nothing. */
+/** The SMTP server of the mail mock. It accepts any sender and password, and delivers nothing. */
 import type { Server } from "node:net";
 import PostalMime from "postal-mime";
 import { SMTPServer } from "smtp-server";
@@ -13,7 +13,10 @@ import {
 
 /** RFC 5321 section 4.2.3. */
 const CODES = { tryLater: 451, refused: 550, tooLarge: 552 } as const;
-/** A mail library makes these anew when it sends the same mail again. `content-type` has the boundary of the parts. */
+/**
+ * The headers to ignore, because a mail library regenerates them when it resends a mail. `content-type` contains the
+ * multipart boundary.
+ */
 const NEW_IN_EACH_COPY = ["date", "message-id", "content-type", "dkim-signature"];
 
 /** Greets at once. The library waits 100 ms to catch spammers, so a job would need minutes for the mails of one run. */

@@ -1,6 +1,6 @@
 /**
- * Runs the mocks of a load in a thread of their own, so that their work does not delay the generator. During the
- * calibration, this thread's log still gets every call. After it, the calls go straight to the judge.
+ * Runs the mocks of a load test in a worker thread, so that they do not slow the load generator. During calibration,
+ * each call is also logged in the main thread. Afterwards, calls are sent directly to the judge.
  */
 import { type MessagePort, Worker } from "node:worker_threads";
 import { messageOf } from "../../core/fail.ts";
@@ -24,14 +24,14 @@ export interface StandInSettings {
 type CallEnd = Pick<SeenCall, "result" | "made" | "isGuarded" | "cut">;
 type AllNames = readonly (readonly [caller: number | string | null, names: Names])[];
 
-/** What the thread does on request. */
+/** The functions that the main thread can call in the mock thread. */
 export interface StandInControls {
   take(claim: Claim): PlainNews;
   pay(number: number): PlainPaid | null;
   unclaimed(_: null): Unclaimed;
-  /** As `Dependencies.announce`. */
+  /** Tells the mocks about a webhook event that the service is about to get. See `Dependencies.announce`. */
   announce(body: string): void;
-  /** As `CallCuts.arm` and `CallCuts.release`. */
+  /** `cut` makes the next matching call fail, and `release` ends a held call. See `CallCuts`. */
   cut(cut: CallCut): Promise<CutCaller | null>;
   release(_: null): void;
 }
@@ -51,20 +51,20 @@ export type FromStandIns =
   | { readonly type: "ended"; readonly id: number; readonly end: CallEnd }
   | { readonly type: "refused"; readonly host: string };
 
-/** `atMs`: when it arrived, by `Date.now()`. */
+/** A finished call to a mock. `atMs` is its arrival time, from `Date.now()`. */
 export type EndedCall = Arrival & CallEnd & { readonly atMs: number };
 
-/** What the port of `handOver` gets. */
+/** A batch of finished calls. The mock thread sends it to the port that was passed to `handOver`. */
 export interface CallBatch {
   readonly calls: readonly EndedCall[];
   readonly refusedHosts: readonly string[];
 }
 
-/** A small young generation keeps the memory of a short load and of a soak alike. */
+/** Limits V8's young generation, so that short and long load tests use a similar amount of memory. */
 const YOUNG_GENERATION_MIB = 8;
 
 export class StandInThread implements Disposable {
-  /** Resolves when the mocks listen. */
+  /** The mock addresses for each calling process. Resolves once the mocks are listening. */
   readonly names: Promise<AllNames>;
   readonly #worker: Worker;
   readonly #log: CallLog;
@@ -105,7 +105,7 @@ export class StandInThread implements Disposable {
     this.#worker.postMessage({ type: "hand-over", port } satisfies ToStandIns, port === null ? [] : [port]);
   }
 
-  /** Rejects if the thread has failed. */
+  /** Calls a function in the mock thread. Rejects if the thread has failed. */
   ask<Name extends Control>(
     control: Name,
     value: Parameters<StandInControls[Name]>[0],

@@ -23,15 +23,15 @@ const FORGET_EVERY_MS = 5_000;
 
 const { file, options, directory } = workerData as StandInSettings;
 const tell = (message: FromStandIns): void => parentPort?.postMessage(message);
-/** The calls that began during the calibration. */
+/** The ids by which the main thread knows calls. Only calls that began during calibration have one. */
 const ids = new WeakMap<SeenCall, number>();
 const cuts = new CallCuts();
 const held = new Map<number, () => void>();
 const ended: EndedCall[] = [];
-/** How many calls there were at earlier times. */
+/** Samples of the total number of calls over time. They decide which old data can be deleted. */
 const counts: { readonly at: number; readonly count: number }[] = [];
 let count = 0;
-/** Undefined during the calibration. */
+/** The port that receives finished calls. Undefined during calibration, and null if calls are not recorded. */
 let port: MessagePort | null | undefined;
 
 /** Asks the main thread about each call, because the calibration holds calls to see whether their requests wait. */

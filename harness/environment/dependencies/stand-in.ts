@@ -49,9 +49,12 @@ export class StandIn {
   readonly lookups: Lookups;
   readonly #preset: Preset;
   readonly #keys = new KeyStore<Executed>();
-  /** The last PUT or DELETE of each URL. To repeat it changes nothing (RFC 9110 section 9.2.2). */
+  /**
+   * The last PUT or DELETE of each URL. An identical repeat counts as a replay, because these methods are idempotent
+   * (RFC 9110 section 9.2.2).
+   */
   readonly #lastWrites = new SavedMap<{ readonly payload: string; readonly at: number }>();
-  /** The account of the first call with a key. */
+  /** The provider account of the first call that had an idempotency key. Keys from other accounts get a suffix. */
   #usualAccount: string | undefined;
   #executed: ExecutedCalls | undefined;
   readonly #log: CallLog;
@@ -84,7 +87,10 @@ export class StandIn {
     };
   }
 
-  /** `caller`: a replica, the name of a worker, or null for any other process. `proxy` is the replica's store proxy. */
+  /**
+   * Handles one call to the mock. `caller` is a replica's number, a worker's name, or null for any other process.
+   * `proxy` is the replica's store proxy.
+   */
   async serve(request: Incoming, caller: number | string | null, proxy?: StoreProxy): Promise<Served> {
     const { method, path, query, headers } = request;
     const text = unpacked(request.body, headers["content-encoding"]);
@@ -146,13 +152,13 @@ export class StandIn {
   }
 
   /**
-   * Frees the memory of a long load. It forgets the provider keys, the preset's objects, and the last PUT or DELETE of
-   * each URL that were last used before `time`, by the clock of `performance.now` (as `SeenCall.at`). A replay or a
-   * retrieval is a use. Keys in flight stay, and so do objects from seed data and objects that a remaining object names.
+   * Frees memory during a long load test. Deletes the idempotency keys, objects, and PUT or DELETE records that were
+   * last used before `time`, a `performance.now()` value. A replay or a retrieval counts as a use. It keeps keys in
+   * flight, seed data, objects that a kept object refers to, and the `CallLog`.
    *
-   * A later call with a forgotten key takes effect again, and would look like a duplicate. So pass a time before the
-   * start of every operation that can still be retried. The work grows with what is kept, so call it once for each
-   * window and not for each call. It leaves the `CallLog` alone.
+   * A later call with a deleted key takes effect again and looks like a duplicate. So `time` must be before the start
+   * of every operation that can still be retried. The cost grows with the stored data, so call this periodically and
+   * not for each call.
    */
   forgetBefore(time: number): void {
     this.#keys.forgetBefore(time);

@@ -11,11 +11,14 @@ import type { Owner, Owners } from "./owners.ts";
 import type { SeenCall, Tie } from "./seen-call.ts";
 
 interface Options {
-  /** Calls of this route come after the response, so the requests in flight say nothing about them. */
+  /**
+   * Whether the service calls this route after it has responded. Such calls cannot be attributed to the requests in
+   * flight.
+   */
   readonly isLate: (site: string) => boolean;
   /** Set when ties are used to place faults. Operations whose clients have disconnected are then ignored. */
   readonly isGuess?: boolean;
-  /** So many calls have this name that it cannot be the id of one operation. */
+  /** Whether an id appears in too many calls to identify one operation. */
   readonly isCommon?: (name: string) => boolean;
 }
 
@@ -76,7 +79,7 @@ export class Ties {
     }
   }
 
-  /** The tie of the first call with this provider key. */
+  /** The operation to which the first call with the same idempotency key was attributed. */
   firstUseOf(call: SeenCall): Tie | undefined {
     return call.key === null ? undefined : this.#firstUses.get(keyOf(call));
   }

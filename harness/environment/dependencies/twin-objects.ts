@@ -13,7 +13,7 @@ const DISTINCT_ID = /\D|\d{6}/;
 
 export interface TwinReply {
   readonly reply: Reply;
-  /** The ids that had a twin. */
+  /** The original ids that were replaced with the ids of copies. */
   readonly ids: ReadonlySet<string>;
 }
 

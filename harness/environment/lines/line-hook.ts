@@ -1,6 +1,6 @@
 /**
- * Makes the processes of a service note which lines send their statements and calls. That slows them, so the hook is
- * dormant until it is switched on.
+ * A hook that makes the service's processes record which source lines send each statement and call. Recording is slow,
+ * so the hook does nothing until it is switched on.
  */
 
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -18,7 +18,7 @@ import { blamesServiceVariable } from "../start/blamed-variables.ts";
 import { type LineNote, notesIn, senderName } from "./line-notes.ts";
 
 const PREFIX = "idemproof-lines-";
-/** A service that polls in a tight loop must not fill the disk. */
+/** The size limit of the hook's output file, so that a service that polls in a tight loop cannot fill the disk. */
 const NOTES_BYTES_MAX = 16 * 1024 * 1024;
 /**
  * Matches the log of a process that could not load the hook. Stack frames of the hook are excluded by their line
@@ -32,14 +32,14 @@ export class LineHook implements Disposable {
   readonly #reaper: Reaper;
   readonly #directory: string;
   readonly #roots: readonly string[];
-  /** The replicas and workers that have started before. */
+  /** The names of the replicas and workers that have started at least once. Used to detect a restart. */
   readonly #started = new Set<string>();
   #linesRead = 0;
   #isLeftOut = false;
 
   /**
-   * Each process that starts before the result is disposed gets the hook. `project` may lie in a copy.
-   * With the reach `senders`, only replicas and workers get it.
+   * Adds the hook to every process that starts until the result is disposed. If `reach` is `senders`, only replicas and
+   * workers get it. `project` may be a path in the sandbox's copy.
    */
   static async add(reaper: Reaper, project: string, reach: "all" | "senders"): Promise<LineHook> {
     const directory = await reaper.makeDirectory(PREFIX);
@@ -70,7 +70,7 @@ export class LineHook implements Disposable {
     try {
       return readdirSync(join(this.#directory, "loaded")).length > 0;
     } catch {
-      // The reaper removes the folder with its environment, which may end before its trials are written to the history.
+      // The folder may be gone, because an environment can be removed before its trials are written to the history.
       return false;
     }
   }
@@ -92,7 +92,7 @@ export class LineHook implements Disposable {
     return notesIn(lines);
   }
 
-  /** Starts a replica once more without the hook, if its first start may have failed because of it. */
+  /** Runs `start`, and retries it without the hook if the hook may have caused a failure. */
   readonly orWithout = async <Started>(start: () => Promise<Started>): Promise<Started> => {
     const isHooked = !this.#isLeftOut;
     try {

@@ -6,16 +6,16 @@ import { z } from "zod";
 import type { StepSource } from "../../model/run/trace.ts";
 
 const origin = {
-  /** From `senderName`. */
+  /** The process that wrote the record, such as `replica 0`. See `senderName`. */
   sender: z.string(),
   pid: z.int(),
-  /** In microseconds, on the monotonic clock of the machine. */
+  /** The time of the record in microseconds, on the machine's monotonic clock. */
   at: z.number(),
 };
 const sent = { ...origin, frames: z.array(z.object({ file: z.string(), line: z.int() })) };
 
 const lineNote = z.discriminatedUnion("kind", [
-  // The text of a call is its method and its URL.
+  // `text` is the SQL of a statement, or the method and URL of an HTTP call.
   z.object({ ...sent, kind: z.enum(["postgres", "mysql", "call"]), text: z.string() }),
   z.object({ ...sent, kind: z.literal("redis"), text: z.array(z.string()).min(1) }),
   z.object({
@@ -30,7 +30,7 @@ const lineNote = z.discriminatedUnion("kind", [
     /** Whether a transaction is open afterwards. Absent if the driver does not report it. */
     staysOpen: z.boolean().optional(),
   }),
-  // Further rows of the SQLite statement with the same `pid` and `at`.
+  // Adds to the row count of the earlier SQLite record with the same `pid` and `at`.
   z.object({ ...origin, kind: z.literal("rows"), rows: z.int() }),
 ]);
 
@@ -41,7 +41,7 @@ export function notesIn(lines: readonly string[]): readonly LineNote[] {
     try {
       return lineNote.safeParse(JSON.parse(line)).data ?? [];
     } catch {
-      // A kill may have cut the line.
+      // Skip the line. It may be incomplete because the process was killed.
       return [];
     }
   });

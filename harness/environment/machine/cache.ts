@@ -1,4 +1,4 @@
-/** Files that a machine makes once and keeps for later runs. */
+/** The on-disk cache for files that are built once and reused by later runs. */
 import { mkdir, mkdtemp, open, rename, rm } from "node:fs/promises";
 import { homedir } from "node:os";
 import { dirname, isAbsolute, join } from "node:path";
@@ -8,13 +8,13 @@ import type { Reaper } from "../process/reaper.ts";
 export function placeInCache(env: Readonly<Record<string, string>>, name: string, file: string): string {
   const configured = env["XDG_CACHE_HOME"] ?? "";
   const base = isAbsolute(configured) ? configured : join(env["HOME"] || homedir(), ".cache");
-  // Machines of several kinds may share a home directory.
+  // Include the platform in the path, because different machines may share a home directory.
   return join(base, "idemproof", name, `${process.platform}-${process.arch}`, file);
 }
 
 /**
- * `make` writes a file into a new directory and returns its path. The file then moves to `place` in one step, so that
- * other runs never see a part of it. The reaper removes the directory when the run ends early.
+ * Adds a file to the cache. `make` writes it into a temporary directory and returns its path. The file is then renamed
+ * to `place`, so that other runs never see a partial file. The reaper removes the directory if the run is interrupted.
  */
 export async function cache(
   reaper: Reaper,

@@ -15,7 +15,7 @@ let found: Platform | undefined;
 /** The result is cached, because a process report takes 50 ms. */
 export function thisPlatform(): Platform {
   if (found !== undefined) return found;
-  // Otherwise the report would look up the names of connected hosts.
+  // Exclude network details, because the report would otherwise do a DNS lookup for each connected host.
   Object.assign(process.report, { excludeNetwork: true });
   const { header } = process.report.getReport() as { header: { glibcVersionRuntime?: string } };
   found = { os: process.platform, glibc: header.glibcVersionRuntime };

@@ -14,7 +14,10 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 
-/** Whether reading a file, listing a folder, and following a link each leave an access time below this folder. */
+/**
+ * Whether the file system at `base` updates access times when a file is read, a folder is listed, and a link is
+ * followed.
+ */
 export function keepsAccessTimes(base: string): boolean {
   const folder = mkdtempSync(join(base, "probe-"));
   try {

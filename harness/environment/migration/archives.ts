@@ -1,4 +1,6 @@
-/** Keeps the snapshots of a migration between runs, as one archive. The checksum of gzip shows any damage. */
+/**
+ * Caches the snapshots taken after a migration in one archive, for later runs. The gzip checksum detects corruption.
+ */
 import { createHash } from "node:crypto";
 import { existsSync } from "node:fs";
 import { chmod, readdir, readFile, rm, stat, utimes, writeFile } from "node:fs/promises";
@@ -32,7 +34,7 @@ export async function pack(reaper: Reaper, archive: string, folder: string, log:
   await cache(reaper, archive, async (directory) => {
     const file = join(directory, "snapshots");
     await tar(reaper, ["-czf", file, "."], folder, log);
-    // Seed data may hold secrets.
+    // Make the archive private, because seed data may hold secrets.
     await chmod(file, 0o600);
     return file;
   });

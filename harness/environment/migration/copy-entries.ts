@@ -1,4 +1,6 @@
-/** The entries of a project's copy, with what the file system knows about their use. */
+/**
+ * Lists the files, folders, and links in the sandbox's copy of a project. Their access times show which ones were used.
+ */
 
 import { lstatSync, readdirSync, utimesSync } from "node:fs";
 import { orElse } from "../../core/or-else.ts";
@@ -8,11 +10,13 @@ export interface CopyEntry {
   readonly kind: "folder" | "file" | "link";
   /** A value that changes whenever the entry changes. */
   readonly stamp: string;
-  /** A file was read, a folder was listed, or a link was followed. The copy begins with an access time of zero. */
+  /**
+   * True if the file was read, the folder was listed, or the link was followed. Access times in the copy start at zero.
+   */
   readonly isUsed: boolean;
 }
 
-/** By the path of the original. */
+/** The entries of the project's copy, keyed by their paths in the original project. */
 export type CopyEntries = ReadonlyMap<string, CopyEntry>;
 
 /** Caches and logs are ignored. Each environment makes its own, and they often contain its path or a port. */
@@ -25,7 +29,7 @@ export function entriesIn(
   folder = "",
   entries = new Map<string, CopyEntry>(),
 ): CopyEntries {
-  // A process that the migration has left may remove a file meanwhile.
+  // Tolerate missing entries, because a background process of the migration may still delete files.
   for (const name of orElse(() => readdirSync(`${base}${folder}`), [])) {
     const path = `${folder}/${name}`;
     const facts = OF_ENVIRONMENT.test(path) ? undefined : lstatSync(base + path, { throwIfNoEntry: false });

@@ -1,4 +1,6 @@
-/** The digest of `start.migrate.inputs`. It covers names and contents, since a checkout changes the times of files. */
+/**
+ * Hashes the files in `start.migrate.inputs`. It uses names and contents, because a Git checkout changes file times.
+ */
 import { createHash, type Hash } from "node:crypto";
 import { createReadStream } from "node:fs";
 import { readdir, realpath, stat } from "node:fs/promises";
@@ -22,7 +24,10 @@ export async function digestOfInputs(directory: string, inputs: readonly string[
   return hash.digest("hex");
 }
 
-/** Follows symbolic links. `parents` ends their cycles. */
+/**
+ * Adds a file or folder to the hash, following symbolic links. `parents` holds the enclosing folders, to detect link
+ * cycles.
+ */
 async function add(hash: Hash, directory: string, name: string, parents: readonly string[]): Promise<void> {
   const path = await realpath(resolve(directory, name));
   const found = await stat(path);

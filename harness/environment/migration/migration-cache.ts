@@ -33,7 +33,10 @@ import {
   withPaths,
 } from "./used-inputs.ts";
 
-/** A shorter migration is not worth the search for its inputs. */
+/**
+ * A migration's inputs are detected for caching only if it takes at least this long. Otherwise the search is not worth
+ * its cost.
+ */
 const SLOW_MS = 2_000;
 
 export class MigrationCache {

@@ -9,7 +9,7 @@ import { holdsOnlyRuns, isSavedOutput, isTargetFile } from "../own-files.ts";
 import { foldersAround, isCommonFolder, isWithin, pathFrom, withoutLinks } from "../sandbox/paths.ts";
 import type { TargetStart } from "../start/target-command.ts";
 
-/** A longer walk would delay each run by seconds. */
+/** The most entries to scan in a directory tree. More would delay each run by seconds. */
 const TREE_ENTRIES_MAX = 150_000;
 const ABSOLUTE_PATH = /(?<![\w}./-])~?(?:\/[\w.@+-]+)+/g;
 const SEARCH_PATHS = ["PYTHONPATH", "NODE_PATH", "CLASSPATH"];
@@ -30,7 +30,7 @@ export function isByproduct(path: string): boolean {
   return reports !== undefined && holdsOnlyRuns(reports);
 }
 
-/** The existing paths that this command, the variables, and the config files spell out. */
+/** The existing absolute paths that appear in the command, the environment variables, and the config files. */
 export function pathsNamedBy(command: string, start: TargetStart): readonly string[] {
   const texts = [
     command,
@@ -71,7 +71,7 @@ export function programsIn(command: string): readonly string[] {
   });
 }
 
-/** Throws if the tree is too large. */
+/** Hashes the path, size, and change time of each file below `root`. Throws if there are too many files. */
 export function stampOfTree(root: string): string {
   const hash = createHash("sha256");
   for (const { path, size, ctimeMs } of filesIn(root)) hash.update(`${path} ${size} ${ctimeMs}\n`);

@@ -1,6 +1,6 @@
 /**
- * The inputs of a migration for a cache that moves between machines, as in CI. A fresh checkout and a fresh installation
- * change the time of every file, and maybe the path of the project. So only contents and relative names count.
+ * Hashes a migration's inputs for a cache that is shared between machines, as in CI. It uses only contents and relative
+ * paths, because a fresh checkout or install changes all file times and maybe the project's path.
  */
 import { createHash } from "node:crypto";
 import { lstatSync, readFileSync, readlinkSync } from "node:fs";
@@ -29,7 +29,10 @@ export function withRoot(path: string, root: string): string {
   return path.startsWith(ROOT_MARK) ? root + path.slice(ROOT_MARK.length) : path;
 }
 
-/** A file that is missing changes the digest. Throws if the tree is too large. */
+/**
+ * Hashes the relative paths and contents of all files in `tree`, so a missing file changes the hash. Throws if there
+ * are too many files.
+ */
 export function digestOfTree(tree: string, root: string): string {
   const hash = createHash("sha256");
   for (const { path } of filesIn(tree)) {
@@ -45,6 +48,6 @@ function contentOf(path: string, root: string): Buffer {
   if (facts.isSymbolicLink()) return Buffer.from(withoutRoot(readlinkSync(path), root));
   const bytes = facts.isFile() ? readFileSync(path) : Buffer.alloc(0);
   if (bytes.length > SEARCHED_BYTES_MAX || !bytes.includes(root)) return bytes;
-  // Latin-1 keeps every byte.
+  // Replace the project's path in Latin-1, because that encoding leaves all other bytes unchanged.
   return Buffer.from(bytes.toString("latin1").replaceAll(Buffer.from(root).toString("latin1"), ROOT_MARK), "latin1");
 }

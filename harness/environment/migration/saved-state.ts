@@ -1,4 +1,7 @@
-/** What a migration has made, saved in one folder: the stores, `${scratch}`, and its changes to the copy of the project. */
+/**
+ * Saves and restores the result of a migration in one folder: the stores, the `${scratch}` folder, and the changed
+ * project files.
+ */
 import { existsSync } from "node:fs";
 import { readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -22,12 +25,14 @@ export interface CopyUse {
   readonly after: CopyEntries;
 }
 
-/** A store or the scratch folder. Its name is also that of its snapshot. */
+/** One part of the saved state: a store or the scratch folder. `name` is also the file name of its snapshot. */
 interface Part extends Snapshots {
   readonly name: string;
 }
 
-/** An archive of the files that were written, and a list of those that were removed or replaced. */
+/**
+ * Two file names in the saved state: the archive of written project files, and the list of removed or replaced files.
+ */
 const [WRITTEN, OUTDATED] = ["project", "outdated.json"];
 
 export function partsOf(reaper: Reaper, options: MigrationOptions): readonly Part[] {
@@ -43,7 +48,7 @@ export function makeStateFolder(reaper: Reaper): Promise<string> {
   return reaper.makeDirectory("idemproof-snapshots-");
 }
 
-/** Resolves to the folder. */
+/** Saves the migration's result in a new folder, and returns the folder's path. */
 export async function saveState(reaper: Reaper, options: MigrationOptions, use: CopyUse | undefined): Promise<string> {
   const folder = await makeStateFolder(reaper);
   await settleAll(partsOf(reaper, options).map(({ name, save }) => save(join(folder, name))));

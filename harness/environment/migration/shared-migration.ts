@@ -1,6 +1,6 @@
 /**
- * Runs `start.migrate` in the first environment of a run, and clones its stores and the files that it wrote for the others.
- * Where a clone would differ from a migration, each environment migrates.
+ * Runs `start.migrate` in a run's first environment, and copies the resulting stores and files to the others. If a copy
+ * would not be equivalent, each environment runs the migration itself.
  */
 
 import { warn } from "../../core/warning.ts";
@@ -24,7 +24,7 @@ export class SharedMigration {
     const saved = await unlessAborted(options.signal, this.#first);
     if (isFirst) return;
     if (saved !== null) return restoreState(reaper, options, saved);
-    // The command may write to the project's folder, so it never runs twice at once.
+    // Run the migrations one at a time, because the command may write to the project's folder.
     this.#turn = this.#turn.then(() => runStep(reaper, options, "migrate", command));
     return this.#turn;
   }

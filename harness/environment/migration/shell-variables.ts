@@ -1,6 +1,7 @@
 /**
- * Which variables of the user's shell a migration may have read. No system records that, so a variable counts if the code
- * that the migration has used spells its name, or the parts from which a library for settings builds that name.
+ * Guesses which shell variables a migration may have read, because the operating system does not record that. A
+ * variable counts if the migration's code contains its name, or the parts from which a settings library builds the
+ * name.
  */
 import { hash } from "node:crypto";
 import { readFileSync, statSync } from "node:fs";
@@ -18,7 +19,7 @@ export interface MigrationCode {
   readonly files: readonly string[];
   /** All files of the project. They are searched for the sources of a compiled program. */
   readonly project: readonly string[];
-  /** Packages and programs. */
+  /** The paths of the packages and programs that the migration used. */
   readonly trees: readonly string[];
 }
 
@@ -45,7 +46,7 @@ export function variableDigests(): VariableDigests {
   return Object.fromEntries(lasting.sort().map((pair) => [pair[0], hash("sha256", pair.join("="))]));
 }
 
-/** A variable that differs between the two shells, and that the migration may read. */
+/** Finds a variable that has changed since the cached migration ran, and that the migration may read. */
 export function changedVariable(
   before: VariableDigests,
   now: VariableDigests,
@@ -71,7 +72,10 @@ function namedInProject(names: readonly string[], { settings, files, project }: 
   return names.find((name) => isSpelled(name, text) || programs.some((bytes) => bytes.includes(name)));
 }
 
-/** `SHOP_SEED_SIZE` may be `shop.seed-size`, `shopSeedSize`, any name after "SHOP_", or `seed_size` in a section `shop`. */
+/**
+ * Whether the text mentions the variable in any form. For `SHOP_SEED_SIZE`, that includes `shop.seed-size`,
+ * `shopSeedSize`, the prefix "SHOP_", and `seed_size` in a section `shop`.
+ */
 function isSpelled(name: string, text: string): boolean {
   const words = name.split(/[\W_]+/).filter(Boolean);
   const has = (pattern: string, flags = "im"): boolean => new RegExp(pattern, flags).test(text);

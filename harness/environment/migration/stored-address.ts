@@ -1,11 +1,20 @@
-/** A migration may store an address or a path of its own environment. Every clone would then use that environment. */
+/**
+ * Detects whether a migration stored an address or a path of its own environment. Copies of that data would point to
+ * the wrong environment.
+ */
 import { createReadStream } from "node:fs";
 import type { Names } from "../start/target-command.ts";
 
-/** Longer than any address or path, so that one which spans two chunks is found. */
+/**
+ * The overlap between searched chunks. It is longer than any address or path, so that a match across two chunks is
+ * found.
+ */
 const OVERLAP_CHARACTERS = 4096;
 
-/** The first name whose address or path occurs in the file, or null. Compressed or encrypted values stay hidden. */
+/**
+ * Returns the first placeholder name whose address or path occurs in the file, or null. It cannot find compressed or
+ * encrypted values.
+ */
 export async function addressStoredIn(file: string, names: Names): Promise<string | null> {
   const addresses = Object.entries(names).flatMap(([name, value]) =>
     spellingsOf(name, value).map((text) => ({ name, text })),

@@ -15,13 +15,13 @@ import { digestOfTree, withoutRoot } from "./portable-inputs.ts";
 import type { CopyUse } from "./saved-state.ts";
 import type { VariableDigests } from "./shell-variables.ts";
 
-/** All paths are those of the originals. */
+/** The inputs that a migration used. Paths refer to the original project, not to its copy. */
 export interface UsedInputs {
   /** The files whose contents are inputs. */
   readonly files: readonly string[];
   /** The folders whose listings are inputs, because a lookup of a missing file leaves no access time. */
   readonly folders: readonly string[];
-  /** Packages and other code that the copy only links to. */
+  /** Packages and other code that are outside the project's copy, or only symlinked into it. */
   readonly trees: readonly string[];
   /** Set if the result changes project files by absolute path. It is then valid only for a project at this root. */
   readonly onlyAt?: string;
@@ -36,7 +36,10 @@ const LOCK_FILE = /\/(\.?package-lock\.json|pnpm-lock\.yaml|[\w-]+\.lock|require
  */
 const NEVER_BUILT = /\.py$/;
 
-/** `named`: the paths that the commands name. */
+/**
+ * Derives a migration's inputs from the access times in the project's copy. `named` lists the paths that its commands
+ * mention.
+ */
 export function usedInputsOf({ before, after }: CopyUse, copy: ProjectCopy, named: readonly string[]): UsedInputs {
   const ofKind = (kind: string) => [...before].flatMap(([path, entry]) => (entry.kind === kind ? path : []));
   const isUsed = (path: string): boolean => after.get(path)?.isUsed ?? true;

@@ -38,7 +38,7 @@ export class LinkRelay implements AsyncDisposable {
     return portOf(this.#server);
   }
 
-  /** All connections since the relay was opened. */
+  /** The total number of connections that the relay has accepted. */
   get connections(): number {
     return this.#connections;
   }
@@ -82,7 +82,7 @@ export class LinkRelay implements AsyncDisposable {
 
   #keep(socket: Socket): Socket {
     this.#sockets.add(socket.unref());
-    // A socket can fail before it is joined.
+    // Ignore errors, because a socket can fail before `join` adds its error handler.
     return socket.on("error", () => undefined).once("close", () => this.#sockets.delete(socket));
   }
 

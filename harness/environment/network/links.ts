@@ -1,6 +1,6 @@
 /**
- * The links that lead through Toxiproxy: from the client to each replica, and from each replica to its database and to
- * the processor. Each replica has links of its own, so that a fault on one replica does not affect the others.
+ * Manages links, which are network paths through Toxiproxy: from the client to each replica, and from each replica to
+ * its database and the payment mock. Each replica has separate links, so a fault affects only one replica.
  */
 
 import { settleAll } from "../../core/settle-all.ts";
@@ -46,14 +46,17 @@ export class Links implements AsyncDisposable {
     }
   }
 
-  /** Opens a link from a client to a replica. The runner knows which requests it sends through it. */
+  /**
+   * Opens a Toxiproxy link from the client to a replica. Connections are not counted, because the runner knows what it
+   * sends.
+   */
   toReplica(replica: number, address: Address): Promise<Link> {
     return this.#open("client", replica, address, null);
   }
 
   /** Opens a link from a replica to a server, and counts its connections. */
   async fromReplica(name: LinkName, replica: number, address: Address): Promise<Entrance> {
-    // A Toxiproxy on another machine cannot reach a relay on this one.
+    // Skip the counting relay if Toxiproxy runs on another machine, from which it cannot reach the relay.
     if (this.#toxiproxy?.isHere === false) return this.#open(name, replica, address, null);
     const relay = await LinkRelay.open(address);
     if (this.#toxiproxy !== null) return this.#open(name, replica, entranceOf(relay), relay);

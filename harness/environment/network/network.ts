@@ -17,7 +17,7 @@ export interface Network {
   readonly state: LinkState;
   /** Says how Toxiproxy ended, or null while it runs. */
   readonly ended: () => string | null;
-  /** Toxiproxy is being downloaded or built. */
+  /** Set while Toxiproxy is being downloaded or built. */
   readonly fetching?: Fetching<Found>;
 }
 
@@ -63,7 +63,10 @@ export async function completed({ fetching, ...network }: Network): Promise<Netw
   return network;
 }
 
-/** Without Toxiproxy a run still runs the scenarios that need no links. */
+/**
+ * Starts Toxiproxy. If it is unavailable, returns the reason, so that the scenarios without network faults can still
+ * run.
+ */
 async function find(
   reaper: Reaper,
   options: EnvironmentOptions,

@@ -1,4 +1,4 @@
-/** Ports on loopback. */
+/** Finds free loopback ports, and checks whether a server is listening. */
 import { randomInt } from "node:crypto";
 import { once } from "node:events";
 import { type AddressInfo, createConnection, createServer, type Server } from "node:net";
@@ -14,7 +14,7 @@ const PROCESSES = 220;
 const firstOwnPort = FIRST_PORT + (process.pid % PROCESSES) * PORTS_EACH;
 let given = randomInt(PORTS_EACH);
 
-/** Another process may take the port before a server listens there: see `startOnFreePort`. */
+/** Returns a port that is free now. Another process may take it before it is used, which `startOnFreePort` handles. */
 export async function freePort(): Promise<number> {
   for (let tries = 0; tries < PORTS_EACH; tries += 1) {
     given += 1;

@@ -1,4 +1,7 @@
-/** A journey needs only one network fault: a lost response. Without Toxiproxy, this link to the first replica injects it. */
+/**
+ * A TCP proxy in front of the first replica that can reset a connection to lose the response. It replaces Toxiproxy for
+ * journeys, which need only this network fault.
+ */
 
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
@@ -15,7 +18,10 @@ export class ResetLink implements AsyncDisposable {
     this.#replica = replica;
   }
 
-  /** Opens the link. The state in `running.links` stays, so no plan asks for another network fault. */
+  /**
+   * Starts the proxy and adds it to the target. `running.links` is not changed, so that no other network fault is
+   * planned.
+   */
   async addTo(running: RunningTarget): Promise<RunningTarget> {
     await once(this.#server.listen(0, "127.0.0.1"), "listening");
     const port = String((this.#server.address() as AddressInfo).port);

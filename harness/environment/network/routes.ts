@@ -1,6 +1,6 @@
 /**
- * How the parts of an environment reach each other. Where faults can touch a link, it leads through Toxiproxy, and each
- * replica has links of its own.
+ * Builds the URLs by which an environment's processes reach each other. Connections that can get network faults go
+ * through Toxiproxy, separately for each replica.
  */
 
 import { accessOf } from "../../burst/access.ts";
@@ -38,12 +38,12 @@ export async function replicaRoutes(servers: Servers, replicas: number): Promise
   );
 }
 
-/** The one database whose links get faults. */
+/** The only database whose connections go through Toxiproxy and can get network faults, or null. */
 export function linkedDatabase(databases: readonly Database[]): Database | null {
   return databases.filter(isMain).find(({ store }) => store.faults.hasLink) ?? null;
 }
 
-/** Adds the links from the client to each replica, and the state of every link. */
+/** Adds to the target a Toxiproxy link from the client to each replica, and the availability of each kind of link. */
 export async function withLinks(running: RunningTarget, servers: Servers): Promise<RunningTarget> {
   const { links, state, fetching } = servers.network;
   // Toxiproxy passes TLS on unchanged, and the certificate of a replica does not name the address of a link.

@@ -1,10 +1,10 @@
-/** Two sockets, each of which gets what the other one reads. */
+/** Pipes two sockets to each other in both directions. */
 import type { Socket } from "node:net";
 
 export interface SocketPair {
   readonly from: Socket;
   readonly to: Socket;
-  /** Stops passing bytes on. Both sockets stay open, and keep what they read until they are joined again. */
+  /** Stops forwarding. Both sockets stay open, and buffer incoming data until they are joined again. */
   part(): void;
 }
 
@@ -17,7 +17,7 @@ export function join(from: Socket, to: Socket, isFile: boolean): SocketPair {
   return { from, to, part: () => stops.forEach((stop) => void stop()) };
 }
 
-/** Has neither side begun to close? */
+/** Whether both sockets are still fully open. */
 export function isOpen({ from, to }: SocketPair): boolean {
   return [from, to].every(({ readable, writable }) => readable && writable);
 }

@@ -19,9 +19,9 @@ export interface ApiDocument {
   readonly unread: readonly string[];
 }
 
-/** The largest documents of payment APIs have a tenth of this. */
+/** The size limit for an OpenAPI document. It is ten times the size of the largest payment API documents. */
 export const BYTES_MAX = 64 * 1024 * 1024;
-/** Memory for the text, its parsed values, and the set that the search for references builds. */
+/** The estimated heap bytes per byte of the document: its text, the parsed values, and the search for `$ref`s. */
 const HEAP_PER_BYTE = 20;
 /** The memory for each object or list, which matters in a document with millions of small ones. */
 const HEAP_PER_BRACKET = 250;
@@ -46,13 +46,15 @@ export async function readDocument(path: string, download?: Buffer): Promise<Api
   return { root, unread: [...unread] };
 }
 
-/** Only Swagger 2 needs the library. */
+/**
+ * Converts a Swagger 2 document to OpenAPI 3.1. The converter is loaded lazily, because other documents do not need it.
+ */
 async function upgraded(entry: Written): Promise<Written> {
   const { upgrade } = await import("@scalar/openapi-upgrader");
   return mapOf(upgrade({ ...entry, swagger: "2.0" }, "3.1"));
 }
 
-/** The contents of all other files, by their number. Each reference to a file is changed to point into this list. */
+/** Loads all files that the document refers to into a list, and rewrites each file `$ref` to point into that list. */
 async function referredFiles(entryPath: string, entry: Written, unread: Set<string>): Promise<readonly unknown[]> {
   const paths = [entryPath];
   const contents: unknown[] = [];
@@ -90,7 +92,7 @@ async function valueIn(path: string): Promise<unknown> {
 
 async function parsed(bytes: Buffer): Promise<unknown> {
   checkHeap(bytes.length, countOf(bytes, "{[") * HEAP_PER_BRACKET);
-  // PowerShell saves a download as UTF-16.
+  // Detect UTF-16 by its byte order mark, because PowerShell saves downloads in that encoding.
   const encoding = bytes[0] === 0xff ? "utf-16le" : bytes[0] === 0xfe ? "utf-16be" : "utf-8";
   const text = new TextDecoder(encoding).decode(bytes).replaceAll(/\r\n?/g, "\n");
   try {
@@ -124,13 +126,13 @@ export function listOf(value: unknown): readonly unknown[] {
   return Array.isArray(value) ? value : [];
 }
 
-/** The path of an address in the document, never its host: that is production in most documents. */
+/** The path of a server URL in the document. The host is dropped, because it is usually a production server. */
 export function pathIn(address: unknown): string {
   const path = String(address ?? "").replace(/^([^/]*\/\/[^/]*|[^/]*[.:{][^/]*)/, "");
   return path === "" || path.startsWith("/") ? path : `/${path}`;
 }
 
-/** `${env:NAME}` in a document must stay text in the target file. */
+/** Escapes `${`, so that text such as `${env:NAME}` from a document is not expanded in the target file. */
 export function literal(text: string): string {
   return text.replaceAll("${", () => "$${");
 }

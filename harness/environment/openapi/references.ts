@@ -12,13 +12,16 @@ export function referencesIn(value: unknown): readonly Holder[] {
   return [...all].filter(isMap).filter((one) => typeof one["$ref"] === "string");
 }
 
-/** Changes the document. Keys beside a `$ref` win. Returns the references inside the document that point to nothing. */
+/**
+ * Resolves `$ref`s in place. Keys next to a `$ref` override those of its target. Returns the local references that have
+ * no target.
+ */
 export function resolveReferences(root: object): readonly string[] {
   const dangling = new Set<string>();
   const resolved = (holder: unknown): unknown => {
     if (!isMap(holder) || typeof holder["$ref"] !== "string") return holder;
     const reference = holder["$ref"];
-    // This comes first, so that circular references do not loop forever.
+    // Delete the `$ref` before following it, so that circular references do not loop forever.
     delete (holder as Holder)["$ref"];
     if (!reference.startsWith("#")) return holder;
     const pointer = percentDecoded(reference.slice(1));

@@ -1,4 +1,4 @@
-/** The routes of a document, each with the response of a success. */
+/** Extracts the routes of an OpenAPI document, each with an example of a successful response. */
 import { Failure } from "../../core/fail.ts";
 import type { DependencyFile, DocumentedRoute } from "../../model/target/target-dependencies.ts";
 import { listOf, mapOf, pathIn, readDocument } from "./document.ts";
@@ -29,7 +29,7 @@ export async function documentedAt(path: string): Promise<Pick<DependencyFile, "
     ...successOf(mapOf(item[method])),
   }));
   return {
-    // `/orders/latest` wins over `/orders/{id}`.
+    // Put routes with fewer parameters first, so that `/orders/latest` matches before `/orders/{id}`.
     documented: documented.sort((one, other) => one.path.split("{").length - other.path.split("{").length),
     ...(header !== undefined && keys.every((one) => one === header) && { key: { header } }),
   };

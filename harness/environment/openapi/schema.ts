@@ -14,7 +14,7 @@ export interface Field {
  */
 const LEVELS_MAX = 3;
 const SAMPLE_LEVELS_MAX = { required: 8, all: 3, response: 5 };
-/** The name that a sample gives to an entry of a map. */
+/** The key that a generated sample uses for an entry of `additionalProperties`. */
 export const ENTRY = "property1";
 
 /** Lists a schema's fields, top level first. It follows `allOf`, `oneOf`, `anyOf`, lists, and maps. */
@@ -41,7 +41,7 @@ function fieldsBelow({ pointer, schema }: Field): readonly Field[] {
   ]);
 }
 
-/** The schema and those that it is made of. */
+/** The schema and all its `allOf`, `oneOf`, and `anyOf` subschemas. */
 function partsOf(schema: unknown): readonly Written[] {
   const parts = new Set([schema].filter(isMap));
   for (const { allOf, oneOf, anyOf } of parts) {
@@ -50,7 +50,7 @@ function partsOf(schema: unknown): readonly Written[] {
   return [...parts];
 }
 
-/** A keyword of the field's schema, or of the first part that has it. */
+/** Reads a JSON Schema keyword, such as `type`, from the field's schema or the first subschema that has it. */
 export function keyword({ schema }: Field, name: string): unknown {
   return partsOf(schema).find((part) => part[name] !== undefined)?.[name];
 }
@@ -71,7 +71,7 @@ export function sampleOf(schema: unknown, fields: keyof typeof SAMPLE_LEVELS_MAX
   try {
     return JSON.parse(JSON.stringify(sample(mapOf(schema), options)));
   } catch {
-    // The caller goes on with an empty body, which the user sees and can replace.
+    // The caller falls back to an empty body, which the user can see and replace.
     return undefined;
   }
 }

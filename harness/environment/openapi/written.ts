@@ -1,2 +1,2 @@
-/** A map in a document. */
+/** An object in a parsed OpenAPI document. */
 export type Written = Readonly<Record<string, unknown>>;

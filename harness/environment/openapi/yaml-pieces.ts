@@ -47,7 +47,7 @@ function inPieces(text: string, size: number): unknown {
   return Object.fromEntries(maps.flatMap((map) => Object.entries(map ?? {})));
 }
 
-/** Joins small entries. A large one stays alone. */
+/** Groups consecutive YAML entries into pieces of at most `size` characters. A larger entry is a piece by itself. */
 function piecesOf(entries: readonly string[], size: number): readonly string[] {
   const pieces: string[] = [];
   for (const entry of entries) {

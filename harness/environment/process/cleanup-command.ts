@@ -11,9 +11,9 @@ export interface CleanupCommand {
   readonly env: Readonly<Record<string, string>>;
   /** The file that records what remains if the command fails. A killed run cannot print that. */
   readonly log: string;
-  /** What is left when the command fails, and how to remove it. */
+  /** The message to show if the command fails. It says what was left behind and how to remove it. */
   readonly otherwise: string;
-  /** For a cleanup that takes longer than most. */
+  /** Overrides the default timeout for a slow cleanup. */
   readonly limitMs?: number;
 }
 

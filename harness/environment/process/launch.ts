@@ -15,7 +15,7 @@ export async function launch(command: StartCommand): Promise<Launched> {
     cwd: command.directory,
     env: command.env,
     stdio: ["ignore", "pipe", "pipe"],
-    // A process group of its own, so that a signal also reaches the children of a shell.
+    // Start a new process group, so that signals also reach the children of a shell.
     detached: true,
     ...command.owner,
   });

@@ -6,7 +6,7 @@
 import { readdir, readFile, readlink } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 
-/** The environment variable that holds the marker. */
+/** The environment variable that tags each process with the id of its run. */
 export const MARKER = "IDEMPROOF_RUN";
 
 /** The search repeats until it finds no process, because one may start a child between the search and the signal. */

@@ -11,7 +11,7 @@ export async function listeningPorts(leader: number): Promise<readonly Endpoint[
   return process.platform === "linux" ? listenersOf(treeOf(leader)) : listenersByLsof(leader);
 }
 
-/** For macOS, which has no `/proc`. */
+/** Finds the listening ports with `lsof`. Used on macOS, which has no `/proc`. */
 export function listenersByLsof(group: number): Promise<readonly Endpoint[]> {
   const args = ["-nP", "-a", "-g", String(group), "-iTCP", "-sTCP:LISTEN", "-Fn"];
   return new Promise((resolve) => {

@@ -10,7 +10,10 @@ const ERROR_LINE =
 /** Stack frames, source lines, and dumped properties. They may contain the word "error" without describing one. */
 const TRACE_LINE =
   /^\s*(at |File "|raise |except\b|throw |Emitted 'error' event|\(Background on this error|npm (error|ERR!)|During handling|The above exception)|Error(\.\w+)?\(|^\s*(class|function|const|if) .*[{:;]$|^\s+(severity|name|level|stack|type): /;
-/** Such as `TypeError: x` and `Caused by: java.net.ConnectException`, but not a message that only mentions an error. */
+/**
+ * Matches an exception line, such as `TypeError: x` or `Caused by: java.net.ConnectException`, but not a line that only
+ * mentions an error.
+ */
 const EXCEPTION_LINE = /^\s*(Caused by: )?[\w.$]*(Error|Exception)\b( \[\w+\])?(:|$)/i;
 const CAUSE_LINE = /^\s*(Caused by:|\[cause\]:)/;
 

@@ -6,7 +6,7 @@ import { errorsBefore } from "./log-errors.ts";
 const TAIL_LINES = 20;
 const LINE_CHARACTERS_MAX = 400;
 
-/** `fromByte`: where the output of one process begins. Empty if there is no such file. */
+/** Reads a log from the offset `fromByte`, without colour codes. Returns an empty string if the file is missing. */
 export async function logText(log: string, fromByte = 0): Promise<string> {
   const bytes = await readFile(log).catch(() => Buffer.alloc(0));
   return stripVTControlCharacters(bytes.toString("utf8", fromByte));

@@ -1,10 +1,10 @@
-/** Lets a process of the environment use only the processor time that the scenarios leave. */
+/** Gives a process the lowest CPU priority, so that it does not slow the running scenarios. */
 import { readdir, writeFile } from "node:fs/promises";
 import { constants, setPriority } from "node:os";
 
 const LOWEST = constants.priority.PRIORITY_LOW;
 
-/** Never throws: the process may have ended, and only Linux has these files. */
+/** Ignores all errors, because the process may have exited and only Linux has `/proc`. */
 export async function giveLowestPriority(pid: number): Promise<void> {
   // On Linux each thread has its own priority.
   const threads = await readdir(`/proc/${pid}/task`).catch(() => [pid]);

@@ -1,6 +1,6 @@
 /**
- * Pauses the replicas for as long as a connection to a socket beside their scratch folder is open. So any thread or
- * process of Idemproof can pause them, and they continue even if that process is killed.
+ * Pauses the replicas while a client is connected to a Unix socket next to their scratch folder. Any Idemproof thread
+ * or process can pause them this way, and they resume even if that process is killed.
  */
 import { once } from "node:events";
 import { existsSync } from "node:fs";
@@ -17,13 +17,17 @@ const PATH_BYTES_MAX = 103;
 /** How long to wait for all threads to stop. A thread in a disk operation stops only after it. */
 const STOP_MS = 1_000;
 
-/** `running`: the processes that no fault has paused. Closing the result removes the socket. */
+/**
+ * Opens the pause socket. `running` returns the processes that no fault has paused. Disposing the result removes the
+ * socket.
+ */
 export async function servePauses(scratch: string, running: () => readonly KeptProcess[]): Promise<Disposable> {
   const pauses = new SerialQueue();
   const server = createServer((client) => {
     const closed = new Promise((resolve) => client.once("close", resolve));
     client.on("error", () => undefined).resume();
-    // A signal fails only if the reaper has ended, and the run reports that.
+    // On an error, only disconnect the client. A signal fails only if the reaper has exited, which is reported
+    // elsewhere.
     pauses.run(() => pauseFor(client, closed, running)).catch(() => void client.destroy());
   }).unref();
   const path = socketOf(scratch);

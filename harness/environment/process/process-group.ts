@@ -1,4 +1,4 @@
-/** What Linux says about a process and its children. */
+/** Reads the CPU time, state, and children of processes from Linux's `/proc`. */
 import { readdirSync, readFileSync } from "node:fs";
 
 /** Linux reports times in hundredths of a second, whatever its own tick is. */
@@ -18,7 +18,7 @@ export function cpuMsOfTree(pid: number): number | null {
 
 function cpuMsOf(pids: readonly string[]): number | null {
   if (process.platform !== "linux") return null;
-  // Its own time in user and kernel mode, and that of its children that have ended. See proc_pid_stat(5).
+  // Sum each process's user and kernel time, and that of its exited children. See proc_pid_stat(5).
   const times = pids.flatMap((pid) => statOf(pid).slice(11, 15));
   return TICK_MS * times.reduce((sum, ticks) => sum + Number(ticks), 0);
 }
@@ -64,7 +64,10 @@ export function idsIn(folder: string): readonly string[] {
   }
 }
 
-/** The fields after the name, which may contain anything. Empty for a process that has ended meanwhile. */
+/**
+ * The fields of `/proc/PID/stat` after the process name, which may contain any character. Empty if the process has
+ * exited.
+ */
 function statOf(pid: string): readonly string[] {
   try {
     const text = readFileSync(`/proc/${pid}/stat`, "latin1");

@@ -8,7 +8,7 @@ import { redacted } from "../../model/target/secrets.ts";
 import { openLogins } from "../../model/target/tokens.ts";
 import { withoutUnsentSecrets } from "../../model/target/unsent-secrets.ts";
 
-/** A target that logs without end must not fill the disk. */
+/** The size limit of a log, so that a service that logs endlessly cannot fill the disk. */
 export const LOG_BYTES_MAX = 32 * 1024 * 1024;
 /** Longer lines are written in parts. */
 export const LINE_CHARACTERS_MAX = 64 * 1024;

@@ -1,4 +1,4 @@
-/** What Idemproof and its reaper send each other. */
+/** The messages between Idemproof and the reaper, the helper process that starts and stops all other processes. */
 import type { StepSource } from "../../model/run/trace.ts";
 import type { TokenNews } from "../../model/target/tokens.ts";
 import type { Block, Policy } from "../sandbox/policy.ts";
@@ -22,7 +22,7 @@ export interface StartCommand {
   /** The signal that asks the process to end. */
   readonly stopSignal: NodeJS.Signals;
   readonly owner?: Owner | undefined;
-  /** Set for a replica or a worker of the service. */
+  /** Identifies the replica or worker that the command starts. Absent for other processes. */
   readonly sender?: StepSource;
   /** If set, the process runs in the Linux sandbox. All policies given to one reaper are combined. */
   readonly policy?: Policy;
@@ -54,5 +54,5 @@ export type FromReaper =
   /** Something that a cleanup could not remove. */
   | { readonly left: string }
   | { readonly blocked: Block }
-  /** `exited` is the `id` of the message that started the process. */
+  /** Reports that a process has exited. `exited` is the `id` of the message that started it. */
   | { readonly exited: number; readonly code: number | null; readonly signal: NodeJS.Signals | null };

@@ -19,11 +19,11 @@ import type { FromReaper, StartCommand, ToReaper } from "./reaper-messages.ts";
 
 /** A process that was asked to end is killed after this time. */
 const GRACE_MS = 1_000;
-/** Limit for the last lines of a process to reach its log. */
+/** How long to wait after a process exits for its remaining output to reach the log. */
 const LAST_LINES_MS = 1_000;
 /** Limit for the thread of the sandbox to finish a start, and to end. */
 const THREAD_MS = 5_000;
-/** A process that is ending may still write to its directory. */
+/** How often to try removing a directory. An exiting process may still write to it. */
 const REMOVE_TRIES = 20;
 /**
  * How often an exited process's group is checked. This is often enough, because the kernel reuses a pid only after all
@@ -36,7 +36,10 @@ interface Kept {
   readonly stopSignal: NodeJS.Signals;
   readonly log: ProcessLog;
   hasExited: boolean;
-  /** The process group has no members left, so the kernel may give its number to a process of another program. */
+  /**
+   * True once the process group is empty. It must get no more signals, because the kernel may reuse its id for another
+   * program.
+   */
   isGone: boolean;
 }
 
@@ -55,7 +58,7 @@ process.on("message", (message) => void receive(message as ToReaper));
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) process.on(signal, () => undefined);
 // The reaper cannot print an error, but it must still stop the processes that it started.
 process.on("uncaughtException", () => void end());
-// Idemproof may have been killed before the reaper could listen for it.
+// Check the channel once, because Idemproof may have been killed before the `disconnect` handler was installed.
 if (!process.connected) void end();
 
 async function receive(message: ToReaper): Promise<void> {
@@ -98,10 +101,13 @@ async function carryOut(message: Exclude<ToReaper, { do: "end" | "note-token" }>
   }
 }
 
-/** Runs in one tick, so that no directory is made without being noted. */
+/**
+ * Creates a temporary directory and registers it for removal. It is synchronous, so that shutdown cannot come between
+ * the two steps.
+ */
 function makeDirectory({ prefix, owner }: Extract<ToReaper, { do: "make-directory" }>): string {
   if (isEnding) throw new Error("the environment is being removed");
-  // The owner must reach the directory, and the temporary directory of the user may be closed to others.
+  // Fall back to `/tmp` if the directory is for another user who cannot access our temporary directory.
   const base = owner === undefined || isOpenToAll(tmpdir()) ? tmpdir() : "/tmp";
   const directory = mkdtempSync(join(base, prefix));
   directories.add(directory);
@@ -127,7 +133,7 @@ async function start(id: number, command: StartCommand): Promise<void> {
   });
 }
 
-/** Loaded at its first use, because it needs native code that other runs can do without. */
+/** Loads the sandbox lazily, because it needs native code that runs without a sandbox do not need. */
 function confined(): Promise<Confinement> {
   confinement ??= import("../sandbox/confinement.ts").then(async ({ Confinement }) => {
     opened = await Confinement.open((blocked) => reply({ blocked }));
@@ -153,7 +159,7 @@ async function end(): Promise<void> {
     signalGroup(pid, stopSignal);
   }
   for (let waited = 0; running().length > 0 && waited < GRACE_MS; waited += 20) await sleep(20);
-  // A group may have members left after its leader has ended.
+  // Kill every remaining process group, because members can outlive their leader.
   for (const { pid, isGone } of kept.values()) if (!isGone) signalGroup(pid, "SIGKILL");
   await endLeftovers(marker, [...directories]);
   await Promise.race([Promise.all([...kept.values()].map(({ log }) => log.close())), sleep(LAST_LINES_MS)]);
@@ -165,7 +171,7 @@ async function end(): Promise<void> {
   process.exit(0);
 }
 
-/** Watches the group until it is empty. Until then no other process gets its number. */
+/** Polls a process group, and sets `isGone` when it is empty. Until then the kernel cannot reuse its id. */
 function watchGroup(entry: Kept): void {
   if (signalGroup(entry.pid, 0)) setTimeout(watchGroup, BETWEEN_LOOKS_MS, entry).unref();
   else entry.isGone = true;
@@ -192,6 +198,6 @@ async function remove(directory: string): Promise<void> {
 }
 
 function reply(message: FromReaper): void {
-  // Idemproof may be gone.
+  // Ignore send errors, because Idemproof may have exited.
   if (process.connected) process.send?.(message, undefined, undefined, () => undefined);
 }

@@ -40,7 +40,7 @@ type Reply = Extract<FromReaper, { ok: true }>;
 export class Reaper implements AsyncDisposable {
   /** Called once for each address or file that the sandbox has blocked. */
   onBlock: (block: Block) => void = () => undefined;
-  /** Gives further variables to each process that starts while it is set. */
+  /** If set, returns extra environment variables for each process that is started. */
   addedVariables: ((command: StartCommand) => StartCommand["env"]) | undefined;
   readonly #process: ChildProcess;
   readonly #waiting = new Map<number, { resolve(reply: Reply): void; reject(error: Error): void }>();
@@ -51,7 +51,7 @@ export class Reaper implements AsyncDisposable {
   readonly #cleanups: CleanupCommand[] = [];
   #isEnding = false;
   #isGone = false;
-  /** The exit code of the reaper said that it has ended everything. */
+  /** True if the reaper exited with code 0, which means that it finished the cleanup. */
   #isDone = false;
   #next = 1;
 
@@ -70,7 +70,7 @@ export class Reaper implements AsyncDisposable {
       });
       this.#process.once("error", () => resolve());
     }).then(() => this.#lost());
-    // The reaper writes the logs, which must not show tokens.
+    // Send each new token to the reaper, so that it can redact the token from the logs that it writes.
     const stop = listenForTokens((news) =>
       this.#process.send({ do: "note-token", news } satisfies ToReaper, () => undefined),
     );
@@ -107,7 +107,7 @@ export class Reaper implements AsyncDisposable {
     return directory;
   }
 
-  /** Removes a directory of the caller at the end. */
+  /** Registers an existing directory for removal at the end of the run. */
   async removeAtEnd(directory: string): Promise<void> {
     await this.#ask({ do: "remove-at-end", id: this.#next, directory });
     this.#directories.push(directory);
@@ -178,7 +178,7 @@ export class Reaper implements AsyncDisposable {
   }
 }
 
-/** The run is over and its verdict holds, but the user has to remove what is left. */
+/** Warns about a resource that the user must remove manually. This does not change the run's verdict. */
 function reportLeft(left: string): void {
   warn(`left behind: ${left}`);
 }
@@ -187,7 +187,7 @@ function reaperLost(): Failure {
   return new Failure("target-lost", "the reaper process has ended");
 }
 
-/** The environment of Idemproof, for the processes that it starts. */
+/** Idemproof's environment variables, to pass to child processes. */
 export function ownEnvironment(): Record<string, string> {
   return Object.fromEntries(
     Object.entries(process.env).flatMap(([name, value]) => (value === undefined ? [] : [[name, value]])),

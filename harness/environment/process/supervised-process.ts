@@ -12,7 +12,7 @@ export class SupervisedProcess {
   process: KeptProcess;
   /** Called when the process has ended by itself. */
   onEnd: (ended: KeptProcess) => void = () => undefined;
-  /** The last process that has ended by itself with an error, and when, by `performance.now()`. */
+  /** The last process that crashed without being killed by a fault, and the `performance.now()` time of the crash. */
   lastFailure: { readonly process: KeptProcess; readonly at: number } | undefined;
   #isKilled = false;
 
@@ -20,7 +20,7 @@ export class SupervisedProcess {
     this.process = first;
   }
 
-  /** Resolves at the first start. */
+  /** Starts the process, and resolves once it is spawned. Later restarts happen in the background. */
   static async start(reaper: Reaper, command: StartCommand): Promise<SupervisedProcess> {
     const supervised = new SupervisedProcess(await reaper.start(command));
     // Ignore errors, because a restart fails while the environment is being removed.
@@ -35,7 +35,7 @@ export class SupervisedProcess {
     await process.exited;
   }
 
-  /** The pause doubles while the process keeps ending soon after its start. */
+  /** Restarts the process after each exit. The delay doubles while the process keeps exiting soon after its start. */
   async #supervise(reaper: Reaper, command: StartCommand): Promise<void> {
     for (let pauseMs = RESTART_AFTER_MS; ; pauseMs = Math.min(2 * pauseMs, RESTART_AFTER_MS_MAX)) {
       const startedAt = performance.now();

@@ -1,4 +1,4 @@
-/** Lets the processor listen for clients in this process, on every address that a client file names. */
+/** Serves the mock API for a client under test, in this process and on every address that the client file lists. */
 import { once } from "node:events";
 import { writeFile } from "node:fs/promises";
 import type { Server } from "node:http";
@@ -19,7 +19,10 @@ export interface Addresses extends Disposable {
   cutConnections(): void;
 }
 
-/** `api` gets every request without a fixed response. `port` is for the first address; 0 takes a free one. */
+/**
+ * Starts the servers. `api` handles requests for which the client file has no fixed response. The first address uses
+ * `port`, or a free port if that is 0.
+ */
 export async function listen(api: Api, file: ClientFile, reaper: Reaper, port = 0): Promise<Addresses> {
   const names: Record<string, string> = {};
   // Load the certificate library only if needed. It is slow to load, and most clients need no TLS.

@@ -1,4 +1,7 @@
-/** The API of the processor for clients. It executes any write on any path, and treats keys as a contract promises. */
+/**
+ * The mock API against which clients are tested. It accepts any write on any path, and handles idempotency keys as the
+ * chosen contract specifies.
+ */
 
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -27,14 +30,17 @@ const SCOPES = ["caller", "endpoint", "query"] as const;
 export class ContractApi {
   readonly client: DescribedClient;
   readonly #keys: KeyStore<Reply>;
-  /** Successes by their id, their key, and their marker. */
+  /** Successful responses, indexed by object id, idempotency key, and operation reference. */
   readonly #made = new Map<string, Reply>();
   readonly #calls: Call[] = [];
   readonly #charges: Charge[] = [];
 
   readonly #preset: Preset | undefined;
 
-  /** `preset` gives the responses on its routes. Keys are still treated as the contract says. */
+  /**
+   * A `preset`, such as Stripe, supplies the responses for its routes. The contract still decides how idempotency keys
+   * are handled.
+   */
   constructor(client: DescribedClient, preset?: Preset) {
     this.#preset = preset;
     const { retentionMs, afterRetention } = client.contract;
@@ -48,7 +54,7 @@ export class ContractApi {
     return { calls: this.#calls, charges: this.#charges };
   }
 
-  /** `workMs`: how long a first use is in flight. */
+  /** Handles a write request. `workMs` is the simulated processing time of the first request with a key. */
   async execute(request: KeyedRequest, workMs = 0): Promise<RecordedResponse> {
     const { contract } = this.client;
     const refusal = keyRefusal(contract, request.key);
@@ -79,7 +85,7 @@ export class ContractApi {
     return { reaction: this.conflictReply(request), kind: "conflict", hasEffect: false };
   }
 
-  /** Responds without any effect. */
+  /** Returns an error response without executing the request. */
   refuse(request: KeyedRequest, kind: ResponseKind, code: ErrorCode, pattern: ResponsePattern): RecordedResponse {
     this.#note(request, code === "key_reused" ? "mismatch" : kind === "refusal" ? "declined" : "failed");
     return { reaction: errorReply(this.client.file, code, pattern, request.key), kind, hasEffect: false };
@@ -91,7 +97,10 @@ export class ContractApi {
     return retryAfter === "required" ? withHeader(reply, "retry-after", "1") : reply;
   }
 
-  /** Responds to a request that is not an operation. A read finds a success by its id, its key, or its marker. */
+  /**
+   * Handles a request that is not an operation, such as a GET. It can look up an earlier success by object id,
+   * idempotency key, or reference.
+   */
   read({ incoming: { method, path, query }, key }: KeyedRequest): Reply {
     const last = new URLSearchParams(`name=${path.split("/").at(-1)}`);
     const names = [...last.values(), ...new URLSearchParams(query).values(), key ?? ""];
@@ -164,7 +173,8 @@ function keyRefusal(contract: Contract, key: string | null): readonly [ErrorCode
 }
 
 /**
- * The name of the key in the key store, and what a retry must repeat. Where the contract is silent, keys are separate.
+ * Returns the scoped `name` under which a key is stored, and the fingerprint (`compared`) that a retry must match. By
+ * default, keys are scoped by user, endpoint, and query.
  */
 function scoped({ scope, fingerprint }: Contract, { key, digests }: KeyedRequest): { name: string; compared: string } {
   const treated = (how: string): readonly string[] =>

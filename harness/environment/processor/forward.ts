@@ -4,10 +4,10 @@ import { request as httpRequest, type IncomingHttpHeaders, type IncomingMessage 
 import { request as httpsRequest } from "node:https";
 import { BODY_BYTES_MAX, type Incoming, jsonReply, type Reply, wholeBody } from "./processor-server.ts";
 
-/** These describe one connection (RFC 9110 section 7.6.1), or the address of the proxy. */
+/** Headers that are not forwarded: hop-by-hop headers (RFC 9110 section 7.6.1), and `host`, which names the proxy. */
 const NOT_PASSED_ON = /^(host|connection|keep-alive|proxy-.*|te|trailer|transfer-encoding|upgrade|expect)$/;
 
-/** Throws if there is no whole response. The host is always that of `to`, whatever the request names. */
+/** Forwards the request to `to`, ignoring the request's own host. Throws if no complete response arrives. */
 export async function forwarded(to: URL, incoming: Incoming, signal: AbortSignal): Promise<Reply> {
   const { method, path, query, headers, body } = incoming;
   const request = (to.protocol === "https:" ? httpsRequest : httpRequest)(to, {

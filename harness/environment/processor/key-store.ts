@@ -1,10 +1,10 @@
-/** The keys that the processor has seen, each with its first request and the result of that request. */
+/** Stores the idempotency keys that a mock has seen, each with its first request and that request's result. */
 
 import { deferred } from "../deferred.ts";
 import { SavedMap } from "./saved-map.ts";
 
 export interface KeyUse<Result> {
-  /** What a later request with this key must be equal to. */
+  /** The fingerprint of the first request, which a retry with this key must match. */
   readonly request: string;
   /** Null while the first request is in flight. */
   readonly result: Result | null;
@@ -14,7 +14,7 @@ export interface KeyUse<Result> {
 
 export interface Claim<Result> {
   complete(result: Result): void;
-  /** Nothing took effect, so the key may be used again. */
+  /** Frees the key for reuse. Call this if the request had no effect. */
   release(): void;
 }
 
@@ -66,7 +66,7 @@ export class KeyStore<Result> {
     };
   }
 
-  /** Forgets the keys that were last used before this time of `performance.now`. A key in flight stays. */
+  /** Deletes the keys that were last used before `time`, a `performance.now()` value. Keys in flight are kept. */
   forgetBefore(time: number): void {
     for (const [key, { result, usedAt }] of this.#uses) if (result !== null && usedAt < time) this.#uses.delete(key);
   }

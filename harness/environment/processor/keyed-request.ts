@@ -1,4 +1,4 @@
-/** Finds in a client's request its key, its operation, and what a retry must repeat. */
+/** Extracts the idempotency key, the operation's reference, and the fingerprint from a client's request. */
 import { createHmac, randomBytes } from "node:crypto";
 import { decoded } from "../../burst/content-encoding.ts";
 import type { DescribedClient, Place } from "../../model/client/client.ts";
@@ -7,14 +7,14 @@ import { BODY_BYTES_MAX, type Incoming } from "./processor-server.ts";
 
 export interface KeyedRequest {
   readonly incoming: Incoming;
-  /** The body, unpacked. */
+  /** The decompressed body. */
   readonly text: string;
   readonly key: string | null;
-  /** The value at `operation` of the client file. */
+  /** The value that identifies the operation. The client file's `operation` setting says where it is in the request. */
   readonly reference: string | null;
-  /** The values of the body that the API compares, without the key. */
+  /** The body fields that a retry must repeat, without the idempotency key. */
   readonly fields: Fields;
-  /** Digests without the key. `caller` is made from the credentials. */
+  /** Hashes of the request's parts, without the idempotency key. `caller` is the hash of the credentials. */
   readonly digests: Readonly<Record<"caller" | "endpoint" | "query" | "body", string>>;
 }
 
@@ -48,7 +48,10 @@ export function keyedRequest(incoming: Incoming, { file, contract, key: place }:
   };
 }
 
-/** Reads change nothing, and PUT and DELETE are idempotent without a key (RFC 9110 section 9.2.2). */
+/**
+ * Whether a request is a write that needs deduplication. Reads are not, and neither are PUT and DELETE without a key
+ * (RFC 9110 section 9.2.2).
+ */
 export function isOperation({ incoming: { method }, key, fields }: KeyedRequest): boolean {
   if (["GET", "HEAD", "OPTIONS"].includes(method)) return false;
   const isGraphqlRead = /^\s*(query\b[^{]*)?\{/.test(fieldText(fields, "/query") ?? "");
@@ -62,7 +65,7 @@ export function digestOf(value: unknown): string {
   return createHmac("sha256", SALT).update(JSON.stringify(value)).digest("base64url").slice(0, 16);
 }
 
-/** Throws if the bytes are not what their encoding says. */
+/** Decompresses a body. Throws if it is not valid in its `Content-Encoding`. */
 export function unpacked(body: Buffer, encoding: string | undefined): string {
   const content = decoded(body, encoding, BODY_BYTES_MAX);
   if (typeof content === "string") throw new Error(`the compressed body is ${content}`);

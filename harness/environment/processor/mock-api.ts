@@ -1,9 +1,9 @@
 /**
- * The processor as a mock for people's own tests.
+ * A mock payment API that users can run in their own tests. It has these control routes:
  *
  *   GET  /lab/account   { calls, charges }
  *   POST /lab/faults    a list of faults for the next operations, such as ["lost", 503]
- *   POST /lab/reset     forgets all keys, charges, and faults
+ *   POST /lab/reset     deletes all keys, charges, and faults
  */
 
 import { parseJson } from "../../core/json.ts";
@@ -23,9 +23,9 @@ const CALLS_MAX = 500_000;
 export interface MockOptions {
   /** The faults for the first requests with each key, in order. */
   readonly mishaps: readonly ResponseFault[];
-  /** How long a first use is in flight. */
+  /** The simulated processing time of the first request with a key. */
   readonly workMs: number;
-  /** Makes the preset that responds on its own routes. */
+  /** Creates a preset, such as Stripe, that supplies the responses for the routes that it knows. */
   readonly preset?: (() => Preset) | undefined;
 }
 

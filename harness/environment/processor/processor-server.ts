@@ -1,4 +1,7 @@
-/** The HTTP server of the environment's processor. It reads whole requests, and responds or fails as its API says. */
+/**
+ * The HTTP server for mocks. It passes each complete request to an `Api` function, and sends the response or breaks the
+ * connection as that function decides.
+ */
 
 import {
   createServer,
@@ -33,11 +36,14 @@ export interface Reply {
   readonly status: number;
   readonly headers: OutgoingHttpHeaders;
   readonly body: string | Buffer;
-  /** The connection closes in the middle of the body. */
+  /** If set, the server closes the connection after half of the body. */
   readonly isTruncated?: true;
 }
 
-/** `none` leaves the connection open without a response. */
+/**
+ * What a mock does with a request: it responds, leaves the connection open without a response (`none`), closes it, or
+ * resets it.
+ */
 export type Reaction = Reply | "none" | "close" | "reset";
 
 /** Handles a request. A thrown error becomes a 400 response. */
@@ -92,7 +98,7 @@ export async function wholeBody(message: AsyncIterable<Buffer>): Promise<Buffer 
 function carryOut(reaction: Reaction, response: ServerResponse): void {
   const { socket } = response;
   if (reaction === "none") return;
-  // Node cannot reset a connection through TLS.
+  // Node.js cannot reset a TLS connection, so that is closed instead.
   if (reaction === "reset" && socket !== null && !("encrypted" in socket)) socket.resetAndDestroy();
   else if (typeof reaction === "string" || response.headersSent) response.destroy();
   else send(reaction, response);

@@ -1,4 +1,7 @@
-/** How the responses of the processor look to a client: as its file says, or in a form that most libraries read. */
+/**
+ * Builds the mock API's responses for a client under test. They use the client file's format, or a default that most
+ * libraries can parse.
+ */
 import { STATUS_CODES } from "node:http";
 import { parseJson, stepsOf } from "../../core/json.ts";
 import { filledIn } from "../../core/placeholder.ts";
@@ -40,7 +43,9 @@ export function successReply({ answers, success }: ClientFile, request: KeyedReq
   return { ...reply, headers: { location: `${incoming.path.replace(/\/$/, "")}/${id}`, ...reply.headers } };
 }
 
-/** `pattern`: the status, and the value by which the contract distinguishes this response from others. */
+/**
+ * Builds an error response. `pattern` gives the status, and any body value by which the contract identifies this error.
+ */
 export function errorReply(
   { answers }: ClientFile,
   code: ErrorCode,
@@ -62,7 +67,9 @@ export function scriptedReply({ paths }: ClientFile, { method, path }: Incoming,
   return null;
 }
 
-/** The first response with the status of a replay. If the contract names an error code, the body holds that code. */
+/**
+ * Builds a replay from the first response, with the status and any error code that the contract specifies for replays.
+ */
 export function replayOf(first: Reply, pattern: number | ResponsePattern): Reply {
   if (typeof pattern === "number") return { ...first, status: pattern };
   const body = { ...Object(parseJson(String(first.body))), ...markOf(pattern) };

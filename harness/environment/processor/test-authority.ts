@@ -25,7 +25,7 @@ export async function testCertificates(
       signingAlgorithm: ALGORITHM,
       notBefore: new Date(Date.now() - DAY_MS),
       notAfter: new Date(Date.now() + validDays * DAY_MS),
-      // Python 3.13 refuses a certificate without these identifiers.
+      // Add the subject and authority key identifiers, because Python 3.13 rejects certificates without them.
       extensions: [
         await x509.SubjectKeyIdentifierExtension.create(publicKey),
         await x509.AuthorityKeyIdentifierExtension.create(authorityKeys.publicKey),

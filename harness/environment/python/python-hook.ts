@@ -13,7 +13,7 @@ export async function copyPythonHook(source: string, directory: string): Promise
   for (const name of await readdir(source)) if (name.endsWith(".py")) await copyText(join(source, name), copy);
 }
 
-/** The copy does not inherit the mode of a read-only install. */
+/** Copies only a file's contents, so that the copy is writable even if Idemproof's installation is read-only. */
 async function copyText(file: string, folder: string): Promise<void> {
   await writeFile(join(folder, basename(file)), await readFile(file));
 }

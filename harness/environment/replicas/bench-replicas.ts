@@ -1,4 +1,7 @@
-/** The replicas that a bench starts beside those under load: without the key layer, and behind a store proxy. */
+/**
+ * Starts the extra replicas for a benchmark: a baseline without the idempotency layer, and replicas behind a store
+ * proxy that counts statements.
+ */
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { Failure } from "../../core/fail.ts";
@@ -10,7 +13,10 @@ import type { Database } from "../store.ts";
 import type { Replica, ReplicaOptions } from "./replica.ts";
 import { startReplicas } from "./replicas.ts";
 
-/** One replica with the key layer and one without. They reach their stores through a proxy, which would slow a load. */
+/**
+ * The replicas whose statements are counted: one with the idempotency layer and one without. They get no load, because
+ * their store proxy would slow it.
+ */
 export interface CountedReplicas extends AsyncDisposable {
   readonly url: URL;
   readonly baselineUrl: URL | null;

@@ -1,4 +1,4 @@
-/** Notices a replica that has finished its start, and serves HTTP at another address than the one that it was given. */
+/** Detects a replica that has started but serves HTTP on a different port or host than it was assigned. */
 import { sendOnce } from "../../burst/send-once.ts";
 import { Failure } from "../../core/fail.ts";
 import type { Outcome } from "../../model/target/operation.ts";

@@ -11,13 +11,15 @@ const QUIET_MS = 2_000;
  * succeed.
  */
 const FIX_AFTER_MS = 10_000;
-/** Limit for errors whose text keeps changing. */
+/**
+ * The most warnings per start. Without a limit, an error whose text keeps changing would be reported again and again.
+ */
 const WARNINGS_MAX = 3;
 const ERROR_LINE = /(error|exception|\bfatal|\bpanic|refused)\b/i;
 /** Stack trace lines, which may contain the word "error" without describing one. */
 const TRACE_LINE = /^\s*(at |File "|raise |throw |Emitted 'error' event|\(Background on this error)/;
 
-/** The replica listens, and responds with an error. */
+/** Thrown when a replica answers the readiness check with an error status. */
 export class NotReadyResponse extends Failure {}
 
 /**

@@ -20,12 +20,15 @@ import type { Database } from "../store.ts";
 import { type OtherPort, otherPortWatch } from "./other-port.ts";
 import { NotReadyResponse, readinessNews } from "./readiness-news.ts";
 
-/** Limit for one request to the ready path. */
+/** The timeout for one readiness request. */
 const READY_REQUEST_MS = 2_000;
-/** A replica that has not ended by then is killed, as a deployment does. */
+/** The grace period after SIGTERM. The replica is then killed, as in a real deployment. */
 const STOP_MS = 5_000;
 const RESTART_MS = 500;
-/** A start can collide with the work of other replicas, as when it creates tables. A deployment then tries again too. */
+/**
+ * How often a restart is tried. It can conflict with other replicas, as when it creates tables, and a real deployment
+ * would retry too.
+ */
 const RESTART_TRIES = 3;
 
 export interface Replica {
@@ -35,7 +38,7 @@ export interface Replica {
   readonly names: Names;
   /** The process that runs now. */
   readonly process: KeptProcess;
-  /** A fault has ended the replica and has not started it again yet. */
+  /** True from when a fault stops the replica until it has been restarted. */
   readonly isKilled: boolean;
   /** The replica exited by itself and is being restarted. */
   isComingBack: boolean;
@@ -54,7 +57,7 @@ export interface Replica {
    * when the replica is ready.
    */
   restart(env?: Variables): Promise<void>;
-  /** Each later start waits for the ready request of this `start`. */
+  /** Uses the readiness check of these `start` settings for all later restarts. */
   useReadyOf(start: ReplicaOptions["start"]): void;
   /** The time in the `Date` header of a response (RFC 9110 section 6.6.1), or null without one. */
   clock(): Promise<Date | null>;
@@ -62,7 +65,7 @@ export interface Replica {
 
 /** Runs replicas as containers instead of processes. */
 export interface ReplicaContainers {
-  /** The restart policy starts a replica again that ends before it is ready. */
+  /** True if the restart policy restarts a replica that exits before it is ready. */
   readonly restartsAtStart: boolean;
   /** The replica becomes reachable at the loopback port `names.port`. */
   startReplica(number: number, names: Names, env: Variables): Promise<KeptProcess>;
@@ -77,9 +80,11 @@ export interface ReplicaOptions extends CommandOptions {
   readonly takesAnyResponse?: boolean;
   /** If true, the start fails as soon as a replica listens on another port. Otherwise that is only a warning. */
   readonly endsAtOtherPort?: boolean;
-  /** What `${name}` stands for, beside the ports and the replica's number. */
+  /** The values of `${name}` placeholders. The ports and the replica's number are added later. */
   readonly names: Names;
-  /** The port that the first replica tries first. The workers start before it, and may call it. */
+  /**
+   * The preferred port of the first replica. It is chosen early, because workers start first and may need to call it.
+   */
   readonly firstPort?: number;
   /** The databases whose statements show the progress of a slow start. */
   readonly databases?: readonly Database[];
@@ -87,7 +92,7 @@ export interface ReplicaOptions extends CommandOptions {
   readonly namesOfReplica?: (replica: number) => Names;
   /** Whether a replica takes messages from a queue. */
   readonly isConsuming?: (replica: number) => boolean;
-  /** Decides whether a first start that has failed gets another try. */
+  /** Wraps a replica's first start, and may retry it after a failure. */
   readonly withRetry?: (start: () => Promise<Replica>) => Promise<Replica>;
   readonly signal: AbortSignal;
   readonly onStep: (step: string) => void;
@@ -162,7 +167,7 @@ function readinessOf(
   return { name, replica: number, readyMs: start.readyMs, readyMsKey: "start.readyMs", signal, patienceFor };
 }
 
-/** Matches a line with the path of this request, as a word. */
+/** A pattern for log lines that mention the path of the readiness request. */
 function echoOf(ready: string): RegExp {
   const path = ready.replace(/^\S+ /, "").replaceAll(/[^\w/]/g, ".");
   return new RegExp(`(^|[\\s"'=])${path}($|[\\s"',])`);
@@ -211,7 +216,7 @@ class StartedReplica implements Replica {
     });
   }
 
-  /** Throws while the ready path does not respond with a 2xx, or nothing listens on the second port. */
+  /** The readiness check. Throws unless the ready path returns a 2xx and the HTTP/2 port, if any, is open. */
   async check(): Promise<void> {
     const { start, secrets, isConsuming, takesAnyResponse = false } = this.#options;
     const { ready } = start;

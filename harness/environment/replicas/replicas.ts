@@ -4,7 +4,10 @@ import type { Reaper } from "../process/reaper.ts";
 import { failingTogether } from "../start/failing-together.ts";
 import { type Replica, type ReplicaOptions, startReplica } from "./replica.ts";
 
-/** The first replica starts alone: many applications create tables or default rows when they find none. */
+/**
+ * Starts the first replica before the others, because many applications create missing tables or default rows at
+ * startup.
+ */
 export async function startReplicas(
   reaper: Reaper,
   options: ReplicaOptions,

@@ -9,7 +9,7 @@ import type { Variables } from "../../model/run/controls.ts";
 /** With this skew, everything that a target keeps for up to a day appears expired. */
 const SKEW_HOURS = 25;
 const LIBRARIES = "/usr/lib";
-/** The variant for processes with threads. */
+/** The thread-safe variant of libfaketime. */
 const LIBRARY = join("faketime", "libfaketimeMT.so.1");
 
 /** The environment variables that skew the clock, or null if this machine has no libfaketime. */
@@ -20,7 +20,7 @@ export function skewedClock(library = libraryFound()): Variables | null {
   return { LD_PRELOAD: library, FAKETIME: `+${SKEW_HOURS}h` };
 }
 
-/** Whether the clock that showed this time was moved. */
+/** Whether `shown` is far enough ahead of `now` to come from a skewed clock. */
 export function isSkewed(shown: Date, now: Date): boolean {
   return shown.getTime() - now.getTime() > (SKEW_HOURS / 2) * 3_600_000;
 }
@@ -35,14 +35,14 @@ function libraryFound(): string | null {
   return folders.map((folder) => join(folder, LIBRARY)).find((path) => existsSync(path)) ?? null;
 }
 
-/** Debian has one folder for each architecture. */
+/** The per-architecture library folders of Debian, such as `x86_64-linux-gnu`. */
 function foldersIn(folder: string): readonly string[] {
   try {
     return readdirSync(folder, { withFileTypes: true })
       .filter((entry) => entry.isDirectory() && entry.name.includes("-linux-"))
       .map(({ name }) => join(folder, name));
   } catch {
-    // Other systems do not have the folder.
+    // The folder does not exist on every system.
     return [];
   }
 }

@@ -15,7 +15,7 @@ interface WorkerProcess {
 }
 
 export interface WorkerName {
-  /** Such as `mailer`, or `mailer.2` for its second copy. */
+  /** The worker's unique name, such as `mailer`, or `mailer.2` for a second instance. */
   readonly name: string;
   /** The name in the target file or the compose file. */
   readonly given: string;

@@ -1,4 +1,4 @@
-/** The sandbox of this machine, if it has one. */
+/** Checks whether the sandbox works on this machine. */
 import { Failure, messageOf } from "../../core/fail.ts";
 import { Reaper } from "../process/reaper.ts";
 import { type Confine, LateProof, type Proof, prove } from "./proof.ts";
@@ -10,15 +10,20 @@ const GAPS_OF_MACOS = [
   "files outside the project",
 ];
 
-/** A busy machine may refuse or kill one process. Only a check that fails each time shows that there is no sandbox. */
+/**
+ * How often the sandbox check is tried. A single failure proves nothing, because a busy machine may fail to start a
+ * process or kill it.
+ */
 const TRIES_MAX = 3;
 
-/** An earlier check of this process has found a complete sandbox, and the user relies on it. */
+/**
+ * True once a check in this process has found a fully working sandbox. From then on, the user relies on its protection.
+ */
 let wasComplete = false;
 
 /**
- * Resolves to the reason if this machine has no sandbox. Throws if an earlier check has found one, so that no later
- * environment runs with less protection. `directory`: the folder of the project.
+ * Tests the sandbox for the project in `directory`, and returns the reason as a string if there is none. Throws if an
+ * earlier test passed and this one fails, so that no environment runs with less protection.
  */
 export async function provedSandbox(reaper: Reaper, directory: string): Promise<Proof | string> {
   let proof = await checked(reaper, directory);

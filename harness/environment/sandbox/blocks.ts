@@ -1,4 +1,7 @@
-/** What the sandbox has blocked for each target, in words. All environments of a run meet the same blocks. */
+/**
+ * Collects and explains the accesses that the sandbox has blocked. They are kept per target, because all environments
+ * of a run hit the same blocks.
+ */
 
 import { relative, resolve } from "node:path";
 import { type Blocked, Failure } from "../../core/fail.ts";
@@ -24,10 +27,10 @@ const NAME_BY_PORT: Readonly<Record<number, string>> = { 3306: '"${mysql}"', 567
 const ANY_NAME = '"${postgres}" or "${dependency.NAME}"';
 const LIST = new Intl.ListFormat("en");
 
-/** By target, and then by what was blocked. */
+/** The blocked accesses, keyed by target and then by the blocked address or path. */
 const noted = new Map<string, Map<string, Noted>>();
 
-/** Warns at once, because a service may retry until its time to start is over. */
+/** Records a blocked access and warns immediately, because the service may keep retrying until its start times out. */
 export function noteBlock(target: Target, block: Block): void {
   const known = noted.get(idOf(target)) ?? new Map<string, Noted>();
   noted.set(idOf(target), known);
@@ -56,7 +59,10 @@ export async function withBlocks(error: unknown, target: Target): Promise<unknow
   return new Failure(error.code, wording, { cause: error, service: error.service, fix, blocks });
 }
 
-/** For the reports: a service may hide the error, and a pass then says nothing about those calls or writes. */
+/**
+ * Report notes about blocked accesses. A service may hide the error, and a passing run has then not tested those calls
+ * or writes.
+ */
 export function sandboxNotes(target: Target): readonly string[] {
   const subjects = realBlocksOf(target).map(({ block }) => subjectOf(block));
   if (subjects.length === 0) return [];

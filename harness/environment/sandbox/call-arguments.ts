@@ -34,7 +34,9 @@ export function pathsOf({ thread, call, args }: Notification): readonly string[]
   );
 }
 
-/** `address`: 4 or 16 bytes in network order. An IPv4 address inside an IPv6 address is given as IPv4. */
+/**
+ * Converts an IP address of 4 or 16 bytes in network order to an endpoint. An IPv4-mapped IPv6 address becomes IPv4.
+ */
 export function endpointAt(address: Buffer, port: number): Endpoint {
   if (address.length === 4) return { host: address.join("."), port };
   const groups = address.toString("hex").replace(/(.{4})(?!$)/g, "$1:");
@@ -54,7 +56,7 @@ function textIn(bytes: Buffer): string {
   return bytes.toString("utf8", 0, end === -1 ? bytes.length : end);
 }
 
-/** Returns fewer bytes at the end of the mapped memory. */
+/** Reads another process's memory. The result is shorter than `length` if the mapped memory ends earlier. */
 function memoryOf(thread: number, pointer: bigint, length: number): Buffer {
   const memory = openSync(`/proc/${thread}/mem`, "r");
   try {

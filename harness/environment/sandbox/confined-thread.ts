@@ -1,6 +1,6 @@
 /**
- * The thread of the reaper that starts the processes of the target. A seccomp filter belongs to one thread and to what it
- * starts. So no process needs a wrapper, and the reaper's main thread stays free to supervise them.
+ * The reaper's worker thread that spawns the service's processes. A seccomp filter applies to one thread and its child
+ * processes. So they need no wrapper program, and the unfiltered main thread can supervise them.
  */
 import { parentPort } from "node:worker_threads";
 import { messageOf } from "../../core/fail.ts";
@@ -13,7 +13,10 @@ export interface ToThread {
   readonly command: StartCommand;
 }
 
-/** The first message of the thread is the descriptor for the supervisor. `chunk` is null at the end of an output. */
+/**
+ * Messages about a spawned process. `chunk` is null at the end of an output stream. Before these, the thread sends the
+ * seccomp listener's file descriptor.
+ */
 export type FromThread = { readonly id: number } & (
   | { readonly pid: number }
   | { readonly error: string }

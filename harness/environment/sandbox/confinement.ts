@@ -1,4 +1,7 @@
-/** The sandbox of Linux, in the reaper: a confined thread starts the processes, and the guard answers their calls. */
+/**
+ * The Linux sandbox, which runs in the reaper process. A thread with a seccomp filter spawns the processes, and a
+ * `Guard` allows or denies their system calls.
+ */
 import { once } from "node:events";
 import { PassThrough } from "node:stream";
 import { Worker } from "node:worker_threads";
@@ -12,7 +15,7 @@ import type { Block } from "./policy.ts";
 import { supervise } from "./seccomp.ts";
 
 export class Confinement {
-  /** Call it when a child of the reaper has ended. */
+  /** Collects orphaned processes that have exited. Call this on SIGCHLD. */
   readonly reapOrphans = reapOrphans;
   readonly #thread: Worker;
   readonly #guard: Guard;
@@ -24,7 +27,7 @@ export class Confinement {
     thread.on("message", (message: FromThread) => this.#receivers.get(message.id)?.(message));
   }
 
-  /** Throws if this system has no such sandbox. */
+  /** Starts the sandbox. Throws if this system does not support the seccomp filter. */
   static async open(onBlock: (block: Block) => void): Promise<Confinement> {
     const thread = new Worker(new URL("./confined-thread.js", import.meta.url));
     const [listener] = await once(thread, "message");

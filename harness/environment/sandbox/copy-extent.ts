@@ -1,4 +1,7 @@
-/** Which folders are the project of a service. Their files are copied, and everything around them is linked. */
+/**
+ * Decides which folders belong to a service's project. The sandbox copies those, and uses symbolic links for everything
+ * around them.
+ */
 
 import { existsSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
@@ -8,7 +11,7 @@ import { foldersAround, isCommonFolder, isWithin, pathFrom, withoutLinks } from 
 import { allowedPaths } from "./policy.ts";
 import { textOf } from "./project-search.ts";
 
-/** All paths are the user's, without symbolic links. */
+/** The parts of the file system to copy. All paths are the user's originals, with symbolic links resolved. */
 export interface Extent {
   /** The folder in which the commands run. */
   readonly directory: string;
@@ -16,9 +19,9 @@ export interface Extent {
   readonly targetDirectory: string;
   /** The repository or workspace around `directory`, or `directory` itself. */
   readonly root: string;
-  /** The root, and the files and folders that the project names elsewhere. */
+  /** The paths to copy: `root`, and files or folders outside it that the project refers to. */
   readonly copied: readonly string[];
-  /** Exceptions below those: `sandbox.link` and `sandbox.allow`. */
+  /** The paths to link instead of copying, from `sandbox.link` and `sandbox.allow`. */
   readonly linked: readonly string[];
 }
 
@@ -26,14 +29,17 @@ export interface Extent {
 const ROOT_MARKS = [".git", ".hg", "package.json", "pnpm-workspace.yaml", "pyproject.toml", "go.mod", "go.work", "Cargo.toml", "pom.xml", "settings.gradle", "settings.gradle.kts", "composer.json", "Gemfile"];
 const NAMING_FILES = ["package.json", "pyproject.toml", "requirements.txt", "Makefile", "Procfile", ".env"];
 const UPWARD_PATH = /(?<![\w./])(?:\.\/)?(?:\.\.\/)+\.?[\p{L}\d_@][\p{L}\d_.@+-]*/gu;
-/** This file runs from `dist/harness/environment/sandbox`. */
+/** The folder of the targets that ship with Idemproof. The path is relative to `dist/harness/environment/sandbox`. */
 const OWN_TARGETS = resolve(import.meta.dirname, "../../../../targets");
 
 export function serviceDirectory({ directory, file }: Target): string {
   return withoutLinks(resolve(directory, file.start?.directory ?? "."));
 }
 
-/** A target that ships with Idemproof. The rest of the package is one of its dependencies. */
+/**
+ * Whether the target ships with Idemproof. Only its own folder is then copied, and the rest of the package counts as a
+ * dependency.
+ */
 export function isShipped(target: Target): boolean {
   return isShippedFolder(serviceDirectory(target));
 }
@@ -74,7 +80,10 @@ function rootOf(directory: string, targetDirectory: string): string {
   return marked.find((folder) => existsSync(join(folder, ".git"))) ?? marked.at(-1) ?? directory;
 }
 
-/** A linked script would find its files beside the original. */
+/**
+ * Finds other paths that the project refers to, such as `../shared`. They must be copied, because a linked script would
+ * use the user's original files.
+ */
 function namedPaths({ file }: Target, directory: string, targetDirectory: string): readonly string[] {
   const texts = [JSON.stringify(file.start), ...NAMING_FILES.map((name) => textOf(join(directory, name)))];
   const probes = [file.effects, file.totals, file.records].map((one) => (one && "command" in one ? one.command : ""));

@@ -20,7 +20,7 @@ export type Entry = { readonly path: string } & (
 export interface CopyPlan {
   /** Each folder is listed before its entries. */
   readonly entries: Entry[];
-  /** The project's own symbolic links that lead out of it. */
+  /** The project's symbolic links that point outside the project. */
   readonly exits: { readonly link: string; readonly to: string }[];
   /** Linked build caches, which their tools must be able to write. */
   readonly caches: string[];
@@ -31,9 +31,12 @@ export interface CopyPlan {
 /** What a folder contains. A `way` is only a parent folder of the project. */
 type Contents = "way" | "sources" | "packages" | "venv" | "git";
 
-/** Each environment has a copy, so more would take minutes or fill the disk. */
+/**
+ * The largest project that is copied. Each environment has its own copy, so a larger one would take minutes or fill the
+ * disk.
+ */
 const LIMITS = { files: 100_000, bytes: 2 * 2 ** 30 };
-/** A larger file among dependencies is a program or a library. */
+/** Dependency files above this size are assumed to be binaries, and are linked instead of copied. */
 const SCRIPT_BYTES_MAX = 256 * 1024;
 /** Temporary folders of other runs. They are skipped, because they may disappear at any time. */
 const OF_A_RUN = /^idemproof-(copy|sb|files|snapshots)-/;
@@ -85,7 +88,7 @@ export function linkAdvice({ entries }: CopyPlan, { directory }: Extent): string
   return `Leave out what the service does not change, in start: sandbox: { link: [${path}] }`;
 }
 
-/** A folder above the project may be one that this user can enter, but not list. */
+/** Lists a folder. If a parent of the project cannot be listed, returns only the entries that lead to the project. */
 function entriesIn(folder: string, ways: ReadonlySet<string>) {
   type Listed = Pick<Dirent, "name" | "isDirectory" | "isFile" | "isSymbolicLink">;
   return (
@@ -139,7 +142,7 @@ function contentsInSources(path: string, name: string, plan: CopyPlan): Contents
 }
 
 function addFile(path: string, around: Contents, plan: CopyPlan): void {
-  // The developer's own server may remove a file meanwhile.
+  // Skip a file that has disappeared. The developer's running server may have removed it.
   const facts = orElse(() => lstatSync(path), null);
   if (facts === null) return;
   const isDependency = around === "packages" || around === "venv";
@@ -152,7 +155,10 @@ function addFile(path: string, around: Contents, plan: CopyPlan): void {
   plan.bytes += facts.size;
 }
 
-/** A relative link means the same in the copy, because the copy has all folders above the project. */
+/**
+ * Plans the copy of a symbolic link. A relative link stays unchanged, because the copy mirrors all of the project's
+ * parent folders.
+ */
 function addLink(path: string, around: Contents, { copied }: Extent, plan: CopyPlan): void {
   const text = orElse(() => readlinkSync(path), path);
   const end = withoutLinks(resolve(dirname(path), text));

@@ -26,10 +26,10 @@ export interface CopyOrder {
 export type Copied = Pick<CopyPlan, "exits" | "caches">;
 export type CopyNews = { readonly step: string } | { readonly warning: string } | { readonly problem: string } | Copied;
 
-/** From this size on, a user notices the wait. */
+/** A project above this size gets a warning, because copying it takes noticeable time. */
 const LARGE = { files: 20_000, bytes: 500 * 2 ** 20 };
 const BETWEEN_STEPS_MS = 1_000;
-/** A later access time shows that a migration has used the entry. */
+/** The initial access time of copied entries. Any later time shows that a migration has used the entry. */
 const NEVER_READ = 0;
 
 const { extent, base } = workerData as CopyOrder;

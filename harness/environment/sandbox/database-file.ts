@@ -2,21 +2,21 @@
 import { closeSync, openSync, readSync } from "node:fs";
 
 const NAME = /(^|[./])(db|db3|sqlite3?|duckdb|mdb|ldb|rdb|bolt)(\.json)?$/i;
-/** SQLite, DuckDB, H2, and bbolt. */
+/** Matches the file headers of SQLite, DuckDB, H2, and bbolt. */
 const HEADER = /^SQLite format 3\0|^[\s\S]{8}DUCK|^H:2,|^[\s\S]{16}\xed\xda\f\xed/;
 const HEADER_BYTES = 20;
 
-/** A journal or a write-ahead log holds changes of its database, so it counts as that file. */
+/** Maps a journal or a write-ahead log to its database file, because it holds changes to that database. */
 export function mainFileOf(path: string): string {
   return path.replace(/(-wal|-shm|-journal|(?<=\.duckdb)\.wal)$/, "");
 }
 
-/** `path`: a regular file. */
+/** Whether a file is an embedded database. `path` must be a regular file. */
 export function isDatabaseFile(path: string): boolean {
   return NAME.test(path) || HEADER.test(headerOf(path));
 }
 
-/** Empty for a file that this user cannot read. */
+/** The first bytes of a file, or an empty string if it cannot be read. */
 function headerOf(path: string): string {
   let file: number | undefined;
   try {

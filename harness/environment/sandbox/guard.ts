@@ -19,7 +19,10 @@ import { type Notification, protocolOf } from "./seccomp.ts";
 import { isInProject, isKeptOutside } from "./user-files.ts";
 
 const { EACCES, ECONNREFUSED, EFAULT, ENOENT } = constants.errno;
-/** A target that tries address after address must not fill the memory or the screen. */
+/**
+ * The most blocked accesses to report, so that a service that tries many addresses cannot fill the memory or the
+ * screen.
+ */
 const BLOCKS_MAX = 100;
 /**
  * How long a listener is remembered as foreign. The search takes milliseconds, but can miss a process that is becoming
@@ -97,7 +100,8 @@ export class Guard {
   }
 
   #decideChange(stopped: Notification): number {
-    // Removing or renaming a symbolic link leaves its file unchanged.
+    // Follow a final symbolic link only for writes. Removing or renaming a link does not change the file that it points
+    // to.
     const resolved = (path: string): string =>
       stopped.call.does === "write" ? withoutLinks(path) : join(withoutLinks(dirname(path)), basename(path));
     const paths = pathsOf(stopped).map(resolved);
@@ -128,7 +132,7 @@ export class Guard {
       const found = lstatSync(path, { throwIfNoEntry: false });
       return found?.isFile() === true && found.birthtimeMs < this.#since && isDatabaseFile(path);
     } catch {
-      // The call itself will fail in the same way.
+      // The path is not accessible, so the service's system call will fail anyway.
       return false;
     }
   }
@@ -163,7 +167,10 @@ function loopbackFor(host: string): readonly string[] {
   return host === "localhost" ? ["127.0.0.1", "0.0.0.0", "::1", "::"] : ["127.0.0.1", "0.0.0.0"];
 }
 
-/** A name may get other addresses during a run, so it is looked up for each address that is new. */
+/**
+ * Resolves the allowed host names to IP addresses. The result is not cached, because DNS answers can change during a
+ * run.
+ */
 async function addressesOf(hosts: ReadonlySet<string>): Promise<readonly string[]> {
   const names = [...hosts].filter((host) => isIP(host) === 0);
   const found = await Promise.all(names.map((name) => lookup(name, { all: true }).catch(() => [])));

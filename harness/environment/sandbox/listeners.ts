@@ -1,4 +1,4 @@
-/** Which sockets on this machine listen at an address, and whether a process of this run holds them. From `/proc`. */
+/** Reads from `/proc` which sockets listen at an address, and whether they belong to this run. */
 
 import { readFileSync, readlinkSync } from "node:fs";
 import { networkInterfaces } from "node:os";
@@ -51,8 +51,8 @@ export function unixListeners(path: string): readonly string[] {
 }
 
 /**
- * The inodes of the sockets of this run. Call it in a reaper. The reapers of the other environments count too, because
- * only one of them can start a mock on a fixed port.
+ * The inodes of all sockets of this run. Call this in a reaper process. It includes the run's other environments,
+ * because only one of them can start a mock on a fixed port.
  */
 export function socketsOfRun(): ReadonlySet<string> {
   const children = childrenByParent();

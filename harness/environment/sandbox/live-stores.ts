@@ -13,10 +13,16 @@ import { foldersAround, isWithin, withoutLinks } from "./paths.ts";
 import { isLoopback } from "./policy.ts";
 import { filesIn, textOf } from "./project-search.ts";
 
-/** `place`: such as `knexfile.js:2`. */
+/**
+ * An existing server or file that the service could write to. `place` is where the project mentions it, such as
+ * `knexfile.js:2`.
+ */
 export type LiveStore = { readonly place: string } & (
   | { readonly kind: "port"; readonly port: number }
-  /** `file`: a database. `original`: a file or folder that the copy of the project does not protect. */
+  /**
+   * `file` is a database file. `original` is another file or folder of the user that is reachable from the project's
+   * copy.
+   */
   | { readonly kind: "socket" | "file" | "original"; readonly path: string }
   /** A server on another machine. It is never contacted, so it is assumed to be running. */
   | { readonly kind: "remote"; readonly host: string }
@@ -52,7 +58,7 @@ const ENV_FILE = /^\.env([._-][\w.-]+)?$|^[\w.-]+\.env$|^\.flaskenv$/;
 /** Paths of code, which a command runs but does not write. */
 const CODE = /\/(node_modules|bin)(\/|$)|\.([cm]?[jt]s|py|rb|sh|jar)$/;
 const CONFIG_FILE = /\.(ya?ml|toml|ini|cfg|conf|properties)$/;
-/** Names of containers, and names that RFC 2606 reserves. */
+/** Matches host names that are not real remote machines: container names, and names reserved by RFC 2606. */
 const NO_MACHINE = /^[^.]*$|(^|\.)(invalid|example|example\.(com|org|net)|localhost|docker\.internal)$/;
 /** The default ports and sockets of drivers, which they use without any configured address. */
 const USUAL = [
@@ -63,7 +69,10 @@ const USUAL = [
   [/mongo/i, 27_017, []],
 ] as const;
 
-/** `skipped`: target files, whose addresses the user has chosen. */
+/**
+ * Searches a project for existing stores. `skipped` lists target files to ignore, because the user chose their
+ * addresses on purpose.
+ */
 export async function liveStores(
   directory: string,
   skipped: readonly string[],
@@ -142,7 +151,10 @@ function pathsIn({ path, text }: Line, directory: string): readonly string[] {
   });
 }
 
-/** The user's files that an absolute path, or a path that leaves the copy, leads to. */
+/**
+ * Finds the user's original files that the project refers to by an absolute path, or by a relative path that leaves the
+ * copy.
+ */
 function originalsIn(lines: readonly Line[], { root, others }: Copied, directory: string): readonly LiveStore[] {
   const own = [...foldersAround(root), homedir()];
   return lines.flatMap(({ path: file, place, text }) =>

@@ -35,12 +35,12 @@ export function isCommonFolder(folder: string): boolean {
   return [withoutLinks(homedir()), ...TEMPORARY_FOLDERS].some((path) => isWithin(path, [folder]));
 }
 
-/** The folder itself, and then its parents below the first common folder. */
+/** The folder and its parents, stopping below the home folder, a temporary folder, or a parent of those. */
 export function foldersAround(folder: string): readonly string[] {
   return [folder, ...(isCommonFolder(dirname(folder)) ? [] : foldersAround(dirname(folder)))];
 }
 
-/** The path itself, and then its parents below the root. */
+/** The path and all its parent folders, except `/`. */
 export function withParents(path: string): readonly string[] {
   return path === "/" ? [] : [path, ...withParents(dirname(path))];
 }

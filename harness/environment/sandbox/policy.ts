@@ -16,29 +16,32 @@ export interface Policy {
   readonly since: number;
   /** Files that are protected, whatever their age. */
   readonly protectedFiles: readonly string[];
-  /** Left out if the process does not run in a copy of its project. */
+  /** The user's original files to protect. Absent if the process does not run in a copy of the project. */
   readonly userFiles?: UserFiles;
 }
 
 export interface UserFiles {
-  /** The originals of the copy, and what their links lead to. */
+  /** The original paths that were copied, and the targets of their symbolic links. */
   readonly project: readonly string[];
   /** The folders inside `project` that may still be written. */
   readonly caches: readonly string[];
-  /** The outermost folder of the user around the project. It may lie in a temporary folder. */
+  /** The project's topmost parent folder below the home folder or a temporary folder. */
   readonly around: string;
 }
 
-/** `isAbsent`: nothing listens there, so the connection would have failed anyway. */
+/**
+ * An access that the sandbox denied. `isAbsent` means that nothing listens at the address, so the connection would have
+ * failed anyway.
+ */
 export type Block =
   | { readonly kind: "address"; readonly host: string; readonly port: number; readonly isAbsent: boolean }
   | { readonly kind: "socket"; readonly path: string; readonly isAbsent: boolean }
-  /** `file`: a database. `original`: any other file or folder of the user. */
+  /** A blocked write to a database file (`file`), or to any other file or folder of the user (`original`). */
   | { readonly kind: "file" | "original"; readonly path: string }
   /** The sandbox cannot read this program's calls, so it refuses all of them. */
   | { readonly kind: "unreadable"; readonly program: string };
 
-/** The C library looks up names and writes the system log through these. */
+/** Unix sockets that are always allowed, because the C library uses them for name lookups and the system log. */
 export const SYSTEM_SOCKETS = [
   "/dev/log",
   "/run/avahi-daemon",
@@ -53,7 +56,10 @@ export const SYSTEM_SOCKETS = [
   "/var/run/syslog",
 ];
 
-/** `names`: the values of `${name}` for this process. They hold the URLs, ports, and folders of its run. */
+/**
+ * Builds a process's sandbox policy. It allows the entries of `allow`, and the run's URLs, ports, and folders from the
+ * placeholder values in `names`.
+ */
 export function policyOf(names: Readonly<Record<string, string>>, allow: readonly string[], directory: string): Policy {
   const ofRun = Object.entries(names).flatMap(([name, value]) => {
     if (/^(port|sharedPort|http2Port|scratch|files)\b/.test(name)) return value;
@@ -77,7 +83,7 @@ export function allowedPaths(allow: readonly string[], directory: string): reado
   return allow.map(allowedBy).flatMap((one) => (one?.kind === "path" ? pathFrom(directory, one.path) : []));
 }
 
-/** A connection to the address of all zeros also leads to loopback. */
+/** Whether the host is a loopback address. `0.0.0.0` and `::` count too, because connections to them go to loopback. */
 export function isLoopback(host: string): boolean {
   return /^(localhost|127(\.\d+){3}|0\.0\.0\.0|::1?)$/.test(host);
 }

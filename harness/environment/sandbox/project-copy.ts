@@ -19,7 +19,7 @@ export interface ProjectCopy extends Copied, Extent {
   /** The folder of the copy. A path is copied to `base + path`. */
   readonly base: string;
   readonly venv: string | undefined;
-  /** By `Date.now()`. */
+  /** The `Date.now()` time at which copying began. */
   readonly beganMs: number;
   readonly madeMs: number;
 }

@@ -1,4 +1,6 @@
-/** Finds the line of a project that holds an address or a path. It returns places and never text, which may be secret. */
+/**
+ * Finds where a project mentions an address or a path. It returns only locations, because the text may contain secrets.
+ */
 
 import { lookup } from "node:dns/promises";
 import { readFileSync, statSync } from "node:fs";
@@ -11,9 +13,9 @@ import { mainFileOf } from "./database-file.ts";
 import { type Block, type Endpoint, isLoopback } from "./policy.ts";
 
 export interface Holder {
-  /** Such as `knexfile.js:2`, or `the variable PGHOST of this shell`. */
+  /** Where the address or path appears, such as `knexfile.js:2` or `the variable PGHOST of this shell`. */
   readonly places: readonly string[];
-  /** The name by which the project knows the address. */
+  /** The host name that the project uses for the blocked IP address. */
   readonly host?: string;
 }
 
@@ -22,7 +24,7 @@ interface Line {
   readonly text: string;
 }
 
-/** Packages, caches, and our own reports. */
+/** The folders to skip: installed packages, caches, and Idemproof's reports. */
 const OTHER_FOLDERS =
   /^(node_modules|vendor|venv|site-packages|__pycache__|reports|\.(git|idemproof|venv|tox|cache|next|gradle))$/;
 const LOCK_FILE = /lock(\.json|\.yaml)?$|\.sum$/;
@@ -39,7 +41,7 @@ export async function filesIn(directory: string) {
   const folders = [directory];
   for (const folder of folders) {
     if (paths.length > LIMITS.files) break;
-    // A folder that this user cannot read holds nothing that the target reads.
+    // Skip an unreadable folder, because the service cannot read it either.
     for (const entry of await readdir(folder, { withFileTypes: true }).catch(() => [])) {
       if (entry.isFile()) paths.push(join(folder, entry.name));
       else if (entry.isDirectory() && !OTHER_FOLDERS.test(entry.name)) folders.push(join(folder, entry.name));

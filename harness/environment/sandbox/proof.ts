@@ -1,4 +1,7 @@
-/** Proves a sandbox: a process inside it must fail to reach a listener, a Unix socket, and a file of Idemproof. */
+/**
+ * Verifies that a sandbox works: a test process inside it must fail to access a TCP port, a Unix socket, and a file
+ * that Idemproof sets up.
+ */
 
 import { once } from "node:events";
 import { writeFile } from "node:fs/promises";
@@ -12,16 +15,16 @@ import type { StartCommand } from "../process/reaper-messages.ts";
 import { withoutLinks } from "./paths.ts";
 import { type Policy, policyOf } from "./policy.ts";
 
-/** Returns the command that runs inside the sandbox. */
+/** Wraps a command, so that it runs inside the sandbox. */
 export type Confine = (command: StartCommand, policy: Policy) => StartCommand;
 
 export interface Proof {
   readonly confine: Confine;
-  /** What the process could reach, such as "Unix sockets". */
+  /** What the sandbox failed to block, such as "Unix sockets". */
   readonly gaps: readonly string[];
 }
 
-/** Limit for the start of a Node.js process on a busy machine. */
+/** The timeout for the check. It allows for a slow Node.js start on a busy machine. */
 const PROOF_MS = 60_000;
 /** The limit of macOS for the path of a socket. */
 const SOCKET_BYTES_MAX = 103;
@@ -59,7 +62,10 @@ const own = net.createServer().listen(0, "127.0.0.1", async () => {
   process.exit(code);
 });`;
 
-/** `prepare` runs when the listeners exist. Throws if there is no sandbox that blocks TCP. */
+/**
+ * Runs the sandbox check. `prepare` sets up the sandbox after the test servers are listening. Throws unless the sandbox
+ * blocks TCP.
+ */
 export async function prove(reaper: Reaper, prepare: () => Promise<Confine>): Promise<Proof> {
   const folder = withoutLinks(await reaper.makeDirectory("idemproof-sb-"));
   const [socket, file, log] = [join(folder, "s"), join(folder, "proof.db"), join(folder, "proof.log")];

@@ -13,10 +13,13 @@ import { withoutLinks } from "./paths.ts";
 const MANAGERS = { poetry: ["env", "info", "--path"], pipenv: ["--venv"] };
 const MANAGER_MS = 20_000;
 
-/** The environment that the commands would use in the user's folder. `commands`: any text that holds them. */
+/**
+ * The Python virtual environment that the commands would use in the user's folder. `commands` is any text that contains
+ * them.
+ */
 export async function activeVenv(commands: string, directory: string): Promise<string | undefined> {
   const manager = Object.entries(MANAGERS).find(([name]) => commands.includes(`${name} run `));
-  // If the manager fails, the command fails too, and its log says why.
+  // Ignore a failure of Poetry or Pipenv. The service's command will then fail too, and log the reason.
   const asked =
     manager && (await promisify(execFile)(...manager, { cwd: directory, timeout: MANAGER_MS }).catch(() => null));
   const path = asked?.stdout.trim() || process.env["VIRTUAL_ENV"];

@@ -33,7 +33,10 @@ export async function checkRisks(target: Target, allow: readonly string[], why: 
   throw new Failure("usage", lines.join("\n  "));
 }
 
-/** `skipped`: files whose addresses do not count. */
+/**
+ * Finds the existing servers and files that the service could change without a sandbox. Files in `skipped` are not
+ * searched.
+ */
 export async function risksOf(target: Target, skipped: readonly string[] = []): Promise<readonly LiveStore[]> {
   const extent = extentOf(target);
   const { directory, root, copied, linked } = extent;

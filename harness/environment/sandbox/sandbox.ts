@@ -1,4 +1,6 @@
-/** The sandbox of one environment. It keeps the target from the developer's data and from real providers. */
+/**
+ * The sandbox of one environment. It stops the service from changing the developer's data or calling real providers.
+ */
 
 import type { Target } from "../../model/target/target.ts";
 import type { Reaper } from "../process/reaper.ts";
@@ -25,7 +27,7 @@ export interface ServiceCopy {
   readonly targetDirectory: string;
   /** The user's original of the folder in which the service runs. */
   readonly original: string;
-  /** `start.sandbox.allow` names a path in `original`. */
+  /** True if `start.sandbox.allow` lets the service write to a path inside `original`. */
   readonly writesOriginal: boolean;
   /** When the copy was complete, by `Date.now()`. Only the commands of this environment change it later. */
   readonly madeMs?: number;
@@ -36,7 +38,7 @@ const LIST = new Intl.ListFormat("en", { type: "disjunction" });
 const STEPS = ["install", "migrate", "prepare", "seed"] as const;
 const AT_RISK = "so the service can reach your own databases and real providers";
 export const NO_SANDBOX = `this machine has no sandbox, ${AT_RISK}`;
-/** The search reads the whole project, so the environments of a run share it. */
+/** Caches the result of `checkRisks` for all environments of a run, because it reads the whole project. */
 const riskChecks = new WeakMap<Target, Promise<void>>();
 
 interface Protection {
@@ -105,7 +107,7 @@ export class Sandbox {
     };
   }
 
-  /** `names`: the values of `${name}` for this command. */
+  /** Wraps a command, so that it runs in the sandbox. `names` holds its `${name}` placeholder values. */
   confine(given: StartCommand, names: Readonly<Record<string, string>>): StartCommand {
     const { copy } = this;
     const command = copy === null ? given : { ...given, env: variablesInCopy(given.env, copy) };
@@ -114,7 +116,10 @@ export class Sandbox {
   }
 }
 
-/** Says what the sandbox does not cover. Throws if this machine has none, and something is known to be at risk. */
+/**
+ * Checks the sandbox, and prints what it does not cover. Throws if there is no sandbox and the project mentions real
+ * servers or files.
+ */
 async function protectionOf(
   reaper: Reaper,
   target: Target,

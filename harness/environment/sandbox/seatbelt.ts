@@ -38,7 +38,7 @@ export function listenersIn(netstat: string): Pick<Existing, "ports" | "sockets"
   };
 }
 
-/** The last rule that matches decides. */
+/** Builds the `sandbox-exec` profile. The order matters, because the last matching rule wins. */
 export function profileOf({ addresses, paths, protectedFiles, userFiles }: Policy, existing: Existing): string {
   const sockets = existing.sockets.filter((path) => !isWithin(path, paths));
   const files = [...existing.files.filter((path) => !isWithin(path, paths)), ...protectedFiles];

@@ -10,10 +10,13 @@ import koffi from "koffi";
 type PathArguments = readonly [folder: number | null, path: number];
 
 export interface SystemCall {
-  /** Only `write` follows a symbolic link at the end of its path. `move` also stands for a hard link. */
+  /**
+   * The kind of system call. Only `write` follows a symbolic link at the end of its path. `move` includes creating a
+   * hard link.
+   */
   readonly does: "connect" | "write" | "create" | "unlink" | "move";
   readonly paths: readonly PathArguments[];
-  /** The position of the flags of `open`. The call is stopped only if they ask to write. */
+  /** The index of the `open` flags among the arguments. The call is intercepted only if they request write access. */
   readonly flags?: number;
   readonly x64: number;
   readonly arm64?: number;
@@ -85,7 +88,8 @@ const getxattr = libc.func("long getxattr(const char *path, const char *name, vo
 export function installFilter(): number {
   if (process.arch !== ARCH) throw new Error(`the sandbox needs x64 or arm64, and this is ${process.arch}`);
   const instructions = program();
-  // One buffer for `sock_fprog` and the code that it points to, so that the code cannot be collected before the call.
+  // Put `sock_fprog` and its BPF code in one buffer, so that the code cannot be garbage-collected before the system
+  // call.
   const filter = Buffer.alloc(16 + 8 * instructions.length);
   filter.writeUInt16LE(instructions.length, 0);
   filter.writeBigUInt64LE(koffi.address(filter) + 16n, 8);
@@ -131,14 +135,16 @@ function program(): readonly Instruction[] {
   ];
 }
 
-/** Calls `decide` for each stopped call. It resolves to an error number, or to 0 to let the call go on. */
+/**
+ * Calls `decide` for each intercepted system call. `decide` resolves to an errno to deny the call, or to 0 to allow it.
+ */
 export function supervise(listener: number, decide: (call: Notification) => Promise<number>): void {
   ioctlWith(listener, IOCTL.setFlags, SYNC_WAKE_UP);
   const answer = async (): Promise<void> => {
     // Restart the watch, because a signal to the reaper can look like a descriptor error and end it.
     watch.start(onReady);
     const data = Buffer.alloc(80);
-    // A signal to the caller may have ended its call meanwhile.
+    // There may be nothing to receive, because a signal can cancel the intercepted system call.
     if (!isWaiting(listener) || ioctl(listener, IOCTL.receive, data) !== 0) return;
     const call = BY_NUMBER.get(data.readInt32LE(16));
     const args = [0, 1, 2, 3].map((index) => data.readBigUInt64LE(32 + 8 * index));
@@ -155,7 +161,7 @@ export function supervise(listener: number, decide: (call: Notification) => Prom
   const watch = koffi.node.poll(listener, onReady);
 }
 
-/** Receiving would block the reaper if no call were waiting. */
+/** Whether an intercepted system call is waiting. Without one, a receive would block the reaper. */
 function isWaiting(listener: number): boolean {
   const request = Buffer.alloc(8);
   request.writeInt32LE(listener, 0);
@@ -163,7 +169,7 @@ function isWaiting(listener: number): boolean {
   return poll(request, 1, 0) === 1 && (request.readInt16LE(6) & POLLIN) !== 0;
 }
 
-/** Such as `TCP` or `UDPv6`. Empty if the descriptor is no socket. */
+/** The protocol of a socket, such as `TCP` or `UDPv6`. Empty if the descriptor is not a socket. */
 export function protocolOf(thread: number, descriptor: number): string {
   const name = Buffer.alloc(32);
   const length = Number(getxattr(`/proc/${thread}/fd/${descriptor}`, "system.sockprotoname", name, name.length));

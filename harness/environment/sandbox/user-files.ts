@@ -1,4 +1,7 @@
-/** Which files are the user's, if the service runs in a copy. Absolute paths and links still lead to them. */
+/**
+ * Decides which of the user's files to protect while the service runs in a copy. Absolute paths and symbolic links can
+ * still reach them.
+ */
 
 import { homedir } from "node:os";
 import { join } from "node:path";
@@ -11,7 +14,7 @@ import type { ProjectCopy } from "./project-copy.ts";
  */
 export const PACKAGE_CACHES = /\/node_modules\/\.cache(\/|$)|\/site-packages\/(.*\/)?__pycache__(\/|$)/;
 const SYSTEM_FOLDERS = ["/dev", "/proc", "/sys", "/run", "/var/log", ...TEMPORARY_FOLDERS];
-/** What programs keep for themselves outside a project, such as `~/.npm` and `~/go/pkg`. */
+/** Matches tool caches and state outside the project, such as `~/.npm` and `~/go/pkg`. They stay writable. */
 const OF_A_TOOL = /\/\.(?!git\/|env)|cache[^/]*\/|\/go\/pkg\/|\/go-build|\.(log|pid|lock|sock)$/i;
 
 export function userFilesOf({ root, copied, exits, caches }: ProjectCopy): UserFiles {

@@ -1,4 +1,4 @@
-/** `start.built`: as `make` does, a run builds only if a source is newer than the program. */
+/** Implements `start.built`. Like `make`, it builds the program only if a source file is newer. */
 
 import { spawnSync } from "node:child_process";
 import { existsSync, readdirSync, statSync, utimesSync } from "node:fs";
@@ -12,7 +12,7 @@ import { extentOf } from "../sandbox/copy-extent.ts";
 import { isWithin, withParents } from "../sandbox/paths.ts";
 import { pathsMatching } from "./file-pattern.ts";
 
-/** A longer walk would delay each run by seconds. */
+/** The most files and folders to scan. More would delay each run by seconds. */
 const ENTRIES_MAX = 100_000;
 const MANIFESTS = ["package.json", "pom.xml", "build.gradle", "build.gradle.kts", "go.mod", "Cargo.toml"];
 const OF_TOOLS =
@@ -108,17 +108,20 @@ function newerSource(
 export function dateBack(path: string, toMs: number): void {
   for (const program of programsAt(path)) {
     const { atime, mtimeMs } = statSync(program);
-    // A build in a container may leave a file of another user.
+    // Ignore a failure, because a build in a container may leave a file that another user owns.
     if (mtimeMs > toMs) orElse(() => utimesSync(program, atime, new Date(toMs)), undefined);
   }
 }
 
-/** The name of the file may have a `*`, as for a version. */
+/** The built files that match `path`. Its file name may contain `*`, for example in place of a version. */
 function programsAt(path: string): readonly string[] {
   return pathsMatching(dirname(path), basename(path));
 }
 
-/** Folders that a build generates. An ignored file, such as local settings, may be a source. */
+/**
+ * The folders that Git ignores, which count as build output. Ignored files are not listed, because one with local
+ * settings may be a source.
+ */
 function ignoredByGit(root: string): readonly string[] {
   if (!existsSync(join(root, ".git"))) return [];
   const words = ["ls-files", "-z", "--others", "--ignored", "--exclude-standard", "--directory"];
@@ -126,7 +129,7 @@ function ignoredByGit(root: string): readonly string[] {
   return listed.split("\0").flatMap((name) => (name.endsWith("/") ? resolve(root, name) : []));
 }
 
-/** The scripts that the commands of the journeys name. */
+/** The paths of the test scripts that the journeys' commands run. */
 function testsOf({ file }: Target, directory: string): readonly string[] {
   const names = Object.values(file.journeys ?? {}).flatMap(
     ({ command }) => command.match(/[\w./-]+\.([cm]?[jt]s|py|sh)\b/g) ?? [],

@@ -8,7 +8,10 @@ import type { Reaper } from "../process/reaper.ts";
 import { namedPorts, withUrlParts } from "./start-names.ts";
 import type { Names, TargetStart } from "./target-command.ts";
 
-/** Resolves to the names with their URL parts, and with `files` for the folder. */
+/**
+ * Writes the config files. Returns the placeholder values, extended by the parts of each URL and by `files`, the new
+ * folder.
+ */
 export async function withConfigFiles(reaper: Reaper, start: TargetStart, given: Names): Promise<Names> {
   if (start.files === undefined) return withUrlParts(given);
   const files = await reaper.makeDirectory("idemproof-files-");
@@ -21,7 +24,9 @@ export async function withConfigFiles(reaper: Reaper, start: TargetStart, given:
   return names;
 }
 
-/** A migration or a worker reads the same settings as a replica, and needs valid ports in them. */
+/**
+ * Free ports for a migration or a worker. It reads the same settings as a replica, so the ports in them must be valid.
+ */
 export async function sparePorts(start: TargetStart): Promise<Names> {
   const named = await namedPorts(start, "port");
   return { ...named, port: String(await freePort()), http2Port: String(await freePort()), replica: "0" };

@@ -7,12 +7,12 @@ const PARTS = "${postgres.user}:${postgres.password}@${postgres.host}:${postgres
 const ADDRESS = "${postgres.host}:${postgres.port}/${postgres.database}";
 const MYSQL_PARTS = PARTS.replaceAll("postgres", "mysql");
 
-/** Longer than any stack trace. */
+/** How much of the end of a log is searched. It is more than the longest stack trace. */
 const LOG_CHARACTERS_MAX = 65_536;
 
 type Rule = readonly [pattern: RegExp, fix: (name: string) => string | LikelyFix];
 
-/** The first rule that matches wins. `name` is the first group of the pattern that matched. */
+/** Known errors and their fixes. The first match wins, and its first non-empty capture group is passed as `name`. */
 const RULES: readonly Rule[] = [
   [
     /The "no new privileges" flag is set/,
@@ -151,7 +151,7 @@ export function likelyFix(log: string, ports?: readonly string[]): LikelyFix | n
     return typeof found === "string" ? { text: found } : found;
   }
   if (ports === undefined || ports.some((one) => log.includes(one))) return null;
-  // Some servers do not say which port was taken.
+  // Give general advice, because some servers do not log which port was in use.
   return isPortTaken(log) ? { text: portFix("seems to listen on a fixed port") } : null;
 }
 
@@ -159,14 +159,14 @@ function addressFix(before: string, address: string, after = ""): LikelyFix {
   return { text: `${before} "${address}"${after}`, address };
 }
 
-/** The port that a command could not get, unless it is one of `ports`. */
+/** The port that the log reports as already in use, ignoring those in `ports`. */
 export function takenPortIn(log: string, ports: readonly string[] = []): string | undefined {
   const lines = log.split("\n").filter(isPortTaken);
   const named = lines.flatMap((line) => [...line.matchAll(PORT)].map(([, port = ""]) => port));
   return named.findLast((port) => !ports.includes(port));
 }
 
-/** The log says that this port is for a debugger, metrics, or the like. */
+/** Whether the log mentions this port only for a secondary server, such as a debugger or metrics. */
 export function isOfOtherServer(log: string, port: number): boolean {
   const lines = log.split("\n").filter((line) => line.includes(String(port)));
   return lines.length > 0 && lines.every((line) => OTHER_SERVER.test(line));

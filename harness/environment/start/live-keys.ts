@@ -7,9 +7,11 @@ import { templatesOf } from "../../model/target/target-start.ts";
 import { type Project, variablesOf } from "../compose/project.ts";
 import { ownEnvironment } from "../process/reaper.ts";
 
-/** Secret and restricted keys. A publishable key cannot charge. */
+/**
+ * Matches Stripe's live secret and restricted keys. Publishable keys are ignored, because they cannot create charges.
+ */
 const LIVE_KEY = /(?<![a-z])[sr]k_live_[a-z0-9]/i;
-/** Frameworks load these by themselves. */
+/** The env files that frameworks load automatically. */
 const ENV_FILES = [".env", ".env.local"];
 
 /** The warnings already printed, because each environment of a run finds the same keys. */
@@ -24,7 +26,7 @@ export async function warnOfLiveKeys(target: Target, project?: Project): Promise
   );
 }
 
-/** The names of the places, never their values. */
+/** Lists the variables and files that contain a live key. It never returns the key itself. */
 async function liveKeyPlaces({ file: { start }, directory }: Target, project?: Project): Promise<readonly string[]> {
   if (start === undefined) return [];
   const inherited = Object.entries(ownEnvironment()).filter(([name]) => !(name in start.env));
@@ -34,10 +36,10 @@ async function liveKeyPlaces({ file: { start }, directory }: Target, project?: P
       .map(([name, text]) => [`${name} of the service ${service}`, text]),
   );
   const ofFiles = ENV_FILES.map(async (name) => {
-    // Most targets have no such file.
+    // Ignore a missing env file. Most projects have none.
     const text = await readFile(resolve(directory, start.directory ?? ".", name), "utf8").catch(() => "");
     const lines = [...text.matchAll(/^\s*(?:export\s+)?(\w+)\s*=(.*)$/gm)];
-    // A variable that is set wins over the file.
+    // Skip variables that `start.env` sets, because they override the file.
     return lines.flatMap(([, variable = "", value]) =>
       variable in start.env ? [] : [[`${variable} in ${name}`, value]],
     );

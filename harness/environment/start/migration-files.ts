@@ -1,4 +1,7 @@
-/** Tells migrations from the other files of their folder. `init` and the check of a run must agree on that. */
+/**
+ * Distinguishes migrations from other files in the same folder. `init` and the check before a run both use it, so that
+ * they agree.
+ */
 import { basename, dirname } from "node:path";
 
 /** The names of files that undo a migration. `grep -Ei` reads this pattern too. */
@@ -8,7 +11,10 @@ const TEARDOWN_NAME = /^[\d_-]*(drop|reset)([_-]?(all|tables|db|database|schema)
 
 export const byVersion = new Intl.Collator("en", { numeric: true }).compare;
 
-/** Some tools give each migration a numbered folder, with the same file name in each. */
+/**
+ * Whether the version is in the folder's name. Some tools put each migration in a numbered folder with a fixed file
+ * name.
+ */
 export function hasOwnFolder(path: string): boolean {
   return /^\d/.test(basename(dirname(path))) && !VERSION.test(basename(path));
 }
@@ -22,7 +28,10 @@ export function isInSeries(path: string): boolean {
   return versionOf(path) !== undefined || /migrat/i.test(basename(dirname(path)));
 }
 
-/** Whether a deployment applies this file of a series. `002_drop_index.sql` is such a file, and `99_reset.sql` is not. */
+/**
+ * Whether the file is a forward migration that a deployment applies. `002_drop_index.sql` is one, and `99_reset.sql` is
+ * not.
+ */
 export function isForward(path: string, text: string, series: readonly string[]): boolean {
   const hasTwin = series.some((other) => other !== path && versionOf(other) === versionOf(path));
   const isUndo =
@@ -36,7 +45,10 @@ export function changesSchema(text: string): boolean {
   return /\b(create|alter|drop)/i.test(withoutComments(text).replaceAll(/\b(created|dropped)\w*/gi, ""));
 }
 
-/** A numbered migration may remove a table for good, so it never counts. */
+/**
+ * Whether the file is a cleanup script that only drops or deletes. Always false for a numbered migration, which may
+ * drop a table on purpose.
+ */
 export function onlyRemoves(path: string, text: string): boolean {
   const code = withoutComments(text);
   const removes = /\b(drop\s+(table|schema)|truncate|delete\s+from)\b/i.test(code);

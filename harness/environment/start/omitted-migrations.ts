@@ -34,7 +34,8 @@ function omittedMigrations(start: Start, directory: string): readonly string[] {
   const folders = [...commands.matchAll(/\bcd +["']?([^\s"';&)]+)/g)].map(([, one = ""]) => resolve(directory, one));
   const named = fileWordsIn(commands).flatMap((word) => [directory, ...folders].flatMap((base) => find(word, base)));
   const covered = new Set([...named, ...(start.skipMigrations ?? []).flatMap((one) => find(one))]);
-  // A command may load extensions or seeds by name, and leave the tables to a migration tool.
+  // Consider only files that create tables. A command may list extension or seed files, and leave the schema to a
+  // migration tool.
   const creating = named.filter(
     (path) => (path.endsWith(".sql") || versionOf(path) !== undefined) && /create[\s_]*table/i.test(textOf(path)),
   );
@@ -58,12 +59,15 @@ function seriesOf(path: string): string {
   return hasOwnFolder(path) ? `${dirname(dirname(path))}/*/${basename(path)}` : `${dirname(path)}/*${extname(path)}`;
 }
 
-/** A merged branch can add a migration between two others, so each one after the oldest counts. */
+/**
+ * Whether `path` may be newer than the oldest applied migration. The oldest is used, because a merged branch can add a
+ * migration between two others.
+ */
 function mayFollow(oldest: string, path: string): boolean {
   return versionOf(oldest) === undefined || (versionOf(path) !== undefined && byVersion(oldest, path) < 0);
 }
 
-/** One folder may hold the migrations of several databases. */
+/** Whether two migrations are for the same SQL dialect. One folder may hold migrations for several databases. */
 function isFor(named: string, path: string): boolean {
   const [ours, theirs] = [named, path].map((one) => DIALECT.exec(basename(one))?.[1]);
   return ours === undefined || theirs === undefined || ours === theirs;

@@ -1,7 +1,7 @@
-/** How long to wait for a process of the service: for its given time, and after that as long as it makes progress. */
+/** A startup timeout that is extended while the process still makes progress. */
 import { type Checks, ProgressSigns, type Watched } from "./progress-signs.ts";
 
-/** A start may be silent for half of its given time, but not for longer than this. */
+/** The wait continues after each sign of progress for half of the configured timeout, but at most this long. */
 const SILENCE_MS_MAX = 60_000;
 /** The hard limit for a process that always seems to make progress. The smaller of the two values applies. */
 const OVERTIME = { times: 30, maxMs: 20 * 60_000 };
@@ -35,7 +35,7 @@ export class Patience {
     return Math.min(this.#silenceMs / LOOKS.perSilence, LOOKS.everyMsMax);
   }
 
-  /** Call it again and again during the wait. */
+  /** Checks for progress, and returns true once the wait has timed out. Call this repeatedly. */
   async isOver({ isServing, respondingMs }: Checks = UNCHECKED): Promise<boolean> {
     const nowMs = this.#waitedMs;
     if (nowMs < Math.min(this.#silenceMs, UNWATCHED_MS)) return false;
@@ -45,7 +45,7 @@ export class Patience {
     return nowMs > this.#endMs;
   }
 
-  /** For the message when the wait is over, such as `within 500 ms (start.readyMs)`. */
+  /** Describes the timeout for an error message, such as `within 500 ms (start.readyMs)`. */
   inWords(key: string): string {
     const given = `within ${this.#givenMs} ms (${key})`;
     if ((this.#progressMs ?? 0) <= this.#givenMs) return given;

@@ -22,13 +22,16 @@ export interface Watched {
   readonly databases?:
     | readonly { readonly url: string; readonly store: { readonly statements?: StatementReader } }[]
     | undefined;
-  /** Matches what the process logs about the checks of its readiness. */
+  /** Matches log lines that our own readiness checks cause. They do not count as progress. */
   readonly echo?: RegExp | undefined;
 }
 
-/** What the checks of readiness have found since the last look. */
+/** The results of the readiness checks since progress was last checked. */
 export interface Checks {
-  /** The process responds, and does not say that it is starting. Its work may then be that of a running service. */
+  /**
+   * True if the process responds with a status other than 503. Its CPU time and statements may then be normal work, and
+   * not startup progress.
+   */
   readonly isServing: boolean;
   /** How long the process took to respond to the checks. That much CPU time does not count as progress. */
   readonly respondingMs: number;
@@ -46,13 +49,16 @@ export class ProgressSigns {
   #workedMs = 0;
   #running: readonly string[] = [];
 
-  /** `spanMs`: the time within which one sign is expected. */
+  /** `spanMs` is the interval in which at least one sign of progress is expected. */
   constructor(watched: Watched, spanMs: number) {
     this.#watched = watched;
     this.#workMs = WORKING_SHARE * spanMs;
   }
 
-  /** The progress since the last look in words, or null. The first look covers the time since the start. */
+  /**
+   * Describes the progress since the previous call, or since the start for the first call. Returns null if there was
+   * none.
+   */
   async look({ isServing, respondingMs }: Checks): Promise<string | null> {
     const line = await this.#newLine();
     const statement = isServing ? undefined : await this.#statement();
@@ -84,7 +90,7 @@ export class ProgressSigns {
     const { databases = [] } = this.#watched;
     const signal = AbortSignal.timeout(STATEMENTS_MS);
     const asked = databases.map(({ store, url }) => store.statements?.(url, signal, STATEMENTS_MS) ?? []);
-    // A database that does not respond shows no progress.
+    // Treat a database that does not respond as showing no progress.
     const found = await Promise.all(asked).catch(() => []);
     const statements = found.flat();
     const before = this.#running;

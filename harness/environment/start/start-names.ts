@@ -1,4 +1,4 @@
-/** Which `${names}` a target's `start` uses, and the values of those that are not the URL of a server. */
+/** Finds the `${name}` placeholders that `start` uses, and computes the values of ports and URL parts. */
 import { unescape as decoded } from "node:querystring";
 import { hostOf } from "../../core/host.ts";
 import { namesIn, type URL_PARTS, withoutParts } from "../../core/placeholder.ts";
@@ -14,7 +14,7 @@ export function usedNames(start: TargetStart): ReadonlySet<string> {
   return withoutParts(namesByPart(start).flat());
 }
 
-/** Does a command, or a map of variables, have only one of the user and the password of this store? */
+/** Whether a command or a set of variables uses the store's user name without its password, or the reverse. */
 export function hasHalfLogin(start: TargetStart, store: string): boolean {
   return namesByPart(start).some((names) => names.includes(`${store}.user`) !== names.includes(`${store}.password`));
 }
@@ -35,7 +35,7 @@ export async function namedPorts(start: TargetStart, kind: "port" | "sharedPort"
   return ports;
 }
 
-/** The file, with these ports in the `forward` of each dependency. */
+/** Fills in the port placeholders in each dependency's `forward` URL. */
 export function withForwardPorts(file: TargetFile, ports: Names): TargetFile {
   if (file.dependencies === undefined) return file;
   const filled = Object.entries(file.dependencies).map(([name, one]) => [

@@ -12,27 +12,27 @@ import type { Checks } from "./progress-signs.ts";
 
 /** How many ports are tried if a server finds its port taken. */
 const TRIES_MAX = 3;
-/** The pause grows with the wait, so that the checks take no processor time from a slow start. */
+/** The pause between readiness checks. It grows over time, so that the checks do not take CPU from a slow start. */
 const BETWEEN_CHECKS = { minMs: 10, maxMs: 200, shareOfWait: 0.02 };
 
 const SILENT = "it neither listens nor logs. Check that the command starts the server, and on the port ${port}";
 
-/** A check has found that nothing listens yet. */
+/** Thrown by a readiness check if the port is not open yet. */
 export class ClosedPort extends Error {}
 
-/** A check has found that the server does not respond yet, or does not take messages yet. */
+/** Thrown by a readiness check if the server does not respond or consume messages yet. */
 export class NoResponse extends Error {}
 
 export interface Readiness {
-  /** The server in messages, such as "PostgreSQL". */
+  /** The server's name in messages, such as "PostgreSQL". */
   readonly name: string;
-  /** Its number, if the server is a replica of the target. */
+  /** The replica's number, if the server is a replica of the service. */
   readonly replica?: number;
   readonly readyMs: number;
   /** Where the user can change `readyMs`, such as `start.readyMs`. */
   readonly readyMsKey?: string;
   readonly signal: AbortSignal;
-  /** For a replica, which may take longer while it makes progress. */
+  /** Creates a timeout that is extended while the process makes progress. Used for replicas. */
   readonly patienceFor?: (process: KeptProcess) => Patience;
   /** For a replica: suggests a fix from its log. */
   readonly fixIn?: (log: string) => LikelyFix | null;
@@ -45,11 +45,11 @@ export interface ServerStart<Server> extends Readiness {
   readonly port?: number | undefined;
   /** `tries` counts from 1. */
   start(port: number, tries: number): Promise<Server>;
-  /** Asks the server once. Throws while it is not ready, and says why. */
+  /** Runs one readiness check. Throws an error with the reason if the server is not ready. */
   check(server: Server): Promise<void>;
 }
 
-/** Another process may take the port before the server listens there. Then the server is started on another port. */
+/** Starts the server and waits until it is ready. Retries on another port if another process takes the port first. */
 export async function startOnFreePort<Server extends { readonly process: KeptProcess }>(
   options: ServerStart<Server>,
 ): Promise<Server> {
@@ -107,7 +107,7 @@ export async function untilReady(
   }
 }
 
-/** Only the status 503 says that a service is still starting. */
+/** Classifies a failed readiness check. Of all response statuses, only 503 means that the service is still starting. */
 function checksOf(problem: unknown, tookMs: number): Checks {
   if (problem instanceof ClosedPort || problem instanceof NoResponse) return { isServing: false, respondingMs: 0 };
   return { isServing: !(problem instanceof Failure && problem.refusal?.status === 503), respondingMs: tookMs };

@@ -1,4 +1,4 @@
-/** A command of a target file as Idemproof runs it. */
+/** Turns a command from the target file into a shell command with its variables, folder, and sandbox. */
 
 import { filledIn, isReplicaName, namesIn } from "../../core/placeholder.ts";
 import type { TargetFile } from "../../model/target/target.ts";

@@ -1,19 +1,20 @@
-/** Compares the statements that passed during two requests, and finds those that every request of the operation sends. */
+/** Compares the database statements of two sample requests, to find those that every request of the operation sends. */
 
 import type { WrittenTables } from "../../model/run/controls.ts";
 import type { LearnedPlace, StatementFault } from "../../model/run/statement-fault.ts";
 import type { SeenStatement } from "../../store-proxy/moments.ts";
 import { shortName } from "../../store-proxy/statement-watch.ts";
 
-/** A statement that passed while one request was in flight. */
+/** A statement that the store proxy saw while a sample request was in flight. */
 export interface Sighting extends SeenStatement {
   /**
-   * - `named`: it has a key, marker, or long id of the request.
-   * - `inferred`: its transaction has one, or it has a short id.
+   * Whether the statement belongs to the request:
+   * - `named`: it contains the request's key, marker, or a long id.
+   * - `inferred`: its transaction contains such a value, or it contains a short id.
    * - `other`: it belongs to another operation.
    */
   readonly whose: "named" | "inferred" | "other" | "unknown";
-  /** Equal for the statements of one connection. */
+  /** Identifies the database connection that sent the statement. */
   readonly session?: object;
   readonly facts?: StatementFacts;
 }
@@ -23,7 +24,7 @@ interface StatementFacts {
   readonly database: string;
   readonly login?: string | undefined;
   readonly faults: readonly StatementFault[];
-  /** An earlier statement has opened its transaction. */
+  /** True if the statement runs in a transaction that an earlier statement opened. */
   readonly isInTransaction: boolean;
 }
 
@@ -37,11 +38,11 @@ export interface Sightings {
 export interface Habits {
   /** Null if no write was seen. */
   readonly tables: WrittenTables | null;
-  /** A write that cannot be recognised in other requests, in words. */
+  /** Describes a write of the sample request that cannot be recognised in other requests, or null. */
   readonly unrecognised: string | null;
-  /** The service read a table meanwhile. */
+  /** True if the service read any table during the sample requests. */
   readonly readsTables: boolean;
-  /** Where a fault can be injected. */
+  /** The statements at which a fault can be injected. */
   readonly places?: readonly LearnedPlace[];
 }
 
@@ -72,7 +73,10 @@ export function anonymousWritesOf({ first, second, idle }: Sightings): readonly 
   return second.filter((one) => one.whose === "unknown" && isWrite(one) && isAmong(first, one) && !isAmong(idle, one));
 }
 
-/** `ofTimers`: the tables that the replicas wrote before the first request. */
+/**
+ * Summarises what an operation's requests read and write. `ofTimers` lists the tables that the replicas wrote before
+ * any request.
+ */
 export function habitsOf(sightings: Sightings, ofTimers: readonly string[]): Habits {
   const { first, second, idle } = sightings;
   const anonymous = anonymousWritesOf(sightings);
@@ -96,7 +100,10 @@ function isWrite(one: Sighting): boolean {
   return one.statement.writes.length > 0 || mayWriteAnywhere(one);
 }
 
-/** The functions of PostgreSQL, such as `pg_advisory_lock`, write no table. */
+/**
+ * Whether a statement may write unknown tables. PostgreSQL's built-in functions, such as `pg_advisory_lock`, write
+ * none.
+ */
 function mayWriteAnywhere({ statement: { touchesAll, writes, text } }: Sighting): boolean {
   return touchesAll && writes.length === 0 && !/\b(pg_\w+|set_config)\(/.test(text);
 }

@@ -1,12 +1,15 @@
 /** Limits how long statements are refused, because a service may retry a statement forever while its client waits. */
 import { REFUSED_RETRIES_MAX, REFUSING_MS } from "../../model/run/tolerances.ts";
 
-/** The refusals of one key since one of its requests last began or ended. */
+/**
+ * Counts the statements refused for one idempotency key. A new count starts whenever a request with that key begins or
+ * ends.
+ */
 export class RefusalLimit {
   #left: number;
   #endsAtMs: number | null = null;
 
-  /** `requests`: how many requests with the key are open and must fail. */
+  /** `requests` is the number of requests in flight with this key that must fail. */
   constructor(requests: number) {
     this.#left = requests + REFUSED_RETRIES_MAX;
   }

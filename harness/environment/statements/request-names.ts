@@ -1,38 +1,46 @@
-/** Finds the request that has sent a statement, by the key, the marker, or the id of a resource among its values. */
+/**
+ * Finds which request sent a statement, by searching its values for an idempotency key, an operation marker, or a
+ * resource id.
+ */
 
 import { NameIndex, type NameOwner } from "../../model/run/name-index.ts";
 import { namesOfKey } from "../../model/target/key-forms.ts";
 import type { Attempt } from "../../model/target/operation.ts";
 
-/** Markers of a run, UUIDs, and hashes. */
+/** Matches Idemproof's operation markers, UUIDs, and hashes. */
 const NAMES = /ip[0-9a-f]{8}-[0-9a-f]{16}|[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|[0-9a-f]{32,128}/gi;
-/** A shorter id may equal an amount or another value by chance. */
+/**
+ * The minimum length of an id that identifies a request. A shorter id may equal an amount or another value by chance.
+ */
 const DISTINCT_CHARACTERS = 8;
 
 export interface Sender extends Pick<Attempt, "key" | "reference" | "endpoint"> {
-  /** Values from its `setup` that no other operation has. */
+  /** Ids from the operation's `setup` step that no other operation has. */
   readonly ids?: readonly string[];
 }
 
-/** In lower case: the texts that occur only in this request's statements and rows. */
+/** The lower-case strings that occur only in this request's statements and rows. */
 export function distinctNamesOf({ key, reference, ids = [] }: Sender): readonly string[] {
   const names = [reference, ...(key === null ? [] : namesOfKey(key)), ...ids];
   return names.filter(isDistinct).map((name) => name.toLowerCase());
 }
 
-/** The duplicates of a request have the same owner. */
+/** The id to which a request's statements are attributed. Duplicates of the request share it. */
 export function ownerIn({ key, reference }: NameOwner): string {
   return key ?? reference;
 }
 
 export class RequestNames {
-  /** A name counts only as a whole: a key that contains the UUID of another key must not take its statements. */
+  /**
+   * Indexes requests by their whole key or marker. So a key that contains another key's UUID does not get that key's
+   * statements.
+   */
   readonly #index = new NameIndex(wordsIn, (name) => [name.toLowerCase()]);
   readonly #endpoints = new Map<string, string>();
-  /** Ids have no common form, so each one is searched for, and only while its request is in flight. */
+  /** The resource ids of the requests in flight. Ids have no common format, so each needs its own text search. */
   readonly #inFlight = new Set<{ readonly owner: string; readonly ids: readonly string[] }>();
 
-  /** Call the returned function when the request has ended. */
+  /** Registers a request before it is sent. Call the returned function when the request has ended. */
   expect(sender: Sender): () => void {
     const owner = ownerIn(sender);
     this.#index.note(sender, null);
@@ -51,7 +59,7 @@ export class RequestNames {
 
   ownerOf(values: string): string | null {
     for (const { byMarker, byKey, byId } of this.#index.ownersOf(values)) {
-      // Of several requests with one name, the latest is the likeliest to be in flight.
+      // If several requests match, choose the latest, because it is most likely still in flight.
       const latest = byMarker.at(-1) ?? byKey.at(-1) ?? byId.at(-1);
       if (latest !== undefined) return ownerIn(latest);
     }

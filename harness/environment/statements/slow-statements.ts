@@ -15,7 +15,7 @@ export class SlowStatements {
   /** Extra time for each hold. A repeated scenario sets it, so that its next steps find the request in flight. */
   extraMs = 0;
 
-  /** `paused`: the replicas that are paused at each moment. */
+  /** `paused` is the live set of the numbers of paused replicas. */
   constructor(paused: ReadonlySet<number>) {
     this.#paused = paused;
   }
@@ -29,7 +29,7 @@ export class SlowStatements {
     for (const key of keys) this.#awaited.delete(key);
   }
 
-  /** Resolves when the statement may go on. */
+  /** Delays a statement by at least `ms`, once per key. Resolves when the statement may continue. */
   async hold(owner: string, { replica, step }: Passing, ms: number): Promise<void> {
     const held = this.#held.get(replica) ?? 0;
     if (held >= HELD_MAX || this.#slowed.has(owner)) return;

@@ -1,6 +1,6 @@
 /**
- * Failpoints of a target that has none of its own: the statements of its requests. A fault that is placed at a phase
- * fires while the statement, or its response, is held at the store proxy.
+ * Uses a request's database statements as failpoints, for a service that has none. The store proxy holds the statement
+ * or its response while the fault is injected.
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
@@ -23,7 +23,7 @@ import { StatementStrike } from "./statement-strike.ts";
 /** How long a failed request may try to undo its work. */
 const UNDOING_MS = 200;
 
-/** A request that fails sends its next statement within this time. */
+/** How long to wait for a request's next statement, when that statement must be refused. */
 const NEXT_MS = 1_000;
 
 const LOOK_EVERY_MS = 20;
@@ -32,7 +32,7 @@ interface Armed extends Placed {
   readonly strike: Injection;
   /** An alternative statement at which the fault also fires. */
   readonly detour: Moment | undefined;
-  /** For each moment, how many statements of its name the request has sent. */
+  /** For each injection point, how many matching statements the request has sent so far. */
   readonly passes: Map<Moment, number>;
   /** Resolves when the fault is healed, which releases a hanging statement. */
   readonly healed: Promise<void>;
@@ -41,9 +41,12 @@ interface Armed extends Placed {
 export class StatementFailpoints {
   /** What each endpoint's requests were seen to read and write. */
   readonly habits = new Map<string, Habits>();
-  /** By endpoint: the tables from which the ground truth reads its effects. */
+  /** For each endpoint, the tables that the target file's queries read to count its effects. */
   readonly effectTables = new Map<string, readonly string[]>();
-  /** Keys whose connection a fault has cut. The runner takes each one out when it records that. */
+  /**
+   * The idempotency keys of requests whose database connection a fault has cut. The runner removes a key when it
+   * records the cut.
+   */
   readonly cutKeys = new Set<string>();
   readonly #watch: StatementWatch;
   readonly #moments = new Map<string, Moments>();
@@ -54,7 +57,7 @@ export class StatementFailpoints {
   readonly #followers = new Set<{ readonly key: string; readonly hear: (seen: SeenStatement) => void }>();
   /** How long a slow request takes, or null if requests are not slowed. */
   #slowMs: number | null = null;
-  /** Requests that are to be slow or to fail, by their owners. */
+  /** The requests that must be slowed down or made to fail, by idempotency key or marker. */
   readonly #conditions = new Map<
     string,
     { readonly condition: Condition; readonly requests: number; readonly refusals: RefusalLimit }
@@ -143,7 +146,10 @@ export class StatementFailpoints {
     else this.#conditions.set(owner, { condition, requests, refusals: new RefusalLimit(requests) });
   }
 
-  /** The statements that pass while `send` runs, and whether they are those of this request. `send` sees the list grow. */
+  /**
+   * Records the statements seen while `send` runs, and whether each belongs to this request. `send` receives the live
+   * list.
+   */
   async statementsOf(
     { key, reference }: Sender,
     send: (seen: readonly Sighting[]) => Promise<unknown>,
@@ -180,7 +186,7 @@ export class StatementFailpoints {
     return () => void this.#followers.delete(follower);
   }
 
-  /** As `Failpoints.arm`. */
+  /** Sets up a fault at a statement, like `Failpoints.arm`. Returns a function that removes the fault. */
   arm(placed: Placed, strike: Injection, detour?: Moment): () => void {
     if (this.#bare.size === 0) return () => undefined;
     const { promise: healed, resolve: heal } = deferred();
@@ -255,7 +261,7 @@ export class StatementFailpoints {
   async #inject(armed: Armed, moment: Moment, passing: Passing): Promise<Decision> {
     // Let the statement pass if the injection fails. The runner reports that error.
     const directive = await armed.strike(passing.replica, moment.words).catch((): Directive => ({ do: "go" }));
-    // Outside of a transaction the database commits by itself, even if the process is frozen.
+    // Move a delay or a hang to after an autocommit, because a real database commits it even if the service is frozen.
     const isCommitting = moment.position === "before" && passing.step.isSplitCommit;
     if (isCommitting && (directive.do === "delay" || directive.do === "hang")) {
       this.#afterCommit.set(passing, () => this.#follow(directive, armed, { ...moment, position: "after" }, passing));

@@ -1,4 +1,6 @@
-/** Finds the statements of a plain request at which a fault can be injected, and recognises them in other requests. */
+/**
+ * Finds the statements of a fault-free request at which faults can be injected, and recognises them in later requests.
+ */
 import type { LearnedPlace } from "../../model/run/statement-fault.ts";
 import type { SeenStatement } from "../../store-proxy/moments.ts";
 import type { Sighting, Sightings } from "./own-statements.ts";

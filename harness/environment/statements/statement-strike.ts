@@ -1,4 +1,4 @@
-/** One fault that waits at the store proxy for a statement of the next request. */
+/** Injects one fault at the store proxy, into a chosen statement of the next request. */
 
 import type { Injection } from "../../model/run/controls.ts";
 import type { LearnedPlace, StatementFault } from "../../model/run/statement-fault.ts";
@@ -10,7 +10,10 @@ import { placeName } from "./statement-places.ts";
 
 /** How long to wait for the statement, because the target may send it shortly after its response. */
 const AFTER_RESPONSE_MS = 150;
-/** Most clients connect again within this time. Until then the next request may fail before it meets its own fault. */
+/**
+ * How long to wait for the database client to reconnect. Before that, the next request could fail without reaching its
+ * own fault.
+ */
 const RECONNECT_MS = 250;
 const LOOK_EVERY_MS = 10;
 
@@ -54,7 +57,7 @@ export class StatementStrike {
     return this.#fault === "reply-lost" ? "cut" : this.#fault;
   }
 
-  /** Call it after the response. */
+  /** Removes the fault and reports whether it fired. Call this after the request's response. */
   async end(): Promise<Injection> {
     await until(() => this.#hit !== null, AFTER_RESPONSE_MS, LOOK_EVERY_MS);
     for (const proxy of this.#proxies) proxy.joinsReplies = false;

@@ -12,7 +12,9 @@ export interface ProxiedRoutes {
   readonly routes: readonly Names[];
 }
 
-/** `routes`: the URLs by which each replica reaches servers over links of its own. */
+/**
+ * Opens a store proxy for each replica. `routes` holds each replica's Toxiproxy URLs, to which its proxy then forwards.
+ */
 export async function proxiedRoutes(
   routes: readonly Names[],
   databases: readonly Database[],

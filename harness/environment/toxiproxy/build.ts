@@ -1,4 +1,7 @@
-/** Builds the pinned server with Go. Its version is then "git", because only releases set it when they link. */
+/**
+ * Builds the pinned Toxiproxy version with Go. The result reports its version as "git", because only release builds set
+ * the number.
+ */
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { withTimeLimit } from "../../burst/time-limit.ts";
@@ -9,13 +12,13 @@ import type { StartContext } from "./launch.ts";
 import { TOXIPROXY_VERSION } from "./server.ts";
 
 const PACKAGE = `github.com/Shopify/toxiproxy/v2/cmd/server@v${TOXIPROXY_VERSION}`;
-/** A build takes half a minute on two cores, and longer beside scenarios or over a slow line. */
+/** The build timeout. A build takes half a minute on two cores, and longer while scenarios run or on a slow network. */
 const BUILD_MS = 600_000;
-/** With an empty build cache. The number differs a little between versions of Go. */
+/** About how many packages Go compiles with an empty build cache, depending on its version. Used to show progress. */
 const PACKAGES = 270;
 const TELL_EVERY_MS = 1_000;
 
-/** Returns the path of the server in the directory. */
+/** Builds Toxiproxy into `directory`, and returns the path of the program. */
 export async function build(directory: string, context: StartContext): Promise<string> {
   // Build at the lowest priority, because slowed scenarios would lose their leases and become inconclusive. A priority
   // cannot be raised again, so the build restarts once the run waits for it. Go reuses what it has compiled.
@@ -27,7 +30,7 @@ export async function build(directory: string, context: StartContext): Promise<s
 /** Returns false if a low-priority build was stopped because the run is waiting for it. */
 async function compile(directory: string, context: StartContext, priority: "lowest" | "usual"): Promise<boolean> {
   const { reaper, logs, env, secrets, signal, onFetch, awaited } = context;
-  // The reaper runs the build, and ends it with the run.
+  // Start the build through the reaper, so that it stops when the run ends.
   const go = await reaper.start({
     file: "go",
     args: ["install", "-v", PACKAGE],

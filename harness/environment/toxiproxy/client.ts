@@ -1,8 +1,8 @@
 /**
- * Speaks to a Toxiproxy server. Only this file does. The calls of `toxiproxy-node-client` have no time limit, and its
- * errors lack the reason of the server. So it gets an HTTP client that has both.
+ * The only module that calls Toxiproxy's API. It gives `toxiproxy-node-client` a custom HTTP client, which adds
+ * timeouts and the server's error messages.
  *
- * Toxiproxy affects TCP connections, not single requests. To affect one attempt, send it on a connection of its own.
+ * Toxiproxy affects TCP connections, not single requests. To affect one request, send it on its own connection.
  */
 import { randomBytes } from "node:crypto";
 import { Toxiproxy as Server, type Proxy as ServerProxy } from "toxiproxy-node-client";
@@ -29,7 +29,7 @@ export interface Link extends Pick<FaultyLink, "add" | "cut"> {
 }
 
 interface LinkOptions {
-  /** Letters, digits, dots, and dashes. Two open links cannot have the same name. */
+  /** The link's name, which must be unique among open links. It may contain letters, digits, dots, and dashes. */
   readonly name: string;
   /** `host:port`, as the Toxiproxy server reaches it. */
   readonly upstream: string;
@@ -70,14 +70,14 @@ export function linksOf(server: ToxiproxyServer, callMs = CALL_MS): Toxiproxy {
   };
 }
 
-/** A server that lacks what Idemproof needs. */
+/** Thrown if the Toxiproxy server is too old. */
 export class OldServer extends Failure {
   constructor(where: string, version: string) {
     super("not-ready", `${where} is Toxiproxy ${version}, which is too old: expected 2.7 or newer`);
   }
 }
 
-/** Throws when no Toxiproxy responds there, or an old one. */
+/** Returns the version of the Toxiproxy server at `url`. Throws if there is none, or if it is too old. */
 export async function versionAt(url: string, callMs = CALL_MS): Promise<string> {
   const { host } = new URL(url);
   const text = (await apiAt(url, callMs).getVersion()).trim();
@@ -97,7 +97,7 @@ function linkOf(proxy: ServerProxy, host: string, closed: () => void): Link {
     port: Number(listen.slice(listen.lastIndexOf(":") + 1)),
     add: async (toxic) => {
       added += 1;
-      // The server refuses a second toxic of one kind without a name of its own.
+      // Give each toxic a unique name. Otherwise Toxiproxy rejects a second toxic of the same type.
       const name = `${toxic.toxic}-${added}`;
       const found = await proxy.addToxic({ name, stream: toxic.direction, toxicity: 1, ...apiFormat(toxic) });
       return () => unlessGone(found.remove());
@@ -114,8 +114,8 @@ function linkOf(proxy: ServerProxy, host: string, closed: () => void): Link {
 }
 
 /**
- * A toxic, a link, or a whole server that no longer exists has no effect, so healing it succeeds. Idemproof reports
- * the end of the server elsewhere. A server that does not respond in time may still apply it, so that stays an error.
+ * Awaits the removal of a fault, and ignores the error if the toxic, the link, or the server no longer exists. A
+ * stopped server is reported elsewhere. A timeout stays an error, because the fault may still be active.
  */
 async function unlessGone(work: Promise<unknown>): Promise<void> {
   try {
@@ -137,7 +137,7 @@ class Refusal extends Error {
   }
 }
 
-/** Nothing responded. */
+/** Thrown if the Toxiproxy server cannot be reached. */
 class Unreachable extends Failure {}
 
 function apiAt(url: string, callMs: number): Server {

@@ -13,7 +13,7 @@ import { launch, type StartContext } from "./launch.ts";
 import { checkProgram } from "./program.ts";
 import { TOXIPROXY_VERSION, type ToxiproxyServer } from "./server.ts";
 
-/** Names another image, such as one from a registry of the user's own. */
+/** The environment variable that overrides the Toxiproxy image, for example to use a private registry. */
 const IMAGE_VARIABLE = "IDEMPROOF_TOXIPROXY_IMAGE";
 
 export function imageIn(env: StartContext["env"]): string {
@@ -21,7 +21,7 @@ export function imageIn(env: StartContext["env"]): string {
 }
 
 const ENGINE_MS = 5_000;
-/** The image has 20 MB. */
+/** The timeout for pulling the 20 MB image. */
 const PULL_MS = 120_000;
 
 export async function startInDocker(context: StartContext): Promise<ToxiproxyServer> {
@@ -42,7 +42,7 @@ export async function startInDocker(context: StartContext): Promise<ToxiproxySer
   });
 }
 
-/** `--toxiproxy container`: the user asked for a container, so a failure ends the run. */
+/** Starts Toxiproxy for `--toxiproxy container`. A failure ends the run, because the user asked for a container. */
 export async function startOnlyInDocker(context: StartContext): Promise<ToxiproxyServer> {
   try {
     return await startInDocker(context);

@@ -1,4 +1,4 @@
-/** Downloads the pinned release, and refuses an archive with another checksum. */
+/** Downloads the pinned Toxiproxy release, and verifies its checksum. */
 import { execFile } from "node:child_process";
 import { createHash } from "node:crypto";
 import { writeFile } from "node:fs/promises";
@@ -25,7 +25,7 @@ export const RELEASES: Releases = {
   },
 };
 
-/** The archive has 10 MB. */
+/** The size limit for the download. The real archive is about 10 MB. */
 const ARCHIVE_BYTES_MAX = 64 * 1024 * 1024;
 const DOWNLOAD_MS = 120_000;
 const UNPACK_MS = 30_000;
@@ -33,7 +33,7 @@ const SERVER = "toxiproxy-server";
 
 type Context = Pick<StartContext, "env" | "signal" | "onFetch">;
 
-/** Returns the path of the server in the directory. */
+/** Downloads and unpacks Toxiproxy into `directory`, and returns the path of the program. */
 export async function download(directory: string, releases: Releases, context: Context): Promise<string> {
   const machine = `${process.platform}-${process.arch}`;
   const expected = releases.sha256[machine];

@@ -7,10 +7,10 @@ import { startOnFreePort } from "../start/start-on-free-port.ts";
 import { OldServer, versionAt } from "./client.ts";
 import type { ToxiproxyServer } from "./server.ts";
 
-/** A container takes longer than a process. */
+/** The startup timeout. It allows for a container, which starts more slowly than a process. */
 const READY_MS = 20_000;
 
-/** What every way to start a server needs. */
+/** The settings shared by all ways of starting Toxiproxy. */
 export interface StartContext {
   readonly reaper: Reaper;
   /** The folder for logs. */
@@ -24,7 +24,7 @@ export interface StartContext {
 }
 
 export interface Launch {
-  /** Where the server comes from. Its log has this in its name. */
+  /** Where the Toxiproxy program comes from. It is also part of the log file's name. */
   readonly origin: "on PATH" | "cached" | "built" | "downloaded" | "in Docker";
   command(flags: readonly string[]): Promise<Program> | Program;
 }
@@ -37,7 +37,7 @@ interface Program {
 /** Throws when the server does not become ready. */
 export async function launch(context: StartContext, { origin, command }: Launch): Promise<ToxiproxyServer> {
   const { reaper, logs, secrets, signal } = context;
-  // By default Toxiproxy logs every connection.
+  // Log only errors. By default Toxiproxy logs every connection.
   const env = { ...context.env, LOG_LEVEL: "error" };
   const log = `toxiproxy-${origin.toLowerCase().replace(" ", "-")}`;
   const { port, process } = await startOnFreePort({
@@ -68,8 +68,8 @@ export async function launch(context: StartContext, { origin, command }: Launch)
 }
 
 /**
- * Toxiproxy keeps running when its port is taken, and another server may respond there. Only its log says so. It is
- * then ended, so that it starts again on another port.
+ * Checks that Toxiproxy responds. If its port is taken, it only logs that and keeps running, and another server may
+ * answer. It is then killed, so that it restarts on another port.
  */
 async function checkResponse({
   port,

@@ -14,7 +14,7 @@ export interface ToxiproxyServer {
   readonly ended: () => string | null;
 }
 
-/** The tests run with this version. */
+/** The pinned version that Idemproof downloads or builds, and is tested with. */
 export const TOXIPROXY_VERSION = "2.12.0";
 
 /** The path at which later runs find a server that was built or downloaded. */

@@ -14,7 +14,10 @@ import { checkProgram } from "./program.ts";
 import { cachedServer, TOXIPROXY_VERSION, type ToxiproxyServer } from "./server.ts";
 
 const VARIABLE = "IDEMPROOF_TOXIPROXY_URL";
-/** A copy of the releases, for machines that do not reach GitHub. The checksums must be the same. */
+/**
+ * The environment variable with the URL of a release mirror, for machines without GitHub access. The checksums must
+ * still match.
+ */
 const RELEASES_VARIABLE = "IDEMPROOF_TOXIPROXY_RELEASES";
 
 export interface ToxiproxyOptions extends ServerOptions {
@@ -24,11 +27,11 @@ export interface ToxiproxyOptions extends ServerOptions {
   readonly onStep: (step: string) => void;
   /** Called when Toxiproxy must be downloaded or built, and then again with the progress. */
   readonly onFetch?: (state: string) => void;
-  /** Resolves when the run has nothing left to do without the server. */
+  /** Resolves when the run cannot continue until Toxiproxy is available. */
   readonly awaited?: Promise<void>;
 }
 
-/** Where to look for a server. Tests replace both. */
+/** The environment variables and download source used to find Toxiproxy. Tests override them. */
 export interface Surroundings {
   readonly env: Readonly<Record<string, string>>;
   readonly releases: Releases;
@@ -62,7 +65,9 @@ function serverFor(choice: string | undefined, context: StartContext, releases: 
   }
 }
 
-/** `source` is where the URL was given. */
+/**
+ * Checks the URL of a running Toxiproxy. `source` names the option or variable that supplied it, for error messages.
+ */
 async function givenServer(text: string, source: string): Promise<ToxiproxyServer> {
   const url = /^https?:\/\//.test(text) && URL.canParse(text) ? new URL(text) : null;
   if (url === null || url.username !== "" || url.password !== "") {
@@ -77,12 +82,12 @@ async function givenServer(text: string, source: string): Promise<ToxiproxyServe
   }
   const host = hostOf(url);
   const isHere = host === "localhost" || host === "::1" || host.startsWith("127.");
-  // On another machine, the links must be reachable over the network.
+  // A remote Toxiproxy must listen on all interfaces, so that this machine can reach its proxies.
   return { url: base, listenHost: isHere ? "127.0.0.1" : "0.0.0.0", host, origin: url.host, ended: () => null };
 }
 
 interface Way {
-  /** What the user can do to make this way work, as half a sentence. */
+  /** What the user can do to enable this method, such as "put go on PATH". It appears in an error message. */
   readonly advice: string;
   start(): Promise<ToxiproxyServer>;
 }

@@ -13,17 +13,20 @@ import { endOfLog, fixLine, likelyFix } from "../start/likely-fix.ts";
 
 /** The shell's exit codes for a program that is not executable or not found. */
 const CANNOT_RUN = [126, 127];
-/** A worker may fail once or twice because it was started before its tables or its broker. */
+/**
+ * A worker counts as broken after this many failures in a row. It may fail once or twice before its tables or broker
+ * exist.
+ */
 const FAILURES_MAX = 3;
 
 export class StartWatch {
-  /** Aborted with the failure of a command, or with the signal that was given. */
+  /** Aborted when a worker command is broken, or when the constructor's `signal` is aborted. */
   readonly signal: AbortSignal;
   readonly #failed = new AbortController();
   #stage: "replicas" | "seed" | "over" = "replicas";
   readonly #countsFailures: boolean;
 
-  /** `countsFailures`: no fault will be injected, so a command that keeps failing is broken. */
+  /** Set `countsFailures` if no faults will be injected. A command that keeps failing is then reported as broken. */
   constructor(signal: AbortSignal, countsFailures: boolean) {
     this.signal = AbortSignal.any([signal, this.#failed.signal]);
     setMaxListeners(0, this.signal);

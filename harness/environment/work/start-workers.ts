@@ -44,7 +44,10 @@ export function routedWorkers(
   );
 }
 
-/** These processes have free ports of their own, and no ready path. A replica may need them to become ready. */
+/**
+ * Starts the workers in `start.beside`. Each gets its own ports and has no readiness check. They start first, because a
+ * replica may need them.
+ */
 export async function startBeside(
   reaper: Reaper,
   options: ReplicaOptions,
@@ -65,7 +68,7 @@ export async function startBeside(
   return workers;
 }
 
-/** The URLs of the service lead to its first replica. */
+/** Points variables such as `API_URL` at the first replica's port, so that workers can call the service. */
 function withServiceUrls({ start, firstPort }: ReplicaOptions): TargetStart {
   if (firstPort === undefined) return start;
   const env = Object.entries(start.env).map(([name, text]) => [

@@ -5,18 +5,18 @@
 import type { WorkStep } from "../../model/run/work.ts";
 
 export interface Sighting {
-  /** Equal for the same statement with other values. */
+  /** The normalised statement, without its values. */
   readonly name: string;
-  /** The number of its process. The replicas come first. */
+  /** The index of the process that sent the statement. Replicas come before workers. */
   readonly process: number;
-  /** Equal for processes that run the same code. */
+  /** The kind of process. Processes that run the same code have the same role. */
   readonly role: string;
   readonly at: number;
   readonly kind: "read" | "write" | "commit";
   readonly isPublished: boolean;
   /** The statement found or changed nothing. Also true for the commit after such a statement. */
   readonly isEmpty: boolean;
-  /** The client's key is among its values. */
+  /** True if the statement's values contain the request's idempotency key. */
   readonly hasKey: boolean;
 }
 
@@ -38,14 +38,14 @@ export interface WorkPattern {
   readonly delayMs: number;
   readonly steps: readonly NamedStep[];
   readonly commits: readonly NamedStep[];
-  /** Statements of these names count only if they find something. */
+  /** The names of polling statements. A poll counts as a step of the job only if it finds something. */
   readonly polls: ReadonlySet<string>;
 }
 
-/** Both samples go to this process. */
+/** The replica that receives both sample requests. */
 export const SAMPLED_REPLICA = 0;
 
-/** The names of statements that find or change something without any operation, such as a heartbeat. */
+/** The names of the statements that find or change rows while the service is idle, such as a heartbeat. */
 export function timersIn(idle: readonly Sighting[]): ReadonlySet<string> {
   return new Set(idle.flatMap(({ name, isEmpty }) => (isEmpty ? [] : name)));
 }

@@ -1,6 +1,6 @@
 /**
- * Watches the statements of all processes of the target, also those of pollers, and fires faults at the steps of the work.
- * A job's statements often name no operation, so one operation runs at a time.
+ * Watches the statements of all the service's processes, including polls, and injects faults at the steps of a
+ * background job. Only one operation runs at a time, because a job's statements often do not identify it.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Directive } from "../../model/run/injection.ts";
@@ -21,7 +21,7 @@ import { counts, type NamedStep, type Sighting, type WorkPattern } from "./work-
 export interface WatchedProcess {
   /** The worker's name, or null for a replica, whose number is its index in the list. */
   readonly worker: string | null;
-  /** Its name in the target file or the compose file. Empty for a replica. */
+  /** The worker's name in the target file or the compose file. Empty for a replica. */
   readonly role: string;
   readonly proxy: StoreProxy;
 }
@@ -32,7 +32,7 @@ interface Armed {
   readonly strike: Injection;
 }
 
-/** What has passed since the last operation was sent. */
+/** The progress of the background job since the last operation was sent. */
 interface Progress {
   readonly pattern: WorkPattern;
   readonly passes: Map<string, number>;
@@ -40,11 +40,11 @@ interface Progress {
   isComplete: boolean;
 }
 
-/** A busy machine can put this much time between two steps. */
+/** Extra time before a job counts as stopped. On a busy machine, two steps can be this far apart. */
 const PASSED_BY_MS = 2_000;
 /** The wait after a job's last step, in which it may still acknowledge its message. */
 const AFTER_WORK_MS = 60;
-/** The steps of a job are counted for this long after its fault, unless a wait for the job ends sooner. */
+/** How long a job's statements are still watched after its fault is removed, unless `untilSettled` ends first. */
 const FOLLOW_MS_MAX = 30_000;
 
 export class WorkWatch {
@@ -71,7 +71,7 @@ export class WorkWatch {
     );
   }
 
-  /** `during` gets the list of what has passed so far. */
+  /** Records all statements while `during` runs. `during` receives the live list. */
   async record(
     keyNames: readonly string[],
     during: (sightings: readonly Sighting[]) => Promise<unknown>,
@@ -88,7 +88,10 @@ export class WorkWatch {
     return sightings;
   }
 
-  /** Call it before the operation is sent. The function that it returns disarms the fault. */
+  /**
+   * Sets up a fault at one step of the job. Call this before sending the operation. The returned function removes the
+   * fault.
+   */
   arm(pattern: WorkPattern, phase: string, strike: Injection): () => void {
     this.#progress = { pattern, passes: new Map(), activeAt: performance.now(), isComplete: false };
     const places = (["before", "after"] as const).flatMap((position) => [
@@ -114,7 +117,7 @@ export class WorkWatch {
     return this.#armed && `${this.#armed.position} ${shortName(this.#armed.step.name)}`;
   }
 
-  /** The job has begun, and has ended or stopped without coming to the armed fault. */
+  /** Whether the job started and then went quiet without reaching the statement with the fault. */
   get hasPassedBy(): boolean {
     const { pattern, passes, activeAt = Infinity } = this.#progress ?? {};
     if (this.#armed === null || !pattern?.steps.some(({ name }) => passes?.has(name) && !this.#isOfRequest(name)))
@@ -137,7 +140,7 @@ export class WorkWatch {
     return this.#progress?.pattern.commits.some((one) => one.name === name) ?? false;
   }
 
-  /** Resolves when the last step of the work has passed, or when none has come for `quietMs`. */
+  /** Waits until the job has run its last step, or has run no step for `quietMs`. */
   async untilSettled(quietMs: number, withinMs: number, signal: AbortSignal): Promise<void> {
     const stop = this.#watch.begin();
     try {

@@ -1,4 +1,7 @@
-/** The processes of one environment that may do the work after a response, and what is known about that work. */
+/**
+ * Tracks and controls the processes that run background jobs after a response, and stores what was learned about those
+ * jobs.
+ */
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { WorkerControls } from "../../model/run/controls.ts";
@@ -12,11 +15,11 @@ import { untilQuiet } from "../until-quiet.ts";
 import type { NamedStep, WorkPattern } from "./work-pattern.ts";
 import { type WatchedProcess, WorkWatch } from "./work-watch.ts";
 
-/** A worker has no ready path. It counts as started when it has connected to a store, or after this time without progress. */
+/** How long to wait without progress for a restarted worker to connect to a store. Workers have no readiness check. */
 const START_MS = 20_000;
 const LOOK_EVERY_MS = 20;
 
-/** Requests whose jobs a wait expects. */
+/** Requests that `untilIdle` sends first, so that it can wait for their background jobs. */
 interface NewJobs {
   send(): Promise<void>;
   /** When a job last called a dependency, or 0 if none has since `send` began. */
@@ -24,12 +27,12 @@ interface NewJobs {
 }
 
 export class Workers implements WorkerControls, AsyncDisposable {
-  /** The processes beside the replicas. */
+  /** All worker processes. Replicas are not included. */
   readonly all: readonly Worker[];
   readonly watch: WorkWatch;
   /** The background work of each endpoint, or null before the run has searched for it. */
   patterns: ReadonlyMap<string, WorkPattern> | null = null;
-  /** A scenario has run that does not wait for its jobs. */
+  /** True if jobs may still be queued, because a scenario ended without waiting for them. */
   mayHaveBacklog = false;
   readonly #processes: readonly WatchedProcess[];
   /** The killed workers, and whether each had a connection to a store. */
@@ -44,7 +47,7 @@ export class Workers implements WorkerControls, AsyncDisposable {
     this.watch = new WorkWatch(this.#processes);
   }
 
-  /** The longest time from a response to the end of its work. */
+  /** The longest observed time from a response to the end of its background job. */
   get delayMs(): number {
     return Math.max(0, ...[...(this.patterns?.values() ?? [])].map(({ delayMs }) => delayMs));
   }

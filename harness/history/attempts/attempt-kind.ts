@@ -1,6 +1,6 @@
 /**
- * Attempts are of one kind if they differ only in their id, replica, times, and outcome: a request and its retries. What
- * they have in common is kept once. Few invariants read the request itself, so it is parsed on first use.
+ * A "kind" holds the fields that a request shares with its retries: all except the id, replica, times, and outcome.
+ * Each kind is stored once. Few invariants read the HTTP request, so it is parsed lazily.
  */
 import type { Attempt } from "../../model/target/operation.ts";
 import type { SharedTexts } from "./shared-texts.ts";

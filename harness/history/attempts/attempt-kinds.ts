@@ -165,7 +165,7 @@ function membersOf(value: object): string {
 
 function hashOf(name: unknown): number {
   let hash = 0;
-  // In an edited history the name may be anything.
+  // The name may not be a string if the history was edited by hand.
   if (typeof name !== "string") return hash;
   for (let index = 0; index < name.length; index += 1) hash = hashWith(hash, name.charCodeAt(index));
   return hash;

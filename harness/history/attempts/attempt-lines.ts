@@ -17,7 +17,7 @@ const ATTEMPT_ID = Buffer.from(',"attemptId":"');
 const OUTCOME = Buffer.from('","outcome":');
 const HASH_SIGN = 0x23;
 
-/** What the lines of one scenario's attempts have in common. */
+/** Precomputed data for matching the history lines of one scenario's attempts. */
 interface ExpectedScenario {
   readonly scenario: string;
   readonly attempts: AttemptTable;
@@ -32,14 +32,14 @@ export class AttemptLines {
   readonly #open: OpenAttempts;
   readonly #cursor = new LineCursor();
   readonly #expected = new Map<string, ExpectedScenario>();
-  /** The scenario of the previous line, which most lines share. */
+  /** Caches the previous line's scenario, because the next line usually has the same one. */
   #last: ExpectedScenario | null = null;
 
   constructor(open: OpenAttempts) {
     this.#open = open;
   }
 
-  /** From now on, lines of this scenario's attempts are recognised. */
+  /** Registers a scenario, so that its lines can take the fast path. */
   expect(scenario: string, attempts: AttemptTable): void {
     if (!isPlain(scenario)) return;
     this.#expected.set(scenario, {

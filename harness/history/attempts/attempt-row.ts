@@ -15,7 +15,7 @@ export interface Times {
 
 export class AttemptRow implements Attempt, Recorded {
   readonly #kind: AttemptKind;
-  /** The number of an id such as `client-network#12`, or an id of another form. */
+  /** The numeric part of an id such as `client-network#12`, or the whole id if it has another format. */
   readonly #id: number | string;
   readonly #times: Times;
   readonly #row: number;

@@ -26,7 +26,7 @@ export class AttemptStore {
   readonly #response = new ResponseBytes();
   #headers: readonly string[] | null = null;
 
-  /** From now on responses keep only these headers, the ones that an invariant may read. */
+  /** Sets the response headers to store from now on. Pass those that an invariant may read. */
   keepHeaders(names: readonly string[]): void {
     this.#headers = names;
   }

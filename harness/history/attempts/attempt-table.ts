@@ -1,6 +1,6 @@
 /**
- * The attempts of one scenario as columns of numbers. Each kind of attempt and each distinct outcome is kept once, and a
- * row refers to them.
+ * Stores the attempts of one scenario in numeric columns. Each distinct request (kind) and outcome is stored once, and
+ * rows refer to them by index.
  */
 import type { Recorded } from "../../model/run/history.ts";
 import type { Attempt, Micros, Outcome } from "../../model/target/operation.ts";
@@ -50,7 +50,7 @@ export class AttemptTable {
     return this.#rows - this.#dropped;
   }
 
-  /** Returns the attempt's row. */
+  /** Adds an attempt that has started, and returns its row index. */
   invoked(attempt: Attempt, at: Micros): number {
     const kind = this.#kinds.indexOf(attempt);
     const numbered = attempt.id.startsWith(attempt.scenario) ? numberedId(attempt.id) : null;

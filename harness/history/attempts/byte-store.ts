@@ -10,7 +10,7 @@ export class ByteStore {
   #bytes = Buffer.alloc(0);
   #length = 0;
 
-  /** Where the next text will begin. */
+  /** The byte offset at which the next text will be stored. */
   get end(): number {
     return this.#length;
   }

@@ -1,10 +1,10 @@
-/** Groups attempts by effective key and by operation. */
+/** Groups attempts by operation, and by idempotency key within its scope (caller, endpoint, and query). */
 import type { History, KeyGroup, OperationRecord, Recorded } from "../../model/run/history.ts";
 import type { Attempt } from "../../model/target/operation.ts";
 
 export type GroupedAttempts = Pick<History, "attempts" | "groups" | "operations">;
 
-/** A group to which attempts are still added. */
+/** The mutable form of a group, used while attempts are added. */
 type Growing<Group> = Omit<Group, "attempts" | "kinds" | "lastAt"> & {
   readonly attempts: Recorded[];
   readonly kinds: Attempt[];

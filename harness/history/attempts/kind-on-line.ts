@@ -7,7 +7,7 @@ import type { LineCursor } from "./line-cursor.ts";
 /** The delimiters around the parts of a line that describe the kind. */
 export const [BEFORE, REPLICA, REQUEST, END] = ['",', ',"replica":', ',"request":', "}}"];
 
-/** The members before the replica are strings. The key may also be null. */
+/** The JSON fields that come before `replica`. All are strings, except that `key` may be null. */
 const STRINGS = ["scenario", "operation", "reference", "endpoint", "key", "caller", "query"];
 const MEMBERS = [...STRINGS, "payload", "fingerprint", "condition", "malformed", "forged", "persistent"];
 const REQUEST_MEMBERS = ["method", "path", "headers", "body"];
@@ -15,7 +15,7 @@ const [QUOTE, COMMA, OPENING_BRACE, CLOSING_BRACE] = [0x22, 0x2c, 0x7b, 0x7d];
 
 export interface KindOnLine {
   readonly operation: string;
-  /** All members but the replica and the request. */
+  /** The attempt's parsed JSON fields, without `replica` and `request`. */
   readonly members: object;
   readonly replica: number;
   readonly replicaFrom: number;

@@ -2,19 +2,19 @@
 import { numberedId } from "./attempt-id.ts";
 import type { AttemptTable } from "./attempt-table.ts";
 
-/** Where an attempt is kept. */
+/** The table and row that store an attempt. */
 export interface Place {
   readonly attempts: AttemptTable;
   readonly row: number;
 }
 
 export class OpenAttempts {
-  /** By scenario, then by number. */
+  /** The attempts with an id such as `client-network#12`, by scenario and then by number. */
   readonly #numbered = new Map<string, Map<number, Place>>();
-  /** Attempts whose id has another form. */
+  /** The attempts whose id does not have the format `scenario#number`. */
   readonly #others = new Map<string, Place>();
 
-  /** The attempts whose id is the scenario's name and a number. */
+  /** Returns the scenario's open attempts, by the number in their id. */
   numberedIn(scenario: string): Map<number, Place> {
     const known = this.#numbered.get(scenario) ?? new Map<number, Place>();
     this.#numbered.set(scenario, known);
@@ -39,7 +39,9 @@ export class OpenAttempts {
   }
 }
 
-/** An open attempt with the same id is dropped: no outcome could be matched to it any more. */
+/**
+ * Registers an open attempt. Drops an earlier one with the same id, because no outcome could be matched to it any more.
+ */
 export function addOpen<Id>(open: Map<Id, Place>, id: Id, place: Place): void {
   const before = open.get(id);
   if (before !== undefined) before.attempts.drop(before.row);

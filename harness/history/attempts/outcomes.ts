@@ -9,16 +9,22 @@ import type { ResponseBytes } from "./response-bytes.ts";
 import { SharedTexts } from "./shared-texts.ts";
 
 const CLOSING_BRACE = 0x7d;
-/** A new response is compared with this many earlier ones to the same kind of attempt. There are rarely more. */
+/**
+ * For deduplication, a new response is compared with at most this many earlier responses to the same request. More
+ * distinct ones are rare.
+ */
 const RESPONSES_COMPARED_MAX = 4;
 
 export class Outcomes {
   readonly #bytes = new ByteStore();
   /** The end offset of each outcome, which is also the start of the next. */
   readonly #ends: number[] = [];
-  /** The responses to each kind of attempt. */
+  /** The indexes of the stored responses to each distinct request (kind). */
   readonly #byKind = new Map<number, number[]>();
-  /** The last response of each status. Responses that do not name the operation, such as conflicts, are all equal. */
+  /**
+   * The index of the latest response with each status. It deduplicates generic responses, such as conflicts, across
+   * operations.
+   */
   readonly #byStatus = new Map<number, number>();
   /** Outcomes without a response, by their JSON. */
   readonly #withoutResponse = new Map<string, number>();
@@ -46,7 +52,7 @@ export class Outcomes {
    */
   indexOnLine(kind: number, cursor: LineCursor, headers: readonly string[]): number {
     const { bytes, at, until } = cursor;
-    // The last brace ends the event.
+    // A complete line must end with the event's closing brace.
     if (bytes[until - 1] !== CLOSING_BRACE) return -1;
     if (!this.#response.takeFromLine(cursor, headers)) {
       return this.#withoutResponse.get(bytes.toString("utf8", at, until - 1)) ?? -1;
@@ -126,7 +132,7 @@ export class Outcomes {
 const NONE: readonly number[] = [];
 
 function withHeaders(response: Responded, names: readonly string[] | null): Responded {
-  // A command has no headers.
+  // Returns the result of a command (`exitCode`) unchanged, because it has no headers to filter.
   if (names === null || response.exitCode !== undefined) return response;
   const { kind, status, headers, body } = response;
   const kept: Record<string, string> = {};

@@ -18,7 +18,7 @@ const UNIT_BYTES_MAX = 3;
 
 export class ResponseBytes {
   status = 0;
-  /** The whole response, or the part before its body if the rest is taken from a line. */
+  /** Holds the response's JSON. For a response read from a history line, it holds only the part before the body. */
   #begin = Buffer.allocUnsafeSlow(BYTES_AT_FIRST);
   #length = 0;
   /** The line that holds the rest of the response, between `#from` and `#until`. */
@@ -54,7 +54,7 @@ export class ResponseBytes {
     this.#copyHeaders(bytes);
     this.#line = bytes;
     this.#from = headersUntil;
-    // Without the brace that ends the event.
+    // Excludes the line's last brace, which closes the event and not the response.
     this.#until = until - 1;
     return true;
   }
@@ -153,7 +153,7 @@ export class ResponseBytes {
 }
 
 interface WantedHeader {
-  /** The name, the colon, and the first quote of the value. */
+  /** The bytes that start this header in JSON, such as `"location":"`. */
   readonly begin: Buffer;
   /** The offset of the value. The range up to `until` includes the closing quote. */
   from: number;

@@ -115,7 +115,7 @@ function ofType(files: ProjectFiles, handler: Handler): readonly Field[] {
   return ofDefinition(files, handler, name);
 }
 
-/** The type that TypeScript gives to the body, or the schema that a route of Fastify names. */
+/** Reads the body's fields from its TypeScript type annotation, or from the schema of a Fastify route. */
 function ofAnnotation(files: ProjectFiles, handler: Handler): readonly Field[] {
   const { code } = handler;
   const inline = code.search(/\bBody: *\{/);
@@ -180,7 +180,7 @@ function ofObject(code: string): readonly Field[] {
     : ofObject(holder[1]);
 }
 
-/** The fields that the code takes from a parsed body. */
+/** Finds the body fields that the handler accesses, as in `body.amount`. */
 function ofUses(code: string): readonly Field[] {
   const [, names = ""] = /\{([^{}]*)\}(?:: \w+)?\s*=[^;{]*?(?:\bbody\b|json\(|text\(req)/.exec(code) ?? [];
   const [, variable = "data"] =

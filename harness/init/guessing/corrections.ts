@@ -14,7 +14,7 @@ interface Complaint {
 }
 
 const PLACES = ["loc", "path", "field", "param", "property", "instancePath"];
-/** Keys of an error's body that name no field of the request. */
+/** Matches the generic keys of an error response. They are not the names of request fields. */
 const WRAPPER =
   /^(errors?|details?|messages?|msg|issues|(field|form|non_field_|validation)_?errors|title|code|status\w*|type|reason|data|body|stack|trace|timestamp|instance|success)$/i;
 const LIST = `((?:["'\`]?\\w+["'\`]?(?:,? and |, ?))*["'\`]?\\w+["'\`]?)`;
@@ -68,7 +68,7 @@ export function corrected(sample: Sample, refusal: string, tried: Set<string>): 
 function complaintsIn(error: unknown, at: string, body: string): readonly Complaint[] {
   if (typeof error === "string") {
     const text = error.slice(0, TEXT_CHARACTERS_MAX);
-    // Some services pass on the validator's JSON as a text.
+    // Some services return the validator's JSON inside a string, so parse that string too.
     if (/^\s*[[{]/.test(text) && parseJson(error) !== undefined) return complaintsIn(parseJson(error), at, body);
     return at !== "" && text.includes(" ") ? [{ pointer: at, text }] : inSentences(text, body);
   }

@@ -1,4 +1,7 @@
-/** Finds the operations of a service if the user names none: in the document that it serves, in a file, or in its code. */
+/**
+ * Finds the operations of a service if the user names none. Looks in the OpenAPI document that it serves, in an OpenAPI
+ * file, or in its code.
+ */
 
 import { join, resolve } from "node:path";
 import { checkHosts } from "../../api/target/hosts.ts";
@@ -32,9 +35,9 @@ import { servedRoutes } from "./served-routes.ts";
 import { type SignedUp, signedUp } from "./sign-up.ts";
 
 export interface Discovered extends ApiDocument {
-  /** Where the operations come from. */
+  /** Describes the source of the operations, such as a file path or "the code". */
   readonly title: string;
-  /** The bodies are guesses from the code. */
+  /** True if there is no OpenAPI document, so the request bodies are guessed from the code. */
   readonly isGuessed: boolean;
   readonly users: SignedUp | null;
   /** The credentials that the service accepted, if it refused requests without them. */
@@ -96,7 +99,7 @@ export async function discovered(
   });
 }
 
-/** The credentials for a local service that a README shows. */
+/** Takes the credential headers from the first README example that has any. */
 function documentedCaller(documented: readonly Documented[]): Written | undefined {
   const all = documented.map(({ headers }) => Object.entries(headers).filter(([name]) => isCredentialHeader(name)));
   const first = all.find((one) => one.length > 0);

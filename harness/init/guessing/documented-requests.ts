@@ -1,4 +1,7 @@
-/** The requests that a project shows in its README, its docs, and its `.http` files. Their authors have tried them. */
+/**
+ * Extracts example requests from a project's README, docs, and `.http` files. They are good guesses, because their
+ * authors have tried them.
+ */
 import { join } from "node:path";
 import { isMap, parseJson } from "../../core/json.ts";
 import type { Written } from "../../detect/sample.ts";
@@ -19,7 +22,7 @@ const PAGE = /(^|\/)(readme|api)[\w.-]*\.md$|\.(http|rest)$/i;
 const REQUEST =
   /(?:\bcurl\b(?:[^\n]|\\\n)*?|\bPOST\b[\s`*|"']*)(?:(?:https?:\/\/)?(?:localhost|127\.0\.0\.1)(?::\d+)?|\$\{?\w+\}?|\{\{\w+\}\}|(?<=POST[\s`*|]+))(\/[\w/{}:<>$.-]*)/g;
 const HEADER = /(?:^|-H +["']|--header +["'])([a-z]+(?:-[a-z]+)+|authorization): *([^"'\n]+)/gim;
-/** A paragraph about headers that a request does not need. One of them may be a switch for tests. */
+/** Matches a paragraph about optional headers. Those headers are skipped, because one may turn on a test mode. */
 const OPTIONAL = /^\W*optional headers?\b.*\s*(?:.+\n?)+/gim;
 const REMARK = /\s+(?:\(|#|\/\/|<-).*/;
 const EXAMPLE_CHARACTERS = 1_500;
@@ -39,7 +42,7 @@ export function documentedHeaders(files: ProjectFiles, path: string, env: Writte
   return headersWith(text, env);
 }
 
-/** The headers of a curl command. `$NAME` gets the value of that variable. */
+/** Extracts the headers of a curl command. `$NAME` is replaced by the variable in `env`. */
 export function headersWith(text: string, env: Written): Headers {
   return headersIn(
     text.replaceAll(/\$\{?(\w+)\}?|<(\w+)>/g, (whole, one, other) => String(env[one ?? other] ?? whole)),

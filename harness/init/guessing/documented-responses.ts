@@ -1,8 +1,8 @@
-/** The response of another service's route, if the README shows one. */
+/** Finds an example response for a dependency's route in the README. */
 import { parseJson } from "../../core/json.ts";
 import type { ProjectFiles } from "../../detect/source/project-files.ts";
 
-/** JSON in backticks, in the sentence or the block after the route. */
+/** Matches JSON in backticks, in the sentence or code block that follows the route. */
 const NEXT_JSON = /^(?:(?!\b(?:GET|POST|PUT|PATCH|DELETE)\b|\n#)[^{[]|\{\w+\}){0,200}?`(?:json)?\s*([{[][^`]*)`/;
 
 /**

@@ -52,7 +52,10 @@ const TRIED_MAX = 3;
 const WITH_A_PAYLOAD = "Save a real payload, and give it to init with --webhook";
 const WITH_A_SETUP = "If it is about an object that must exist, give its delivery a `setup` that makes it";
 
-/** Takes the webhook routes out of the operations, except one that reads a header with a key. */
+/**
+ * Removes the webhook routes from the candidate operations. A route that reads an idempotency key header stays an
+ * operation.
+ */
 export function withWebhooksApart(source: InitSource, files: ProjectFiles): InitSource {
   const { candidates, webhooks: all = [], leftOut = [] } = source;
   const isKeyed = ({ line, samples }: Candidate): boolean =>
@@ -114,7 +117,7 @@ async function tryWebhook(webhook: Candidate, session: Session, found: FoundWebh
   const objects =
     operations && (await webhookObjects(found.given, { path, payload: plain, operations, options, files }));
   found.requests += objects?.requests ?? 0;
-  // The user's own groups stay as they are.
+  // Proposes groups of related webhooks only if the user's file has no `related` section.
   const groups = objects && found.given.own?.["related"] === undefined ? webhookGroups(line, name, objects) : [];
   const members = groups.flatMap(({ payloads }) => payloads);
   const linked = objects?.needed?.payload;

@@ -8,7 +8,10 @@ import type { ProjectFiles, SourceFile } from "../../detect/source/project-files
 import { type Route, routesIn } from "../../detect/source/routes.ts";
 
 export interface HandlerFacts {
-  /** `shared`: code outside all handlers names a key, such as a middleware, so any route may read one. */
+  /**
+   * Where the code mentions an idempotency key. `own` is in the handler. `shared` is outside all handlers, as in a
+   * middleware, so any route may read a key.
+   */
   readonly key: "own" | "shared" | "none";
   /** The handler is written inline at its route, and does not read the body. */
   readonly ignoresBody: boolean;
@@ -26,7 +29,10 @@ const COMMENT = /^\s*(?:#|\/\/|\/?\*).*|\s(?:#|\/\/) .*/gm;
 const READS_A_BODY =
   /body|form\b|payload|\bdata\b|re\w+\.(?:get_)?json\b(?<!res\.json)|request\.POST|(?<!async|function)(?<=\w)\(req(?:uest)?[,)]/i;
 
-/** Returns the facts for a path, which may have a prefix and any names or values for its parameters. */
+/**
+ * Returns a function that looks up the handler for a path. The path may have a prefix, and any names or values for its
+ * parameters.
+ */
 export function handlersIn(files: ProjectFiles): (path: string) => HandlerFacts {
   const handlers = routesIn(files).map((route) => ({ ...route, code: handlerOf(route) }));
   const outside = (source: SourceFile): string =>

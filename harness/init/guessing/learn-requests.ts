@@ -1,6 +1,7 @@
 /**
- * Completes a document by trying its requests at a service that `init` has started, and whose data is thrown away. The
- * paths and bodies from the code are guesses, and a generated document often lacks examples and responses.
+ * Completes an OpenAPI document by sending its requests to a service that `init` has started with temporary data. This
+ * is needed because paths and bodies from the code are guesses, and a generated document often lacks examples and
+ * responses.
  */
 import { Failure } from "../../core/fail.ts";
 import { isMap, parseJson } from "../../core/json.ts";
@@ -80,7 +81,7 @@ export async function learnRequests(
   return first && [401, 403].includes(first.answer.status) ? `POST ${first.path} got ${first.shown}` : null;
 }
 
-/** The project's own example comes first. */
+/** Returns the requests to try for a route. An example from the project's docs comes first. */
 function samplesOf(write: Write, { documented, hasLimits }: Hints): readonly Sample[] {
   const shape = new RegExp(
     `^${write.path
@@ -89,7 +90,7 @@ function samplesOf(write: Write, { documented, hasLimits }: Hints): readonly Sam
       .replace(/\/$/, "")}/?$`,
   );
   const plain = requestFor(write, bodiesOf(write)[0] ?? "{}", new Map(), true);
-  // A README often leaves out the prefix of its paths.
+  // Also matches by the end of the path, because a README often omits the path prefix.
   const isShort = ({ path }: Documented): boolean => path.length > 1 && write.path.endsWith(path);
   const shown = [...documented.filter(({ path }) => shape.test(path)), ...documented.filter(isShort)].slice(0, 1);
   const samples = shown.map(({ headers, body }) => ({

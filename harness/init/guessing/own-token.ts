@@ -26,7 +26,7 @@ const SIGNS = /JWT\w*_(SECRET|KEY)|TOKEN_SECRET|AUTH_SECRET|^SECRET(_KEY)?$/;
 const JWT = /^((?:[A-Za-z]+ )?)(eyJ[\w-]+)\.(eyJ[\w-]+)\.[\w-]*$/;
 /** Matches claims that may be credentials themselves. */
 const OF_A_SESSION = /SESSION|^(JTI|NONCE)$/;
-/** The first second of 2100. */
+/** The expiry time of the tokens: 1 January 2100, as a Unix timestamp. */
 const EXPIRES_AT_SECONDS = 4_102_444_800;
 
 /**

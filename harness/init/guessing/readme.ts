@@ -14,9 +14,9 @@ import { envAssignments } from "../project/settings/env-files.ts";
 import type { Given } from "../proposal/proposal.ts";
 import { hasMessageId, isWebhookRoute } from "../webhooks/payload.ts";
 
-/** A command ends with the first line break that is outside quotes and has no backslash. */
+/** Matches a curl command, up to the first line break that is neither inside quotes nor after a backslash. */
 const CURL = /^[ \t]*(?:\$ )?(curl (?:'[^']*'|"(?:\\[\s\S]|[^"\\])*"|\\[\s\S]|[^\n'"\\])*)/gm;
-/** An option that reads a file of the user. */
+/** Matches a curl option that reads a local file, such as `-d @body.json`. */
 const READS_A_FILE = /\s(-[bdH]|--[\w-]+)[\s=]*["']?\w*@|\s(-b|--cookie)\b/;
 const DESTRUCTIVE = /\b(delete|remove|destroy|purge|reset|clear|drop|wipe|shutdown|log-?out|revoke)\b/i;
 /** Limits the routes taken from the README, because each slows down `init` and later runs. */
@@ -75,7 +75,10 @@ function curlLinesIn(files: ProjectFiles, origin: string): readonly Sample[] {
   });
 }
 
-/** `init` has replaced the secrets of the env files, so a request gets the value that the service now has. */
+/**
+ * Replaces credentials in the headers with the values in `env`. The service runs with test secrets from `init`, so the
+ * values in its env files do not work.
+ */
 function withTestSecrets(headers: Written, files: ProjectFiles, env: Written): Headers {
   const assignments = envAssignments(files, [], "");
   const entries = Object.entries(headers).flatMap(([name, text]) => {

@@ -1,4 +1,4 @@
-/** Writes the routes in the code of a service as an OpenAPI document, with guessed bodies. */
+/** Builds an OpenAPI document from the routes found in a service's code. The request bodies are guesses. */
 import { isKeyField } from "../../detect/key-place.ts";
 import { distinct, type Written } from "../../detect/sample.ts";
 import type { ProjectFiles } from "../../detect/source/project-files.ts";

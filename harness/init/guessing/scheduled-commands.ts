@@ -1,4 +1,7 @@
-/** Proposes a scheduled run for each program or route that a scheduler starts. A request that `init` has tried is its `setup`. */
+/**
+ * Proposes a `scheduled` operation for each program or route that a scheduler starts. The operation's `setup` is a
+ * request that `init` has already tried.
+ */
 import { basename } from "node:path";
 import { type Candidate, operationName, ranked, type Sample, type Written } from "../../detect/sample.ts";
 import type { ProjectFiles } from "../../detect/source/project-files.ts";

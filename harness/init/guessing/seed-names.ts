@@ -29,7 +29,7 @@ export function parentOf({ parent }: Column, columns: readonly Column[]): Column
   return own.find(({ name }) => bare(name) === parent?.name) ?? own.find(({ isPrimary }) => isPrimary);
 }
 
-/** The columns in which the service may look for the value of this field. */
+/** Finds the database columns in which the service may look up the value of this request field. */
 export function columnsNamedBy(field: string, value: unknown, columns: readonly Column[]): readonly Column[] {
   const whole = plainName(field);
   const name = whole.replace(SIDE, "");
@@ -67,7 +67,7 @@ export function columnsNamedBy(field: string, value: unknown, columns: readonly 
   return [...(found === undefined ? [] : [found]), ...funded];
 }
 
-/** The columns that hold values of this key, by a foreign key or by their name. */
+/** Finds the columns that reference `key`, either by a foreign key or by a name such as `user_id`. */
 export function childrenOf(key: Column, columns: readonly Column[]): readonly Column[] {
   const name = `${thingIn(bare(key.table))}_${plainName(key.name)}`;
   return columns.filter((one) => one !== key && (parentOf(one, columns) === key || plainName(one.name) === name));

@@ -1,4 +1,6 @@
-/** The statements that create a row, after the rows that its foreign keys name. */
+/**
+ * Builds the SQL statements that insert seed rows. Each row is inserted after the rows that its foreign keys reference.
+ */
 
 import type { WatchedDatabase } from "../../detect/ground-truth/watched-database.ts";
 import { sqlText } from "../../stores/written-row.ts";
@@ -17,7 +19,7 @@ const BY_TYPE: readonly (readonly [RegExp, string])[] = [
 
 export class NewRows {
   readonly statements: string[] = [];
-  /** The statements change keys, so foreign keys must not be checked between them. */
+  /** True if the statements update primary keys. Foreign key checks must then be disabled while they run. */
   hasNewKeys = false;
   readonly #adopted = new Set<string>();
   readonly #columns: readonly Column[];
@@ -82,7 +84,8 @@ export class NewRows {
     const numbered = [...cells.keys()].filter(({ sequence }) => sequence !== undefined);
     const overriding = numbered.length === 0 ? "" : " overriding system value";
     this.statements.push(`insert into ${table} (${names.join(", ")})${overriding} values (${values.join(", ")})`);
-    // PostgreSQL does not advance a sequence for a given value, so the service's next insert could get the same one.
+    // Advance each sequence. PostgreSQL does not do that when an insert has an explicit id, so the service could get
+    // the same id again.
     for (const { name, sequence = "" } of numbered)
       this.statements.push(
         `select setval(${sqlText(sequence)}, greatest(max(${name}), nextval(${sqlText(sequence)}))) from ${table}`,
@@ -144,7 +147,7 @@ function literal({ type }: Column, value: string): string {
   const [, fixed] = BY_TYPE.find(([pattern]) => pattern.test(type)) ?? [];
   if (fixed !== undefined) return fixed;
   if (NUMERIC.test(type) && /^\d+$/.test(value)) return value;
-  // Without a type for UUIDs, Django stores 32 digits, and Hibernate 16 bytes.
+  // If the database has no UUID type, Django stores a UUID as 32 hex digits, and Hibernate stores it as 16 bytes.
   if (type === "binary(16)") return `x${sqlText(value.replaceAll("-", ""))}`;
   return sqlText(type === "char(32)" ? value.replaceAll("-", "") : value);
 }

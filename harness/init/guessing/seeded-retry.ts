@@ -1,4 +1,7 @@
-/** Tries refused operations a second time, with a `start.seed` that creates the rows that they name. */
+/**
+ * Retries the operations that the service refused, after adding a `start.seed` command that creates the rows that they
+ * refer to.
+ */
 import { asFailure, Failure, isUnauthorized, withGuess } from "../../core/fail.ts";
 import type { Candidate } from "../../detect/sample.ts";
 import { valueIn } from "../../target-file/file-value.ts";
@@ -94,7 +97,7 @@ function accepted(outcome: Findings | Failure): Findings {
 
 function withSeed(trial: Trial, { command, samples }: Seed): Trial {
   const earlier = String(valueIn(trial.given.place, ["start", "seed"]) ?? "");
-  // Nothing may follow the end of a here-document on its line.
+  // Join with a line break after a here-document, because its end marker must be alone on its line.
   const seed = [earlier, command].filter(Boolean).join(earlier.endsWith("\nSQL") ? "\n" : " &&\n");
   const changed = (one: Candidate): Candidate => {
     const sample = samples.get(one.line);

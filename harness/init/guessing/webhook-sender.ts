@@ -1,9 +1,14 @@
-/** Finds in the code of a receiver how its sender signs, and which header has the id of a message. */
+/**
+ * Searches the code of a webhook receiver for the sender's signature scheme, and for the header with the message id.
+ */
 
 import type { ProjectFiles } from "../../detect/source/project-files.ts";
 import { hmacOf, SCHEMES, type Scheme } from "../../model/target/signature.ts";
 
-/** Calls of the senders' libraries, which read the header themselves. */
+/**
+ * Matches uses of each sender's SDK. An SDK reads the signature header itself, so the service's code may not mention
+ * that header.
+ */
 const LIBRARIES: Partial<Record<Scheme, RegExp>> = {
   stripe: /webhooks?\.construct_?event/i,
   github: /x.hub.signature|@octokit\/webhooks/i,
@@ -50,7 +55,10 @@ function likeliestScheme(files: ProjectFiles, hint: string): Scheme | null {
   );
 }
 
-/** The header with which this scheme sends the id, or else one that the code reads. */
+/**
+ * Returns the header that carries the message id in this signature scheme. Falls back to an id header that the code
+ * reads.
+ */
 export function idHeaderOf(scheme: Scheme | null, files: ProjectFiles): string | undefined {
   if (scheme === "stripe") return undefined;
   const sent = Object.entries(scheme === null ? {} : hmacOf({ scheme, secret: "" }).headers);
@@ -58,7 +66,7 @@ export function idHeaderOf(scheme: Scheme | null, files: ProjectFiles): string |
   const lines = files.sources.flatMap(({ text }) => text.split("\n"));
   const read = lines.flatMap((line) => {
     const [whole = "", name] = ID_HEADER.exec(line) ?? [];
-    // A name with underscores is a field, except in the environment of a WSGI request.
+    // Treat a name with underscores as a body field, unless it is a WSGI header such as `HTTP_X_EVENT_ID`.
     return name && (name.includes("-") || whole.includes("HTTP_")) ? name.toLowerCase().replaceAll("_", "-") : [];
   });
   return own === undefined ? read[0] : (read.find((name) => name.includes(String(scheme))) ?? own);

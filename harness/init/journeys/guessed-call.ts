@@ -1,4 +1,7 @@
-/** A test that fails after a call to a mock probably fails on the response that `init` has guessed. */
+/**
+ * Explains a test that failed after the service called a mock. The likely cause is the mock's response, which `init`
+ * guessed.
+ */
 import type { ProjectFiles } from "../../detect/source/project-files.ts";
 import { adviceOnResponses } from "../../environment/dependencies/poor-responses.ts";
 import type { SeenCall } from "../../environment/dependencies/seen-call.ts";

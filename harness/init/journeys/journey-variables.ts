@@ -15,7 +15,10 @@ import { isShownAddress, type Variable, variablesFor } from "../project/settings
 import type { Service } from "../start/service.ts";
 
 const SWITCH_NAME = /^(USE|ENABLE|DISABLE|SKIP|REQUIRE|ALLOW|NO|FEATURE|FF)_/;
-/** The keys with which a service signs or encrypts its own data. Any other secret may belong to a third party. */
+/**
+ * Matches variables with a key that the service uses to sign or encrypt its own data. Other secrets may belong to a
+ * third party.
+ */
 const OWN_SIGNING_KEY =
   /^((APP|AUTH|ACCESS|REFRESH|ID|TOKEN|JWT|SESSION|COOKIE|RSA|SIGNING|ENCRYPTION|FERNET)_)*((PRIVATE|PUBLIC|SECRET|ENCRYPTION|FERNET|SIGNING|JWT)_KEY|(?<!^APP_)SECRET)(_AS)?(_BASE64|_PEM)?$/;
 const SWITCH_VALUE = /^(true|false|yes|no|on|off|0|1)$/i;
@@ -68,7 +71,10 @@ function providersOf({ project, variables, plain }: Service, reads: readonly Rea
   return { needed, optional: [...all.filter((one) => !needed.includes(one)), ...emptyAddresses(all, reads, [])] };
 }
 
-/** Only files that Git tracks count, because their values go into the target file, and others may hold real secrets. */
+/**
+ * Reads the tests' env files, but only those that Git tracks. The values go into the target file, and untracked files
+ * may hold real secrets.
+ */
 function committedTestSettings(files: ProjectFiles): Readonly<Record<string, string>> {
   const isTracked = (path: string): boolean =>
     spawnSync("git", ["ls-files", "--error-unmatch", "--", path], { cwd: files.directory, ...TOOL_LIMIT }).status === 0;

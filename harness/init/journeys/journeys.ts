@@ -25,7 +25,7 @@ import { provedEitherWay, withLikelyKind } from "./suites.ts";
 import { type Look, type Proof, provedForRun } from "./test-for-run.ts";
 import { runTest } from "./test-run.ts";
 
-/** `untested`: recorded routes that no journey has. */
+/** `untested` lists the routes that were recorded, but are not part of any journey. */
 export async function initJourneys(
   first: Given,
   known: readonly string[],
@@ -37,7 +37,7 @@ export async function initJourneys(
   const notes = [...known];
   let proof: Proof = { given: first, requests: 0, notes: [] };
   let requests = 0;
-  // Each test expects a fresh database.
+  // Start the service again for each journey, because each test expects a fresh database.
   for (const name of journeys) {
     proof = await provedEitherWay(proof.given, name, session, { asTest: proved, lookAt }).catch(
       async (error: unknown) => {

@@ -1,4 +1,7 @@
-/** A saved journey signs its webhooks itself, so it must know the secret that the service checks them with. */
+/**
+ * Chooses the secrets for webhook signatures. A saved journey signs its own webhooks, so it needs the same secret as
+ * the service.
+ */
 import { hash } from "node:crypto";
 import type { ProjectFiles } from "../../detect/source/project-files.ts";
 import { isSigned, SIGNING_VARIABLE } from "../../recordings/player/signatures.ts";

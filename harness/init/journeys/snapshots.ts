@@ -1,4 +1,4 @@
-/** Repeats each writing request of the journeys once, and saves what that does. */
+/** Repeats each writing request of the journeys once, and saves the effect of the repeat in a route snapshot. */
 
 import { routeGroupsOf, saveSnapshots } from "../../api/reports/save-snapshots.ts";
 import { ONLY_PROGRESS } from "../../api/run/only-progress.ts";

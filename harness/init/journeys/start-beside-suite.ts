@@ -1,4 +1,4 @@
-/** For `--run`: starts the service of the run while a suite runs on stores of its own. */
+/** For `init --run`: starts the service for the run in parallel with a test suite, which uses separate stores. */
 
 import { backendsOf } from "../../api/run/backends.ts";
 import { StartedService } from "../../api/run/started-service.ts";
@@ -11,7 +11,10 @@ import type { Given } from "../proposal/proposal.ts";
 import type { Session } from "../session.ts";
 import { singleStart } from "../start/single-start.ts";
 
-/** `on`: the SQLite file of the service. If this start fails, the run starts the service again, and reports why. */
+/**
+ * `on` names the service's SQLite file. A failed start is ignored here, because the run starts the service again and
+ * reports the error.
+ */
 export async function startBesideSuite<Result>(
   given: Given,
   on: string | undefined,

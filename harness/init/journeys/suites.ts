@@ -36,7 +36,10 @@ const TEST_RUNNER = /\b(pytest|unittest|jest|vitest|mocha|tap|ava|tox)\b|[ -]tes
 const LACKS_SERVICE =
   /IDEMPROOF_URL|BASE_URL|API_URL|Invalid URL|parse URL|fetch failed|MissingSchema|\bConnect(ion)?Error\b|ECONNREFUSED(?!.*:(5432|3306|6379))/;
 
-/** Tries the more likely kind first, and the other kind only if the first try suggests it. */
+/**
+ * Runs the journey's command as a test against the running service or as an in-process suite, whichever is more likely.
+ * Tries the other way only if the error suggests it.
+ */
 export async function provedEitherWay(given: Given, name: string, session: Session, provers: Provers): Promise<Proof> {
   const [first, second] = kindsOf(given, name, session);
   const prove = (kind: Kind) =>

@@ -1,4 +1,7 @@
-/** Runs the test of a journey once through a recording proxy, with the folder, variables, and sandbox of the service. */
+/**
+ * Runs a journey's test once through a recording proxy. The test gets the same folder, variables, and sandbox as the
+ * service.
+ */
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { Failure } from "../../core/fail.ts";

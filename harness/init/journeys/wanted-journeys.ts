@@ -1,4 +1,4 @@
-/** Whether `init` writes journeys or operations, and which tests the journeys run. */
+/** Decides whether `init` writes journeys or operations, and which test commands the journeys run. */
 import { parse, relative, resolve } from "node:path";
 import { shellWord } from "../../core/shell-word.ts";
 import type { Written } from "../../detect/sample.ts";
@@ -60,7 +60,7 @@ function serviceFolder({ directory = ".", place }: Given): string {
   return resolve(directory, String(valueIn(place, ["start", "directory"]) ?? "."));
 }
 
-/** `smoke` for `test/smoke.spec.ts`, or `smoke-2` if that is taken. */
+/** Derives an unused journey name from a path: `smoke` for `test/smoke.spec.ts`, or `smoke-2` if `smoke` is taken. */
 export function freeName(path: string, isTaken: (name: string) => boolean): string {
   const stem = /[a-z][\w-]*/i.exec(parse(path).name)?.[0] ?? "test";
   let name = stem;

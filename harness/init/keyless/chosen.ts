@@ -6,7 +6,7 @@ import { isOn, type KeylessOperation, type LeftOut } from "../proposal/proposal.
 
 interface Chosen {
   readonly keyless: readonly KeylessOperation[];
-  /** Why other operations are left out. */
+  /** The operations that are left out of the target file, each with its reason. */
   readonly problems: readonly LeftOut[];
   /** The problems that the user must fix if no operation remains. */
   readonly obstacles: readonly LeftOut[];

@@ -35,7 +35,7 @@ export function makersAmong(candidates: readonly Candidate[], tried: readonly Tr
 /** The setup steps that create a new object. The last step is called `name`, and also gets the properties of `more`. */
 export function stepsOf({ sample: given, key }: Maker, name: string, more: Written = {}): Written {
   const { ownSetup, ...sample } = withOwnSteps(given);
-  // A PUT makes a new item only under a new name.
+  // Replace the fixed id in a PUT's path with `${operation}`, because a PUT creates a new item only for a new id.
   const isNamed = sample.method === "PUT" && !sample.path.includes("${");
   const path = isNamed ? sample.path.replace(/[^/]+(?=\/?$)/, () => "${operation}") : sample.path;
   return { ...ownSetup, [name]: { request: writtenRequest(withNewKey({ ...sample, path }, key)), ...more } };

@@ -1,4 +1,7 @@
-/** Finds out whether a route that names an object takes no key, and what a second request for that object does. */
+/**
+ * Tests whether a route that acts on an object works without an idempotency key, and what a second request for the same
+ * object does.
+ */
 import { randomUUID } from "node:crypto";
 import { asFailedTry, Failure } from "../../core/fail.ts";
 import { namesIn } from "../../core/placeholder.ts";

@@ -1,4 +1,4 @@
-/** Finds the request that gives a scheduled route something to do. */
+/** Finds a setup request that creates work for a route that a scheduler calls. */
 import { randomUUID } from "node:crypto";
 import { asFailedTry, Failure } from "../../core/fail.ts";
 import type { Client } from "../../detect/client.ts";

@@ -1,4 +1,7 @@
-/** Tries an operation as one that takes no key: it counts once for each object, or it is a scheduled run. */
+/**
+ * Tries an operation without an idempotency key. Such an operation either takes effect once per object, or is a
+ * scheduled job.
+ */
 import { asFailure } from "../../core/fail.ts";
 import { type Candidate, REDIRECTS } from "../../detect/sample.ts";
 import { acceptedDraft, keyFormsAt } from "../proposal/draft.ts";
@@ -18,7 +21,7 @@ export async function tryKeyless(explored: Explored, candidate: Candidate): Prom
   return (candidate.keyless.setups === undefined ? tryOnce : tryScheduled)(explored, candidate);
 }
 
-/** The user's partial file says that the operation takes no key. */
+/** Whether the user's partial target file declares that the operation takes no idempotency key. */
 export function isDeclaredKeyless({ own }: Pick<Candidate, "own">): boolean {
   return own?.["once"] !== undefined || own?.["scheduled"] === true;
 }

@@ -1,4 +1,4 @@
-/** Sends a request, and sees what it writes and which calls it makes. */
+/** Sends a request, and records the rows that the service writes and the number of its outgoing calls. */
 
 import type { Client, Exchange } from "../../detect/client.ts";
 import { settled } from "../../detect/promises/settled.ts";

@@ -1,4 +1,7 @@
-/** Sample bodies of an operation: its example, then one with the required fields, then one with all fields. */
+/**
+ * Builds sample request bodies for an OpenAPI operation: its example, a body with the required fields, and a body with
+ * all fields.
+ */
 
 import { isDeeperThan } from "../../core/depth.ts";
 import { parseJson } from "../../core/json.ts";
@@ -64,7 +67,7 @@ function likelyValue({ pointer, value }: Leaf, field: Field, turn: number): unkn
   return fitting[turn] ?? fitting[0];
 }
 
-/** Only short texts are tried, so that no pattern takes long. */
+/** Returns the texts that match `pattern`. Skips long texts, on which a regular expression could be very slow. */
 function matching(pattern: string, texts: readonly string[]): readonly string[] {
   try {
     const expression = new RegExp(pattern);

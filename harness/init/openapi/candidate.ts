@@ -1,6 +1,6 @@
 /**
- * Turns an operation of a document into requests that can be tried: parameters get values, and the resources that they
- * name are created first.
+ * Turns an OpenAPI operation into requests to try. Fills in the parameters, and adds setup steps that create the
+ * resources they refer to.
  */
 import { parseJson, pointerTo, valueAt } from "../../core/json.ts";
 import { withoutKey } from "../../detect/given-request.ts";
@@ -18,8 +18,8 @@ const TURNS = [0, 1, 2];
 const PREPARED_MAX = 6;
 
 /**
- * `writes`: all operations of the document. One of them may create a resource that this one needs. `mayInvent`: a path
- * parameter that no operation creates gets an example value, which may name a real resource.
+ * `writes` lists the document's writing operations, which may create the resources that `write` needs. With
+ * `mayInvent`, any remaining path parameter gets an example value, which may be the id of a real resource.
  */
 export function candidateOf(write: Write, place: KeyPlace, writes: readonly Write[], mayInvent = true): Candidate {
   const all = bodiesOf(write);

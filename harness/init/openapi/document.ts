@@ -21,18 +21,20 @@ import { healthPathsOf, hintAtKeys, lineOf, successOf, type Write, writesOf } fr
 import { type Credentials, credentialsOf } from "./security.ts";
 import { creatingSetups } from "./setup-plan.ts";
 
-/** Each operation that is tried costs about 70 requests, and makes a run longer. */
+/** The most operations to try by default. Each costs about 70 requests, and makes later runs longer. */
 const TRIED_MAX = 8;
 const LISTED_MAX = 8;
 
-/** What the options and a partial target file say. */
+/** The settings that are already known from the command-line options and the partial target file. */
 interface Known {
   readonly isStarted: boolean;
   readonly urls: readonly string[];
-  /** The operations of the partial file. */
+  /** The operations that the user wrote in the partial target file. */
   readonly own: readonly Candidate[];
   readonly hasCallers: boolean;
-  /** A scheduler starts a program of the project, which needs a request that makes an item. */
+  /**
+   * True if the project has a scheduled job. Testing it needs a request that creates an item for the job to process.
+   */
   readonly hasJobs?: boolean;
 }
 
@@ -43,14 +45,14 @@ export async function fromDocument(
   dialog: Dialog,
 ): Promise<InitSource> {
   const { isStarted, urls, hasCallers } = known;
-  // Every request begins with the path of `--url`.
+  // If `--url` has a path, that path is the prefix of every request, so drop the document's base path.
   const hasBase = urls.some((one) => /\/\/[^/]+\/[^?#]/.test(one));
   const writes = writesOf(root).map((write) => (hasBase ? { ...write, path: write.ownPath } : write));
   const isTried = isStarted || urls.length > 0;
   const hint = hintAtKeys(root, writes);
   const own = known.own.map((one) => completed(one, writes, choices));
   const isNamed = choices.requests.length + own.length > 0;
-  // A service that init starts has a database of its own, so a wrong guess does no harm.
+  // Guessing is safe if `init` starts the service, because the service then has a separate database.
   const mayGuess = isStarted || choices.key !== null || (isTried && hint !== null);
   const offers = isNamed
     ? choices.requests.map((request) => named(request, writes, choices.key))

@@ -1,4 +1,7 @@
-/** Gets an OpenAPI document over HTTP: from a URL of the user, or from the usual paths of a service. */
+/**
+ * Downloads an OpenAPI document, either from a URL that the user gave or from the paths where frameworks usually serve
+ * it.
+ */
 
 import { checkHosts } from "../../api/target/hosts.ts";
 import { lossInWords, sendOnce } from "../../burst/send-once.ts";
@@ -52,7 +55,7 @@ export async function servedDocument(
         `found ${lossInWords(outcome, TIMEOUT_MS)} at ${base.origin}, expected the service to run there`,
       );
     if (outcome.kind !== "responded" || outcome.status !== 200) continue;
-    // Some services respond to every path with their front page.
+    // Ignore a response that is not an OpenAPI document. Some services return their home page for every path.
     const document = await readDocument(path, Buffer.from(outcome.body.text)).catch(() => null);
     if (document !== null) return { ...document, path };
   }

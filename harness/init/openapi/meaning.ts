@@ -13,7 +13,10 @@ const READS = /^(search|filter|query|count|list|lookup|find|paginate|history|pre
 const MOVES_MONEY = /payment|order|charge|transfer|refund|payout|transaction|capture|checkout|invoice|cart|booking/i;
 const SERVES_THE_API =
   /^(login|logout|auth|oauth|tokens?|sessions?|password|admin|settings|config|webhooks?|bulk|batch)$/;
-/** PUT and DELETE are idempotent without a key, so they come last. */
+/**
+ * The writing methods, most important to test first. PUT and DELETE come last, because they are idempotent without a
+ * key.
+ */
 export const METHODS = ["POST", "PATCH", "PUT", "DELETE"];
 
 /** `init` sends a destructive operation only if the user names it. */
@@ -32,7 +35,7 @@ export function onlyReads(write: Described): boolean {
   return !isCreation && !isUpsert && [verb, wordsIn(last)[0] ?? ""].some((word) => READS.test(word));
 }
 
-/** The operation with the lowest rank is the most important to test. */
+/** Returns a sort key for an operation. A lower number means that it is more important to test. */
 export function rankOf(write: Described): number {
   const { method, ownPath } = write;
   const isAside = wordsIn(fixedPart(write)).some((word) => SERVES_THE_API.test(word));

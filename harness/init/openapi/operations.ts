@@ -1,4 +1,4 @@
-/** The operations of an OpenAPI document that write, and where each of them takes an idempotency key. */
+/** Lists the writing operations of an OpenAPI document, and finds where each takes its idempotency key. */
 
 import { isKeyField, isKeyHeader, type KeyPlace, PATH_PLACE } from "../../detect/key-place.ts";
 import { nameAt, ranked, type Written } from "../../detect/sample.ts";
@@ -19,9 +19,9 @@ export interface Write {
   readonly media: Written;
   /** Null if the document declares no idempotency key. */
   readonly key: KeyPlace | null;
-  /** The parameter of the path that is the key. */
+  /** The name of the path parameter that holds the idempotency key, if any. */
   readonly keyParameter: string | undefined;
-  /** Only the description of the operation names the key. */
+  /** True if the key is not declared, and is only mentioned in the operation's summary or description. */
   readonly isInProse: boolean;
 }
 
@@ -75,7 +75,7 @@ function writeOf(root: Written, path: string, item: Written, method: string): Wr
   };
 }
 
-/** The path of the first server that one of these parts of a document names. */
+/** Returns the URL path of the first `servers` entry in `holders`, which are parts of an OpenAPI document. */
 function basePath(...holders: readonly Written[]): string {
   const { url = "", variables } = mapOf(holders.flatMap(({ servers }) => listOf(servers))[0]);
   const filled = String(url).replaceAll(/\{([^}]+)\}/g, (whole, name: string) =>
@@ -94,7 +94,7 @@ function headerIn(parameters: readonly Written[]): KeyPlace | null {
   return header === undefined ? null : { header: String(header["name"]) };
 }
 
-/** The SDK generator Fern has extensions of its own for keys. */
+/** Reads the key header from the OpenAPI extensions of Fern, an SDK generator. */
 function fernHeader(root: Written, operation: Written): KeyPlace | null {
   const [first] = listOf(root["x-fern-idempotency-headers"]);
   if (operation["x-fern-idempotent"] !== true || first === undefined) return null;
@@ -119,14 +119,14 @@ function isSingleValue(field: Field): boolean {
   );
 }
 
-/** The paths that may show when the service is ready. */
+/** The document's GET paths that look like health checks. */
 export function healthPathsOf(root: Written): readonly string[] {
   return Object.entries(mapOf(root["paths"]))
     .filter(([path, item]) => "get" in mapOf(item) && /^[\w/.-]*(health|ready|readiness|ping|alive)[\w/]*$/i.test(path))
     .map(([path]) => `${basePath(root)}${path}`);
 }
 
-/** The first documented success, with the fields at the top of its body. */
+/** Describes the operation's first documented 2xx response, with its body fields down to a depth of `levels`. */
 export function successOf(
   { operation }: Write,
   levels = 1,

@@ -1,11 +1,11 @@
-/** The request of an operation of a document, with values for its parameters. */
+/** Builds a request for an OpenAPI operation, with values for its parameters. */
 import { isMap, parseJson } from "../../core/json.ts";
 import type { Sample, Written } from "../../detect/sample.ts";
 import { literal } from "../../environment/openapi/document.ts";
 import { exampleOf, sampleOf } from "../../environment/openapi/schema.ts";
 import type { Write } from "./operations.ts";
 
-/** OpenAPI 3.0, section 4.7.12.2: parameters with these names are ignored. */
+/** Header parameters with these names are ignored, as OpenAPI 3.0, section 4.7.12.2 requires. */
 const RESERVED_HEADER = /^(accept|content-type|authorization)$/i;
 
 /**

@@ -1,4 +1,7 @@
-/** The credentials that an operation asks for, as a caller of a target file. Their values come from the environment. */
+/**
+ * Converts the security requirements of an OpenAPI operation to an entry of `callers` in the target file. The
+ * credentials come from environment variables.
+ */
 
 import type { Written } from "../../detect/sample.ts";
 import { listOf, literal, mapOf, pathIn } from "../../environment/openapi/document.ts";
@@ -6,7 +9,7 @@ import type { Write } from "./operations.ts";
 
 export interface Credentials {
   readonly caller: Written;
-  /** The variables of the environment that `caller` names. */
+  /** The environment variables that `caller` refers to. */
   readonly variables: readonly string[];
 }
 

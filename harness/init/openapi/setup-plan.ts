@@ -1,6 +1,6 @@
 /**
- * Proposes `setup` from a document: `POST /payments` creates the `{id}` of `/payments/{id}/capture`, and the
- * `payment_id` of a body. The resources that these requests need are created before them.
+ * Derives `setup` steps from an OpenAPI document. For example, `POST /payments` supplies the `{id}` in
+ * `/payments/{id}/capture`, or a `payment_id` in a body. If a step needs other resources, earlier steps create them.
  */
 import { stepsOf } from "../../core/json.ts";
 import { withValue } from "../../core/payload-text.ts";
@@ -47,7 +47,7 @@ export interface PlanOptions {
 
 interface Plan extends PlanOptions {
   readonly steps: Map<string, Written>;
-  /** The operations whose setup is being planned right now. */
+  /** The stack of operations whose setup is being planned. It prevents cycles and limits the depth. */
   readonly open: readonly Write[];
 }
 
@@ -58,7 +58,9 @@ interface Maker {
   readonly idName: string | null;
 }
 
-/** Cached, because a document can have thousands of operations, and each of them needs this list. */
+/**
+ * Caches the operations that create resources. A document can have thousands of operations, and each needs this list.
+ */
 const makersOf = new WeakMap<readonly Write[], readonly Maker[]>();
 
 /** Returns null if no other operation creates an object that this one needs. */
@@ -83,7 +85,7 @@ export function creatingSetups(writes: readonly Write[]): readonly Written[] {
   });
 }
 
-/** Adds the steps that the request needs to the plan. */
+/** Builds the request for `write`, and adds steps to the plan that create the resources it refers to. */
 function supplied(write: Write, body: string, outer: Plan, known: ReadonlyMap<string, string> = new Map()): Sample {
   const plan = { ...outer, open: [...outer.open, write] };
   const makers =
@@ -204,7 +206,10 @@ function withUniqueTexts({ media }: Write, body: string): string {
     );
 }
 
-/** Where the response has the value: in a field with the wanted name, in an id, or in `Location`. */
+/**
+ * Finds where the response of `maker` returns the new id: in a field named like `wanted`, in an id field, or in the
+ * `Location` header.
+ */
 function sourceOf(maker: Write, wanted: string): Written {
   const { fields, headers } = successOf(maker, 2);
   const own = operationName(wanted);

@@ -1,4 +1,4 @@
-/** Declares the key of a guessed dependency, if the calls of the short run had one. */
+/** Adds `key` to a mock that `init` guessed, if the service's calls to that mock carried an idempotency key. */
 
 import { Failure } from "../../core/fail.ts";
 import type { ProjectFiles } from "../../detect/source/project-files.ts";

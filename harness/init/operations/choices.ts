@@ -22,18 +22,18 @@ export interface InitSource {
   /** The origin in the user's curl command. Never taken from the `servers` of an OpenAPI document. */
   readonly origin: string | null;
   readonly notes: readonly string[];
-  /** Operations that were listed, and are not tried. */
+  /** Operations that `init` found but does not try, each with the reason. */
   readonly leftOut?: readonly LeftOut[];
   /** Routes that receive webhooks, and so need no key. */
   readonly webhooks?: readonly Candidate[];
-  /** Paths of a document that may show when the service is ready. */
+  /** The paths in the OpenAPI document that look like health checks. */
   readonly readyPaths?: readonly string[];
-  /** The caller that a document asks for, with `${env:NAME}` for its credentials. */
+  /** The credentials that the OpenAPI document requires, as an entry of `callers` with `${env:NAME}` placeholders. */
   readonly askedCaller?: Written | undefined;
-  /** `init` found the operations by itself: in a document, or as a guess from the code. */
+  /** Set if `init` discovered the operations: `served` if from an OpenAPI document, and `guessed` if from the code. */
   readonly found?: "served" | "guessed";
   readonly users?: SignedUp | null;
-  /** Why nothing can be tried. The candidates are then only for a draft. */
+  /** The error message if no operation can be tried. The candidates are then only written to a draft. */
   readonly problem?: string;
   readonly cause?: Failure | undefined;
 }

@@ -1,4 +1,4 @@
-/** Completes a partial file whose operations are all commands, for a service that has no request to test. */
+/** Completes a partial target file whose operations all run commands, for a service without an HTTP request to test. */
 
 import { valueIn } from "../../target-file/file-value.ts";
 import { commandNamesIn } from "../partial.ts";

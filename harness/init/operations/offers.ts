@@ -1,4 +1,4 @@
-/** The operations of an OpenAPI document that `init` offers, and those that the user names. */
+/** Selects the OpenAPI operations that `init` offers to test, and looks up the operations that the user names. */
 import { counted } from "../../core/counted.ts";
 import { Failure } from "../../core/fail.ts";
 import { suggestion } from "../../core/nearest-name.ts";
@@ -16,7 +16,7 @@ export interface Offer {
   readonly write: Write;
   readonly key: KeyPlace;
   readonly isGuess: boolean;
-  /** The user's own path, with values for its parameters. */
+  /** The path as the user gave it, with its parameters filled in. */
   readonly path?: string;
 }
 

@@ -113,7 +113,10 @@ export async function initOperations(trial: Trial, source: InitSource, session: 
   };
 }
 
-/** Asks for credentials while the service refuses the caller. Any other failure leaves a draft. */
+/**
+ * Tries the operations, and asks the user for credentials each time that authentication fails. After any other failure,
+ * writes a draft and throws.
+ */
 async function withCredentials(trial: Trial, source: InitSource, session: Session): Promise<Findings> {
   try {
     return await tryWithSeed(trial);

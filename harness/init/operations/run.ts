@@ -1,4 +1,7 @@
-/** Runs the proposed file with one scenario and no fault, so that the judge of `run` says what a retry writes. */
+/**
+ * Runs the proposed target file with one scenario and no faults, to learn what a retry writes. Uses the same judge as
+ * `idemproof run`.
+ */
 
 import { setMaxListeners } from "node:events";
 import { mkdtemp } from "node:fs/promises";
@@ -102,7 +105,7 @@ export async function judged(
   try {
     progress.step("checking what a retry writes");
     const setting = { size: sizeOf({ quick: true }, false), directory, signal, progress };
-    // `init` has checked the addresses before its first start.
+    // Skip the address check, because `init` already ran it before it first started the service.
     const options = engineOptionsOf(
       { target, source: null },
       { ...choices, skipAddressCheck: true, timeoutMs: TIMEOUT_MS.most },

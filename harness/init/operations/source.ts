@@ -1,4 +1,4 @@
-/** The requests from which `init` starts: options, a URL, a curl command, or the operations of an OpenAPI document. */
+/** Collects the requests that `init` tries. They come from options, a URL, a curl command, or an OpenAPI document. */
 
 import { bodyText, headersIn } from "../../api/target/direct-target.ts";
 import { Failure } from "../../core/fail.ts";
@@ -27,7 +27,7 @@ import type { InitChoices, InitSource } from "./choices.ts";
 const NO_REQUEST =
   "found no OpenAPI document and no POST route, expected a request to test: add --request 'POST /orders' --body '{\"amount\": 100}', or write it below `operations`";
 
-/** The operations of a partial file come first. */
+/** Reads the requests that the user gave. The operations of a partial target file come first in the result. */
 export async function initSource(
   given: Arguments,
   options: InitOptions,
@@ -115,7 +115,7 @@ export async function foundSource(
   };
 }
 
-/** Where the user says that a webhook goes: `--request`, or a URL. */
+/** Reads the webhook's route from `--request` or from a URL argument. */
 export function webhookRoute(
   { words: [url] }: Arguments,
   { request = [] }: InitOptions,

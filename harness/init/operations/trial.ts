@@ -39,17 +39,19 @@ export interface Trial {
   readonly given: Given;
   readonly candidates: Candidates;
   readonly options: InitOptions;
-  /** Paths that may show when the service is ready. */
+  /** The paths to try as the service's health check. */
   readonly readyPaths: readonly string[];
-  /** Paths that may receive the events of Stripe. */
+  /** The paths that may receive Stripe webhooks. */
   readonly webhookPaths: readonly string[];
-  /** An earlier start has run `start.install`. */
+  /** True if `start.install` has already run, so it is skipped. */
   readonly isInstalled: boolean;
   readonly files: ProjectFiles;
   readonly check: DatabaseCheck;
-  /** Called before the first operation is tried. It ends the trial if it throws. */
+  /** Called before the first operation is tried. If the callback throws, the trial ends. */
   readonly onStarted?: ((looked: Looked) => Promise<void>) | undefined;
-  /** Gets the refused operations at the end of the trial, while the database still runs. */
+  /**
+   * Called at the end of the trial with the operations that the service refused. The database is still running then.
+   */
   readonly onRefused?: (refused: readonly Candidate[], looked: Looked) => Promise<void>;
 }
 

@@ -1,4 +1,7 @@
-/** A guessed mock answers only `POST /*`. Names the other calls of the service, and adds their routes to the file. */
+/**
+ * Finds outgoing calls for which a mock has no response, and adds their routes to the target file. At first, a mock
+ * that `init` guessed handles only `POST /*`.
+ */
 
 import { Failure, gotServerError, withGuess } from "../../core/fail.ts";
 import type { ProjectFiles } from "../../detect/source/project-files.ts";
@@ -41,7 +44,8 @@ export async function withAnsweredCalls<Result>(
     throw error instanceof Failure ? explained(error, given, log) : error;
   });
   const open = unansweredIn(log).filter((call) => !isNoted(given, call));
-  // A service may ask whether an object exists, and create it only if it does not.
+  // Leave a read unanswered if everything worked and the service also wrote to that mock. The service may create an
+  // object only if its lookup finds none.
   const mayPrecedeWrite = ({ dependency }: Call) =>
     isWhole(result) &&
     log.some((one) => one.dependency === dependency && one.noun !== null && one.result === "executed");
@@ -73,7 +77,7 @@ export function callLeads(failure: Failure, given: Given, files: ProjectFiles): 
   ];
 }
 
-/** The first GET for which a guessed mock had no route. */
+/** Returns the first outgoing GET for which a mock that `init` guessed had no response. */
 export function missingRead<One extends Call>(given: Given, log: readonly One[]): One | undefined {
   return log.find((call) => call.result === "undeclared" && call.route.startsWith("GET ") && isGuessed(given, call));
 }

@@ -1,4 +1,7 @@
-/** Adds to a proposal what a short run found: what an operation writes, what its retry repeats, and what is undecided. */
+/**
+ * Adds the results of a short run to the proposed target file: each operation's writes, the writes that a retry
+ * repeats, and open questions.
+ */
 
 import { reportOf } from "../../api/reports/run-report.ts";
 import { Failure } from "../../core/fail.ts";

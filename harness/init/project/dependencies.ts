@@ -1,4 +1,4 @@
-/** Proposes `dependencies`: a mock for each `${dependency.NAME}` of `start`. */
+/** Proposes the `dependencies` section of the target file, with a mock for each `${dependency.NAME}` in `start`. */
 import { namesIn } from "../../core/placeholder.ts";
 import type { Written } from "../../detect/sample.ts";
 import { GUESSED_BODY } from "../../model/target/target-dependencies.ts";

@@ -1,4 +1,4 @@
-/** The commands with which a project's authors start its service: in the README, a Makefile, a Procfile, or a Dockerfile. */
+/** Finds the service's start commands in its README, Makefile, Procfile, or Dockerfile. */
 import { parseJson } from "../../core/json.ts";
 import { isAside, type ProjectFiles } from "../../detect/source/project-files.ts";
 import { withoutSecrets } from "./stacks/package-scripts.ts";
@@ -9,7 +9,7 @@ const BEFORE = /^\s*(?:[$>@]\s*|web: *)?(?:[A-Z_]+=\S* +)*(?:(?:uv|poetry|pipenv
 const PLAIN = /^[\w./-]+( [\w./:=,-]+| \$\{port\})+$/;
 const OTHER_WORK = /test|seed|migrat|worker|consumer|setup|init|install|create|reset|drop|clean|client|manage\.py/i;
 const PYTHON_WORKER = /^python[\d.]* (?:-m ([\w.]+)|([\w./-]+)\.py)$/;
-/** A script that ends by itself cannot run beside the service. */
+/** Matches a Python script that runs until it is stopped. Only such a script can be a worker beside the service. */
 const KEEPS_RUNNING = /^\s*while (True|not |\w*running)|_forever\(|start_consuming\(|\.work\(/m;
 const SERVES = /\.(listen|run|run_app|serve_forever)\(|\bserve\(/;
 const SUBCOMMAND = /^(serve|server|start|run|api|http|rest|web)([-_:]?(server|api|http|rest))?$/;
@@ -95,7 +95,9 @@ export function imageSubcommand(files: ProjectFiles): string | undefined {
   return isOwn && files.find(new RegExp(`"${word}[" ]`)) ? word : undefined;
 }
 
-/** The web process of the Procfile, and then the command of the image. */
+/**
+ * The commands that start the service in production: the Procfile's `web` process, and then the Dockerfile's command.
+ */
 export function deployedCommands(files: ProjectFiles): readonly string[] {
   return [/^web:\s*(.+)/m.exec(files.text("Procfile"))?.[1] ?? "", imageWords(files).join(" ")].filter(Boolean);
 }

@@ -10,7 +10,7 @@ export function peerDocument(files: ProjectFiles, dependency: string): string | 
   const name = new RegExp(`(^|[^a-z])${dependency.replace(/s$/, "").replaceAll("_", "[-_]?")}s?([^a-z]|$)`, "i");
   const below = (folder: string) =>
     new ProjectFiles(join(files.directory, folder)).paths.map((one) => join(folder, one));
-  // In a repository of several services, the peer has a folder beside this one.
+  // In a repository with several services, also search the sibling folder that is named after the dependency.
   const isNested = !files.has(".git") && (files.directory !== "." || files.has("../.git") || files.has("../../.git"));
   const peers = (isNested ? files.foldersIn("..") : []).filter(
     (folder) => name.test(basename(folder)) && resolve(files.directory, folder) !== resolve(files.directory),

@@ -1,4 +1,4 @@
-/** What a Procfile and a compose file say about a project's processes, for a start without containers. */
+/** Reads a project's processes from its Procfile and compose file, so that they can be started without containers. */
 import { join } from "node:path";
 import { parse } from "yaml";
 import { isMap } from "../../core/json.ts";
@@ -17,7 +17,9 @@ export interface Processes {
 const COMPOSE_FILES = ["compose.yaml", "compose.yml", "docker-compose.yaml", "docker-compose.yml"];
 const WORKER = /worker|consumer|celery|queue|jobs|relay|outbox|sidekiq/;
 
-/** A compose file that builds a service, and does not only start stores. */
+/**
+ * Returns the name of the compose file if it builds a service. A compose file that only starts stores does not count.
+ */
 export function composeFileOf(files: ProjectFiles): string | undefined {
   return builtServices(files).length > 0 ? COMPOSE_FILES.find((name) => files.has(name)) : undefined;
 }

@@ -32,13 +32,13 @@ export interface Project {
 }
 
 export interface ProjectStart {
-  /** Keys of `start`, without `env`. */
+  /** The `start` section of the target file, except for `env`. */
   readonly steps: Readonly<Record<string, unknown>>;
   readonly variables: readonly Variable[];
   /** Variables that stay out of the target file, because each would enable an optional feature. */
   readonly optional?: readonly Variable[];
   readonly usesStripe: boolean;
-  /** The lines of its env files whose values must appear in no output. */
+  /** The assignments in the project's env files whose values must never appear in any output. */
   readonly hidden: readonly Assignment[];
   /** Why the service cannot start. */
   readonly problem?: string | undefined;
@@ -72,7 +72,7 @@ export function projectsIn(directory: string): readonly Project[] {
   const below = top.files.paths
     .filter((path) => /^([^/]+\/){1,2}[^/]+$/.test(path) && MANIFESTS.test(path.replace(/.*\//, "")))
     .map((path) => join(path, ".."));
-  // The files at the top of a monorepo do not start the code in its packages.
+  // If the top folder looks like the root of a monorepo, search its packages first. The root's files do not start them.
   const isHolder = top.stack?.isPlainNode && below.length > 0;
   if (top.stack !== null && !isHolder) return [top];
   const projects = ranked(
@@ -92,7 +92,10 @@ function procfileStack(files: ProjectFiles): Stack | null {
   return { title: "a Procfile", command: onFreePort(web), libraries: "" };
 }
 
-/** `envFiles`: paths that the user gave. `given`: the names of the variables that the user has set. `ownCommand`: from `--start`. */
+/**
+ * Proposes how to start the project. `envFiles` are the paths from `--env-file`, `given` names the variables that the
+ * user has set, and `ownCommand` is the value of `--start`.
+ */
 export function startOf(
   { files }: Project,
   stack: Stack,
@@ -208,7 +211,7 @@ function hiddenIn(assignments: readonly Assignment[]): readonly Assignment[] {
   return assignments.filter(({ name, value, mayBeLoaded }) => mayBeLoaded && !isHarmless(upperName(name), value));
 }
 
-/** The extension of PostgreSQL that a project needs and Idemproof's server lacks. */
+/** Returns a PostgreSQL extension that the project needs and Idemproof's server lacks, if there is one. */
 export function missingExtension({ files, stack }: Project): string | undefined {
   const texts = files.paths
     .filter((path) => /\.sql$|migrations?\/|versions\//.test(path))
@@ -245,7 +248,10 @@ function withoutStores(install: string | undefined, variables: readonly Variable
   return `export ${stores.map(({ name }) => `${name}=postgres://unset.invalid`).join(" ")}; ${install}`;
 }
 
-/** Without a broker no consumer works, and a run would pass without their effects. */
+/**
+ * The error message if Kafka cannot be started. Without a broker, a run would miss the consumers' effects and could
+ * wrongly pass.
+ */
 function missingKafka({ name }: Variable): string {
   return `the service reads ${name}, and a run without Kafka would miss the effects of its consumers: install Maven and Java 17, with which init starts a broker. Or add broker: <a command that starts Kafka on the port \${sharedPort.kafka}> below start.beside`;
 }

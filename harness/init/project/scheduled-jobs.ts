@@ -7,9 +7,9 @@ import { mapIn } from "../../target-file/file-value.ts";
 import { programPath } from "./stacks/workspace.ts";
 
 export interface ScheduledJob {
-  /** Where it was found, such as `crontab`. */
+  /** The file that lists the job, such as `crontab`. */
   readonly place: string;
-  /** The file of the project that it runs. */
+  /** The path of the project's script that the job runs. */
   readonly script: string;
   /** The command without the folders, wrappers, and redirections of the server that it was written for. */
   readonly command: string;
@@ -44,7 +44,10 @@ export function scheduledJobsIn(files: ProjectFiles): readonly ScheduledJob[] {
   return distinct(jobs, ({ command }) => command);
 }
 
-/** The routes of the project that a crontab calls with curl and without a body. `line` may show their headers. */
+/**
+ * Finds the project's routes that a crontab calls with curl and without a body. `line` is the crontab's command, which
+ * may contain headers.
+ */
 export function scheduledRoutesIn(files: ProjectFiles) {
   return cronLinesIn(files).flatMap(({ place, line }) => {
     const [, path] = ROUTE.exec(line) ?? [];

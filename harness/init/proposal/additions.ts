@@ -1,10 +1,10 @@
-/** What the user can add to a proposed file so that a run checks more. */
+/** Suggests settings that the user can add to the target file, so that a run checks more. */
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import type { Given, Proposal } from "./proposal.ts";
 
 const NAMED = 3;
 
-/** Returns the three additions that add the most checks. */
+/** Returns at most three suggestions: those that enable the most checks. */
 export function additionsTo(
   { place, own = {}, callers }: Given,
   { effects, operations, contract }: Proposal,

@@ -33,7 +33,7 @@ export interface Draft {
   readonly first: Exchange;
   /** No key location stopped a retry, so the key is assumed to be in a field that seems to identify the request. */
   readonly isKeyGuessed?: boolean;
-  /** Where else the request may have its key. */
+  /** Other headers and fields that may carry the idempotency key. */
   readonly otherPlaces: readonly KeyPlace[];
   /** `more` has the operation's settings other than `request`. */
   clientFor(sample: Sample, more?: Written): Client;
@@ -42,10 +42,13 @@ export interface Draft {
 
 export const ANY_REQUEST = { method: "POST", path: "/", headers: {}, body: "" };
 
-/** Keys of a partial file that change how the service is started or called. */
+/** The settings of a partial target file that affect how the service is started or called. */
 const USED_KEYS = ["processor", "dependencies", "http2", "redact"];
 
-/** Throws a `usage` failure if no target file could describe this. */
+/**
+ * Builds a target with `sample` as its only operation. Throws a `usage` failure if the result is not a valid target
+ * file.
+ */
 export function draftTarget(given: Given, sample: Sample, key: KeyForm, more: Written = {}): DescribedTarget {
   const contract = mapIn(given.own, ["contract"]);
   // Drops `once`, `scheduled`, and `caller`, because `init` decides for each request whether to send a key.
@@ -58,7 +61,7 @@ export function draftTarget(given: Given, sample: Sample, key: KeyForm, more: Wr
   });
 }
 
-/** A client that sends this request. */
+/** Opens a client that sends `sample`, with the idempotency key at `placement`. */
 export function openClient(
   { traffic, given }: { readonly traffic: Traffic; readonly given: Given },
   sample: Sample,
@@ -124,7 +127,7 @@ export async function acceptedDraft(
     Client.open(traffic, draftTarget(given, sample, keys[0] ?? { placement: candidate.key }));
   async function* samples(): AsyncGenerator<Sample> {
     yield* candidate.samples;
-    // The user's own setup stays as it is.
+    // Then try other values from the setup's responses, unless the user wrote the operation or authentication failed.
     if (candidate.own === undefined && !(problems[0] && isUnauthorized(problems[0])))
       yield* withOtherValues(candidate.samples[0], open);
   }
@@ -173,7 +176,7 @@ async function accepted(
     });
     if (first.isSuccess) return withKey(key);
     const { status, headers } = first.answer;
-    // The path in the user's own file stays as it is.
+    // Follow a redirect only if the request is not from the user's file, whose path must stay unchanged.
     const mayMove = moves < MOVES_MAX && own?.["request"] === undefined;
     const path = mayMove ? movedPath(sample.path, first, traffic.urls[0]) : undefined;
     if (path !== undefined) return accepted(traffic, given, candidate, { ...sample, path }, forms, moves + 1);

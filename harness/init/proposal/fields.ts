@@ -1,4 +1,4 @@
-/** Which fields of a body change the outcome, and which value the service refuses. */
+/** Finds the body fields that change an operation's outcome, and an invalid value that the service refuses. */
 import { withField } from "../../core/field.ts";
 import { isMap, parseJson, pointerTo, stepsOf, valueAt } from "../../core/json.ts";
 import { withValue } from "../../core/payload-text.ts";
@@ -17,7 +17,7 @@ export const REQUESTS_PER_FIELD = 3;
 /** These fields always affect the outcome, whether or not a response shows them. */
 const DECISIVE = /amount|price|total|quantity|currency/i;
 
-/** Each field with another value that is probably valid. */
+/** Returns a different, probably valid value for each field of the body. */
 export function otherValues({ body }: Sample, { key, choices = {} }: Candidate): readonly Leaf[] {
   const parts = freeParts(body, key).map(({ pattern, value }) => ({ pointer: pattern, value }));
   const others = [...plainFields(body), ...parts.slice(0, FIELDS_MAX)].map(({ pointer, value }) => ({
@@ -27,7 +27,7 @@ export function otherValues({ body }: Sample, { key, choices = {} }: Candidate):
   return others.filter(({ value }) => value !== undefined);
 }
 
-/** Numbers and amounts come first. */
+/** The body fields without placeholders. Amounts and numbers come first. */
 export function plainFields(body: string): readonly Leaf[] {
   const leaves = isMap(parseJson(body)) ? leavesIn(body).filter(({ value }) => !String(value).includes("${")) : [];
   return ranked(leaves, (leaf) => -2 * Number(DECISIVE.test(leaf.pointer)) - Number(isNumber(leaf))).slice(
@@ -55,7 +55,7 @@ export async function outcomeOf(
   const before = await valuesAfter(plain, database);
   let body = sample.body;
   for (const { pointer, value: other } of otherValues(sample, candidate)) {
-    // A run also changes all fields at once, so each is tried together with those before it.
+    // Keep the changes to earlier fields while trying this one, because a run also changes all fields at once.
     const changed = withField(body, pointer, other);
     const { sent, lacks } = await writes.send(draft.clientFor({ ...sample, body: changed }));
     if (lacks !== undefined) {

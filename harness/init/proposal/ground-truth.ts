@@ -1,4 +1,7 @@
-/** Proposes `records` for all operations of a file together, and `effects` if a run cannot watch their tables. */
+/**
+ * Proposes one `records` query for all operations of a target file. Also proposes an `effects` query if a run cannot
+ * watch their tables.
+ */
 import { effectsQuery, type Ledger, totalsQuery } from "../../detect/ground-truth/ledger.ts";
 import type { WatchedDatabase } from "../../detect/ground-truth/watched-database.ts";
 import type { Line, Proposal } from "./proposal.ts";
@@ -12,7 +15,7 @@ interface Booked {
   readonly ledger: Ledger;
 }
 
-/** Lines for the user to complete. */
+/** Returns commented-out example queries for the user to complete. */
 export function withoutGroundTruth(seen: string, on = "postgres://user@127.0.0.1:5432/shop"): GroundTruthReading {
   return {
     effects: { value: { sql: "select id, reference as operation from orders", on }, seen, isOff: true },

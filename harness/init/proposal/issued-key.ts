@@ -18,7 +18,7 @@ export function hasIssuedKey(sample: Sample): boolean {
   return issuedKeysOf(sample).length > 0;
 }
 
-/** Where a trial may put a key of its own, without replacing the issued one. */
+/** The header for a generated idempotency key. It differs from the header with the key that the service issued. */
 export function placeBesideIssuedKey({ headers }: Sample): KeyPlace {
   return "idempotency-key" in headers ? { header: "X-Idempotency-Key" } : USUAL_PLACE;
 }
@@ -28,7 +28,7 @@ export function issuesKey({ isKeyAssumed, samples: [own] }: Candidate, all: read
   return isKeyAssumed === true && all.some(({ samples }) => issuersOf(samples[0]).includes(own.path));
 }
 
-/** The paths of the steps that give the key. */
+/** The request paths of the setup steps that obtain the key from the service. */
 function issuersOf(sample: Sample): readonly unknown[] {
   return issuedKeysOf(sample).map((name) => valueIn(sample.ownSetup, [name, "request", "path"]));
 }

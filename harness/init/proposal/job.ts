@@ -1,6 +1,4 @@
-/**
- * Proposes `pending` for an operation that responds with 202: follows its job until the state says that it has ended.
- */
+/** Proposes the `pending` setting for an operation that responds with 202, by polling its job until the job ends. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Client, Exchange } from "../../detect/client.ts";
 import { type Leaf, leavesIn, nameAt, ranked, type Written } from "../../detect/sample.ts";
@@ -13,7 +11,7 @@ export interface Job {
 }
 
 const WITHIN_MS = 30_000;
-/** The wait before each poll. Together they are about `WITHIN_MS`. */
+/** The delay before each poll. The delays add up to about `WITHIN_MS`. */
 const WAITS_MS = [0, 50, 100, 200, 400, 800, 1_500, 3_000, 6_000, 8_000, 10_000];
 const LINKS_MAX = 4;
 export const JOB_REQUESTS_MAX = WAITS_MS.length + LINKS_MAX;
@@ -49,7 +47,9 @@ export async function jobOf(client: Client, accepted: Exchange): Promise<Job | n
   return null;
 }
 
-/** Returns only paths. Requests go to the service, whatever host a link names. */
+/**
+ * Lists the paths at which the job may be polled. Drops the host of each link, so that requests go only to the service.
+ */
 function linksIn({ answer, path }: Exchange): readonly { readonly path: string; readonly way: Written }[] {
   const leaves = leavesIn(answer.body.text);
   const base = `http://localhost${path}`;

@@ -10,7 +10,7 @@ import type { WrittenRow } from "../../stores/written-row.ts";
 export interface KeyNeed {
   /** Why the operation needs no key, or null if it needs one. */
   readonly needless: string | null;
-  /** Some request was treated differently because of its key. */
+  /** True if the service treated some request differently because of its idempotency key. */
   readonly isKeyRead: boolean;
   /**
    * The operation inserts a row, and detects a repeat by its payload. Concurrent duplicates can get past such a check.
@@ -46,7 +46,8 @@ export async function keyNeedOf(client: Client, changed: Client, database: Watch
   const getsSameResponse = identity.isSame(first, twin);
   const changesNothing = async (): Promise<boolean> =>
     ((await database?.changes()) ?? []).every((row) => !row.isNew && written.has(contentOf(row)));
-  // With a setup, the id in a response may be that of the resource, which every effect shares.
+  // With a setup, equal ids in two responses prove nothing. The id may belong to the setup's resource, which all
+  // effects share.
   const hasSetup = client.operation.setup !== undefined;
   let isUnchanged = await changesNothing();
   // The writes may come from a background job of the first request. So send the request with a new key once more, and

@@ -1,4 +1,7 @@
-/** The places at which a request may have its key. Only an experiment tells which of them the service reads. */
+/**
+ * Lists the headers and body fields that may carry a request's idempotency key. Each must be tried to learn whether the
+ * service reads it.
+ */
 import { isMap, parseJson } from "../../core/json.ts";
 import { isLikelyKey, type KeyPlace, placeInWords, USUAL_PLACE } from "../../detect/key-place.ts";
 import { isLasting } from "../../detect/lasting-resources.ts";

@@ -1,4 +1,7 @@
-/** Finds by experiment where a service reads its key, if neither the user nor a document says so. */
+/**
+ * Finds by experiment where a service reads its idempotency key, if neither the user nor an OpenAPI document specifies
+ * it.
+ */
 import { parseJson, valueAt } from "../../core/json.ts";
 import { withValue } from "../../core/payload-text.ts";
 import type { WatchedDatabase } from "../../detect/ground-truth/watched-database.ts";
@@ -10,7 +13,10 @@ import { KEY_PLACES_MAX } from "./key-places.ts";
 import { RETRY_REQUESTS, retryAt } from "./retry-evidence.ts";
 
 const OTHER_PAYLOADS_MAX = 3;
-/** The headers may be tried twice, and the other places with other payloads. */
+/**
+ * The request budget of the search. It is doubled, because headers may be tried twice, and other locations with
+ * different payloads.
+ */
 export const KEY_SEARCH_REQUESTS = 2 * RETRY_REQUESTS * (1 + KEY_PLACES_MAX) + 1;
 
 const UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i;
@@ -29,7 +35,8 @@ export async function withKeyFound(draft: Draft, database: WatchedDatabase | nul
     if (retry === "replayed" || (retry === "refused" && !("body" in placement))) return { ...one, first };
     if (retry === "refused" && "body" in placement && isLikelyKey(placement.body))
       return (await besideUniqueField(draft, placement.body, database)) ?? { ...one, first };
-    // A server error may be sporadic, or be the service's response to a used key.
+    // Keep a location with a server error as a fallback. The error may be random, or may be how the service responds to
+    // a used key.
     if (retry === "error" && (!("body" in placement) || isLikelyKey(placement.body))) failing ??= { ...one, first };
     if (retry === "executed" && "body" in placement && namesRequest(draft, placement.body))
       named ??= { ...one, first, isKeyGuessed: true };

@@ -1,4 +1,4 @@
-/** Says why each operation that `init` listed is not a part of the file. */
+/** Explains why an operation that `init` found is left out of the target file. */
 import { Failure, type Wording } from "../../core/fail.ts";
 import { oneLine } from "../../detect/client.ts";
 import type { Candidate } from "../../detect/sample.ts";
@@ -10,7 +10,7 @@ export class NoKeySeen extends Failure {
   }
 }
 
-/** No operation works. */
+/** Thrown if the service accepts none of the operations. */
 export class NoneAccepted extends Failure {
   readonly problems: readonly LeftOut[];
 

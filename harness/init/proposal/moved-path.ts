@@ -1,4 +1,7 @@
-/** A 307 or 308 asks for the same request at another path. A run follows no redirect, so the file needs that path. */
+/**
+ * Updates a request's path after a 307 or 308 redirect. A run does not follow redirects, so the target file needs the
+ * final path.
+ */
 import type { Exchange } from "../../detect/client.ts";
 import { isLoginPath } from "../../detect/route-words.ts";
 

@@ -1,16 +1,22 @@
-/** Adds a proposal to the user's partial target file. The user's lines and comments stay. */
+/** Merges the proposal of `init` into the user's partial target file, and keeps the user's lines and comments. */
 import { isDeepStrictEqual } from "node:util";
 import { type Document, isMap, isScalar, type Pair, parseDocument, type YAMLMap } from "yaml";
 import { valueIn } from "../../target-file/file-value.ts";
 
-/** Maps that `init` adds keys to. Every other value comes entirely from the user or entirely from `init`. */
+/**
+ * Matches the paths of the YAML maps that are merged key by key. Every other value comes entirely from the user or
+ * entirely from `init`.
+ */
 const SHARED =
   /^(start(\/(env|files))?|callers(\/[^/]+(\/(setup|headers))?)?|(operations|journeys)(\/[^/]+)?|dependencies(\/stripe)?|deliveries|tables|contract(\/(key|scope|replay|inFlight|stored))?)$/;
-/** `init` starts from the user's value here, and may have to change it: it places `${operation}`, for example. */
+/**
+ * Matches the paths at which the proposal replaces the user's value. `init` derives these values from the user's, for
+ * example by inserting `${operation}`.
+ */
 const CHANGED =
   /^(start\/(directory|ready|migrate|prepare|command|env\/[^/]+)|operations\/[^/]+\/request|tables\/(count|ignore)|untested|journeys\/[^/]+\/(port|urlVariable))$/;
 
-/** `proposed`: a whole target file. */
+/** Merges `proposed`, the text of a complete target file, into the user's text `own`. */
 export function completedText(own: string, proposed: string): string {
   const document = parseDocument(own, { merge: true });
   const additions = parseDocument(proposed);
@@ -33,7 +39,7 @@ export function completedText(own: string, proposed: string): string {
         hasGrown = add(present.value, pair.value, below) || hasGrown;
       }
     }
-    // Comments need lines of their own.
+    // Switch the map to block style, because the added comments need separate lines.
     if (hasGrown) map.flow = false;
     return hasGrown;
   };
@@ -61,7 +67,10 @@ function placeAmong(own: YAMLMap, proposed: YAMLMap, pair: Pair): number {
   return index < 0 ? own.items.length : index;
 }
 
-/** `init` always starts in the sandbox. `sandbox: false` stays in the file, and applies only to runs. */
+/**
+ * Whether the proposal replaces the user's value. `sandbox: false` is kept for later runs, although `init` itself
+ * always uses the sandbox.
+ */
 function isChanged(path: readonly string[], value: unknown): boolean {
   return path.join("/") === "start/sandbox" ? value !== false : CHANGED.test(path.join("/"));
 }

@@ -1,4 +1,7 @@
-/** The top of a proposed file: how the service starts, and what it calls. Each variable has a line and a reason. */
+/**
+ * Writes the top of the target file: how the service starts, and its dependencies. Each variable gets a separate line,
+ * with its reason as a comment.
+ */
 import { stringify } from "yaml";
 import { isMap } from "../../core/json.ts";
 import type { Written } from "../../detect/sample.ts";
@@ -6,7 +9,7 @@ import { mapIn } from "../../target-file/file-value.ts";
 import type { Given } from "./proposal.ts";
 import { below, comment, entries } from "./yaml-lines.ts";
 
-/** The order in which the steps run. */
+/** The keys of `start` are written in this order, which is the order in which the steps run. */
 const ORDER = [
   "directory",
   "compose",

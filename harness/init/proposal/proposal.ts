@@ -1,4 +1,4 @@
-/** What `init` proposes for a target file. */
+/** The types that describe a target file as `init` proposes it. */
 
 import type { Failure } from "../../core/fail.ts";
 import { isCredentialHeader, type KeyPlace } from "../../detect/key-place.ts";
@@ -7,7 +7,7 @@ import type { Sample, Written } from "../../detect/sample.ts";
 import type { WatchedTables } from "../../model/run/footprint.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 
-/** A key of the target file with its comment. */
+/** A setting in the target file. `seen` is written beside it as a comment. */
 export interface Line<Value = unknown> {
   readonly value: Value;
   readonly seen: string;
@@ -19,24 +19,24 @@ export interface Line<Value = unknown> {
 
 export interface ProposedOperation {
   readonly name: string;
-  /** Such as `POST /orders`. */
+  /** The method and path, such as `POST /orders`. */
   readonly line: string;
   readonly sample: Sample;
   /** The operation's settings other than `request`. */
   readonly lines: Readonly<Record<string, Line>> & { readonly outcome: Line<Written> };
 }
 
-/** An operation that takes no key. */
+/** An operation that takes no idempotency key. */
 export interface KeylessOperation {
   readonly name: string;
-  /** Such as `POST /invoices/{id}/pay`. */
+  /** The method and path, such as `POST /invoices/{id}/pay`. */
   readonly line: string;
   readonly sample: Sample;
   /** A command that runs instead of the request in `sample`. */
   readonly command?: string;
   /** The operation's settings other than `request`, including `once` or `scheduled`. */
   readonly lines: Readonly<Record<string, Line>>;
-  /** What the user has to check. */
+  /** A message that tells the user what to check about this operation. */
   readonly note?: string | undefined;
   /** If set, the operation is commented out, with this reason. */
   readonly whyOff?: string | undefined;
@@ -48,9 +48,9 @@ export function isOn({ whyOff }: KeylessOperation): boolean {
   return whyOff === undefined;
 }
 
-/** An operation that `init` listed, and that is only a comment in the file. */
+/** An operation that `init` found, but writes to the target file only as a comment. */
 export interface LeftOut {
-  /** Such as `POST /orders`. */
+  /** The method and path, such as `POST /orders`. */
   readonly line: string;
   readonly why: string;
   readonly cause?: Failure | undefined;
@@ -58,15 +58,15 @@ export interface LeftOut {
   readonly draft?: { readonly name: string; readonly sample: Sample } | { readonly delivery: readonly string[] };
 }
 
-/** A write that may or may not be an effect. */
+/** A question for the user: whether a write to a table counts as an effect. */
 export type Question = WatchedTables["warnings"][number];
 
 export interface ProposedTables {
-  /** The database to watch, if a run would not find it. */
+  /** The database to watch. Set only if a run cannot find it automatically. */
   readonly on?: string;
-  /** What one operation writes: a line for each table or column. */
+  /** Describes the observed writes of an operation, with one line per table or column. */
   readonly seen?: readonly string[];
-  /** The user's answers, as names of tables and columns. */
+  /** `count` and `ignore` list the tables and columns that the user chose to count as effects or to ignore. */
   readonly count?: readonly string[];
   readonly ignore?: readonly string[];
   readonly open?: readonly Question[];
@@ -88,52 +88,57 @@ export interface Proposal {
   readonly leftOut: readonly LeftOut[];
   /** The routes listed under `untested`, such as `POST /refunds`. */
   readonly untested?: readonly string[];
-  /** The lines below `deliveries`. */
+  /** The YAML lines of the `deliveries` section. */
   readonly deliveries?: readonly string[];
   readonly contract: readonly Observation[];
-  /** Left out if a run watches the tables. */
+  /** The query that lists the effects. Undefined if a run watches the tables instead. */
   readonly effects?: Line | undefined;
   readonly records: Line;
   readonly totals?: Line;
   readonly tables: ProposedTables;
-  /** Defects that were seen. */
+  /** The defects that `init` observed in the service. */
   readonly findings: readonly Finding[];
-  /** What the user has to know, such as an operation that was left out. */
+  /** Messages for the user, for example about an operation that was left out. */
   readonly notes: readonly string[];
 }
 
 /** The parts of a target file that the user gave. */
 export interface Given {
   readonly name: string;
-  /** `start` with its `dependencies`, or `urls`. */
+  /** How to reach the service: either the `start` and `dependencies` sections, or `urls`. */
   readonly place: Written;
-  /** Comments for the lines of `place`, by paths such as `start/env/PORT`. */
+  /** The YAML comments for the settings in `place`, keyed by a path such as `start/env/PORT`. */
   readonly reasons?: Readonly<Record<string, string>>;
-  /** `init` added `DATABASE_URL` on its own. */
+  /** True if `init` added `DATABASE_URL` as a guess. */
   readonly isPostgresAssumed?: boolean;
-  /** The user has set `DATABASE_URL`, so it stays as it is. */
+  /** True if the user set `DATABASE_URL`, so `init` must not change it. */
   readonly isDatabaseUrlGiven?: boolean;
   /** The variables and the steps of `start` that the user has given. */
   readonly chosen?: { readonly env: Written; readonly steps: Written };
-  /** The names of the processes that work beside the replicas. */
+  /** The names of the worker processes that run beside the service's replicas. */
   readonly workers?: readonly string[];
   /** The credentials from the options, a curl command, or an OpenAPI document. */
   readonly caller: Written;
   /** Headers that the service asked for in a refusal. Every caller sends them. */
   readonly headers?: Written;
-  /** Headers and fields in the code of the service that may hold a key. */
+  /** Header and field names from the service's code that may carry an idempotency key. */
   readonly keyNames?: readonly string[];
-  /** An earlier start has run `start.install`. */
+  /** True if `start.install` has already run, so it is skipped. */
   readonly isInstalled?: boolean;
   /** A shorter start timeout, used after an earlier start timed out. The target file keeps the full timeout. */
   readonly shortReadyMs?: number;
-  /** With `--start`: what the options alone say, without the steps and variables that were found. */
+  /**
+   * Set with `--start`: the settings from the command-line options alone, without the steps and variables that `init`
+   * detected.
+   */
   readonly plain?: Pick<Given, "place" | "reasons" | "workers" | "isPostgresAssumed" | "isDatabaseUrlGiven">;
-  /** What the user has to know about `place`. */
+  /** Messages for the user about the settings in `place`. */
   readonly notes?: readonly string[];
-  /** What `init` did about calls for which a mock had no route, by names such as `GET /rates at carrier`. */
+  /**
+   * How `init` handled each outgoing call for which a mock had no response. The keys look like `GET /rates at carrier`.
+   */
   readonly calls?: Readonly<Record<string, "documented" | "guessed" | "unanswered">>;
-  /** Instead of `caller`: users that `init` has signed up. */
+  /** The users that `init` signed up. If set, they are used instead of `caller`. */
   readonly callers?: Written;
   /** The journeys, in the format of the target file. */
   readonly journeys?: Written;
@@ -143,7 +148,10 @@ export interface Given {
   readonly directory?: string;
 }
 
-/** The callers of a partial file keep their own credentials. `setup` is added to each. */
+/**
+ * Builds the `callers` section. Callers from the user's file keep their credentials, and every caller gets the `setup`
+ * steps.
+ */
 export function callersOf({ caller, own: file, callers, headers }: Given, setup: Written = {}): Written {
   const own = callers === undefined ? file : { callers };
   const listed = Object.keys(mapIn(own, ["callers"]));

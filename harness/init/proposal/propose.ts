@@ -1,4 +1,4 @@
-/** Proposes a target file: from what a service does, or from a document alone. */
+/** Proposes a target file, either by trying requests against the service or from an OpenAPI document alone. */
 import { counted } from "../../core/counted.ts";
 import { Failure } from "../../core/fail.ts";
 import { oneLine } from "../../detect/client.ts";
@@ -75,7 +75,7 @@ export async function triedProposal(explored: Explored, candidates: Candidates, 
     }
   };
   for (const candidate of rest) await tryWithKey(candidate);
-  // In a recording without any key, the likeliest write is tested as if the user had named it.
+  // If a recording shows no idempotency key at all, test its most likely writing request as if the user had named it.
   const ignoresKeys =
     ({ line }: Candidate) =>
     (one: LeftOut) =>
@@ -224,7 +224,7 @@ export function untriedProposal(candidates: Candidates): Proposal {
       .filter(isDeclaredKeyless)
       .map(({ name, line, samples }) => ({ name, line, sample: samples[0], lines: {} })),
     leftOut: [],
-    // Without a database, only equal responses show that a retry was not executed.
+    // Require identical replay bodies. Without a database, nothing else shows that a retry was not executed again.
     contract: contractFrom([{ promise: "replay.body", value: "verbatim", seen: "not tried" }]),
     ...withoutGroundTruth(NO_DATABASE),
     tables: {},

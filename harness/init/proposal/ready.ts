@@ -1,4 +1,4 @@
-/** Finds a request that shows when a replica is ready. */
+/** Finds a request that can serve as the readiness check of a replica. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { Failure } from "../../core/fail.ts";
 import { sendCounted, type Traffic } from "../../detect/traffic.ts";
@@ -25,7 +25,10 @@ const PATHS = [
   "/docs",
 ];
 const HINTS_MAX = 4;
-/** The wait before each round. A service may respond with 503 while it warms up. */
+/**
+ * The delay before each round of probes. Several rounds are needed, because a service may respond with 503 while it
+ * warms up.
+ */
 const WAITS_MS = [0, 1_000, 4_000, 10_000, 30_000];
 /** After this many rounds, any status below 500 shows that the service is up. */
 const PATIENT_ROUNDS = 3;

@@ -1,4 +1,7 @@
-/** Finds a field that takes any text for `${operation}`, and the table where that text arrives once for each effect. */
+/**
+ * Finds a request field that accepts the unique marker `${operation}`, and the table that stores this marker once per
+ * effect.
+ */
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Client, Exchange } from "../../detect/client.ts";
@@ -19,7 +22,7 @@ import type { UsualWrites } from "./usual-writes.ts";
 export interface Referenced {
   /** The request, with `${operation}` if a field accepts it. */
   readonly sample: Sample;
-  /** An operation that the service has acknowledged. */
+  /** A request that the service accepted, with its response. */
   readonly sent: Exchange;
   /** The tables that may record the effects, most likely first. */
   readonly ledgers: readonly Ledger[];
@@ -32,7 +35,7 @@ export interface Referenced {
  */
 export const REQUESTS_PER_SPOT = 8;
 
-/** `jobMs`: how long the work goes on after a response. */
+/** `jobMs` is how long background work may continue after a response. */
 export async function findReference(
   draft: Draft,
   candidate: Candidate,
@@ -141,7 +144,7 @@ async function findText(
   return late ?? unique ?? plain ?? { sample: draft.sample, sent: draft.first, ledgers: [] };
 }
 
-/** `calls`: the text of each call that the mocks got meanwhile. */
+/** Runs `send`, and adds `calls` to its result: the text of each call that the mocks received in that time. */
 async function withCalls<Result>(tap: CallTap | undefined, send: () => Promise<Result>) {
   const calls: string[] = [];
   if (tap !== undefined)
@@ -156,7 +159,7 @@ async function withCalls<Result>(tap: CallTap | undefined, send: () => Promise<R
   }
 }
 
-/** An effect may be written a moment after its response. */
+/** Waits, and then searches the tables again, because an effect may be written shortly after the response. */
 async function lateLedgers(
   draft: Draft,
   waiting: readonly Referenced[],
@@ -208,7 +211,10 @@ async function checkedLedgers(
   ).map(({ ledger }) => ledger);
 }
 
-/** The column in which the two effects of `twice` add up. */
+/**
+ * Finds a column that sums up effects. `twice` was executed two times, so that column holds double the amount in the
+ * request.
+ */
 async function raisedColumn(
   ledger: Ledger,
   twice: Exchange,
@@ -228,7 +234,7 @@ async function raisedColumn(
   return undefined;
 }
 
-/** How many rows a run would find for this operation. */
+/** Counts the rows that the `effects` query returns for the operation with this marker. */
 export async function effectsOf(
   reference: string,
   ledgers: readonly Ledger[],

@@ -1,4 +1,4 @@
-/** Shows whether a key stops a retry: by the responses, or else by the rows that were written. */
+/** Tests whether a key prevents a retry from executing again. Decides by the responses, or else by the written rows. */
 import { fieldText } from "../../core/field.ts";
 import type { Client, Exchange } from "../../detect/client.ts";
 import type { WatchedDatabase } from "../../detect/ground-truth/watched-database.ts";
@@ -31,7 +31,7 @@ export async function retryAt(draft: Draft, database: WatchedDatabase | null, re
   const writtenAgain = await rows();
   if (!retry.isSuccess) return { first, retry: await failureOf(client, first, retry) };
   const identity = new Identity(first, other);
-  // A response without an id may still differ for each operation, as a balance does.
+  // Responses can tell operations apart even without an id, for example if they show a balance.
   const isVisible = identity.isVisible || withoutEcho(first) !== withoutEcho(other);
   if (
     (isVisible && identity.isSame(first, retry)) ||

@@ -13,7 +13,8 @@ export async function withSecondOperation(tried: TriedOperation, { own }: Candid
   const second = await client.sendTwin(first);
   if (!first.isSuccess || !second.isError) return tried;
   const seen = `a second operation on one resource, with a new key, got ${second.shown}`;
-  // Operations on one resource need a marker of their own, and the user's setup must not be moved.
+  // Move the setup to the caller, so that all operations share its resource. This requires `${operation}` in the body
+  // but not in the setup, and a setup that the user did not write.
   const isMovable =
     own === undefined && sample.body.includes("${operation}") && !JSON.stringify(ownSetup).includes("${operation}");
   if (!isMovable)

@@ -1,4 +1,4 @@
-/** Finds the value that a step of a `setup` has to give, by trying the values of its response. */
+/** Finds the response field that a `setup` step must pass to the request, by trying the fields in turn. */
 import { Failure } from "../../core/fail.ts";
 import { fieldText } from "../../core/field.ts";
 import type { Client } from "../../detect/client.ts";
@@ -30,7 +30,8 @@ export async function* withOtherValues(
     const pointers = await valuesOf(name, steps(), open);
     const others = pointers.filter((pointer) => pointer !== present).slice(0, VALUES_MAX);
     for (const pointer of others) yield withPointer(sample, names, pointer);
-    // The next steps may need this value.
+    // If the current pointer is not among the candidates, continue with the best candidate, because later steps may
+    // need its value.
     if (!pointers.includes(present) && others[0] !== undefined) sample = withPointer(sample, names, others[0]);
   }
 }

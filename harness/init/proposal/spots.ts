@@ -1,4 +1,4 @@
-/** The fields of a request that may take `${operation}`. */
+/** Finds the request fields ("spots") that may accept the unique marker `${operation}`. */
 import { withField } from "../../core/field.ts";
 import { isMap, parseJson, valueAt } from "../../core/json.ts";
 import { withValue } from "../../core/payload-text.ts";
@@ -7,11 +7,11 @@ import { type Candidate, leavesIn, nameAt, operationName, ranked, type Sample } 
 
 export interface Spot {
   readonly sample: Sample;
-  /** Writes the marker at this spot of a body. */
+  /** Returns the body with `${operation}` in this field. */
   readonly mark: (body: string) => string;
   /** The field's name suggests free text. */
   readonly isFreeText: boolean;
-  /** The sample did not have the field, so the service may ignore it. */
+  /** True if the field was not in the original request, so the service may ignore it. */
   readonly isAdded: boolean;
   /** The field's name or value suggests that the service uses it for a lookup, or passes it on. */
   readonly isLookup: boolean;
@@ -86,7 +86,7 @@ function looksUp(name: string, value: unknown): boolean {
   return !isOwnId && (LOOKUP_NAME.test(operationName(name)) || LOOKUP_VALUE.test(String(value)));
 }
 
-/** The sample with the marker in one more of its own fields, the likeliest first. */
+/** Returns variants of the request with `${operation}` in one more of its existing fields, most likely first. */
 export function furtherSpots(sample: Sample, candidate: Candidate): readonly Spot[] {
   return spotsOf(sample, candidate).filter(({ isAdded }) => !isAdded);
 }

@@ -1,4 +1,4 @@
-/** Lets the mock for Stripe send its events, if the service has a secret and a route for them. */
+/** Configures the Stripe mock to send webhooks, if the service has a signing secret and a route for them. */
 
 import { ranked } from "../../detect/sample.ts";
 import { probeRoute, type Traffic } from "../../detect/traffic.ts";

@@ -1,4 +1,4 @@
-/** The key `tables` of a proposed file, and the comments that say what was written to each table. */
+/** Writes the `tables` section of the target file, and comments about the observed writes to each table. */
 
 import { oneLine } from "../../detect/client.ts";
 import { valueIn } from "../../target-file/file-value.ts";
@@ -10,7 +10,7 @@ const UNDECIDED = {
   seen: "a run exits with 3 if a write is undecided, or if it watched no effect",
 };
 
-/** The answers are added to the lists of a partial file. */
+/** Adds the user's answers to the `count` and `ignore` lists of the partial target file. */
 export function tableLines({ own }: Given, tables: ProposedTables): readonly string[] {
   const answers = (["count", "ignore"] as const).flatMap((list) => {
     const names = tables[list] ?? [];
@@ -32,7 +32,7 @@ export function tableComments({ seen = [], open = [] }: ProposedTables): readonl
   return lines.map((line) => `# ${line}`);
 }
 
-/** The question, and below it the lines of the target file that settle it. */
+/** Formats a question, followed by the target file line for each possible answer. */
 export function questionText({ message, choices }: Question): string {
   return [`? ${oneLine(message)}`, ...choices.map(({ when, line }) => `  ${oneLine(`${when}: ${line}`)}`)].join("\n");
 }

@@ -15,14 +15,16 @@ import { below, comment, commented, entries, indented } from "./yaml-lines.ts";
 
 const HEAD = "Written by `idemproof init`. Comments show what was seen. Correct what is wrong.";
 const FOOT = "What else `idemproof init` saw:";
-/** What an earlier `init` wrote at the top or at the end, up to the next empty line. */
+/** Matches the header or footer comment that an earlier `init` wrote, up to the next empty line. */
 const EARLIER = /^# (Written by|Draft( \w+)? of|What else) `idemproof init`.*\n(#.*\n)*\n?/gm;
 const DRAFT = /^# Draft (\w+) of `idemproof init`.*\n/;
 
 export type Operation = Pick<KeylessOperation, "name" | "sample" | "command" | "whyOff"> &
   Partial<Pick<KeylessOperation, "lines">>;
 
-/** `own`: the text of the user's partial file. */
+/**
+ * Returns the text of the target file. `own` is the text of the user's partial file, into which the proposal is merged.
+ */
 export function targetText(given: Given, proposal: Proposal, own = ""): string {
   const { operations, keyless, findings, notes } = proposal;
   const hasKeys = operations.length > 0;
@@ -62,7 +64,7 @@ export function draftText(
   const contract =
     key === null ? [] : below("contract", entries({ extends: profileOf(given), key: { placement: key } }));
   const text = `${lined(notes.map(comment))}\n${completed(own, [...requestLines(given, operations, !given.journeys), ...contract])}${footText(leftOutLines(leftOut))}`;
-  // A file with lines of the user must never be mistaken for an unedited draft.
+  // Omit the checksum if the file has lines from the user, so that it is never overwritten as an unedited draft.
   return `# Draft${own === "" ? ` ${checksum(text)}` : ""} of \`idemproof init\`. Give this file to \`idemproof init\` to complete it.\n${text}`;
 }
 
@@ -84,12 +86,15 @@ export function deliveriesText(
   return `${lined([HEAD, ...notes].map(comment))}\n${completed(own, body)}${footText(leftOutLines(leftOut))}`;
 }
 
-/** A file whose operations are the commands in `own`. */
+/** Returns a target file whose only operations are the commands in the user's partial file `own`. */
 export function commandsText(given: Given, notes: readonly string[], own = ""): string {
   return `${lined([HEAD, ...notes].map(comment))}\n${completed(own, [...requestLines(given, []), ...tableLines(given, {})])}`;
 }
 
-/** `on`: the database to watch, if a run cannot find it. A complete file of the user stays as it is. */
+/**
+ * Returns a target file with journeys. `on` names the database to watch if a run cannot find it. The user's text `own`
+ * is returned unchanged if it is already complete.
+ */
 export function journeysText(
   given: Given,
   notes: readonly string[],
@@ -208,7 +213,7 @@ function contractLines(given: Given, { key, contract }: Proposal): readonly stri
   );
   for (const line of [...(unseen ? [] : [{ ...key, promise: "key.placement" }]), ...seen]) {
     const [group = "", name] = line.promise.split(".");
-    // No replay was seen, and `neutral` reports that without a promise.
+    // Write only a comment if no replay was observed. The `neutral` contract reports that case without this setting.
     if (line.promise === "replay.body" && line.value === UNSEEN["replay.body"]) {
       lines.push(comment(line.seen));
       continue;

@@ -19,7 +19,7 @@ export interface Explored {
   readonly traffic: Traffic;
   readonly database: WatchedDatabase | null;
   readonly processor: Processor | null;
-  /** Shows the calls to the mocks. */
+  /** Lets `init` observe the service's calls to the mocks. */
   readonly tap?: CallTap | undefined;
 }
 

@@ -58,7 +58,7 @@ export function requestsAtMost(candidate: Candidate, callers = 1, further = 0): 
   const fixed = JOB_REQUESTS_MAX + OWN_REQUESTS + NEED_REQUESTS + RESOURCE_REQUESTS + USUAL_WRITES_REQUESTS;
   const observing = OBSERVING_REQUESTS_MAX + (own !== undefined || callers > 1 ? OPTIONAL_REQUESTS_MAX : 0);
   const searching = candidate.isKeyAssumed ? KEY_SEARCH_REQUESTS : 0;
-  // Recorded steps of the caller may move to the operation.
+  // For a recorded request, also count the caller's setup steps, because they may be moved into the operation's setup.
   const ownSteps = ({ setup, ownSetup }: Sample): object => ({ ...(candidate.isReplayed && setup), ...ownSetup });
   const steps = Math.max(...samples.map((one) => Object.keys(ownSteps(one)).length));
   const keyed = accepting + Math.max(...samples.map(varying)) + fixed + observing + searching + further;
@@ -210,7 +210,9 @@ function unrepeatable(exchange: Exchange): never {
   );
 }
 
-/** A retry may show that the job has ended since the first response. */
+/**
+ * Retries after the background job has ended, because the replayed response may then differ from the first response.
+ */
 async function afterJob({ clientFor, sample, first }: Draft): Promise<readonly Observation[]> {
   const client = clientFor(sample);
   const retry = await client.send({ operation: first.operation });

@@ -1,4 +1,7 @@
-/** Names the routes that a file leaves untested: `init` left them out, or the user's request or recording lacked them. */
+/**
+ * Lists the routes that the target file does not test, because `init` left them out or the user's requests did not
+ * include them.
+ */
 
 import { endsWithRoute, isLoginPath, segmentsOf } from "../../detect/route-words.ts";
 import type { Route } from "../../detect/source/routes.ts";
@@ -37,7 +40,7 @@ export function untestedRoutes(
   tested: readonly string[],
 ): readonly string[] {
   const routes = [...[own?.["untested"] ?? []].flat().map(String), ...leftOut]
-    // A run must not need a variable for a route that it does not test.
+    // Turn `${…}` into `{…}`, so that a run needs no variable for a route that it does not test.
     .map((line) => withoutEnvironment(line).replaceAll("${", "{"))
     .filter((line) => routeSchema.safeParse(line).success && !isLoginPath(line.split(" ")[1] ?? ""));
   return routesBeside(tested, routes);

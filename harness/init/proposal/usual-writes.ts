@@ -21,17 +21,17 @@ interface Sent {
 }
 
 export interface UsualWrites {
-  /** The request can be sent again as it is, so none of its fields has to be unique. */
+  /** True if the request can be sent again unchanged, so none of its fields has to be unique. */
   readonly isRepeatable: boolean;
   /** The status with which the service refused an unchanged repeat of the request. */
   readonly refusal: number | undefined;
   /** An unchanged repeat succeeded and wrote nothing. The service may detect repeats by a unique field. */
   readonly isIgnored: boolean;
-  /** Sends a new operation. */
+  /** Sends a new operation with `client`, and compares its writes with those of the original request. */
   send(client: Client): Promise<Sent>;
 }
 
-/** `jobMs`: how long the work goes on after a response. */
+/** `jobMs` is how long background work may continue after a response. */
 export async function usualWrites(draft: Draft, database: WatchedDatabase | null, jobMs: number): Promise<UsualWrites> {
   const written = async (): Promise<readonly string[]> => ((await database?.changes()) ?? []).map(({ table }) => table);
   const watched = async (client: Client) => {

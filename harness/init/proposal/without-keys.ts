@@ -7,7 +7,7 @@ export function withoutKeyPromises(tried: TriedOperation): TriedOperation {
   return { ...tried, observations: tried.observations.filter(needsNoKey) };
 }
 
-/** Without a key, it is correct to refuse a repeat. */
+/** Turns refused repeats into notes. They are not defects, because a service without keys may refuse a repeat. */
 export function refusedRepeatNotes({ line, observations }: TriedOperation): readonly string[] {
   return observations.flatMap(({ refusedRetry }) => (refusedRetry === undefined ? [] : `${line}: ${refusedRetry}`));
 }

@@ -5,7 +5,7 @@ import { oneLine } from "../../detect/client.ts";
 import type { Written } from "../../detect/sample.ts";
 import type { Line } from "./proposal.ts";
 
-/** A longer map gets a line for each of its keys. */
+/** A map whose one-line form is longer than this is written with one line per key. */
 const VALUE_CHARACTERS_MAX = 100;
 
 export function commented(name: string, { value, seen, isOff }: Line): readonly string[] {
@@ -31,7 +31,10 @@ export function indented(lines: readonly string[]): readonly string[] {
   return lines.map((line) => `  ${line}`);
 }
 
-/** A value on one line, where a comment can follow it. JSON is YAML too, and can escape every character. */
+/**
+ * Formats a value on one line, so that a comment can follow it. Falls back to JSON, which is valid YAML and can escape
+ * every character.
+ */
 function inline(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(inline).join(", ")}]`;
   if (isMap(value)) {

@@ -1,4 +1,7 @@
-/** The variables and headers that a service says it lacks, in its log or in a refusal, and values to try for them. */
+/**
+ * Finds the variables and headers that a service reports as missing in its log or in an error response, and proposes
+ * values for them.
+ */
 
 import { isCredentialHeader, isKeyHeader } from "../../detect/key-place.ts";
 import type { Written } from "../../detect/sample.ts";
@@ -21,11 +24,12 @@ const LEAST_LENGTH = /(?:at least|min(?:imum)?(?: length)?(?: of)?|longer than o
 /** `log` has the service's last lines. `known` lists the variables that are already set. */
 export function askedVariables(log: string, known: readonly string[], { files, stack }: Project): readonly Variable[] {
   const lines = log.split("\n").filter((line) => !/^\s*(at |File ")/.test(line));
-  // A validator may put the name on a line of its own.
+  // Also search the lines around an error, because a validator may print the variable's name on a separate line.
   const isNear = (index: number) => lines.slice(Math.max(0, index - 3), index + 4).some((one) => COMPLAINT.test(one));
   const text = lines.filter((_, index) => isNear(index)).join("\n");
   const named = variableNamesIn(text);
-  // A library names its own setting, such as `dialect`, and not the variable from which the code takes it.
+  // Also match the error's words against the endings of variable names. A library reports its own setting, such as
+  // `dialect`, and not the variable that supplies it.
   const words = lines
     .filter((line) => COMPLAINT.test(line) && !OF_CODE.test(line))
     .flatMap((line) => line.toUpperCase().match(/[A-Z]{4,}/g) ?? []);
@@ -46,7 +50,7 @@ export function askedVariables(log: string, known: readonly string[], { files, s
   }));
 }
 
-/** `ID` and `CLIENTID` for `GOOGLE_CLIENT_ID`. */
+/** The last word and the last two words of a name: `ID` and `CLIENTID` for `GOOGLE_CLIENT_ID`. */
 function endingsOf(name: string): readonly string[] {
   return [1, 2].map((count) => name.split("_").slice(-count).join(""));
 }
@@ -55,7 +59,7 @@ function endingsOf(name: string): readonly string[] {
 export function longerSecrets(log: string, env: Written): readonly Variable[] {
   const names = Object.keys(env).filter((name) => env[name] === TEST_SECRET);
   return names.flatMap((name) => {
-    // A validator may put the name on a line of its own.
+    // The match may include the next line, because a validator may print the variable's name on a separate line.
     const lines = log.match(new RegExp(`\\b${name.replaceAll(/\W/g, ".")}\\b(\\W*\\n)?.*`, "gi")) ?? [];
     const least = Math.max(0, ...lines.map((line) => Number(LEAST_LENGTH.exec(line)?.[1] ?? 0)));
     return least > TEST_SECRET.length ? { name, value: testSecretOf(least) } : [];
@@ -63,8 +67,9 @@ export function longerSecrets(log: string, env: Written): readonly Variable[] {
 }
 
 /**
- * The variables with which the service may compare a caller's credentials: SERVICE_API_KEY for `X-Service-Api-Key`.
- * One that only ends like the header may be the key for another service, so it is tried only if the caller was refused.
+ * Finds the variables against which the service may check a credential header, such as `SERVICE_API_KEY` for
+ * `X-Service-Api-Key`. A variable whose name only ends that way may hold another service's key, so it is tried only
+ * after authentication failed.
  */
 export function comparedVariables(headers: Written, isRefused: boolean, { files }: Project): readonly Variable[] {
   return Object.entries(headers).flatMap(([header, value]) => {
@@ -78,7 +83,10 @@ export function comparedVariables(headers: Written, isRefused: boolean, { files 
   });
 }
 
-/** The first header that a refusal names, with each value to try. A secret is the one that `init` gives to variables. */
+/**
+ * Returns values to try for the first header that an error response names. A credential header gets the same test
+ * secret that `init` puts into variables.
+ */
 export function askedHeaders(refusal: string): readonly (readonly [name: string, value: string])[] {
   const name = refusal
     .match(HEADER)

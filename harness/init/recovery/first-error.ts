@@ -8,7 +8,7 @@ const LINE_CHARACTERS_MAX = 400;
 /** The shell's exit codes for a program that is not executable or not found. */
 const CANNOT_RUN = [126, 127];
 
-/** What has failed and its error, on one line. */
+/** Summarises a failure on one line: its headline, and the main error in its log. */
 export function errorLine({ headline, log = "" }: Failure): string {
   const error = mainErrorIn(log);
   const what = headline.replace(/; its last lines:$/, "");

@@ -1,4 +1,6 @@
-/** What the user has set with an option or in the file. No try of `init` may drop or replace it. */
+/**
+ * Checks that a retry of `init` keeps the variables and steps that the user set with an option or in the target file.
+ */
 import { valueIn } from "../../target-file/file-value.ts";
 import type { Given } from "../proposal/proposal.ts";
 

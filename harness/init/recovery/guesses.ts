@@ -22,7 +22,7 @@ import { type Change, mayLackTable, outputOf } from "./lead.ts";
 import { errorsOf, namesVariable } from "./named-cause.ts";
 
 export interface Retraction extends Change {
-  /** The name of the variable, or the key of `start`. */
+  /** The guess that is reverted: a variable name, or a key of `start`. */
   readonly subject: string;
 }
 
@@ -124,7 +124,7 @@ function withoutEngine(failure: Failure, given: Given, { steps, project }: Servi
   const isOurs = isProposed(given, ["migrate"], steps["migrate"]);
   const migrate = isOurs ? sqlFilesCommand(project.files, sqlKindOf(project.stack?.libraries ?? "")) : start["migrate"];
   if (migrate === undefined) return [];
-  // Prisma only checks that this file exists.
+  // Point Prisma to a dummy engine. It only checks that the file exists.
   const install = `export PRISMA_SCHEMA_ENGINE_BINARY=/usr/bin/false; ${start["install"]}`;
   const note = "Prisma could not download its engine for migrations, so the file does without it";
   return [
@@ -189,7 +189,7 @@ function withOwnMigration(failure: Failure, given: Given, { steps, plain }: Serv
   const isTwice = failure.service?.replica === 0 && /already exists/i.test(outputOf(failure));
   if (plain === undefined || !isTwice || !isProposed(given, ["migrate"], steps["migrate"])) return [];
   const { migrate: _, prepare, ...rest } = mapIn(given.place, ["start"]);
-  // Without a migration, the tables exist only after the service has started.
+  // Move a guessed `prepare` step to `seed`. Without a migration, the tables exist only after the service has started.
   const data = prepare !== undefined && {
     [isProposed(given, ["prepare"], steps["prepare"]) ? "seed" : "prepare"]: prepare,
   };
@@ -225,7 +225,7 @@ function withSqlFiles(failure: Failure, given: Given, service: Service): readonl
   const kind = sqlKindOf(project.stack?.libraries ?? "");
   const hasFailed = failure.step === "migrate" && isProposed(given, ["migrate"], steps["migrate"]);
   const unseen = unseenDatabaseOf(failure);
-  // A service that connects only at its first request has created no tables at its start.
+  // The service runs but has not connected to its database yet, so it cannot have created its tables at startup.
   const isLate =
     unseen?.isRunning && !unseen.file && service.variables.some(({ value }) => value.includes(`\${${kind}`));
   const isMissing = title !== undefined && start["migrate"] === undefined && (isLate || mayLackTable(failure));
@@ -260,7 +260,8 @@ function withoutStep(failure: Failure, given: Given, { steps }: Service): readon
     const note = `\`${failed}\` failed, so start.migrate only copies the project. ${advice}${errorIn(failure)}`;
     return [{ subject, title, given: noted(given, { ...rest, migrate: making }, note) }];
   }
-  // Without a migration, the tables exist only after the service has started.
+  // If the migration is dropped, `prepare` must move to `seed`, because the tables then exist only after the service
+  // has started.
   const isLate = subject === "migrate" && prepare !== undefined;
   const mayMove = isProposed(given, ["prepare"], steps["prepare"]) && rest["seed"] === undefined;
   const isNeeded = (isLate && !mayMove) || (subject === "migrate" && String(step).includes("${scratch}"));
@@ -280,7 +281,7 @@ function withoutStep(failure: Failure, given: Given, { steps }: Service): readon
   ];
 }
 
-/** A sentence with the line of a step's log that most likely says why it failed. */
+/** Returns a sentence that quotes the log line most likely to explain a failed step. */
 function errorIn(failure: Failure): string {
   const lines = outputOf(failure)
     .split("\n")

@@ -1,4 +1,6 @@
-/** A service may fail on a value that `init` made up, with an error that names no variable. */
+/**
+ * Lists the variables whose values `init` made up. The service may fail because of one, without naming it in the error.
+ */
 import { escaped } from "../../core/escaped.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import { isMadeUp } from "../journeys/journey-variables.ts";
@@ -7,7 +9,10 @@ import type { Service } from "../start/service.ts";
 
 export const ASKED_FOR = "the service asked for it";
 
-/** A line for the user, or "". Addresses of the run and the user's own values are left out. */
+/**
+ * Returns a message that names the made-up variables, or "" if there are none. Excludes the run's addresses and the
+ * values that the user set.
+ */
 export function madeUpText({ place, own, chosen, reasons }: Given, { variables, withheld = [] }: Service): string {
   const guesses = [...variables, ...withheld].filter((one) => one.isGuessed || isMadeUp(one));
   const names = Object.entries(mapIn(place, ["start", "env"]))

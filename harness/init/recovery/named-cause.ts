@@ -8,7 +8,9 @@ import { upperName } from "../project/settings/env-values.ts";
 import type { Given } from "../proposal/proposal.ts";
 import { causesOf, namesMissingTable, outputOf } from "./lead.ts";
 
-/** Such as `WARN OPENAI_API_KEY is not set`, and `no WEBHOOK_URL, so webhooks are disabled`. */
+/**
+ * Matches harmless log lines, such as `WARN OPENAI_API_KEY is not set` or `no WEBHOOK_URL, so webhooks are disabled`.
+ */
 const NOTICE =
   /\b(WARN(ING)?|INFO|DEBUG|NOTICE)\b(?![_=]| (is|must))|\b(warn(ing)?|info|debug)["\]:]|level=(warn|info|debug)|Warning\b|\b([Ss]kipping|[Dd]isabl(ed|ing)|[Oo]ptional|[Ff]alling back)\b/;
 
@@ -36,7 +38,10 @@ export function namesAddition(failure: Failure, given: Given, plain: Pick<Given,
   );
 }
 
-/** A suite may take minutes. So it runs again only if its first error names a changed variable, or a missing table. */
+/**
+ * Whether a change is worth another run of a failed test suite, which may take minutes. The error must name a changed
+ * variable, or a missing table if the migration changed.
+ */
 export function mayCureSuite(failure: Failure, before: Given, after: Given): boolean {
   if (!causesOf(failure).some((one) => one instanceof SuiteFailure)) return true;
   const isChanged = (...path: readonly string[]) =>

@@ -1,4 +1,4 @@
-/** The `likely fix` of a failed start may name a value for a variable. `init` then tries it. */
+/** Tries the variable value that the `likely fix` hint of a failed start suggests. */
 import type { Failure, LikelyFix } from "../../core/fail.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import type { Given } from "../proposal/proposal.ts";

@@ -1,4 +1,7 @@
-/** After a start or a request has failed, tries again with what the service has shown: its port, a variable, or a header. */
+/**
+ * Retries after a failed start or request, with a change that the failure suggests, such as a different port, a
+ * variable, or a header.
+ */
 
 import { readFile } from "node:fs/promises";
 import { isDeepStrictEqual } from "node:util";
@@ -75,7 +78,7 @@ interface Open {
   readonly failure: Failure;
   readonly draft: string;
   readonly base: Given;
-  /** The titles of the changes that `base` has. */
+  /** The titles of the changes that are already applied to `base`. */
   readonly kept: readonly string[];
   readonly left: (Change & { lead: Lead })[];
 }
@@ -181,13 +184,13 @@ function leadOf(failure: Failure, given: Given, service: Service, recorded: read
     const isUnsolved = (next: Failure) => next.service?.replica === 0 || next.step === "install";
     return { subject: PORT, changes, isUnsolved };
   }
-  // Only the requests that `init` makes can get another header.
+  // Consider only refusals of requests that `init` built, because it cannot add a header to other requests.
   const refusal = failure.refusal?.of === "first" || failure.refusal?.of === "setup" ? failure.refusal : undefined;
   const { status = 0, shown = "" } = refusal ?? {};
   const headers = status >= 400 && status < 500 ? askedHeaders(shown) : [];
   const wantsToken = status === 401 || (status === 403 && /token/i.test(shown));
   const header = headers[0]?.[0] ?? (wantsToken ? "authorization" : undefined);
-  // The user's own value must not be replaced.
+  // Add the header only if the user has not set it.
   if (header !== undefined && !JSON.stringify([given.caller, given.own]).toLowerCase().includes(`"${header}"`)) {
     const changes = [
       ...(header === "authorization" ? withOwnTokens(given, service, recorded) : []),

@@ -1,4 +1,4 @@
-/** Other ways to start a service, for a failure that no variable and no header explains. */
+/** Proposes other ways to start a service, for failures that a missing variable or header does not explain. */
 
 import type { Failure } from "../../core/fail.ts";
 import { ranked, type Written } from "../../detect/sample.ts";
@@ -142,7 +142,10 @@ function says(pattern: RegExp): (failure: Failure) => boolean {
   return (failure) => pattern.test(errorsOf(failure));
 }
 
-/** The user's own file stays as it is. */
+/**
+ * Whether `init` may change `start`. It may not if the user wrote it, if it uses a compose file, or if the install step
+ * failed.
+ */
 function mayChange({ step }: Failure, { place, own }: Given): boolean {
   const isOwn = valueIn(own, ["start"]) !== undefined || valueIn(place, ["start", "compose"]) !== undefined;
   return !isOwn && step !== "install";

@@ -13,7 +13,7 @@ import { withPortInBuild } from "../project/stacks/go-overlay.ts";
 export interface Move {
   /** The name shown to the user, such as `HTTP_ADDR`. */
   readonly title: string;
-  /** The whole `start`. */
+  /** The complete `start` section with this change applied. */
   readonly start: Written;
 }
 

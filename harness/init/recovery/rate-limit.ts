@@ -1,4 +1,4 @@
-/** What `init` says about a rate limit of the service. */
+/** Reports the service's rate limit during `init`, and finds the variables that may raise it. */
 
 import { RateLimit } from "../../detect/rate-limit.ts";
 import type { ProjectFiles } from "../../detect/source/project-files.ts";

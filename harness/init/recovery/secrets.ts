@@ -1,4 +1,7 @@
-/** What a failure suggests about the service's own secrets: one is too short, or the key of its callers is not set. */
+/**
+ * Proposes fixes for failures caused by the service's own secrets: a secret is too short, or the API key that callers
+ * must send is not set.
+ */
 import { type Failure, gotServerError, isUnauthorized } from "../../core/fail.ts";
 import type { Sample, Written } from "../../detect/sample.ts";
 import { TEST_SECRET } from "../../detect/test-values.ts";

@@ -57,7 +57,7 @@ export function variableLeads(failure: Failure, given: Given, service: Service):
     ),
     ...(lacksAddress ? withMocks(given, unset) : []),
   ];
-  // A call that a new mock cannot answer shows that the service uses the mock.
+  // A new unanswered call counts as progress, because it shows that the service uses the added mock.
   const isUnsolved = (next: Failure) =>
     !(unansweredOf(next) && !unansweredOf(failure)) && (test !== undefined || !testOf(next));
   return changes.length === 0

@@ -21,7 +21,7 @@ interface Setting {
   readonly files: ProjectFiles;
   /** Why this machine has no sandbox, or null if it has one. */
   readonly noSandbox: string | null;
-  /** The partial file and the file to write. */
+  /** The paths of the partial target file and the output file. They are not searched for store addresses. */
   readonly targetFiles: readonly string[];
 }
 
@@ -31,7 +31,7 @@ const WAYS_ON = [
   "If you have checked that the commands of start do not use it, add --skip-address-check",
 ];
 
-/** Throws a `usage` failure if a command outside the sandbox could reach a store of the developer's. */
+/** Throws a `usage` failure if a command outside the sandbox could reach one of the developer's own stores. */
 export async function checkAddresses(given: Given, setting: Setting): Promise<void> {
   const { options, dialog, files, targetFiles } = setting;
   const start = mapIn(given.place, ["start"]);

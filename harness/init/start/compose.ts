@@ -21,7 +21,7 @@ import { STORES } from "../../stores/list.ts";
 import { type Variable, variablesFor } from "../project/settings/variables.ts";
 
 export interface ComposeProposal {
-  /** The keys of `start`. */
+  /** The `start` section of the target file. */
   readonly start: Written;
   readonly notes: readonly string[];
   readonly workers: readonly string[];
@@ -31,7 +31,7 @@ export interface ComposeProposal {
 
 const API_NAME = /api|backend|server|app|web|service/;
 const OTHER_NAME = /front|(^|[-_])ui$|client|worker|consumer|cron|scheduler|admin|docs|nginx|proxy|mock|test/;
-/** Debuggers of Node.js, Java, Python, and Go, and live reload. */
+/** The default ports of the Node.js, Java, Python, and Go debuggers, and of LiveReload. */
 const DEBUG_PORTS = [9229, 5005, 5678, 2345, 35729];
 const CHECKED_URL = /https?:\/\/(?:localhost|127\.0\.0\.1|0\.0\.0\.0)(?::(\d+))?(\/[\w./-]*)?/;
 

@@ -1,4 +1,7 @@
-/** What happens before `init` runs any command of a project: it shows its plan, asks, and looks for stores at risk. */
+/**
+ * Before `init` runs any of a project's commands, this shows the plan, asks for permission, and checks that the
+ * developer's own stores are safe.
+ */
 import { Failure } from "../../core/fail.ts";
 import { sandboxProblem } from "../../environment/sandbox/availability.ts";
 import { keepSecret, passwordIn } from "../../model/target/secrets.ts";
@@ -55,7 +58,7 @@ function secretsIn({ hidden, project }: Service, proposal: string): readonly str
   const texts = [proposal, ...project.files.sources.map(({ text }) => text)];
   return hidden
     .flatMap(({ name, value }) => {
-      // The service may print the parts of a JSON value in another form.
+      // Also redact each string inside a JSON value, because the service may print the value in another format.
       if (/^[[{]/.test(value)) return [value, ...[...value.matchAll(JSON_VALUE)].map(([, text = ""]) => text)];
       if (!value.includes("://") || !URL.canParse(value))
         return HOST.test(value) && !namesSecret(upperName(name)) ? [] : value;

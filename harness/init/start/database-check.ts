@@ -1,6 +1,6 @@
 /**
- * A service that ignores the database of the run may use the developer's. So `init` runs no seed, and sends only its ready
- * check, until it has seen the migration or the service use a store of the run.
+ * Checks that the service uses the run's database, and not the developer's. Until the migration or the service is seen
+ * to use a store of the run, `init` runs no seed and sends only the readiness check.
  */
 import { statSync } from "node:fs";
 import { basename } from "node:path";
@@ -44,7 +44,7 @@ const OR_SKIP =
 export class UnseenDatabase extends Failure {
   /** False if only the migration has run. */
   readonly isRunning: boolean;
-  /** The SQLite file that was written instead. */
+  /** The SQLite file that the service wrote instead of the run's database. */
   readonly file: string | undefined;
 
   constructor(isRunning: boolean, file?: string, ways: readonly string[] = []) {
@@ -60,7 +60,10 @@ export function unseenDatabaseOf(failure: Failure): UnseenDatabase | undefined {
   return causesOf(failure).find((one) => one instanceof UnseenDatabase);
 }
 
-/** Returns the check for each start of one `init`. A start with only the user's options has other stores and steps. */
+/**
+ * Returns a function that selects the database check for a start. A start with only the user's options gets a separate
+ * check, because its stores and steps differ.
+ */
 export function databaseChecks(
   first: Given,
   project: Project,
@@ -77,29 +80,33 @@ function databaseCheck(given: Given, { files, stack }: Project, options: InitOpt
   const { isPostgresAssumed = false } = given;
   const hasSqlDriver = sqlKindOf(stack?.libraries ?? "") !== null;
   const { migrate, prepare, ready, compose, env, sandbox } = mapIn(given.place, ["start"]);
-  // A compose stack reaches only its own stores.
+  // Skip the check for a compose stack, which can reach only its own stores.
   let hasPassed = options.skipDatabaseCheck === true || compose !== undefined;
   const variables = JSON.stringify(env ?? {});
-  // `DATABASE_URL` may hold the address of MongoDB.
+  // True if the service probably uses no SQL. `DATABASE_URL` does not prove that it does, because it may hold a MongoDB
+  // address.
   const lacksSql =
     (isPostgresAssumed && !hasSqlDriver) || (variables.includes(MONGO.port) && !/\$\{(postgres|mysql)/.test(variables));
   const allowsOnlyMocks = Boolean(sandbox) && allowedIn(sandbox).every((one) => namedMocks(options).includes(one));
   const isConfined = async () => allowsOnlyMocks && blockNotes(given).length === 0 && (await sandboxProblem()) === null;
   return async (started) => {
     const isRunning = started.urls.length > 0;
-    // Without a migration, `prepare` may be the step that creates the tables.
+    // Before the service runs, check only between a migration and `prepare`. Without a migration, `prepare` may be the
+    // step that creates the tables.
     if (hasPassed || (!isRunning && (migrate === undefined || prepare === undefined))) return;
     const signal = interruption();
     const isSeen = () => usesStore(started, lacksSql, signal);
     hasPassed = await isSeen();
-    // A health check often makes the first connection.
+    // Call the health check, because it often makes the service open its first database connection.
     if (!hasPassed && isRunning && ready === undefined)
       await readyRequest(trafficTo(started.urls, signal), "/").catch(notReady);
     for (const ms of isRunning ? WAITS_MS : []) hasPassed ||= await sleep(ms, null, { signal }).then(isSeen);
-    // Many clients of Redis and MongoDB connect at their first command, and the sandbox keeps them from any other server.
+    // Accept a sandboxed service that has not connected to Redis or MongoDB yet. Many clients connect only at their
+    // first command, and the sandbox blocks all other servers.
     const mayBeLate = lacksSql && ["${redis", MONGO.port].some((one) => variables.includes(one)) && sandbox === true;
     hasPassed ||= isRunning && mayBeLate && (await isConfined());
-    // A project may have drivers for several stores and use only Redis. The sandbox blocks any other database.
+    // Accept a sandboxed service that uses only Redis, even if it has drivers for other stores. The sandbox blocks any
+    // other database.
     hasPassed ||= isPostgresAssumed && (await isConfined()) && (await usesRedis(started, signal));
     if (hasPassed) return;
     const [file] = await sqliteFilesIn(started.directory ?? files.directory, performance.timeOrigin);
@@ -113,7 +120,7 @@ function databaseCheck(given: Given, { files, stack }: Project, options: InitOpt
   };
 }
 
-/** Redis and plain files are evidence only for a service without SQL. */
+/** Whether the service has used a store of the run. Redis and plain files count only for a service without SQL. */
 async function usesStore({ databases, names }: Started, isSqlUnlikely: boolean, signal: AbortSignal): Promise<boolean> {
   const all = databasesIn(STORES, databases);
   const sql = all.filter(({ store }) => store.sql !== undefined);

@@ -11,7 +11,7 @@ import { databaseOf, type InitOptions, SQLITE } from "../options.ts";
 import type { Given } from "../proposal/proposal.ts";
 
 export interface Looked {
-  /** Its name in the target file. */
+  /** The database's name in the target file. */
   readonly on: string;
   readonly database: WatchedDatabase;
 }
@@ -22,7 +22,7 @@ interface Context {
   /** When the service was started. */
   readonly sinceMs: number;
   readonly signal: AbortSignal;
-  /** Sends one request that writes. */
+  /** Sends one writing request, so that the service opens its database. */
   readonly send?: () => Promise<unknown>;
 }
 
@@ -44,7 +44,8 @@ export async function lookedDatabase(options: InitOptions, context: Context): Pr
   };
   const looked = on === undefined ? null : await open(on);
   if (named !== undefined || !isStarted || second !== undefined || (await hasTables(looked))) return looked;
-  // Many services open their SQLite file only when a request needs it.
+  // If there is no SQLite file yet, send a request and look again. Many services open the file only when a request
+  // needs it.
   const file = (await sqliteFile(context)) ?? (await context.send?.().then(() => sqliteFile(context))) ?? null;
   if (file === null) return looked;
   await looked?.database[Symbol.asyncDispose]();

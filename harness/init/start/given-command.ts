@@ -1,4 +1,7 @@
-/** `--start` replaces the command of a project. The rest of what `init` has found stays, unless another option replaces it. */
+/**
+ * Combines the command from `--start` with the other steps and variables that `init` detected. Other options may
+ * override those too.
+ */
 
 import { basename, dirname, relative, resolve } from "node:path";
 import { kindOf, namesIn } from "../../core/placeholder.ts";
@@ -17,7 +20,10 @@ const PROGRAM_FILE = /[\w./@-]+\.([cm]?[jt]s|py)\b/g;
 const SOURCES_OR_BUILD = /^((src|dist|build|lib|out|bin)\/)+/;
 const SERVERS = [BROKER, MONGO.name];
 
-/** `plain`: the service as the options alone describe it. */
+/**
+ * `plain` is the service as the command-line options alone describe it. It is returned if the detected settings do not
+ * fit.
+ */
 export function withFoundStart(plain: Service, command: string, options: InitOptions): Service {
   const project = projectOf(command);
   if (!project?.stack || isOtherProgram(command, project.stack.command, project.files.directory)) return plain;
@@ -31,7 +37,7 @@ export function withFoundStart(plain: Service, command: string, options: InitOpt
   );
   const ofOptions = JSON.stringify([command, env, migrate, prepare, worker, database]);
   const [ours, theirs] = [sqlStoresIn(JSON.stringify(found.variables)), sqlStoresIn(ofOptions)];
-  // The user has chosen another database, for which the migration and the variables are wrong.
+  // If the user chose a different kind of database, the detected migration and variables do not apply.
   const isOtherStore = theirs.length > 0 && ours.some((one) => !theirs.includes(one));
   if (found.problem !== undefined || isOtherStore) return plain;
   const folder = relative(".", project.files.directory);
@@ -79,7 +85,8 @@ export function withFoundStart(plain: Service, command: string, options: InitOpt
 function projectOf(command: string): Project | undefined {
   const all = projectsIn(".");
   const words = command.split(/[^\w./@-]+/).map((word) => `${word.replace(/^\.\//, "")}/`);
-  // A script of the top folder may lead to its only service. Any other command may start a program that init does not know.
+  // A package script in the top folder probably starts the only service below it. Any other command may start a program
+  // that `init` does not know.
   const isScript = /\b(npm|pnpm|yarn|bun|turbo|nx|lerna)\b/.test(command);
   const named = all.find(({ files }) =>
     words.some(
@@ -103,7 +110,7 @@ function isOtherProgram(command: string, foundCommand: string, directory: string
   const isNear = (one: string) =>
     !one.startsWith("../") &&
     (found.length === 0 || found.some((other) => one.startsWith(other) || other.startsWith(one)));
-  // After `cd`, the paths start in another folder.
+  // Return false for a command with `cd`, because its paths are relative to another folder.
   return !/\bcd /.test(command) && given.length > 0 && !given.some(isNear);
 }
 

@@ -1,4 +1,6 @@
-/** The address in a curl command or a URL: whether a service runs there, or the project in this folder is meant. */
+/**
+ * Decides whether the address in a curl command or a URL refers to a running service, or to the project in this folder.
+ */
 import { checkHosts } from "../../api/target/hosts.ts";
 import { Failure } from "../../core/fail.ts";
 import { curlUrl } from "../../detect/curl/curl-request.ts";

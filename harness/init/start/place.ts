@@ -50,7 +50,7 @@ export interface Place
     Given,
     "place" | "reasons" | "workers" | "isPostgresAssumed" | "isDatabaseUrlGiven" | "plain" | "chosen"
   > {
-  /** Why the service must not start. */
+  /** The error message if the service must not be started. */
   readonly problem?: string | undefined;
 }
 

@@ -1,4 +1,4 @@
-/** What `init` shows before it starts a service. */
+/** Formats the plan that `init` prints before it starts a service. */
 
 import { escaped } from "../../core/escaped.ts";
 import type { Written } from "../../detect/sample.ts";
@@ -17,7 +17,7 @@ const ONLY_PLACEHOLDERS = /^(\$\{[\w.-]+(:\w+)?\})+$/;
 /** A PEM key, also in Base64, would fill the screen. */
 const PEM = /^(-----BEGIN|LS0tLS1CRUdJT)/;
 
-/** The user's own values and files are left out, because they may hold secrets. */
+/** The plan hides the user's variable values and `start.files`, because they may hold secrets. */
 export function planText(
   given: Given,
   { title, notes, project }: Service,

@@ -76,7 +76,10 @@ export async function serviceOf(
   return withChosenFeatures(withFoundStart(plain, options.start, options), options);
 }
 
-/** An optional feature stays off, unless `--dependency` names it or the service fails without it. */
+/**
+ * Sets the variables of the optional features that `--dependency` names. Other optional variables stay unset, unless
+ * the service fails without them.
+ */
 function withChosenFeatures(service: Service, { dependency = [], env = [] }: InitOptions): Service {
   const optional = (service.optional ?? []).filter(({ name }) => !env.some((line) => line.startsWith(`${name}=`)));
   const named = dependency.map((line) => line.replace(/=.*/s, ""));
@@ -119,7 +122,7 @@ async function found(options: InitOptions, output: string, writes: readonly Samp
     const name = composeFileOf(new ProjectFiles(one));
     return name === undefined ? [] : join(one, name);
   })[0];
-  // The team's own description of its stack is better than a guess, if this machine can run it.
+  // Prefer the project's compose file to a guessed start, if this machine has a container engine.
   const obstacle =
     compose === undefined
       ? null
@@ -159,7 +162,10 @@ function lackingExtension(project: Project, { database }: InitOptions): string |
   return extension && `the project needs the extension ${extension}, which Idemproof's PostgreSQL lacks: ${fix}`;
 }
 
-/** The stack has stores of its own and reaches no other machine, so only Stripe and mail need other values. */
+/**
+ * Describes a service that starts from compose files. Its stack has its own stores and cannot reach other machines, so
+ * only the Stripe and mail variables are replaced.
+ */
 async function composed(files: readonly string[], options: InitOptions, output: string): Promise<Service> {
   const { start, notes, workers, variables } = await proposeCompose(files, options.service, output);
   const project = projectsIn(".")[0] ?? projectAt(".");

@@ -40,7 +40,7 @@ export function namedMocks({ env = [], start = "" }: InitOptions): readonly stri
     .filter((address) => isLoopback(address.replaceAll(/:\d+$|[[\]]/g, "")));
 }
 
-/** Says what the sandbox allows although the user has not asked for it. */
+/** Returns a note about the addresses that the sandbox allows only because `--env` or `--start` names them. */
 export function openingNote(options: InitOptions, own: unknown): string | undefined {
   const asked = [...(options.allow ?? []), ...allowedIn(own)];
   const opened = [...new Set(namedMocks(options))].filter((one) => !asked.includes(one));

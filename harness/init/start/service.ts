@@ -6,11 +6,14 @@ export interface Service extends ProjectStart {
   readonly project: Project;
   /** The detected stack, such as `FastAPI with Alembic`. Undefined if the user said how the service starts. */
   readonly title?: string;
-  /** The form of `DATABASE_URL` that its driver needs. */
+  /** The value of `DATABASE_URL`, in the format that the service's driver needs. */
   readonly databaseUrl?: string | undefined;
-  /** Guesses that the file gets only if the service fails without them. */
+  /** Guessed variables that are added to the target file only if the service fails without them. */
   readonly withheld?: readonly Variable[];
-  /** With `--start`: the service without the steps and variables that were found, in case it fails with them. */
+  /**
+   * Set with `--start`: a fallback without the steps and variables that `init` detected, in case they make the service
+   * fail.
+   */
   readonly plain?: Service;
   readonly workers: readonly string[];
   readonly notes: readonly string[];

@@ -1,4 +1,4 @@
-/** Starts one replica for a few requests, before `init` knows an operation. */
+/** Starts a single replica for a few probing requests, before `init` has chosen any operation. */
 
 import { trafficTo } from "../../detect/traffic.ts";
 import { valueIn } from "../../target-file/file-value.ts";
@@ -27,7 +27,10 @@ export function singleStart(given: Given, { options, check }: Session) {
   return { alone, environment };
 }
 
-/** Adds a `ready` if there is none. This start also checks which database the service uses. */
+/**
+ * Starts the service, and finds a request for `start.ready` if none is set. The start also checks which database the
+ * service uses.
+ */
 export async function withReady(
   given: Given,
   session: Session,

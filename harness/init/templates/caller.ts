@@ -1,4 +1,7 @@
-/** The caller of a file from recorded traffic: its `login`, and the registration that must come before it. */
+/**
+ * Derives the target file's caller (its test user) from recorded traffic: the `login`, and the sign-up that must come
+ * before it.
+ */
 import { randomUUID } from "node:crypto";
 import { namesIn } from "../../core/placeholder.ts";
 import { isCredentialHeader, isKeyHeader } from "../../detect/key-place.ts";
@@ -18,17 +21,20 @@ import type { Role, Roles } from "./roles.ts";
 
 export interface RecordedCaller {
   readonly written: Written;
-  /** The command for `start.seed`, and the steps that it stands for. */
+  /** The command for `start.seed`, and the recorded steps that it replaces. */
   readonly seed?: { readonly command: string; readonly steps: readonly Step[] };
-  /** The headers that the caller adds, as the requests have them. */
+  /** The credential headers that the caller supplies, with their values in the recorded requests. */
   readonly headers: Readonly<Record<string, string>>;
   readonly login?: Step;
 }
 
 interface May {
-  /** The user has no `start.seed`. */
+  /** True if `init` may write `start.seed`, because the user has not set it. */
   readonly seed: boolean;
-  /** The user gave no headers, which a login and a seed would lack. */
+  /**
+   * True if `init` may write a `login`. False if the user gave headers, because the login and the seed would not send
+   * them.
+   */
   readonly logIn: boolean;
 }
 

@@ -11,13 +11,13 @@ import { isAboutAccount, isWrite, lineOf } from "../../recordings/routes.ts";
 import { parentsOf, type Roles } from "./roles.ts";
 
 export interface Chain {
-  /** In the order of the replay. */
+  /** The required steps, in the order in which they were replayed. */
   readonly steps: readonly Step[];
   /** The chain has a step that gives no value, or a step that adds funds. */
   readonly isPrepared: boolean;
 }
 
-/** The earlier writes that are considered for one operation. Each costs two tries of the chain at most. */
+/** The most earlier writes to consider as setup for one operation. Each costs up to two tries of the whole chain. */
 const PREPARING_MAX = 12;
 
 /** `deposits` maps each step that spends shared funds to the step that adds them. */
@@ -58,7 +58,7 @@ export async function chainOf(
   return { steps: withAll(kept), isPrepared: true };
 }
 
-/** The steps that these requests depend on, together with `more`. */
+/** Returns all steps that `requests` depend on, directly or indirectly, plus the steps in `more`. */
 export function neededBy(requests: readonly Linked[], roles: Roles, more: readonly Step[] = []): readonly Step[] {
   const needed = new Set([...more, ...requests.flatMap((one) => parentsOf(one, roles))]);
   for (const step of needed) for (const parent of parentsOf(step, roles)) needed.add(parent);

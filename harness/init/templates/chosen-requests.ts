@@ -1,4 +1,4 @@
-/** Which recorded requests are replayed, and which of them stands for each operation. */
+/** Chooses the recorded requests to replay, and one request to represent each operation. */
 
 import { ranked, type Sample } from "../../detect/sample.ts";
 import { hasKey } from "../../recordings/linking/keyed.ts";
@@ -9,7 +9,10 @@ import { endsSession, isWrite, lineOf } from "../../recordings/routes.ts";
 import { isDestructive } from "../openapi/meaning.ts";
 import type { Refused, Replay } from "./replay.ts";
 
-/** A test suite sends one operation many times, and the first few show all that it needs. */
+/**
+ * The most requests to replay per route. A test suite calls a route many times, and the first few calls show all that
+ * the route needs.
+ */
 const PER_LINE_MAX = 6;
 const REPLAYED_MAX = 300;
 const REMOVES = "init does not send it, because later requests may need what it ends or removes";

@@ -16,7 +16,7 @@ import type { Role, Roles } from "./roles.ts";
 export interface Funding {
   /** The roles of all steps, including the deposits as setup steps of the caller. */
   readonly roles: Roles;
-  /** For each step that spends shared funds: the deposit that gives them. */
+  /** Maps each step that spends shared funds to the deposit step that provides them. */
   readonly deposits: ReadonlyMap<Step, Step>;
 }
 
@@ -84,7 +84,7 @@ async function sourceOf(step: Step, roles: Roles, player: Player): Promise<Step 
   return undefined;
 }
 
-/** Spends until the recorded amount is refused. */
+/** Spends funds until the service refuses even the amount `least`. Returns false if the funds never run out. */
 async function isSpent(spends: (amount: number) => Promise<boolean>, least: number, given: number): Promise<boolean> {
   let [amount, spent] = [given, 0];
   for (let sent = 0; sent < SPENDING_REQUESTS_MAX && spent <= SPENT_TIMES_MAX * given; sent += 1) {

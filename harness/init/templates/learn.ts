@@ -1,4 +1,7 @@
-/** Learns operations, their chains, and the login from recorded requests, at a service whose data is thrown away. */
+/**
+ * Learns the operations, their setup steps, and the login by replaying recorded requests against a service with
+ * temporary data.
+ */
 
 import type { Refusal } from "../../core/fail.ts";
 import { parseJson, valueAt } from "../../core/json.ts";
@@ -35,7 +38,7 @@ export interface Wishes {
   readonly requests: readonly Pick<Sample, "method" | "path">[];
   readonly maySeed: boolean;
   readonly hasLimits: boolean;
-  /** The paths that the code seems to have. */
+  /** The route paths found in the service's code. */
   readonly routes: readonly string[];
   readonly signUps: () => Promise<readonly Recorded[]>;
 }
@@ -50,7 +53,7 @@ export interface Learned {
   readonly variables: readonly Moved[];
 }
 
-/** Each operation that is tried costs about 70 requests, and makes a run longer. */
+/** The most operations to try. Each costs about 70 requests, and makes later runs longer. */
 const TRIED_MAX = 8;
 const CREDENTIALS = "record the registration and the login too, or give --header 'authorization: Bearer ${env:NAME}'";
 
@@ -170,7 +173,10 @@ function whyLockedOut({ steps, refused }: Replay): string {
     : `the recorded login ${lineOf(login.request)} was refused. Record the registration too, or create its user with --prepare '<command>'`;
 }
 
-/** Each recorded write may make an item due for a scheduled run. The last one before it is the likeliest. */
+/**
+ * Returns the setups to try for the scheduled request `run`. Any recorded write may create work for it. The last write
+ * before `run` is the most likely, so it comes first.
+ */
 function setupsBefore(
   run: Linked,
   chains: ReadonlyMap<Linked, Chain>,

@@ -1,4 +1,7 @@
-/** Makes a candidate of a recorded request: finds its key, and the field that must be new in each operation. */
+/**
+ * Turns a recorded request into a candidate operation. Finds its idempotency key, and the field that must be unique in
+ * each operation.
+ */
 import { randomUUID } from "node:crypto";
 import { givenCandidate, withoutKey } from "../../detect/given-request.ts";
 import { isKeyHeader, isRequestId, type KeyPlace } from "../../detect/key-place.ts";
@@ -22,7 +25,8 @@ export function candidateOf(recorded: Sample, written: Sample, place: KeyPlace |
     isRequestId(name) ? [[name, randomUUID()] as const] : [],
   );
   const sample = { ...written, headers: { ...written.headers, ...Object.fromEntries(ids) } };
-  // Only the headers and the fields matter here, and the body may be any text.
+  // Default to a JSON content type for the key search. It reads only headers and fields, and the real body may be any
+  // text.
   const plain = { ...sample, headers: { "content-type": "application/json", ...sample.headers } };
   const isIssued = hasIssuedKey(sample);
   const { key: found, isKeyAssumed } =
@@ -91,7 +95,10 @@ export function withSmallAmounts(candidate: Candidate): Candidate {
   return first === undefined ? candidate : { ...candidate, samples: [first, ...others, ...candidate.samples] };
 }
 
-/** A request may have its key in a header and in a field. The field then gets the marker, which a retry repeats too. */
+/**
+ * Removes `${key}` from the body, because a request may have its key in both a header and a field. If the key is in a
+ * header, the field gets `${operation}`, which also stays the same in a retry.
+ */
 function withOneKey(sample: Sample, key: KeyPlace): Sample {
   const text = "header" in key ? "${operation}" : randomUUID();
   return { ...sample, body: sample.body.replaceAll("${key}", () => text) };

@@ -52,7 +52,10 @@ export class Replay implements Known {
     this.defaults = defaults;
   }
 
-  /** `signUps`: the requests for a new user, if the recorded one does not exist here. */
+  /**
+   * `signUps` returns requests that create a new user. They are sent if the recorded user does not exist in the fresh
+   * database.
+   */
   async run(requests: readonly Recorded[], signUps: () => Promise<readonly Recorded[]>): Promise<void> {
     await this.#playAll(requests, false);
     const isLockedOut = [...this.refused.values()].some(({ lacks }) => lacks === "credentials");
@@ -86,7 +89,7 @@ export class Replay implements Known {
       );
   }
 
-  /** `isLast`: recorded secrets and made-up ids may be sent, because nothing else has worked. */
+  /** `isLast` marks the last resort, in which recorded secrets and made-up ids may be sent. */
   async #playAll(requests: readonly Recorded[], isLast: boolean): Promise<void> {
     let open = requests;
     for (let pass = 1; pass <= PASSES_MAX; pass += 1) {
@@ -151,7 +154,8 @@ export class Replay implements Known {
       { guessesIds: true },
       { hasTextIds: true },
       { isMultipart },
-      // A registration that is refused for another reason must not get the recorded password.
+      // Send recorded secrets only for a login or as a last resort. A sign-up that failed for another reason must not
+      // get the recorded password.
       { hasRecordedSecrets: isLast || isLogin(request) },
     ];
   }

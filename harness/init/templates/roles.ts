@@ -1,6 +1,6 @@
 /**
- * Finds out, by sending them again, which steps can run anew for each operation. The others run once for the caller: a
- * login, a registration, or the only wallet that a user can have.
+ * Sends each recorded step again, to learn whether it can be repeated for every operation. The other steps run once per
+ * caller, such as a login, a sign-up, or creating a user's only wallet.
  */
 import { isLasting } from "../../detect/lasting-resources.ts";
 import type { Leaf, Sample } from "../../detect/sample.ts";
@@ -125,11 +125,12 @@ async function roleOf(step: Step, later: readonly Step[], hasOwnParent: boolean,
   return isOwn ? { unique, marks, isShared: false } : { unique, marks: NO_MARKS, isShared: true };
 }
 
-/** Changes the step if it works again and again with a new number as one of its ids. */
+/** Whether the step becomes repeatable with `${number}` as one of its ids. If so, updates `step.request`. */
 async function takesNumber(step: Step, later: readonly Step[], player: Player): Promise<boolean> {
   const others = later.map(({ request }) => request).filter((one) => nameOf(one) !== nameOf(step.request));
   const named = others.flatMap(slotsOf);
-  // Two fields may have the same single digit by chance.
+  // Whether a later request refers to this id. An equal single digit in another field is not enough, because it may be
+  // chance.
   const names = (slot: Slot, { pointer, value }: Leaf): boolean =>
     slot.value === String(value) &&
     (slot.kind !== "field" || slot.name.endsWith(slotName(pointer)) || (slot.value.length > 1 && mayName(slot)));
@@ -158,7 +159,7 @@ async function uniqueIn(
   return [];
 }
 
-/** The steps whose values identify the caller of this request. */
+/** The earlier steps that supply the credentials in this request's headers. */
 function credentialSteps({ request, links }: Step): readonly Step[] {
   const texts = slotsOf(request).filter((slot) => slot.kind === "header" && isSecretSlot(slot));
   return links.filter(({ name }) => texts.some(({ value }) => value.includes(`\${${name}}`))).map(({ step }) => step);

@@ -1,4 +1,7 @@
-/** The operations of `init` from real traffic: a HAR file, a Postman collection, an `.http` file, or `--record`. */
+/**
+ * Derives the operations for `init` from real traffic: a HAR file, a Postman collection, an `.http` file, or
+ * `--record`.
+ */
 import { counted } from "../../core/counted.ts";
 import { Failure } from "../../core/fail.ts";
 import { oneLine } from "../../detect/client.ts";
@@ -34,7 +37,7 @@ import type { DatabaseCheck } from "../start/database-check.ts";
 import { singleStart } from "../start/single-start.ts";
 import { type Learned, learnTraffic } from "./learn.ts";
 
-/** The terminal names this many of the requests that were left out. */
+/** The most left-out requests to list in the terminal. */
 const NAMED_MAX = 5;
 
 interface Session {
@@ -42,7 +45,7 @@ interface Session {
   readonly choices: InitChoices;
   readonly files: ProjectFiles;
   readonly check: DatabaseCheck;
-  /** The operations of a partial file. They come first. */
+  /** The operations from the user's partial target file. They come before the recorded operations. */
   readonly own: readonly Candidate[];
 }
 

@@ -1,4 +1,7 @@
-/** Writes a request with its chain as a sample: shared steps go into the caller's `setup`, and the others into its own. */
+/**
+ * Converts a request and the steps that it depends on into a `Sample`. Shared steps go into the caller's `setup`, and
+ * the others into the operation's `setup`.
+ */
 import { namesIn } from "../../core/placeholder.ts";
 import { ranked, type Sample, type Written, writtenRequest } from "../../detect/sample.ts";
 import type { Link, Linked, Step } from "../../recordings/linking/step.ts";
@@ -18,7 +21,7 @@ export class ChainWriter {
   readonly #used: readonly Link[];
   readonly #names = new Map<Step, string>();
 
-  /** `all`: every request of the file. */
+  /** `all` lists every request that goes into the target file. */
   constructor(roles: Roles, caller: RecordedCaller, all: readonly Linked[]) {
     this.#roles = roles;
     this.#caller = caller;

@@ -1,4 +1,4 @@
-/** Writes a file for saved webhook payloads, after a short run has sent them to the service. */
+/** Writes a target file for saved webhook payloads, after testing them against the service in a short run. */
 
 import { Failure } from "../../core/fail.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
@@ -23,7 +23,7 @@ import { deliveryLines, payloadAt, webhookPath } from "./webhook.ts";
 const SAME_AS_SAVED =
   "each message has an id of its own, and the other values of the saved payload: remove personal data";
 
-/** `paths`: the files with the payloads. `route`: the path that the user gave. */
+/** `paths` are the payload files. `route` is the webhook's URL path, if the user gave one. */
 export async function initDeliveries(
   given: Given,
   paths: readonly string[],

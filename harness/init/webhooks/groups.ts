@@ -9,7 +9,7 @@ export interface WebhookGroups {
   /** The YAML lines below `operations` and `related` in the target file. */
   readonly operations: readonly string[];
   readonly related: readonly string[];
-  /** Deliveries that only a group sends. */
+  /** The payloads of extra deliveries, which are sent only as part of a group. */
   readonly payloads: readonly Payload[];
   readonly notes: readonly string[];
 }
@@ -39,7 +39,7 @@ export function webhookGroups(line: string, name: string, objects: WebhookObject
   return [...late, ...(ownCall === undefined ? [] : [ownCallGroup(line, name, ownCall)])];
 }
 
-/** `text`: a target file without `related`. */
+/** Adds the groups to `text`, a target file without a `related` section. */
 export function withGroups(text: string, groups: readonly WebhookGroups[]): string {
   const lines = (["operations", "related"] as const).flatMap((key) => {
     const own = groups.flatMap((one) => one[key]);
@@ -59,7 +59,7 @@ export function linkNotes(line: string, { needed, lookup }: WebhookObjects): rea
   ];
 }
 
-/** Such as `POST /orders`. */
+/** The method and path of the request that creates the linked object, such as `POST /orders`. */
 function makerOf({ maker: { sample } }: Link): string {
   return `${sample.method} ${sample.path}`;
 }

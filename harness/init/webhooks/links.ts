@@ -1,6 +1,6 @@
 /**
- * A webhook may name an object that the service made, or that its provider handed out. This finds that out by experiment:
- * each operation becomes the `setup` of the delivery, and each value of its response goes into each field that may be an id.
+ * Finds by experiment whether a webhook refers to an object that the service or its provider created. Tries each
+ * operation as the delivery's `setup`, and each value of its response in each payload field that may be an id.
  */
 import { randomUUID } from "node:crypto";
 import { withValue } from "../../core/payload-text.ts";
@@ -16,15 +16,15 @@ import { doesMore, type Receiver, type Sent, sentOnce } from "./trials.ts";
 export interface Link {
   readonly payload: Payload & { readonly setup: Written };
   readonly maker: Maker;
-  /** The last step of the setup, and the place of its value in the response. */
+  /** `step` names the last setup step. `pointer` is the JSON pointer to the object's id in that step's response. */
   readonly step: string;
   readonly pointer: string;
-  /** The field of the payload that has this value. */
+  /** The payload field that gets the object's id. */
   readonly field: string;
 }
 
 export interface Links {
-  /** What the payload does with an invented id. */
+  /** The baseline: the result of delivering the payload with a made-up object id. */
   readonly plain: Sent;
   /** A link with which the webhook makes a write that it does not make with an invented id. */
   readonly needed?: Link | undefined;
@@ -60,7 +60,7 @@ export async function linksOf(receiver: Receiver, payload: Payload, makers: read
   return { plain, ownCall };
 }
 
-/** The values that differ between two responses of the operation. */
+/** The JSON pointers of the values that differ between two responses of the operation, and so may be ids. */
 async function pointersOf(receiver: Receiver, maker: Maker): Promise<readonly string[]> {
   const first = { ...ANY_REQUEST, ownSetup: stepsOf(maker, "made", { value: NO_VALUE }) };
   const pointers: string[] = [];

@@ -1,4 +1,7 @@
-/** Starts the service to find out which operation makes the object that a webhook names, and what else acts on it. */
+/**
+ * Starts the service to learn which operation creates the object that a webhook refers to, and which other operations
+ * act on that object.
+ */
 import { Failure } from "../../core/fail.ts";
 import { Client } from "../../detect/client.ts";
 import type { Candidate } from "../../detect/sample.ts";
@@ -59,7 +62,10 @@ export async function webhookObjects(given: Given, search: Search): Promise<Webh
   return { ...first, requests };
 }
 
-/** `lookup` in the result: a GET for which the mock had no route. */
+/**
+ * Runs one search on a newly started service. `lookup` in the result is an outgoing GET for which the mock had no
+ * response.
+ */
 async function searched(given: Given, search: Search): Promise<WebhookObjects> {
   const { path, payload, options, files } = search;
   const nothing = { given, redeliveries: [], requests: 0 };
@@ -90,7 +96,10 @@ async function searched(given: Given, search: Search): Promise<WebhookObjects> {
   });
 }
 
-/** An operation that is only a comment in the file may still make an object. */
+/**
+ * Lists the operations that may create an object (`makers`), and those that may act on it (`actions`). Operations that
+ * are commented out in the target file also count as makers.
+ */
 function rolesOf({ candidates, key, operations, keyless }: Operations) {
   const keyed = operations.map((one) => ({ ...one, key: key.value }));
   const requests = keyless.filter(({ command, lines }) => command === undefined && !("scheduled" in lines));

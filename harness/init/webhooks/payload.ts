@@ -1,4 +1,7 @@
-/** Turns a saved webhook payload into a delivery: each message gets an id of its own, and is about a new object. */
+/**
+ * Turns a saved webhook payload into a delivery template, in which each message gets a unique id and refers to a new
+ * object.
+ */
 
 import { Failure } from "../../core/fail.ts";
 import { isMap, parseJson, valueAt } from "../../core/json.ts";
@@ -43,7 +46,7 @@ const OBJECT_IDS = [
   "/payload/payment/entity/id",
 ];
 const FORM = /^\s*[\w%.[\]-]+=/;
-/** Fields in which a receiver expects the shop's own reference. */
+/** Matches payload fields in which a provider returns the service's own reference. */
 const REFERENCE = /\/(reference|description)$/;
 
 /**
@@ -70,7 +73,10 @@ export function hasMessageId({ path, body }: Sample, files: ProjectFiles): boole
   return (textAt(value, MESSAGE_IDS) ?? idHeaderOf(schemeIn(files, path), files) ?? ownId(body, path)) !== undefined;
 }
 
-/** `files`: the code of the receiver. `route`: the path of the webhook, if the user gave it. */
+/**
+ * Parses the payload `text` from `file`. `files` is the receiver's code. `route` is the webhook's path, if the user
+ * gave it.
+ */
 export function payloadIn(file: string, text: string, files: ProjectFiles, route = ""): Payload {
   checkDepth(text, file);
   if (FORM.test(text)) {
@@ -86,7 +92,7 @@ export function payloadIn(file: string, text: string, files: ProjectFiles, route
   const shape = isMap(valueAt(value, "/data/object")) ? "stripe" : "";
   const scheme = senderOf(value) ?? schemeIn(files, `${route} ${file} ${shape}`);
   const header = idHeaderOf(scheme, files);
-  // Shopify's body is the object itself, with the object's id.
+  // Shopify sends the object itself as the body, so `/id` identifies the object and not the message.
   const isObject = senderOf(value) === "shopify";
   const id =
     (isObject ? undefined : textAt(value, MESSAGE_IDS)) ?? (header === undefined ? ownId(text, route) : { header });

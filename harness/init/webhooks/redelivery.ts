@@ -12,7 +12,7 @@ import { openClient } from "../proposal/draft.ts";
 import type { Link } from "./links.ts";
 import { doesMore, type Receiver, type Sent, sentOnce } from "./trials.ts";
 
-/** An operation of the file. */
+/** An operation in the target file that may act on the webhook's object. */
 export interface Action {
   readonly name: string;
   readonly line: string;
@@ -27,7 +27,7 @@ export interface Redelivery {
   readonly group?: { readonly setup: Written; readonly request: Written } | undefined;
 }
 
-/** Each group makes a run longer. */
+/** Limits the actions that get a redelivery group, because each group makes a run longer. */
 const ACTIONS_MAX = 2;
 const FIRST_DELIVERY = "first_delivery";
 
@@ -58,7 +58,10 @@ export async function redeliveriesOf(
   return found;
 }
 
-/** The message as a plain request after the steps of the action. Its id is the same whenever it is sent for one object. */
+/**
+ * Builds the webhook as a plain request that follows the action's setup steps. The message id is derived from the
+ * object, so a redelivery has the same id.
+ */
 function firstDelivery(path: string, link: Link, { setup, ownSetup = {} }: Sample): Sample | undefined {
   const { payload, step, pointer } = link;
   const name = Object.keys(ownSetup).findLast((one) => routeOf(ownSetup, one) === routeOf(payload.setup, step));

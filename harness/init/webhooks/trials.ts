@@ -1,4 +1,4 @@
-/** Sends one message or request to a running service, and says where it wrote. */
+/** Sends one webhook or request to a running service, and reports the tables and mocks that the service wrote to. */
 import { Failure } from "../../core/fail.ts";
 import type { Client } from "../../detect/client.ts";
 import { settled } from "../../detect/promises/settled.ts";
@@ -10,18 +10,18 @@ import type { Explored } from "../proposal/tried-operation.ts";
 import type { Payload } from "./payload.ts";
 
 export interface Receiver extends Explored {
-  /** The calls to the mocks. It grows during the trials. */
+  /** The log of calls to the mocks, which grows while requests are sent. */
   readonly calls: readonly SeenCall[];
-  /** A client that delivers this payload, with its signature. */
+  /** Opens a client that signs and delivers this payload. */
   senderOf(payload: Payload): Promise<Client>;
 }
 
 export interface Sent {
   readonly isAccepted: boolean;
-  /** The tables that got or changed a row, and the calls that took effect. */
+  /** The tables with a new or changed row, and the routes of the outgoing calls that took effect. */
   readonly places: readonly string[];
   readonly placesOfSetup: readonly string[];
-  /** The names of the steps whose value is an id from a mock. */
+  /** The names of the setup steps whose value is an id that a mock generated. */
   readonly issued: readonly string[];
 }
 
@@ -36,7 +36,7 @@ export async function sentOnce(
   const { database, calls } = receiver;
   try {
     const client = await open();
-    // Unlike `prepare`, this does not wait for a setup that keeps failing.
+    // Try the setup first to fail fast, because `prepare` keeps retrying a failing setup.
     await client.trySetup();
     await database?.changes();
     const first = calls.length;

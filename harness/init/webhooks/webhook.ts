@@ -1,4 +1,4 @@
-/** `init` with saved webhook payloads: writes `deliveries`, and sends them to the service. */
+/** Reads saved webhook payloads for `init`, and builds the `deliveries` that send them to the service. */
 import { Failure } from "../../core/fail.ts";
 import { ProjectFiles } from "../../detect/source/project-files.ts";
 import type { Dialog } from "../dialog.ts";
@@ -25,7 +25,9 @@ export function payloadAt(path: string, code: ProjectFiles, route?: string): Pay
   return payloadIn(path, files.text(path), code, route ?? (second === undefined ? only : undefined));
 }
 
-/** `named`: the path that the user gave. */
+/**
+ * Returns `named`, the path that the user gave. Without it, asks for the webhook's path and suggests one from the code.
+ */
 export async function webhookPath(
   named: string | undefined,
   [first]: readonly Payload[],
@@ -39,7 +41,7 @@ export async function webhookPath(
   throw new Failure("usage", "found no route for the webhook in the code, expected --request 'POST /webhooks/stripe'");
 }
 
-/** The lines below `deliveries`. */
+/** The YAML lines of the target file's `deliveries` section. */
 export function deliveryLines(
   payloads: readonly Payload[],
   path: string,

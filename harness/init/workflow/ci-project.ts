@@ -1,4 +1,6 @@
-/** What a workflow has to know about a project: its folders, and the commands of its target file. */
+/**
+ * The facts about a project that are needed to write its CI workflow: its folders, and the commands in its target file.
+ */
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { orElse } from "../../core/or-else.ts";
@@ -15,7 +17,7 @@ export class CiProject {
   readonly file: string;
   readonly text: string;
   readonly target: unknown;
-  /** The values of the target file, without its comments. */
+  /** The target file as JSON, so that a search does not match its comments. */
   readonly values: string;
   /** The folder in which the commands of `start` run. */
   readonly serviceFolder: string;
@@ -63,7 +65,7 @@ export class CiProject {
     return this.#folders.map((folder) => orElse(() => readFileSync(join(folder, name), "utf8"), ""));
   }
 
-  /** The first group of the first pattern that matches its file. */
+  /** Searches each named file with its pattern, and returns capture group 1 of the first match. */
   firstMatch(places: readonly (readonly [string, RegExp])[]): string | undefined {
     return places.map(([name, pattern]) => pattern.exec(this.read(name))?.[1]).find(Boolean);
   }

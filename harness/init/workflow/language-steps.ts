@@ -25,7 +25,9 @@ const JAVA_VERSIONS = [
   ),
 ] as const;
 
-/** Idemproof runs on this Node.js too, so the project's version counts only if it is new enough. */
+/**
+ * Sets up Node.js. Uses the project's version only if Idemproof supports it, because both run on the same installation.
+ */
 export function nodeSteps(project: CiProject): readonly Step[] {
   const own = project.firstMatch(NODE_VERSIONS) ?? "";
   const [major = 0, minor = Infinity] = own.split(".").map(Number);

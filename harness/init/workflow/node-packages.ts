@@ -8,7 +8,7 @@ import { type Step, verbatim } from "./step.ts";
 
 interface Manager {
   readonly name: string;
-  /** From `packageManager` in package.json. */
+  /** The version from the `packageManager` field of package.json. */
   readonly version?: string | undefined;
 }
 
@@ -20,10 +20,12 @@ const LOCKS: Readonly<Record<string, string>> = {
   "package-lock.json": "npm",
 };
 const DECLARED = /"packageManager"\s*:\s*"(npm|pnpm|yarn|bun)@(\d[\w.-]*)/;
-/** The last major version of pnpm that reads each older format of its lock file. */
+/** Maps an old lock file version to the newest major version of pnpm that can read it. */
 const PNPM_OF_LOCK: Readonly<Record<string, string>> = { 5: "7", 6: "8" };
 
-/** Sets up the manager of the project, and each other one that a command of the target file or a script runs. */
+/**
+ * Sets up the project's package manager, and any other package manager that the target file or a package script runs.
+ */
 export function managerSteps(project: CiProject): readonly Step[] {
   const own = managerOf(project);
   const scripts = JSON.stringify(valueIn(parseJson(project.read("package.json")), ["scripts"]) ?? "");
@@ -46,12 +48,17 @@ export function nodePackageSteps(project: CiProject): readonly Step[] {
   ];
 }
 
-/** Runs the program of an installed package, and downloads nothing. Yarn 2 and newer may have no node_modules for npx. */
+/**
+ * The command prefix that runs an installed package's executable without a download. Yarn 2 and newer may have no
+ * node_modules, so npx would fail.
+ */
 export function packageRunner(project: CiProject): string {
   return isModernYarn(managerOf(project), project) ? "yarn run" : "npx --no-install";
 }
 
-/** In a workspace, only the package.json of the root names the manager. */
+/**
+ * Detects the package manager. Also reads parent folders, because in a workspace only the root's package.json names it.
+ */
 function managerOf(project: CiProject): Manager {
   const [, name, version] = DECLARED.exec(project.readAll("package.json").join()) ?? [];
   return { name: name ?? LOCKS[basename(project.find(...Object.keys(LOCKS)) ?? "")] ?? "npm", version };
@@ -64,7 +71,7 @@ function isModernYarn({ name, version }: Manager, project: CiProject): boolean {
 function setupOf(manager: Manager, project: CiProject): readonly Step[] {
   const { name, version } = manager;
   if (name === "bun") return [{ uses: "oven-sh/setup-bun@v2", ...(version && { with: { "bun-version": version } }) }];
-  // Node.js 25 has no Corepack. This package is Yarn itself, and `--force` lets it replace Yarn 1.
+  // Install Yarn from its npm package, because Node.js 25 has no Corepack. `--force` lets it replace Yarn 1.
   if (isModernYarn(manager, project))
     return [{ run: `npm install --global --force @yarnpkg/cli-dist@${version ?? 4}` }];
   if (name !== "pnpm") return [];

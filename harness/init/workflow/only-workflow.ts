@@ -1,4 +1,6 @@
-/** `init --ci` in a project whose target file is finished. It adds the workflow, and starts nothing. */
+/**
+ * Handles `init --ci` when the target file is already complete. Only adds the workflow, and does not start the service.
+ */
 import { existsSync } from "node:fs";
 import { Failure } from "../../core/fail.ts";
 import { valueIn } from "../../target-file/file-value.ts";
@@ -9,7 +11,10 @@ import { CiProject } from "./ci-project.ts";
 import { workflowPath, writeWorkflow } from "./write-workflow.ts";
 
 const USUAL_FILES = ["target.yaml", "target.yml"];
-/** Any other option asks for work on the target file. */
+/**
+ * The options that are allowed when only adding a workflow. Any other option means that the user wants to change the
+ * target file.
+ */
 const OWN_OPTIONS = ["ci", "yes", "json", "output", "verbose"];
 
 /** Returns null if `init` must first write or complete a target file. */

@@ -1,6 +1,6 @@
 /**
- * Where a workflow gets Idemproof. It is not in the npm registry, and CI cannot reach a clone on this machine. So, without
- * a URL, the repository gets the running version as a tarball.
+ * Decides where the CI workflow installs Idemproof from. It is not in the npm registry, and CI cannot reach a local
+ * clone. So without a URL, the running version is added to the repository as a tarball.
  */
 
 import { execFile } from "node:child_process";
@@ -33,7 +33,7 @@ const LEFT_OUT = ["node_modules", ".venv", "__pycache__"];
 
 const run = promisify(execFile);
 
-/** `installed`: the folder of the running package. */
+/** `installed` is the folder of the running Idemproof package. */
 export function packageSourceOf(project: CiProject, installed = packageRoot): PackageSource {
   const listed = listedSpecOf(project);
   if (listed !== undefined) return { kind: "dependency", isLocal: isOutside(listed, project) };
@@ -52,7 +52,10 @@ export function listedSpecOf(project: CiProject): string | undefined {
   return typeof listed === "string" ? listed : undefined;
 }
 
-/** npm 12 installs from Git or from a URL only with this option. `root` would make npm 11 refuse what it installs today. */
+/**
+ * Returns the option that npm 12 needs to install from Git or a URL. Its value is `all`, because `root` would make npm
+ * 11 refuse packages that it otherwise installs.
+ */
 export function npmPermissionFor(spec: string): string {
   const isGit = /^(git(?!\+file:)[+:@]|github:|gitlab:|bitbucket:|\w[\w-]*\/[\w.-]+(#|$))|\.git(#|$)/.test(spec);
   return isGit ? " --allow-git=all" : /^https?:/.test(spec) ? " --allow-remote=all" : "";
@@ -91,7 +94,7 @@ function packInto(folder: string): Promise<unknown> {
       ...PACK_LIMIT,
     });
   const words = ["-czf", join(folder, "idemproof.tgz"), ...LEFT_OUT.map((name) => `--exclude=${name}`)];
-  // The variable keeps the metadata of macOS out of the archive.
+  // `COPYFILE_DISABLE` keeps macOS metadata files out of the archive.
   const env = { ...process.env, COPYFILE_DISABLE: "1" };
   return run("tar", [...words, basename(packageRoot)], { cwd: dirname(packageRoot), env, ...PACK_LIMIT });
 }

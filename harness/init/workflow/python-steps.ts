@@ -55,7 +55,10 @@ function serviceCommands(project: CiProject): readonly string[] {
   return wanted.length === 0 ? [] : [...creationOf(venv), ...pipCommands(venv, wanted)];
 }
 
-/** A test gets its packages in the Python that runs it. Plain `python` does not see the environment of the service. */
+/**
+ * Installs each test's packages into the Python that runs the test. Plain `python` cannot import from the service's
+ * virtual environment.
+ */
 function testCommands(project: CiProject): readonly string[] {
   return pythonTestsOf(project).flatMap(({ venv, lists, packages }) => {
     const ofTest = [...lists.map((list) => `-r ${shellWord(pathOf(list, project))}`), ...packages];
@@ -76,14 +79,14 @@ function serviceVenv(project: CiProject): string | undefined {
   return /(?<![\w./-])([\w.][\w./-]*)\/bin\/\w/.exec(project.start("command"))?.[1];
 }
 
-/** The arguments of pip for the packages of the project. */
+/** The `pip install` arguments for the project's dependencies. */
 function requirementsOf(project: CiProject): readonly string[] {
   const [list, manifest] = [project.find("requirements.txt"), project.find("pyproject.toml", "setup.py")];
   if (list !== undefined) return [`-r ${shellWord(pathOf(list, project))}`];
   const isPackage =
     manifest?.endsWith("setup.py") || /^\[(project|tool\.poetry)\]/m.test(project.read("pyproject.toml"));
   if (manifest === undefined || !isPackage) return [];
-  // A project of uv or Poetry is often an application that pip cannot build.
+  // Skip projects that use uv or Poetry, because they are often applications that pip cannot build.
   const isManaged = /\b(uv|poetry) /.test(project.values);
   return isManaged ? [] : [`-e ${shellWord(`./${pathOf(join(manifest, ".."), project)}`)}`];
 }

@@ -1,4 +1,7 @@
-/** The journeys whose tests run with Python, and the packages that they need. The service may have another language. */
+/**
+ * Finds the journeys whose tests run with Python, and the packages that those tests need. The service itself may be
+ * written in another language.
+ */
 import { readFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { orElse } from "../../core/or-else.ts";
@@ -10,7 +13,7 @@ export interface PythonTest {
   readonly venv: string | undefined;
   /** The requirements files for tests and those beside the test, relative to the repository root. */
   readonly lists: readonly string[];
-  /** Runners and HTTP clients that it uses. A project often lists neither. */
+  /** The test runners and HTTP clients that the test uses. A project's requirements often omit them. */
   readonly packages: readonly string[];
 }
 

@@ -1,4 +1,7 @@
-/** The text of the workflow for GitHub Actions. GitHub's runners have pipx, Yarn, Docker, and the clients of the databases. */
+/**
+ * Generates the GitHub Actions workflow. It does not install pipx, Yarn, Docker, or database clients, because GitHub's
+ * runners already have them.
+ */
 
 import { join } from "node:path";
 import { stringify } from "yaml";
@@ -24,7 +27,7 @@ const CACHE = "~/.cache/idemproof";
 export function workflowText(project: CiProject, source: PackageSource): string {
   const { folder } = project;
   const cache = cacheOf(project);
-  // The images of a compose file bring their own languages and packages.
+  // Skip the Go and Java setup for a compose file, because its images include their runtimes and packages.
   const ofLanguages = project.isCompose ? [] : [goSteps, javaSteps];
   const steps: readonly Step[] = [
     { uses: "actions/checkout@v5" },

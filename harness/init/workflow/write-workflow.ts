@@ -1,4 +1,7 @@
-/** Writes the workflow and, if CI cannot get Idemproof elsewhere, its tarball. Says what is left for the user. */
+/**
+ * Writes the CI workflow, and a tarball of Idemproof if CI cannot get it elsewhere. Returns notes on what the user must
+ * still do.
+ */
 
 import { spawnSync } from "node:child_process";
 import { mkdir, writeFile } from "node:fs/promises";

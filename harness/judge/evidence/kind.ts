@@ -1,4 +1,4 @@
-/** Finds attempts of a rare kind, with a fast path for histories that have none. */
+/** Filters the attempts of a history by their properties, with a fast path for histories without a match. */
 import type { History, Recorded } from "../../model/run/history.ts";
 import type { Attempt } from "../../model/target/operation.ts";
 

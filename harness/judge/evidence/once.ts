@@ -2,15 +2,15 @@
 import type { History } from "../../model/run/history.ts";
 
 /**
- * Caches the function's result for each history. The result is released together with the history's attempts
- * (`putAway`), because it mostly consists of them.
+ * Memoizes a function per history. The cache is keyed by the attempts, so `putAway` frees both together. Most results
+ * reference the attempts.
  */
 export function oncePerHistory<Value>(work: (history: History) => Value): (history: History) => Value {
   const known = new WeakMap<History["attempts"], { readonly history: History; readonly value: Value }>();
   return (history) => {
     const { attempts } = history;
     const before = known.get(attempts);
-    // Another history with the same attempts may have another contract.
+    // Also compares the history, because a copy with the same attempts may have another contract.
     if (before?.history === history) return before.value;
     const value = work(history);
     known.set(attempts, { history, value });

@@ -1,6 +1,6 @@
 /**
- * Classifies the situation of a violation, in the terms of documented limits. A limit covers only its own situation: a
- * service that may execute twice after a crash may not do so for two plain duplicates.
+ * Classifies the situation in which a violation occurred, such as `after-crash`, to match it against the service's
+ * documented limits. A limit that allows a second execution after a crash does not allow one for ordinary duplicates.
  */
 
 import type { FaultWindow, History, Recorded } from "../../model/run/history.ts";
@@ -47,7 +47,7 @@ function wasFired({ from, until, replica, operation }: FaultWindow, { attempt, i
   return isThere && from <= completedAt && until >= invokedAt;
 }
 
-/** A fault of the store between two attempts affects the second one, however much later it comes. */
+/** Whether a store fault occurred between two attempts. It affects the later attempt, regardless of the delay. */
 function liesBetween({ from, until, replica, operation }: FaultWindow, attempts: readonly Recorded[]): boolean {
   const isOfStore = replica === null && operation === null;
   return (

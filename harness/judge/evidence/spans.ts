@@ -8,7 +8,7 @@ export interface Span {
   readonly until: Micros;
 }
 
-/** Sorted and without overlaps. `lastTouching` needs that. */
+/** A list of spans that is sorted and has no overlaps, as `lastTouching` requires. */
 export type Spans = readonly Span[];
 
 export function spansOf(spans: readonly Span[]): Spans {

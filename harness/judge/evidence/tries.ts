@@ -1,4 +1,6 @@
-/** The tries of a scenario that was repeated. Violations count in all of them, and timing problems only in the last. */
+/**
+ * A repeated scenario has several tries. Violations count in every try, but timing problems count only in the last one.
+ */
 import type { History, Recorded } from "../../model/run/history.ts";
 import type { Micros } from "../../model/target/operation.ts";
 
@@ -11,7 +13,7 @@ export function attemptsOfLastTry(history: History): readonly Recorded[] {
   return scenario.repeats === undefined ? attempts : attempts.filter((one) => isInLastTry(history, one));
 }
 
-/** When the try of this attempt ended. Null: never. */
+/** Returns the end time of the scenario try that contains this attempt. Null if that try did not finish. */
 export function endOfTry({ scenario }: History, { invokedAt }: Recorded): Micros | null {
   return scenario.repeats?.find(({ at }) => at > invokedAt)?.after ?? scenario.finishedAt;
 }

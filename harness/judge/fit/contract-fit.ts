@@ -15,7 +15,7 @@ import { weight } from "../finding.ts";
 import { type Judgement, judgeQuietly } from "../judge.ts";
 import { underContract } from "./under-contract.ts";
 
-/** A check that is violated without harm. */
+/** A violated check that does not harm a client. */
 export interface Difference {
   readonly check: string;
   readonly failsRun: boolean;
@@ -23,7 +23,7 @@ export interface Difference {
   readonly violation: Violation;
 }
 
-/** How the service does under one contract. */
+/** The service's results when its history is judged under one contract. */
 export interface Standing {
   readonly contract: Contract;
   readonly result: Result;
@@ -41,13 +41,13 @@ export interface ContractFit {
   readonly anyway: readonly Difference[];
   /** The result under the run's own contract. */
   readonly own: Standing;
-  /** Null: no contract fits. */
+  /** The best fitting contract, or null if none fits. */
   readonly best: Standing | null;
   readonly ietf: Standing;
   readonly neutral: Standing;
 }
 
-/** `own`: the contract under which `judgement` was made. */
+/** Ranks the published contracts. `own` is the contract that was used for `judgement`. */
 export function contractFit(judgement: Judgement, own: Contract): ContractFit {
   const invariants = judgement.invariants.map(({ invariant }) => invariant);
   const judgeUnder = (contract: Contract): Judgement =>

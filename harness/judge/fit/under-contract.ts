@@ -1,4 +1,4 @@
-/** The history that a run under another contract would have recorded, as far as its requests were sent. */
+/** Adapts a recorded history so that it can be judged under another contract, without sending new requests. */
 
 import type { History, OperationRecord, RunHistory } from "../../model/run/history.ts";
 import { USUAL_KEY_CHARACTERS_MAX } from "../../model/run/tolerances.ts";
@@ -31,7 +31,7 @@ function sentPart(history: History, contract: Contract) {
   return { operations, attempts, groups, attemptCount: attempts.length };
 }
 
-/** `keys`: all keys of the scenario. */
+/** Whether a run under this contract would send the attempt's key. `keys` are all keys of the scenario. */
 function sendsKey(contract: Contract, { key, malformed }: Attempt, keys: ReadonlySet<string>): boolean {
   const promised = contract.key;
   if (key === null) return Array.isArray(promised.missing);

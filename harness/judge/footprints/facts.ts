@@ -17,7 +17,7 @@ export interface Evidence {
   readonly memory: Memory;
   /** The history includes the changes that are attributed to no operation. */
   readonly hasWindows: boolean;
-  /** Writes that come after the response had stopped at the last reading. */
+  /** True if background writes had stopped when the tables were last read. */
   readonly isQuiet: boolean;
   /** Whether background writes to this table were still going on at the last reading. */
   isBusy(table: string): boolean;

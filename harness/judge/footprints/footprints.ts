@@ -40,7 +40,7 @@ export interface Learned {
   readonly rules: TableRules;
 }
 
-/** Null: no table was watched. */
+/** Learns each operation's expected writes from the history. Returns null if no table was watched. */
 export function learnedFrom(history: RunHistory, memory = new Memory()): Learned | null {
   const readings = [...(history.tables?.values() ?? [])];
   if (readings[0] === undefined || history.run?.isRelated) return null;

@@ -21,7 +21,10 @@ export function isLikelyMain(measure: Guessed, all: readonly Measure[]): boolean
   return isUnprotected && !isLogLike && !isWrittenByRefused && (traits.has("marker") || traits.has("link"));
 }
 
-/** A row that holds the key may be the order itself. */
+/**
+ * Whether a row with the idempotency key looks like the business record itself, such as an order, instead of a key
+ * record.
+ */
 export function isLikelyOrder(measure: Guessed): boolean {
   return mayBeGuessed(measure) && measure.traits.has("marker") && measure.traits.has("quantity");
 }
@@ -35,7 +38,7 @@ export function isLikelyEffect(measure: Guessed, main: Measure | undefined): boo
   if (kind === "sum")
     return isQuantity(measure) && (isWithMain || !isPerAttempt || senseOfColumn(column) === "quantity");
   const hasSubstance = traits.has("quantity") || traits.has("link") || sense === "effect";
-  // A queue of jobs may get a row for each try.
+  // Short-lived rows need more evidence, because a job queue may get a row for each try.
   if (isTransient) return sense === "effect" && (isWithMain || !isPerAttempt);
   if (!isPerAttempt) return isWithMain || (hasSubstance && kind === "rows");
   return hasSubstance && isWithMain && (!traits.has("key") || sense === "effect");

@@ -1,4 +1,4 @@
-/** Pairs as many spans of one list as possible with spans of another that overlap them. */
+/** Computes a maximum matching between two lists of time spans. Two spans can be paired if they overlap. */
 import type { Span } from "../../model/run/writes.ts";
 
 export function overlap(one: Span, other: Span): boolean {

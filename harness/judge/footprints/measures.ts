@@ -201,7 +201,7 @@ export function isNamedThroughKey({ traits }: Measure, all: readonly Measure[]):
   );
 }
 
-/** The samples committed `one` only in transactions that wrote `other` too. */
+/** Whether every sample transaction that wrote `one` also wrote `other`. */
 export function areTogether(one: Measure, other: Measure): boolean {
   return one.transactions.length > 0 && one.transactions.every((number) => other.transactions.includes(number));
 }

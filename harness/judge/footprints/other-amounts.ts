@@ -1,4 +1,4 @@
-/** Finds a write that is there, but larger or smaller than that of an equal request. */
+/** Finds writes whose amount or row count differs from what an equal request wrote. */
 
 import type { Tally } from "../../model/run/tally.ts";
 import { lineFor, rowWordsOf, type TableRules, writeOf } from "../../model/run/writes.ts";

@@ -12,7 +12,10 @@ import { areTogether, isOfOwnRows, type Measure } from "./measures.ts";
 import { isRepeatedOrder } from "./repeated-order.ts";
 import type { Bookings } from "./windows.ts";
 
-/** `query`: `effects` or `totals` reads the table, and decides which of its rows count. */
+/**
+ * The purpose of a write. `query` means that the `effects` or `totals` query reads the table, and decides which rows
+ * count.
+ */
 export type Role = "effect" | "unclear" | "query" | "key record" | "log" | "background" | "ignored";
 
 export interface Facts extends Measure {
@@ -237,11 +240,11 @@ function mainOf(candidates: readonly Facts[], isQueried: (one: Facts) => boolean
 function isEffect(measure: Facts, main: Measure | undefined): boolean {
   const { traits, kind, isPerAttempt } = measure;
   if (measure.isOptional || isPassing(measure)) return false;
-  // A key of Redis may be a copy of a row in the database.
+  // A Redis key is not a proven effect if the main write is elsewhere, because it may only cache a database row.
   if (kind !== "sum" && isInRedis(measure) && main !== undefined && !isInRedis(main)) return false;
   // Requires the amount, to exclude the row or counter that a job library adds for each try.
   if (traits.has("late")) return traits.has("amount") && !isPerAttempt && !measure.isTransient && !traits.has("key");
-  // A service may note a time in a transaction of its own, and accept that a crash loses it.
+  // A timestamp in a separate transaction is not a proven effect, because the service may accept losing it in a crash.
   if (traits.has("stamp") && main !== undefined && !areTogether(measure, main)) return false;
   if (isResult(measure)) return !(isPerAttempt && traits.has("key") && main !== undefined && !main.isPerAttempt);
   if (!traits.has("amount")) return false;

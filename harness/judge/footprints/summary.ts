@@ -1,4 +1,7 @@
-/** Says for the report which tables a run judged, which it could not judge, and what the samples alone leave open. */
+/**
+ * Summarises the watched tables for the report: which were judged, which could not be, and which questions the sample
+ * requests raise.
+ */
 
 import { counted } from "../../core/counted.ts";
 import type { RunFacts } from "../../model/run/event.ts";
@@ -67,7 +70,7 @@ export function summaryOf(
   const isAllElsewhere = judged.length === 0 && elsewhere.length > 0 && elsewhere.length === unseen.length;
   const store = isAllElsewhere ? unwatchedStoreReason(gaps) : null;
   const inStore = store === null ? null : [`${elsewhere.join(", ")} changed no watched data, and ${store}`];
-  // A stream that is lost early leaves no samples.
+  // Also checks `isStreamLost`, because a change stream that fails early produces no samples, so `hasStream` is false.
   const isLost = gaps.isStreamLost || (hasStream && readings.some(({ written }) => written === null));
   return {
     // Lists no tables if all are `unclear`, because none of them could fail the run.
@@ -91,7 +94,7 @@ export function summaryOf(
       part.isPerAttempt && !part.isOptional && part.role !== "background" ? part.name : [],
     ),
     warnings: [...footprints].flatMap(([operation, footprint]) => {
-      // A guess rests on a name, so it must not remove the question.
+      // A main write that was only guessed from its name counts as unknown, so the user is still asked.
       const isBlind = (footprint.main?.isGuessed ?? true) && !hasOtherSource(run, operation);
       return footprint.parts.flatMap((part) => questionOf(part, footprint, isBlind, rules) ?? []);
     }),
@@ -144,7 +147,10 @@ export function amountInWords({ table, kind, unit, commits }: Part): string {
   return counted(unit, `${how}${one}`, `${how}${several}`);
 }
 
-/** `isBlind`: nothing shows an effect of the operation. */
+/**
+ * Builds the question for the user about a write, or returns null. `isBlind` is true if no source shows an effect of
+ * the operation.
+ */
 function questionOf(part: Part, { main, parts }: Footprint, isBlind: boolean, rules: TableRules): Question | null {
   const { name, isPerAttempt, isOptional } = part;
   const role = part.isGuessed ? "unclear" : part.role;

@@ -22,9 +22,9 @@ import type { WrittenUse } from "./written-uses.ts";
 
 export interface Context {
   readonly rules: TableRules;
-  /** How many effects the query shows. Null: the target file has none. */
+  /** The number of effects that the `effects` query found. Null if the target file has no such query. */
   readonly effects: number | null;
-  /** The tables that lack the row which the response of each attempt names. */
+  /** By attempt id: the tables that have no row with the id from that attempt's response. */
   readonly unstored: ReadonlyMap<string, readonly string[]>;
 }
 
@@ -119,7 +119,8 @@ function isNamedWithoutKey(part: Part, { parts }: Footprint): boolean {
 /** Counts executions from the changes that identify the operation, and from those attributed to it by time. */
 function executionsAt(part: Part, use: WrittenUse, footprint: Footprint): Range {
   const write = writeOf(part, use.writes);
-  // Another payload may write any amount, so then only transactions count.
+  // If another payload raced for the key, the count is limited by the number of transactions, because that payload may
+  // write any amount.
   const byCommits = use.hasRival ? Math.ceil((write?.commits ?? 0) / Math.max(1, part.commits)) : Infinity;
   const [least, most] = [Math.min(provedExecutions(part, write), byCommits), possibleExecutions(part, write)];
   const due = use.due.length;
@@ -217,7 +218,10 @@ function amountsOf(part: Part, use: WrittenUse, { least, most }: Range): NonNull
   };
 }
 
-/** Another payload may write any number of rows. So only transactions count, and at most one for each distinct request. */
+/**
+ * Counts the executions of an operation with a non-default payload, which may write any number of rows. Only
+ * transactions are counted, and at most one per distinct request.
+ */
 function ofOtherPayloads({ writes, operations }: WrittenUse, footprints: readonly Footprint[]): readonly Tally[] {
   const mains = footprints.flatMap(({ main }) => main ?? []);
   const [first] = mains;

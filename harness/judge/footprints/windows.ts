@@ -23,7 +23,7 @@ export interface Environment {
 export interface Booking {
   readonly surplus: number;
   readonly lacking: number;
-  /** How many operations share the window. */
+  /** The number of operations that the change could belong to, judging by its time. */
   readonly window: number;
   /** The amount of the operation's change, if it is unusual. */
   readonly odd?: number;
@@ -43,7 +43,10 @@ interface Rule {
   readonly takesOdd: boolean;
   /** A change may come at any time after its operation. */
   readonly isLate: boolean;
-  /** What an operation without a retry or a fault may be blamed for. */
+  /**
+   * Allows blaming an operation that had no retry or fault: for missing changes (`loss`), or also for extra ones
+   * (`both`).
+   */
   readonly blames?: "loss" | "both";
 }
 

@@ -1,4 +1,7 @@
-/** The operations of a scenario, each with its writes and with whether it can be compared with the samples. */
+/**
+ * Collects the table writes of each operation in a scenario, and decides whether they can be compared with those of the
+ * sample requests.
+ */
 
 import { grouped } from "../../core/grouped.ts";
 import { STORE_LOSSES } from "../../model/run/fault-nature.ts";
@@ -48,11 +51,14 @@ export interface WrittenUse extends ReferenceUse {
   readonly hasLostRedis: boolean;
   /** The operation has no key, and may have been interrupted at a call that cannot be atomic with its writes. */
   readonly mayBeCutAtCall: boolean;
-  /** For each execution that was acknowledged: from the first attempt to the acknowledgement. */
+  /**
+   * The period in which each acknowledged execution must have written: from the first attempt to the successful
+   * response.
+   */
   readonly due: readonly Span[];
   /** The allowed number of executions. 0 if the operation was refused. */
   readonly allowed: number;
-  /** When each attempt may have written. */
+  /** For each attempt: the period in which it may have written to the database. */
   readonly flights: readonly Span[];
 }
 
@@ -70,7 +76,8 @@ export function writtenUses(
   const isLikeSamples = (attempt: Attempt): boolean => {
     const { kind } = attempt.payload;
     if (kind !== "original") return kind === "spelling";
-    // The rows of a data file differ in their values only.
+    // Skips the comparison in a load test, where requests from a data file have the same structure but different
+    // values.
     if (history.scenario.id === LOAD_SCENARIO) return true;
     const shape = requestShape(attempt);
     return samples.some((one) => one.kind === "once" && one.endpoint === attempt.endpoint && one.request === shape);

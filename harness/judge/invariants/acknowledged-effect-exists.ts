@@ -80,7 +80,7 @@ function unstored({ use }: Entry, tally: Tally): Violation {
   });
 }
 
-/** A refusal that means "already done" confirms the operation too. */
+/** Describes the successful responses for a message. They may include an error status that means "already done". */
 function successIn(witnesses: readonly Recorded[]): string {
   const isRefusal = witnesses.some((one) => hasResponse(one) && one.outcome.status >= 400);
   return `got ${isRefusal ? "a response that counts as a success" : "a success response"} in ${witnesses.map(name).join(", ")}`;

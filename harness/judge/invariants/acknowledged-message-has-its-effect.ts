@@ -1,4 +1,4 @@
-/** A sender does not repeat an acknowledged message, so its effect must exist by then. */
+/** Finds lost messages. A sender never redelivers an acknowledged message, so the receiver must not lose its effect. */
 import type { History } from "../../model/run/history.ts";
 import { type Invariant, unnamed, type Violation } from "../../model/run/invariant.ts";
 import { groupsByKey } from "../evidence/keys/key-group.ts";

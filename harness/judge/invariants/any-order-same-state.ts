@@ -1,4 +1,4 @@
-/** No sender promises an order, so an old event can arrive after a new one. */
+/** Checks out-of-order delivery. Senders do not guarantee an order, so an old event can arrive after a newer one. */
 import type { History } from "../../model/run/history.ts";
 import type { Invariant } from "../../model/run/invariant.ts";
 import { relatedVerdict } from "../ledger/related-verdict.ts";

@@ -94,8 +94,8 @@ function perResult(entry: Entry): readonly Violation[] {
 }
 
 /**
- * Does an attempt after the retention account for the one surplus effect? If it got an earlier response again, it was a
- * replay, and the surplus may be a real duplicate that no repeat can rule out.
+ * Whether a retry after the key expired explains the one extra effect. It does not if that retry got a replayed
+ * response. The extra effect may then be a real duplicate, and repeating the scenario cannot rule that out.
  */
 function isExecutedLate(history: History, { use }: Entry, found: number): boolean {
   const inTime = new Set(withinRetention(history.contract, { attempts: use.attempts }));
@@ -105,7 +105,10 @@ function isExecutedLate(history: History, { use }: Entry, found: number): boolea
   return found === use.requests + 1 && use.attempts.some((one) => !inTime.has(one) && isNew(one));
 }
 
-/** After the retention, a second execution is correct. So it is unknown whether the target would have kept the key. */
+/**
+ * Builds the inconclusive verdict for a retry after the key expired. A second execution is then correct, so the test
+ * cannot show whether the service deduplicates.
+ */
 function retriedTooLate({ contract }: History, { use: { reference, attempts } }: Entry, found: number): Inconclusive {
   const last = attempts.at(-1);
   return {

@@ -37,7 +37,7 @@ export const atomicRecordAndEffect = {
       return { result: "skip", reason: "the operation finishes after its response (pending)", excused: true };
     }
     const readings = readingsOf(history);
-    // If no snapshot has any record, the query for records may be wrong.
+    // Missing records count only if some snapshot has a record. Otherwise the `records` query may be wrong.
     const areRecordsRead = readings.some(({ states }) => states.size > 0);
     const finished = new Set<KeyGroup>();
     for (const reading of readings) {
@@ -90,13 +90,16 @@ function judge(
   return accuse(history, subject, reading, sight, "a completed record", "an effect");
 }
 
-/** The effect appeared in the last snapshot. A target may write it shortly after the response. */
+/** Whether the final snapshot has the effect. A service may write it shortly after the response. */
 function cameLater(history: History, { references }: Subject): boolean {
   const effects = lastReading(history)?.effects;
   return references.some((reference) => (effects?.get(reference)?.length ?? 0) > 0);
 }
 
-/** If the processor charged, the completed record cannot be a stored refusal. */
+/**
+ * Whether the processor charged for this key. If so, the completed record cannot be a stored refusal, and needs an
+ * effect.
+ */
 function isCharged(history: History, { references }: Subject): boolean {
   return references.some((reference) => chargeCountOf(history, reference) > 0);
 }

@@ -28,7 +28,10 @@ export const conflictInvitesRetry = {
   },
 } as const satisfies Invariant;
 
-/** A request with a different payload needs no Retry-After, even while the first one is in flight. */
+/**
+ * Whether the response may report a payload mismatch. That needs no Retry-After, even while the first request is in
+ * flight.
+ */
 function mayMeanOtherPayload(
   { mismatchInFlight }: Contract,
   { standsForOne }: KeyUse,
@@ -59,7 +62,7 @@ function missing({ inFlight }: Contract): string | null {
   return inFlight.retryAfter === "required" ? "a Retry-After header" : null;
 }
 
-/** Returns the expected value in words, or null if the value is valid. */
+/** Validates a Retry-After value. Returns a description of what was expected, or null if it is valid. */
 function fault({ leaseMs }: Contract, value: string): string | null {
   if (!/^\d+$/.test(value)) return isHttpDate(value) ? null : "Retry-After as seconds or as an HTTP date";
   if (leaseMs === "undocumented") return null;
@@ -73,7 +76,10 @@ const MONTH = "(?:Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)";
 const DATE = "(?:0[1-9]|[12]\\d|3[01])";
 const TIME = "(?:[01]\\d|2[0-3]):[0-5]\\d:(?:[0-5]\\d|60)";
 
-/** The three forms of RFC 9110 section 5.6.7: the one to send, and two that recipients must still accept. */
+/**
+ * The three HTTP date formats of RFC 9110 section 5.6.7: the preferred one, and two obsolete ones that recipients must
+ * accept.
+ */
 const HTTP_DATES = [
   new RegExp(`^${DAY}, ${DATE} ${MONTH} \\d{4} ${TIME} GMT$`),
   new RegExp(`^${LONG_DAY}, ${DATE}-${MONTH}-\\d{2} ${TIME} GMT$`),

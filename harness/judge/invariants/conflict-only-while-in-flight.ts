@@ -1,4 +1,4 @@
-/** An "in progress" response must be true: another attempt with the key may have been running at that time. */
+/** Checks that a request gets "in progress" only while another attempt with its key may be running. */
 
 import { counted } from "../../core/counted.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
@@ -59,8 +59,9 @@ function isExplainedAtOnce(history: History, use: KeyUse, conflicts: readonly Re
 }
 
 /**
- * An attempt can hold the key and still get a conflict in two cases. It outlived its lease, so another attempt may have
- * taken the key. Or a fault lost the acknowledgement of its claim, and the target retried and found that claim.
+ * Whether an attempt that got "in progress" may itself have claimed the key. There are two cases:
+ * - Its lease expired, and another attempt took over.
+ * - A fault lost the store's reply to its claim, so the service retried and found its own claim.
  */
 function mayBeHolder(history: History, use: KeyUse, conflict: RecordedResponse): boolean {
   return hasOutlivedLease(history.contract, conflict) || mayHaveMetItself(history, use, conflict);
@@ -83,10 +84,9 @@ function holdOf(history: History, holder: RecordedResponse): Span {
 }
 
 /**
- * The longest time in which the attempt may have been running, or null if it certainly never ran. After a server error
- * under a fault, the holder may not know its outcome and may keep the key until the lease ends. A killed holder keeps
- * it that long too. If the outcome of a processor call may be unknown, a background process can hold the key for any
- * time to find it out.
+ * Returns the longest period in which the attempt may have held its key, or null if it never ran. After a kill, or a
+ * server error under a fault, the key may stay held until the lease expires. If the result of a processor call may be
+ * unknown, a background process may hold the key indefinitely to resolve it.
  */
 function executionOf(history: History, use: KeyUse, recorded: Recorded): Span | null {
   const { outcome, invokedAt: from, completedAt } = recorded;
@@ -104,7 +104,7 @@ function executionOf(history: History, use: KeyUse, recorded: Recorded): Span | 
     killedAt(history, recorded) ?? Infinity,
     Math.max(completedAt, fault?.until ?? completedAt) + delayMicros(history),
   );
-  // A live holder that Idemproof made slow may keep the key for the whole delay.
+  // Adds the injected delay, because a slowed request may hold the key for all of that time.
   const workMicros = recorded.attempt.condition === "slow" ? (slowMs ?? 0) * 1000 : 0;
   return { from, until: beganBefore + workMicros + leaseMicros(history.contract) };
 }
@@ -150,7 +150,7 @@ function accuse(contract: Contract, use: KeyUse, conflict: RecordedResponse): Vi
       actual: name(conflict),
     });
   }
-  // The last attempt that ended before the conflict. The key had a response by then.
+  // Finds the last attempt that ended before the conflict, as evidence that the key already had a response.
   const last = use.others.reduce<Recorded | null>((latest, one) => {
     const isBefore = one.completedAt < conflict.invokedAt;
     return isBefore && (latest === null || one.completedAt > latest.completedAt) ? one : latest;

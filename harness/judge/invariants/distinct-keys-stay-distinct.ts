@@ -67,13 +67,19 @@ function mistaken(history: History, group: KeyGroup): Violation | null {
   return null;
 }
 
-/** Without a promise for a duplicate in flight, its response may have the status of a mismatch. */
+/**
+ * Whether an apparent mismatch may really mean "in progress". That is possible if attempts overlapped and the contract
+ * does not document that response.
+ */
 function mayBeInFlight({ contract }: History, { attempts }: KeyGroup, recorded: Recorded): boolean {
   const overlaps = (one: Recorded): boolean => one !== recorded && !isAfter(one, recorded) && !isAfter(recorded, one);
   return contract.inFlight.answers === "undocumented" && attempts.some(overlaps);
 }
 
-/** One status can mean a mismatch, an invalid request, or a decline. Only the plain request is known to be valid. */
+/**
+ * Whether an apparent mismatch may really be a validation error or a decline with the same status. Only the default
+ * request is known to be valid.
+ */
 function mayBeInvalid(history: History, recorded: Recorded): boolean {
   const { reference, payload } = recorded.attempt;
   const { kind } = payload;

@@ -54,7 +54,10 @@ export const duplicatesCauseNoServerError = {
   },
 } as const satisfies Invariant;
 
-/** Why the verdict is inconclusive if slowness explains the errors, or null. */
+/**
+ * Returns the reason for an inconclusive verdict if a slow machine had to excuse timeouts or too many errors. Otherwise
+ * returns null.
+ */
 function warningOf(history: History): string | null {
   const excused = [...excusesOf(history)].filter(([one]) => isInLastTry(history, one));
   const slow = excused.flatMap(([one, excuse]) =>

@@ -108,7 +108,10 @@ function accuse(history: History, { key, attempts }: KeyGroup, unpromised: Recor
   });
 }
 
-/** Many APIs respond with 201 to a creation and with 200 to its replay. The target file must allow that. */
+/**
+ * Suggests allowing a 2xx status in the target file. Many APIs respond with 201 to the first request and with 200 to
+ * its replay.
+ */
 function adviceOn({ outcome: { status } }: RecordedResponse): string {
   return status < 300 ? "; to accept this status as a success, add it to contract.replay.statuses" : "";
 }

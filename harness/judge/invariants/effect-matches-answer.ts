@@ -53,7 +53,7 @@ export const effectMatchesAnswer = {
         if (result.violation) violations.push(result.violation);
       }
     }
-    // Many services respond with only a status or a job id.
+    // Skips the check if no response had a comparable value. Many services return only a status or a job id.
     if (checked === 0 && isSilent) return { result: "skip", reason: NOTHING_SHOWN, excused: true };
     return verdictOf(
       checked,
@@ -73,12 +73,18 @@ function namesAnyColumn({ run }: History): boolean {
 
 interface Comparison {
   readonly checked: number;
-  /** A response was too long to keep, or it showed no value of the effect and the target file maps no fields. */
+  /**
+   * True if a response could not be compared: it was truncated, or it had no field named like a column and the target
+   * file maps none.
+   */
   readonly isSilent: boolean;
   readonly violation: Violation | null;
 }
 
-/** Compares each distinct response of an operation once, up to the first that matches no effect. */
+/**
+ * Compares each distinct response of an operation with the stored effects. Stops at the first response that matches
+ * none.
+ */
 function compared(history: History, { reference, attempts }: OperationRecord, index: EffectIndex): Comparison {
   const seen = new Set<string>();
   let checked = 0;
@@ -118,21 +124,24 @@ function compared(history: History, { reference, attempts }: OperationRecord, in
   return { checked, isSilent, violation: null };
 }
 
-/** Does a response agree with the only effect of its operation, in every value that can be compared? */
+/** Whether all comparable values in a response match the operation's only stored effect. */
 export function agreesWith(effect: Effect, text: string, { answer, foreignColumns }: EndpointFacts): boolean {
   const [document, index] = [parseJson(text) ?? text, new EffectIndex([effect], foreignColumns)];
   return index.isPlainly(document, answer) || index.holds(valuesShown(document, answer, index));
 }
 
-/** Equal names can mislead: `id` may be a row id in the database and an order id in the response. */
+/**
+ * A hint for the message, because matching by name can be wrong: `id` may be a row id in the database and an order id
+ * in the response.
+ */
 const SAME_NAMES = " (fields and columns are matched by name, unless `operations.*.answer` maps them)";
 
-/** The changed field may be the one that holds the marker. */
+/** Whether the attempt changed a field. That field may hold the marker by which its effect is found. */
 function mayHaveAnotherMarker({ attempt: { payload } }: Recorded): boolean {
   return payload.kind === "changed";
 }
 
-/** The values of a response that can be compared, by column of the effects. */
+/** Maps each effect column to the response's value for it. Omits values that cannot be compared, such as times. */
 function valuesShown(
   document: unknown,
   mapping: Readonly<Record<string, string>> | null,
@@ -147,7 +156,7 @@ function valuesShown(
   return shown;
 }
 
-/** The response's value for a column of the effects, as text. Null: it has no comparable value. */
+/** Returns the response's value for an effect column as text, or null if it has no comparable value. */
 function textShown(document: unknown, mapping: Readonly<Record<string, string>> | null, column: string): string | null {
   return scalarText(mapping === null ? memberOf(document, column) : valueFor(document, mapping[column]));
 }
@@ -156,7 +165,7 @@ function valueFor(document: unknown, pointer: string | undefined): unknown {
   if (pointer === undefined) return undefined;
   if (!isPattern(pointer)) return valueAt(document, pointer);
   const found = fieldIn(typeof document === "string" ? document : JSON.stringify(document), pointer);
-  // The response has an XML entity where the database has the plain character.
+  // Skips a value with an XML entity, because the database stores the decoded character.
   return /&#?\w+;/.test(String(found)) ? undefined : found;
 }
 
@@ -178,7 +187,7 @@ function scalarText(value: unknown): string | null {
   }
 }
 
-/** A double keeps 15 significant digits of any decimal, and all integers up to 2^53. */
+/** Whether `JSON.parse` kept the number exact. A double keeps 15 significant digits, and all integers up to 2^53. */
 function isKeptByJson(value: number): boolean {
   if (Number.isInteger(value)) return Number.isSafeInteger(value);
   return Number.isFinite(value) && Number(value.toPrecision(15)) === value;
@@ -241,7 +250,7 @@ function signature(values: Readonly<Record<string, string>>, columns: readonly s
   return JSON.stringify(columns.map((column) => canonical(values[column] ?? "")));
 }
 
-/** The same text for all ways to write a value: `10`, `10.0` and `1e1`; `USD` and `usd `. */
+/** Normalises a value for comparison. `10`, `10.0`, and `1e1` become equal, and so do `USD` and `usd `. */
 function canonical(text: string): string {
   const plain = text.trim().toLowerCase();
   const decimal = /^([+-]?)(\d+)(?:\.(\d*))?(?:e([+-]?\d{1,4}))?$/.exec(plain);

@@ -44,7 +44,7 @@ export const equalRequestsReplay = {
   },
 } as const satisfies Invariant;
 
-/** Judges the other spellings of one key's request, up to the first violation. */
+/** Checks the retries of one key that serialize the body differently. Stops at the first violation. */
 function judged(
   history: History,
   group: KeyGroup,
@@ -85,7 +85,7 @@ function faultOf(history: History, owner: RecordedResponse, later: Recorded): Pa
   };
 }
 
-/** The name of a spelling; the plain one is called `original`. */
+/** The name of the body's serialization, such as `reordered`. The default one is called `original`. */
 function spellingOf(payload: Payload): string {
   return payload.kind === "spelling" ? payload.name : payload.kind;
 }

@@ -63,7 +63,7 @@ export const errorPolicyIsKept = {
   },
 } as const satisfies Invariant;
 
-/** The accepted explanations for a retry that failed too. */
+/** The causes that excuse a retry for failing again. */
 const ACCEPTED: readonly Explanation[] = [...CAUSED_BY_THE_RUN, "missed-deadline"];
 
 type Policy = "stored" | "released";
@@ -82,7 +82,7 @@ interface Trial {
   keeps(later: RecordedResponse): boolean;
 }
 
-/** Null if the contract says nothing or allows both. Then every response is correct. */
+/** Returns the policy if the contract allows exactly one. Otherwise returns null, and any response is acceptable. */
 function theOnly(storage: Storage): Policy | null {
   return storage !== "undocumented" && storage.length === 1 ? (storage[0] ?? null) : null;
 }
@@ -144,8 +144,8 @@ function trialsOf(
 
 function afterInvalid(history: History, group: KeyGroup, policy: Policy | null): Trial | null {
   const { contract } = history;
-  // The promise covers the invalid body of the target file. Another layer may refuse a list item that Idemproof made
-  // invalid.
+  // Checks only the invalid body from the target file. A generated invalid list item may be rejected by another layer,
+  // which the promise does not cover.
   if (policy === null || !group.kinds.some(({ payload }) => payload.kind === "invalid" && !payload.item)) return null;
   const attempts = withinRetention(contract, group);
   const error = firstCompleted(attempts, (one): one is RecordedResponse => isInvalidResponse(history, one));
@@ -161,19 +161,22 @@ function afterInvalid(history: History, group: KeyGroup, policy: Policy | null):
   };
 }
 
-/** A validation error that cannot be a conflict as well. */
+/** Whether the response is a validation error that cannot also mean "in progress". */
 function isInvalidResponse(history: History, recorded: Recorded): recorded is RecordedResponse {
   return isRefusedAsInvalid(history, recorded) && !isConflict(history.contract, recorded);
 }
 
-/** True if no different request had used the key by then. So the error was about the request, not about the key. */
+/**
+ * Whether only this request had used the key before the error. The error is then about the request, and not a payload
+ * mismatch.
+ */
 function ownsItsKey(contract: Contract, { attempts }: KeyGroup, error: RecordedResponse): boolean {
   return attempts.every((one) => one.invokedAt > error.completedAt || asksTheSame(contract, one, error));
 }
 
 /**
- * The key was released, so the corrected request must succeed unless other requests competed for the key. Retries after
- * that success are not checked here, because the success proves the release.
+ * Checks the policy `released` after a validation error: the corrected request must succeed, unless other requests
+ * competed for the key. Later retries are not checked here, because the success proves that the key was released.
  */
 function executed(
   history: History,
@@ -197,7 +200,10 @@ function executed(
   };
 }
 
-/** How long a competing request may hold the key. The invalid request releases it; any other may keep it. */
+/**
+ * Returns the period in which a competing request may hold the key. The invalid request releases it on completion, and
+ * any other request may keep it forever.
+ */
 function claimOf(history: History, rival: Recorded, error: RecordedResponse): readonly Span[] {
   if (rival.outcome.kind === "refused") return [];
   const leavesItFree = asksTheSame(history.contract, rival, error) && isInvalidResponse(history, rival);
@@ -256,8 +262,8 @@ function released(
 }
 
 /**
- * A decline is final: a retry gets it again, and the target makes no second call that could end differently. The
- * processor's log shows the decline, and the first final refusal shows what the client got.
+ * Checks that a decline is final: a retry must get the same response, without a second call that could succeed. The
+ * processor's log proves the decline, and the first final refusal is the expected response.
  */
 function afterDecline(history: History, group: KeyGroup, policy: Policy | null): Trial | null {
   const { contract } = history;
@@ -278,7 +284,10 @@ function afterDecline(history: History, group: KeyGroup, policy: Policy | null):
   };
 }
 
-/** The processor's first decision was to decline. A refusal that it does not store is no decision. */
+/**
+ * Whether the processor's first decision was a decline. Ignores refusals that it did not store, because they are not
+ * final.
+ */
 function wasDeclined(history: History, reference: string): boolean {
   const calls = mainCallsOf(history, reference).filter(({ isUnstored }) => !isUnstored);
   return calls.find(({ result }) => result === "executed" || result === "declined")?.result === "declined";
@@ -295,7 +304,7 @@ function isDeclineResponse(history: History, one: Recorded): one is RecordedResp
   );
 }
 
-/** From the attempt's start to the last moment at which it can still be running. */
+/** The period from the attempt's start until it has certainly stopped running. */
 function atMost({ invokedAt, completedAt, outcome }: Recorded): Span {
   return { from: invokedAt, until: outcome.kind === "indeterminate" ? Infinity : completedAt };
 }

@@ -94,13 +94,16 @@ export const everyKeyResolves = {
   },
 } as const satisfies Invariant;
 
-/** A client that stops at its first success needs no further retries to show that its key is free. */
+/**
+ * Whether a retry succeeded after the first attempt got a server error. That proves that the key was free, without
+ * further retries.
+ */
 function succeededAfterError(history: History, { attempts: [first, ...later] }: OperationRecord): boolean {
   if (first === undefined || !isServerError(first)) return false;
   return later.some((one) => one.invokedAt > first.completedAt && isSuccess(history, one));
 }
 
-/** For an asynchronous operation, the end of its job counts as the final response. */
+/** Reports jobs that never finished. For an asynchronous operation, the end of its job counts as the final response. */
 function endlessJobs(history: History): Violation[] {
   if (history.jobs.length === 0) return [];
   return history.attempts.flatMap((accepted) => {
@@ -119,7 +122,8 @@ function endlessJobs(history: History): Violation[] {
 }
 
 /**
- * A contract may promise to store a 5xx. Then the replay of a failure that the run has caused is the final response.
+ * Whether `last` replays a 5xx that the run injected. If the contract stores server errors, that replay is a valid
+ * final response.
  */
 function isStoredFailure(history: History, { attempts: [first] }: OperationRecord, last: Recorded): boolean {
   if (!storesErrors(history.contract)) return false;
@@ -136,7 +140,7 @@ function limitOf(history: History, last: Recorded): number {
   return history.run.patienceMs ?? PATIENCE_MS;
 }
 
-/** Without a lease or a `patienceMs`, a longer wait could still free the key. */
+/** Whether a lease or `patienceMs` sets a deadline. Without one, a longer wait might still have freed the key. */
 function isKnownLimit({ contract, run }: History): boolean {
   return contract.leaseMs !== "undocumented" || run.patienceMs !== undefined;
 }
@@ -157,7 +161,7 @@ function stillInProgress(stuck: Recorded): Verdict {
 }
 
 /**
- * The attempts that told the client something about its key, in order. Leaves out missing responses that a fault or the
+ * Lists the client's retries that show the state of its key, in order. Omits missing responses that a fault or the
  * client caused.
  */
 function triesOf(history: History, { attempts }: OperationRecord): readonly Recorded[] {
@@ -205,7 +209,7 @@ function lostHolder({ faults }: History, last: Recorded): FaultWindow | undefine
   );
 }
 
-/** The fault after which the key did not resolve. */
+/** Returns a message suffix that names the fault after which the key got stuck, or an empty string. */
 function reasonOf(history: History, last: Recorded): string {
   const found = lostHolder(history, last);
   if (found === undefined) return "";
@@ -213,7 +217,7 @@ function reasonOf(history: History, last: Recorded): string {
   return `, after ${faultName(found.fault)}${where} (${seconds(found.from)} into the run)`;
 }
 
-/** The rate limit has ended, but the key still gets the throttling response. */
+/** Builds the violation for a key that is still throttled after the rate limit has ended. */
 function keepsItsLimit(tries: readonly Recorded[], last: Recorded): Violation {
   return violation([tries[0] ?? last, last], {
     ...weighed("endless-throttling"),
@@ -225,7 +229,10 @@ function keepsItsLimit(tries: readonly Recorded[], last: Recorded): Violation {
   });
 }
 
-/** The record never expires, so it does not matter how long the client retried. */
+/**
+ * Builds the violation for an unfinished key record without an expiry. The key is stuck, however long the client
+ * retries.
+ */
 function neverExpires(history: History, tries: readonly Recorded[], last: Recorded): Violation {
   return violation([tries[0] ?? last, last], {
     ...weighed("record-never-expires"),

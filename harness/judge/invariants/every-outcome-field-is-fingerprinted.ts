@@ -1,6 +1,6 @@
 /**
- * Each field that affects the outcome is part of the fingerprint: changing only that field under a used key is a
- * mismatch. The same holds for the pairs of similar but different requests that the target file lists.
+ * Checks that the service compares every field that affects the outcome: a used key with only that field changed must
+ * get a mismatch error. The same applies to the pairs of look-alike requests in the target file.
  */
 
 import type { History, Recorded } from "../../model/run/history.ts";
@@ -58,7 +58,7 @@ export const everyOutcomeFieldIsFingerprinted = {
   },
 } as const satisfies Invariant;
 
-/** The results of one kind of change, over all keys on which it was tried. */
+/** The results of one kind of payload change, summed over all keys that were tested with it. */
 interface Tries {
   /** The start of a message, such as `changing /amount alone`. */
   readonly what: string;
@@ -91,11 +91,14 @@ function triesOf(history: History, mismatch: readonly ResponsePattern[]): readon
   return [...byWhat.values()];
 }
 
-/** The single difference from the owner's request, if the target file names it. */
+/**
+ * Describes the single change between the key's first successful request (`owner`) and `later`. Null if it is not a
+ * change that this invariant tests.
+ */
 function changeBetween(history: History, owner: Recorded, later: Recorded): Change | null {
   const { payload: first, reference } = owner.attempt;
   const { payload: second, endpoint } = later.attempt;
-  // A different marker would be a second difference, which could also cause the mismatch.
+  // Skips a request with another marker, because that second difference could also cause the mismatch.
   if (later.attempt.reference !== reference) return null;
   if (isVariation(later.attempt)) return variationBetween(first, second);
   if (second.kind === "changed" && (first.kind === "original" || first.kind === "spelling")) {
@@ -115,7 +118,9 @@ function changeBetween(history: History, owner: Recorded, later: Recorded): Chan
   return { what: `the ${second.side} request of ${pair}`, advice, isLookAlike: true };
 }
 
-/** A change from the plain value, or from a long text to one that is one character longer. */
+/**
+ * Describes a change to a look-alike value: from the default value, or from a long text to one with one more character.
+ */
 function variationBetween(first: Payload, second: Payload): Change | null {
   if (second.kind !== "changed") return null;
   const isFromLong = first.kind === "changed" && first.field === second.field && first.variation === "long";

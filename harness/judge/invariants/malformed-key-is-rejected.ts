@@ -56,7 +56,10 @@ function allowedFor(
   return malformed === "empty" && typeof key.missing !== "string" ? [...promised, ...key.missing] : promised;
 }
 
-/** Refused by a rate limit, by a gateway, or because the request is also invalid for another reason. */
+/**
+ * Whether the refusal may have a cause other than the key: a rate limit, authentication, a gateway, or an invalid
+ * payload.
+ */
 function isOtherwiseRefused(history: History, responded: RecordedResponse): boolean {
   if (responded.attempt.payload.kind === "invalid" || isTurnedAway(responded)) return true;
   return explanationOf(history, responded, ABOUT_THE_CALLER) !== null;

@@ -1,4 +1,4 @@
-/** A request without a key, where one is required, is refused and not executed without protection. */
+/** Checks that a service which requires an idempotency key refuses requests without one, instead of executing them. */
 
 import type { History } from "../../model/run/history.ts";
 import { type Invariant, undocumented, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
@@ -29,7 +29,8 @@ export const missingKeyIsRejected = {
       const { endpoint, payload } = recorded.attempt;
       if (!hasResponse(recorded) || endpointOf(history, recorded).isBaseline) continue;
       const isRight = matchesAny(missing, recorded.outcome);
-      // A rate limit, a gateway, or another validation error may have refused it first.
+      // Skips a request that a rate limit, a gateway, or payload validation may have refused before the key was
+      // checked.
       const isAboutTheCaller = explanationOf(history, recorded, ABOUT_THE_CALLER) !== null;
       if (!isRight && (isTurnedAway(recorded) || isAboutTheCaller || payload.kind === "invalid")) continue;
       checked += 1;

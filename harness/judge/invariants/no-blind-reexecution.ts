@@ -1,12 +1,12 @@
 /**
- * Before a target calls the processor a second time for one operation, it must query the status of the first call.
+ * Before a service calls the processor a second time for one operation, it must query the status of the first call.
  *
- * Idemproof sees the processor's log, not what the caller received. A successful call may have lost its response, and a
- * failed call may have charged. In both cases a second call needs a query first: if the response had arrived, no second
- * call would be needed, and if not, the outcome is unknown. So the log is enough to judge this.
+ * The processor's log is enough to check this, although it does not show which responses the service received. If the
+ * first response had arrived, no second call would be needed. So a second call means that the outcome was unknown: a
+ * successful call may have lost its response, and a failed call may have charged.
  *
- * Sending the same key again is safe if the processor honours keys. So this rule applies only if `levels` names it:
- * because the target file asks for it, or because its processor ignores keys.
+ * Resending the same key is safe if the processor honours keys. So this rule applies only if `contract.levels` lists
+ * it, either at the user's request or because the processor ignores keys.
  */
 
 import type { History } from "../../model/run/history.ts";
@@ -36,7 +36,7 @@ export const noBlindReexecution = {
     const violations: Violation[] = [];
     let checked = 0;
     for (const { reference, attempts, requests } of rememberedReferences(history)) {
-      // If several requests share one marker, each makes its own call.
+      // Skips a marker that several requests share, because each of them correctly makes its own call.
       if (requests > 1) continue;
       const calls = mainCallsOf(history, reference);
       if (calls.every(({ result }) => result === "read")) continue;
@@ -64,8 +64,8 @@ function isLeftOpen(contract: Contract, before: OutboundCall | undefined): boole
 }
 
 /**
- * The first repeated call without a query of its own. The query need not lie between the two calls: the log records a
- * call when it is decided, and messages on two connections may be read in either order.
+ * Finds the first repeated call that has no status query of its own. The query may appear before both calls in the log:
+ * a call is logged when it is decided, and messages on two connections may be read in either order.
  */
 function firstBlind(contract: Contract, calls: readonly OutboundCall[]): OutboundCall | undefined {
   let questions = 0;

@@ -1,4 +1,7 @@
-/** One key, two payloads: the second must not get the first one's response, and its error must not reveal the first. */
+/**
+ * Checks the reuse of a key with a different payload. The second request must not get the first response, and its error
+ * must not reveal data of the first request.
+ */
 
 import type { History, KeyGroup, Recorded } from "../../model/run/history.ts";
 import {
@@ -79,7 +82,7 @@ function nothingJudged(history: History, reused: Recorded | undefined): string {
     : `${found} does not show whether the payloads were compared`;
 }
 
-/** Judges the other payloads of one key, up to the first violation. */
+/** Checks the attempts that reuse one key with a different payload. Stops at the first violation. */
 function judged(
   history: History,
   group: KeyGroup,
@@ -101,7 +104,9 @@ function judged(
   return { checked, violation: null, unjudged };
 }
 
-/** Finds an error response that shows the owner's marker, although its own request did not contain it. */
+/**
+ * Finds a data leak: the error response to `other` contains a marker that only the key's first request (`owner`) sent.
+ */
 function leak(history: History, owner: RecordedResponse, other: RecordedResponse): Proof | null {
   const { reference } = owner.attempt;
   const { text } = other.outcome.body;
@@ -130,13 +135,14 @@ function treatment(
     return contract.mismatch === "undocumented" ? "unjudged" : notRefused(history, owner, other, "succeeded");
   }
   if (contract.mismatch === "undocumented") return "unjudged";
-  // Before the owner's request was sent, the key may have belonged to any payload.
+  // Skips an attempt that ended before the successful request was sent, because the key was not yet bound to that
+  // payload.
   if (other.completedAt <= owner.invokedAt) return "unjudged";
   if (isMismatch(contract, other)) return "right";
   return isAfter(other, owner) ? treatmentAfter(history, owner, other) : treatmentInFlight(history, owner, other);
 }
 
-/** Did the other payload get the first one's response instead of its own? */
+/** Whether the request with a different payload got a replay of the first request's response. */
 function isOwnersResponse(
   history: History,
   owner: RecordedResponse,
@@ -160,7 +166,10 @@ function wrongResponse(owner: RecordedResponse, other: RecordedResponse): Proof 
   };
 }
 
-/** If the contract does not say which fields count, a payload certainly differs only when all of them changed. */
+/**
+ * Whether the service may treat both payloads as equal. If the contract does not say which fields are compared, they
+ * certainly differ only if all fields changed.
+ */
 function mayBeTheSame({ fingerprint }: Contract, ...both: readonly Recorded[]): boolean {
   return fingerprint === "undocumented" && both.every(({ attempt: { payload } }) => payload.kind !== "other");
 }
@@ -183,7 +192,10 @@ function treatmentInFlight(
   return notRefused(history, owner, other, "was not refused as a mismatch while that request was in flight");
 }
 
-/** Server errors, rate limits, and validation errors can occur before the fingerprint is compared. */
+/**
+ * Whether the request may have failed before its payload was compared, as with a server error, a rate limit, or a
+ * validation error.
+ */
 function saysNothing(history: History, other: Recorded): boolean {
   return isServerError(other) || isTurnedAway(other) || isValidationError(history, other);
 }

@@ -1,6 +1,6 @@
 /**
- * One client operation is one operation at the processor too. All processes that call it send the same key, and the
- * processor records one charge. The same holds for each call to a dependency.
+ * Checks that one client operation causes only one operation at the payment processor. Every retry must send the same
+ * provider key, and the processor must record one charge. The same applies to each call to a dependency.
  */
 
 import { counted } from "../../core/counted.ts";

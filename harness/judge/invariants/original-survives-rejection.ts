@@ -1,4 +1,7 @@
-/** A rejection under a used key changes nothing: the original still replays. */
+/**
+ * Checks that rejecting a request with a used key does not change the stored response. A retry of the original must
+ * still get its replay.
+ */
 
 import type { History } from "../../model/run/history.ts";
 import { type Invariant, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
@@ -33,7 +36,8 @@ export const originalSurvivesRejection = {
 } as const satisfies Invariant;
 
 /**
- * The earliest rejection that can have met the owner's request. An attempt after any rejection is also after this one.
+ * Finds the earliest rejection that ended after the key's successful request was sent. The earliest is enough, because
+ * a retry after any rejection also follows this one.
  */
 function firstRejection(history: History, { group, owner }: OwnedKey): RecordedResponse | null {
   let first: RecordedResponse | null = null;

@@ -43,7 +43,10 @@ export const ownerRulesHold = {
   },
 } as const satisfies Invariant;
 
-/** A fault can stop a request between two commits. The service may rely on the retry to finish it. */
+/**
+ * Whether the violating rows may come from unfinished work. A fault can stop a request between two commits, and the
+ * service may rely on a retry to finish it.
+ */
 function mayBeHalfDone({ faults, operations, contract }: History, { by, marker, suspects }: Blame): boolean {
   if (faults.length === 0) return false;
   const markers = new Set(by === "name" ? [marker] : suspects);

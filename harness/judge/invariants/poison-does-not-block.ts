@@ -1,4 +1,4 @@
-/** A receiver that stops at a message which it cannot process loses all later ones, although nothing is wrong with them. */
+/** Checks that a message which can never be processed (a poison message) does not block the valid messages after it. */
 
 import type { History, Recorded } from "../../model/run/history.ts";
 import { type Invariant, unnamed, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
@@ -39,7 +39,8 @@ export const poisonDoesNotBlock = {
 
 function isExcused(history: History, recorded: Recorded): boolean {
   if (explanationOf(history, recorded, ACCEPTED) !== null) return true;
-  // The run ended while a consumer had the message. If the failing messages were finished, this one may only be late.
+  // Excuses a message that was still being processed when the run ended. If all poison messages had finished, it may
+  // only be slow.
   const isDone = ({ outcome }: Recorded): boolean => outcome.kind === "responded" && meantStatus(outcome) < 500;
   return !Number.isFinite(recorded.completedAt) && history.attempts.filter(isPoison).every(isDone);
 }

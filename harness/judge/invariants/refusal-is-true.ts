@@ -1,4 +1,7 @@
-/** After a final refusal a client believes that nothing happened, and that its request was at fault. */
+/**
+ * Checks that a final refusal is correct. The client concludes from it that nothing took effect, and that its request
+ * was invalid.
+ */
 
 import type { History } from "../../model/run/history.ts";
 import { type Invariant, type Violation, verdictOf, violation, withoutGroundTruth } from "../../model/run/invariant.ts";

@@ -60,8 +60,8 @@ export const replayIsIdentical = {
 } as const satisfies Invariant;
 
 /**
- * Accepts any 2xx, because a status that differs from the first is what this invariant looks for. But while the first
- * request was running, an API may use a 2xx to say "in progress".
+ * Whether the response reports the operation as done. After the first success, any 2xx counts, so that a changed status
+ * is detected. Before it, an unusual 2xx may mean "in progress".
  */
 function isDone(history: History, first: RecordedResponse, recorded: Recorded): recorded is RecordedResponse {
   if (isSuccess(history, recorded)) return true;
@@ -70,7 +70,10 @@ function isDone(history: History, first: RecordedResponse, recorded: Recorded): 
   return isOfThatKind && !isConflictOrMismatch(history.contract, recorded);
 }
 
-/** Even if a replay may show the current state, it must be the state of the same job. */
+/**
+ * Reports a replay that refers to another job. Even if replays may show the current state, they must refer to the same
+ * job.
+ */
 function otherJob(history: History, first: RecordedResponse, later: RecordedResponse): Difference | null {
   const [one, other] = [jobOf(history, first), jobOf(history, later)];
   return areTwoJobs(one, other)
@@ -78,7 +81,7 @@ function otherJob(history: History, first: RecordedResponse, later: RecordedResp
     : null;
 }
 
-/** The link to a job may name the replica that responds, so the jobs are compared instead of the links. */
+/** Omits the header with the job's URL, which may differ between replicas. `otherJob` compares the jobs instead. */
 function headersToCompare(history: History, first: RecordedResponse, later: RecordedResponse): readonly string[] {
   const { headers } = contractFor(history, first).replay;
   const { pending } = endpointOf(history, first);

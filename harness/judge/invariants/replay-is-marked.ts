@@ -33,7 +33,10 @@ export const replayIsMarked = {
   },
 } as const satisfies Invariant;
 
-/** A different response is not a replay: the request was executed again, which other invariants report. */
+/**
+ * Whether `later` repeats the first response. A different response means a second execution, which other invariants
+ * report.
+ */
 function isReplay(history: History, owner: RecordedResponse, later: RecordedResponse): boolean {
   return isSuccess(history, later) && deviation(history, owner, later) === null;
 }

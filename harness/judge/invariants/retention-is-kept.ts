@@ -49,8 +49,8 @@ export const retentionIsKept = {
 } as const satisfies Invariant;
 
 /**
- * Retries in the second half of the retention that finished before it can have ended. The key must still have had its
- * own response at that point, because an earlier loss is not caused by expiry.
+ * Selects the retries that ran entirely within the second half of the retention. Skips those sent after the stored
+ * response had already changed, because expiry did not cause that loss.
  */
 function lateRetries(
   history: History,
@@ -79,12 +79,15 @@ function lateRetries(
   );
 }
 
-/** No fault was active between the two attempts. A fault would explain a lost response better than expiry does. */
+/**
+ * Whether no fault was active between the two attempts. Otherwise the fault is a more likely cause of a lost response
+ * than expiry.
+ */
 function isFaultFree(faults: Spans, { invokedAt }: RecordedResponse, { completedAt }: RecordedResponse): boolean {
   return lastTouching(faults, { invokedAt, completedAt }) === null;
 }
 
-/** When a different request first used the key. It may have changed the stored response, which is not expiry. */
+/** Returns when a different request first used the key. After that, a changed response does not prove early expiry. */
 function firstOtherRequest({ contract }: History, attempts: readonly Recorded[], request: string): Micros {
   const other = attempts.find(
     ({ attempt, outcome }) => outcome.kind !== "refused" && requestOf(contract, attempt) !== request,
@@ -99,7 +102,7 @@ function wasAlone(attempts: readonly Recorded[], original: RecordedResponse): bo
   );
 }
 
-/** When a different response first arrived. */
+/** Returns when a retry first got a response that differs from the original, or Infinity. */
 function lossOf(history: History, original: RecordedResponse, same: readonly RecordedResponse[]): Micros {
   const others = same.filter((one) => deviation(history, original, one) !== null);
   return others.reduce((earliest, { completedAt }) => Math.min(earliest, completedAt), Infinity);
@@ -148,7 +151,7 @@ function laterOperations(
   return later;
 }
 
-/** Splits the attempts of a key wherever it was certainly idle for `pause`. */
+/** Splits a key's attempts into groups, at each gap in which the key was certainly unused for longer than `pause`. */
 function usesOf({ attempts }: KeyGroup, pause: Micros): readonly (readonly Recorded[])[] {
   const uses: Recorded[][] = [];
   let usedUntil = -Infinity;
@@ -162,7 +165,9 @@ function usesOf({ attempts }: KeyGroup, pause: Micros): readonly (readonly Recor
   return uses;
 }
 
-/** An attempt without a response may still hold the key. */
+/**
+ * Returns when the attempt stopped using its key. Infinity if it got no response, because it may still hold the key.
+ */
 function useEndOf({ outcome, completedAt }: Recorded): Micros {
   return outcome.kind === "responded" ? completedAt : Infinity;
 }
@@ -205,13 +210,14 @@ function isPromised(history: History, response: RecordedResponse, isOld: boolean
   const { status } = response.outcome;
   if (isSuccess(history, response)) return afterRetention.includes(isOld ? "kept" : "new");
   if (status < 400) return false;
-  // If the key is kept, the later operation is a mismatch with the first.
+  // If the service keeps expired keys, it may reject the new operation as a payload mismatch.
   const isMistaken = mismatch === "undocumented" || isMismatch(history.contract, response);
   return afterRetention.includes("refused") || (afterRetention.includes("kept") && isMistaken);
 }
 
 /**
- * True if the response is marked as a replay although it is the operation's first, or if it shows the first operation.
+ * Whether a new operation got the expired key's old response: its first attempt is marked as a replay, or its body is
+ * that of the old operation.
  */
 function isOldResponse(
   { contract }: History,

@@ -1,4 +1,7 @@
-/** Two different messages can announce one payment, so the id of a message does not protect its effect. */
+/**
+ * Checks that different messages about one fact, such as a payment, take effect once. Deduplication by message id is
+ * not enough for that.
+ */
 import type { History } from "../../model/run/history.ts";
 import type { Invariant } from "../../model/run/invariant.ts";
 import { relatedVerdict } from "../ledger/related-verdict.ts";

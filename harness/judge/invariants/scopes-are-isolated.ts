@@ -1,6 +1,6 @@
 /**
- * A key belongs to its caller, endpoint, and query. A request with the same key in another scope is treated as the
- * contract says. If scopes are separate, it never gets the first response.
+ * Checks the scope of idempotency keys. A key that is reused by another user, on another endpoint, or with another
+ * query must be treated as the contract says. If scopes are separate, it must never get the first response.
  */
 
 import type { History, KeyGroup, Recorded } from "../../model/run/history.ts";
@@ -39,8 +39,8 @@ type Dimension = (typeof DIMENSIONS)[number];
 type Allowed = Exclude<Treatment, "undocumented">[number];
 
 /**
- * If the contract says nothing, the key may be separate or refused. Getting the response of another caller or operation
- * is always harm.
+ * The allowed behaviours if the contract does not define a scope: treat the key as new, or refuse it. Returning the
+ * response of another user or operation always counts as harm.
  */
 const WITHOUT_HARM: readonly Allowed[] = ["separate", "mismatch"];
 
@@ -70,7 +70,7 @@ export const scopesAreIsolated = {
   },
 } as const satisfies Invariant;
 
-/** The dimensions in which the uses of any one key differed. */
+/** Lists the scopes (user, endpoint, query) across which the scenario reused a key. */
 function dimensionsTried(uses: readonly (readonly KeyGroup[])[]): readonly Dimension[] {
   return DIMENSIONS.filter((dimension) =>
     uses.some((groups) => groups.some((group) => group[dimension] !== groups[0]?.[dimension])),
@@ -81,20 +81,23 @@ function ordinaryOwnerOf(history: History, group: KeyGroup): RecordedResponse | 
   return hasOrdinaryKey(group) ? ownerOf(history, group) : null;
 }
 
-/** A key's first owner, and another group that uses the same key. */
+/** Two uses of one key in different scopes: `first` got the first success (`owner`), and `other` reused the key. */
 interface Pair {
   readonly owner: RecordedResponse;
   readonly first: KeyGroup;
   readonly other: KeyGroup;
   readonly dimension: Dimension;
   readonly allowed: readonly Allowed[];
-  /** The contract says nothing about this dimension, so that only harm is a violation. */
+  /** The contract does not define this scope, so only a leaked response counts as a violation. */
   readonly isSilent: boolean;
   /** The other group's first attempt, if only the first group's attempts can have affected its response. */
   readonly lone: Recorded | null;
 }
 
-/** Compares with the earliest owner only; a key has at most a few groups, one for each caller, endpoint and query. */
+/**
+ * Pairs the group that succeeded first with each other group of the same key. A key has only a few groups: one per
+ * user, endpoint, and query.
+ */
 function pairsOf(history: History, uses: readonly (readonly KeyGroup[])[]): readonly Pair[] {
   return uses.flatMap((groups) => {
     const first = earliest(history, groups);
@@ -111,9 +114,10 @@ function pairsOf(history: History, uses: readonly (readonly KeyGroup[])[]): read
       }
       const promised = history.contract.scope[dimension];
       const isSilent = promised === "undocumented";
-      // Many services ignore a query that they do not know.
+      // Skips an undocumented query scope, because many services ignore unknown query parameters.
       if (isSilent && dimension === "query") return [];
-      // A sender reads only the status, and never gives one id to two events.
+      // Skips an undocumented endpoint scope for messages. A sender reads only the status, and never gives two events
+      // the same id.
       if (isSilent && dimension === "endpoint" && history.run.isReceiver) return [];
       const allowed = isSilent ? WITHOUT_HARM : promised;
       return [{ owner, first, other, dimension, allowed, isSilent, lone: loneOf(history, groups, first, other) }];
@@ -174,7 +178,7 @@ function judged(
   bodies: DistinguishableBodies,
 ): { readonly checked: number; readonly violation: Violation | null } {
   const { first, other, owner } = pair;
-  // The retention that counts is the owner's, and it began with the first attempt of the owner's group.
+  // Measures the retention from the first group's first attempt, which created the key's record.
   const attempts = withinRetention(history.contract, { attempts: [...first.attempts.slice(0, 1), ...other.attempts] });
   let checked = 0;
   for (const recorded of attempts) {
@@ -206,7 +210,7 @@ function hasMetOtherScope({ contract }: History, { allowed, first, lone }: Pair,
   return responded === lone && allowed.every((one) => one === "separate") && isConflict(contract, responded);
 }
 
-/** Server errors, rate limits, and missing permissions say nothing about scopes. */
+/** Whether the response is unrelated to key scopes, such as a server error, a rate limit, or a missing permission. */
 function saysNothing(responded: RecordedResponse): boolean {
   const { status } = responded.outcome;
   return isServerError(responded) || isTurnedAway(responded) || status === 401 || status === 403;
@@ -236,7 +240,7 @@ function successFault(
   };
 }
 
-/** The evidence that a success is the owner's response and not its own, or null. */
+/** Describes the evidence that this success replays the response from the other scope. Null if there is none. */
 function signOfReplay(
   history: History,
   { owner, lone, ...groups }: Pair,
@@ -254,7 +258,7 @@ function signOfReplay(
   if (isOnTwoResources(groups) && wouldShowEffect(history, owner) && promisesEffect(history, responded)) {
     return "it had no effect on its own resource";
   }
-  // Some APIs respond to every retry with the same error, such as 409. It shows no caller's result.
+  // Equal error bodies prove no leak, because some APIs respond to every retry with the same error, such as 409.
   const isResult = owner.outcome.status < 400;
   if (isResult && bodies.tellsExecutionsApart(owner) && saySame(owner.outcome.body, responded.outcome.body)) {
     return "the two bodies are equal, although every other execution of this request got a different body";
@@ -276,7 +280,8 @@ function errorFault(history: History, pair: Pair, responded: RecordedResponse): 
   const { allowed, dimension, owner, lone } = pair;
   const mayMismatch =
     allowed.includes("mismatch") ||
-    // In a shared scope, the key belongs to the owner's payload, and two endpoints never take the same payload.
+    // A shared key may also get a mismatch if the payload differs from the first. Payloads for two endpoints always
+    // differ.
     (allowed.includes("shared") &&
       (dimension === "endpoint" || responded.attempt.fingerprint !== owner.attempt.fingerprint));
   if (mayMismatch && contract.mismatch === "undocumented") return "unjudged";

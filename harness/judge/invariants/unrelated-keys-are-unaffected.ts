@@ -1,4 +1,4 @@
-/** The control group: during a fault, requests with keys that it cannot reach must succeed as usual. */
+/** Checks that a fault stays contained: requests with unrelated keys, which it cannot reach, must still succeed. */
 
 import type { History, Recorded } from "../../model/run/history.ts";
 import { type Invariant, type Verdict, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
@@ -53,7 +53,7 @@ function wasBlocked(history: History): boolean {
   );
 }
 
-/** A request that succeeds when nothing is wrong. */
+/** Whether the request should normally succeed: it is valid, and has no injected failure. */
 function isPlain({ attempt: { payload, condition } }: Recorded): boolean {
   return payload.kind !== "invalid" && condition !== "fails";
 }

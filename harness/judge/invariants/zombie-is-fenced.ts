@@ -1,4 +1,7 @@
-/** A holder that outlived its lease has lost its key. When it resumes, it must not finish its work. */
+/**
+ * Checks fencing: a stalled request whose lease expired and whose key was taken over must not finish its work when it
+ * resumes.
+ */
 import { counted } from "../../core/counted.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
 import { type Invariant, undocumented, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
@@ -40,8 +43,9 @@ interface Counts {
 }
 
 /**
- * The number of effects of the taker's marker during the pause and at the end, or null if they cannot be compared. The
- * taker's own effect always counts for the pause, because the snapshot may have begun before it was written.
+ * Counts the operation's effects during the pause and at the end, or returns null if they cannot be compared. The count
+ * during the pause is at least 1, because the snapshot may have begun before the request that took over wrote its
+ * effect.
  */
 function effectsOf(history: History, takeover: Takeover): Counts | null {
   const { group, taker } = takeover;
@@ -57,7 +61,10 @@ function effectsOf(history: History, takeover: Takeover): Counts | null {
   };
 }
 
-/** A retry with its own success response was executed again. That is a defect, but not one of the old holder. */
+/**
+ * Whether a retry was executed again, as its different success response shows. That is a separate defect, which the
+ * stalled request did not cause.
+ */
 function isExecuted(history: History, { holders, taker }: Takeover, one: Recorded): boolean {
   return (
     one.attempt.reference === taker.attempt.reference &&
@@ -85,7 +92,7 @@ function respondedOtherwise(history: History, { holders, taker, kind }: Takeover
   return null;
 }
 
-/** Names the old holder as the cause of a second effect that neither the pause nor a retry accounts for. */
+/** Reports an extra effect of the resumed request: one that appeared after the pause, and that no retry explains. */
 function lateEffect(history: History, { holders: [holder], taker }: Takeover, counts: Counts | null): Violation | null {
   if (!entryOf(history, taker.attempt.reference)?.harms.includes("twice")) return null;
   if (counts === null || holder === undefined || counts.final <= counts.during + counts.ofRetries) return null;

@@ -44,7 +44,7 @@ export const callFindings = oncePerHistory((history): CallFindings => {
   return { checked, findings };
 });
 
-/** The finding behind a violation. Undefined: the violation is not about a dependency. */
+/** Looks up the call finding that produced a violation. Undefined if the violation is not about a dependency. */
 export function findingOf(
   history: History,
   { call, attempts: [id] }: Pick<Violation, "call" | "attempts">,

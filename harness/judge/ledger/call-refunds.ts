@@ -1,4 +1,4 @@
-/** Compares the charges of each request that fails by design with the calls that take them back. */
+/** Compares the charges and refunds of each request that fails by design, such as a sold-out booking. */
 import { grouped } from "../../core/grouped.ts";
 import { type Balance, balanceOf } from "../../model/run/compensation.ts";
 import { STORE_LOSSES } from "../../model/run/fault-nature.ts";
@@ -54,7 +54,10 @@ export interface OddRefund {
   readonly usual: string;
 }
 
-/** A service may keep a fee, so no amount is wrong by itself. But equal requests with equal charges get equal refunds. */
+/**
+ * Finds refunds whose amount differs from that of equal requests with equal charges. The amount alone proves nothing,
+ * because a service may keep a fee.
+ */
 export function oddRefunds(history: History): readonly OddRefund[] {
   const all = refundAccounts(history).flatMap((account) => {
     const { state, charges, undos, undoing, operation } = account;

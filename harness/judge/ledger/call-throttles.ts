@@ -39,7 +39,8 @@ export const finalThrottles = oncePerHistory((history): readonly FinalThrottle[]
     if (again !== undefined) return [];
     const stored = first && storedAnswer(history, use, first, call);
     if (stored) return { how: "stored", use, call, witnesses: stored };
-    // A job may give up after several tries, or after a server error.
+    // Blames a job only if a single 429 made it fail. It may correctly give up after several tries, or after a server
+    // error.
     const isOnly = call.throttled === 429 && calls.filter(({ cut }) => cut).length === 1;
     const failed = use.attempts.filter(hasResponse).find((one) => jobOf(history, one)?.ending === "failed");
     return failed && isOnly ? { how: "job", use, call, witnesses: [failed] } : [];
@@ -61,7 +62,10 @@ export function throttleViolation(history: History, { how, use, call, witnesses 
   });
 }
 
-/** The first and the last attempt, if the last one still got the refusal although every wait was over. */
+/**
+ * Detects a temporary error that the service has stored: the last attempt still got it after every `Retry-After` had
+ * passed. Returns the first and the last attempt, or null.
+ */
 function storedAnswer(
   history: History,
   { attempts }: ReferenceUse,

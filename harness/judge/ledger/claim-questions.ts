@@ -1,4 +1,4 @@
-/** The question about keys that stayed blocked, if nothing shows whether they will be free in time. */
+/** Asks the user whether blocked keys are ever released, if the run found no evidence either way. */
 import { counted } from "../../core/counted.ts";
 import type { Question } from "../../model/run/footprint.ts";
 import type { RunHistory } from "../../model/run/history.ts";

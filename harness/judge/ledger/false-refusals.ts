@@ -1,4 +1,4 @@
-/** The entries of the ledger whose valid request got a final refusal that harms its client. */
+/** Finds valid requests that wrongly got a final refusal. */
 import type { History } from "../../model/run/history.ts";
 import { type Entry, ledgerOf } from "./ledger.ts";
 import type { Refusal } from "./told.ts";
@@ -6,7 +6,7 @@ import type { Refusal } from "./told.ts";
 export interface FalseRefusal extends Refusal {
   readonly entry: Entry;
   readonly harm: "wrong-answer" | "fails-for-good";
-  /** How much of the operation happened. `unknown`: the target file names no ground truth. */
+  /** How much of the operation took effect. `unknown` means that the target file has no source for effects. */
   readonly extent: "acknowledged" | "whole" | "part" | "nothing" | "unknown";
 }
 

@@ -98,7 +98,10 @@ function isCertain(history: History, { reference, attempts }: ReferenceUse, coun
 
 const nearUntiedCalls = oncePerHistory(({ outbound }): ReadonlySet<string> => new Set(outbound?.uncertain));
 
-/** Without keys, a call that a fault interrupts is either repeated or lost. So such a repeat proves no defect. */
+/**
+ * Counts repeated calls on one route. A repeat after a fault proves no defect if the provider has no idempotency keys,
+ * because the service must either repeat the call or risk losing it.
+ */
 function repeats(history: History, route: RouteCalls): readonly Tally[] {
   const { calls, effects, unit } = route;
   if (effects.length <= unit || effects.every(overwrites) || dependsOnKey(route)) return [];
@@ -151,8 +154,8 @@ function absent(missing: MissingCall | MissingLateCall): Tally {
 }
 
 /**
- * A new execution after the retention has a new charge and a new effect. A charge without an effect means that the target
- * deleted the key before it knew of that charge.
+ * Checks for more charges than effects after a key has expired. A new execution may charge again, but must also store a
+ * new effect. A charge without an effect means that the service deleted the key before it learned of that charge.
  */
 function unknownCharges(
   history: History,
@@ -161,7 +164,7 @@ function unknownCharges(
   const last = attempts.at(-1);
   const countOf = effectCounter(history);
   if (countOf === null || last === undefined || !isSuccess(history, last)) return [];
-  // The target knew the outcome in time, so what it stores for a second execution is not checked.
+  // Skips operations that succeeded within the retention, because the service then knew of the first charge.
   const wasKnown = operations.some((operation) => firstSuccess(history, withinRetention(history.contract, operation)));
   const least = chargeCountOf(history, reference);
   if (wasKnown || least <= requests || mainWritesOf(history, reference).every(overwrites)) return [];

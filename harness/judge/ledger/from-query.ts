@@ -31,7 +31,10 @@ export function isQueryLate(history: History, { reference, attempts: [first] }: 
   return isLate || (history.footprints?.lateQueries?.has(reference) ?? false);
 }
 
-/** Successes whose `id` no effect has. Another success must show that responses and effects have the same ids. */
+/**
+ * Finds successful attempts whose response has an `id` that no stored effect has. Applies only if another response's
+ * `id` does match, which shows that the ids are comparable.
+ */
 function unstoredOf(history: History, { attempts, operations }: ReferenceUse, effects: readonly Effect[]): string[] {
   if (attempts.length < 2 || operations.length > 1 || effects[0]?.columns["id"] === undefined) return [];
   const successes = attempts.filter((one) => isSuccess(history, one));

@@ -49,7 +49,10 @@ export function fromTotals(history: History, use: ReferenceUse): readonly Tally[
     });
 }
 
-/** A refused invalid request must add nothing, so it does not change what is expected of its corrected retry. */
+/**
+ * Returns the expected totals if the operation sent the default request, or null. Ignores rejected invalid attempts,
+ * which must add nothing to the totals.
+ */
 function plainTotalsOf(history: History, { operations, attempts }: ReferenceUse): PlainTotals["columns"] | null {
   const valid = attempts.filter((one) => one.attempt.payload.kind !== "invalid" || !isRejected(history, one));
   const [first] = valid;
@@ -65,6 +68,6 @@ function plainTotalsOf(history: History, { operations, attempts }: ReferenceUse)
 }
 
 function isNothing(value: string): boolean {
-  // An empty text is zero too.
+  // `Number("")` is 0, so an empty value also counts as zero.
   return Number(value) === 0;
 }

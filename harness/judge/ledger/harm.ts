@@ -35,7 +35,8 @@ export function harmsOf(account: Account): readonly Harm[] {
     case "open":
       return harms;
     case "success-and-refusal":
-      // Without an effect, the success is wrong and the refusal is not.
+      // The client got both a success and a refusal. If the effect is missing, the refusal was correct, so only the
+      // loss is reported.
       return isThere || proofs.every(({ most }) => most > 0) ? [...harms, "wrong-answer"] : harms;
     case "rejection":
       return isThere ? [...harms, "wrong-answer"] : harms;
@@ -50,7 +51,10 @@ export function isTwice(tally: Tally, { may }: Account): boolean {
   return tally.least > (tally.may ?? may);
 }
 
-/** A success that names a row which does not exist is lost, even if a retry made another row. */
+/**
+ * Whether an acknowledged effect is missing. That includes a response with the id of a nonexistent row, even if a retry
+ * created another row.
+ */
 export function isLost({ most, unstored }: Tally, { must }: Account): boolean {
   return most < must || (unstored !== undefined && must > 0);
 }

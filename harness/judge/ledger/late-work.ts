@@ -1,4 +1,4 @@
-/** Keeps the writes that a job may still make from counting as lost. */
+/** Prevents a missing write from being reported as lost while a background job may still make it. */
 import type { History } from "../../model/run/history.ts";
 import type { Tally } from "../../model/run/tally.ts";
 import { hasVanished } from "../evidence/effects/jobs.ts";

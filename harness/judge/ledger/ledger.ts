@@ -1,4 +1,7 @@
-/** One entry for each marker of a scenario: what its client was told, what every source counted, and the harm. */
+/**
+ * The ledger has one entry per operation marker in a scenario. An entry holds what the client was told, the effects
+ * that each source counted, and the resulting harm.
+ */
 
 import type { History, Recorded } from "../../model/run/history.ts";
 import type { Tally } from "../../model/run/tally.ts";
@@ -21,7 +24,7 @@ import { finalRefusalOf, type Refusal } from "./told.ts";
 
 export interface Entry extends Account {
   readonly use: ReferenceUse;
-  /** The first acknowledgement of each execution. */
+  /** The first successful attempt of each execution. */
   readonly witnesses: readonly Recorded[];
   /** Also true if the target may have treated the request as a duplicate of another with its key. */
   readonly isAcknowledged: boolean;

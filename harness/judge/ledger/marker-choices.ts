@@ -32,7 +32,10 @@ export function markerChoices({ run, scenarios }: RunHistory, route: Route): Que
   return choices.slice(0, MARKER_CHOICES_MAX);
 }
 
-/** A value without a space may be a code or an id, which the service would refuse with a marker. */
+/**
+ * Whether the value is free text to which a marker can be appended. A value without a space may be a code or an id,
+ * which would become invalid.
+ */
 function isFreeText(value: unknown): value is string {
   return typeof value === "string" && /\p{L} /u.test(value) && value.length <= MARKED_TEXT_CHARACTERS_MAX;
 }

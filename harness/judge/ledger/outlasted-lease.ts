@@ -18,7 +18,7 @@ interface LongLock {
   readonly freeze: FaultWindow;
   readonly waiter: Recorded;
   readonly ms: number;
-  /** Null: no store reported the lock. */
+  /** The database session that held the lock. Null if no store reported the lock. */
   readonly holder: string | null;
 }
 
@@ -38,7 +38,10 @@ export function outlastedLeases(history: History): Violation[] {
   });
 }
 
-/** The text names no scenario, so that a report shows it once. */
+/**
+ * Advises on locks that a paused request held for too long. The text omits the scenario, so that the report shows it
+ * only once.
+ */
 export function lockAdvice(history: History): readonly string[] {
   if (history.contract.leaseMs !== "undocumented") return [];
   // Ignores locks that block only retries of the same key, which are meant to wait.
@@ -89,7 +92,8 @@ function reportedLocks(history: History, freeze: FaultWindow): readonly LongLock
   const retries = retriesDuring(history, freeze);
   return (freeze.blocks ?? []).flatMap(({ holder, from, until }) => {
     const begun = retries.filter(({ invokedAt }) => invokedAt <= until);
-    // A retry that had no final response by then, or another request that was open all the time.
+    // Finds a blocked request: a retry without a final response by `until`, or else any request that was in flight for
+    // the whole lock.
     const served = servedBefore(history, begun, until);
     const waiter =
       begun.findLast(({ attempt }) => !served.has(attempt.operation)) ??
@@ -117,7 +121,7 @@ function shownLocks(history: History, freeze: FaultWindow): readonly LongLock[] 
     }));
 }
 
-/** The operations that had a final response by then. */
+/** The operations whose retries got a final response before `at`. */
 function servedBefore({ contract }: History, retries: readonly Recorded[], at: Micros): ReadonlySet<string> {
   const served = retries.filter(({ completedAt, outcome }) => completedAt < at && isFinal(contract, outcome));
   return new Set(served.map(({ attempt }) => attempt.operation));

@@ -40,7 +40,7 @@ export function doubtsIn(history: History): readonly Doubt[] {
   );
 }
 
-/** An entry that has a harm needs no further evidence. */
+/** Lists an operation's possible but unproved harms. Empty if it already has a proved harm. */
 export function doubtsOf(entry: Entry): readonly Pick<Doubt, "tally" | "harm">[] {
   return entry.harms.length > 0 ? [] : harmsAt(entry, false);
 }
@@ -105,7 +105,10 @@ function messageOf(doubts: readonly [Doubt, ...Doubt[]]): string {
   return `${tally.site} ${deed ?? "was written despite the refusal of"} ${counted(count, "operation")}: ${example}`;
 }
 
-/** With `tables.undecided: inconclusive`, a pass needs an effect that was watched, and no open question. */
+/**
+ * Lists the open questions and blind spots that prevent a pass. With `tables.undecided: inconclusive`, a pass needs an
+ * observed effect and no open question.
+ */
 export function undecidedReasons(history: RunHistory): readonly string[] {
   const { run, scenarios, watchedTables } = history;
   if (scenarios.some(({ scenario }) => isUnderLoad(scenario))) return [];

@@ -1,4 +1,7 @@
-/** The ledger of related messages. All messages about one object together are one operation. */
+/**
+ * Counts the effects and harms for each trial of related messages. All messages about one object count as one
+ * operation.
+ */
 
 import type { History } from "../../model/run/history.ts";
 import type { Violation } from "../../model/run/invariant.ts";
@@ -16,7 +19,7 @@ export interface RelatedEntry extends Account {
   readonly harms: readonly Harm[];
   readonly group: RelatedGroup;
   readonly trial: RelatedTrial;
-  /** After a fault, a job may still make an effect that is missing. */
+  /** Set if an effect is missing after a fault, but a background job may still produce it. */
   readonly awaited: "no-limit" | undefined;
 }
 

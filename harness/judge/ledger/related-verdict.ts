@@ -1,4 +1,4 @@
-/** Turns the ledger of related messages into the verdict of an invariant. */
+/** Builds an invariant's verdict from the effect counts of the trials of related messages. */
 
 import type { History } from "../../model/run/history.ts";
 import { type Verdict, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";

@@ -1,4 +1,7 @@
-/** Keys that were sent with several payloads, under a contract by which only one of these can take effect. */
+/**
+ * Counts the effects of keys that were sent with several payloads, if the contract allows only one payload to take
+ * effect.
+ */
 import type { History, KeyGroup } from "../../model/run/history.ts";
 import type { Harm } from "../../model/target/harm.ts";
 import { effectCounter } from "../evidence/effects/effect-counts.ts";

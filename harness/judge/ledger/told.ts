@@ -18,7 +18,7 @@ import type { Told } from "./harm.ts";
 export interface Refusal {
   readonly told: Exclude<Told, "success" | "rejection" | "open">;
   readonly refusal: RecordedResponse;
-  /** The attempt that succeeded or failed before. Null: no attempt did. */
+  /** The attempt that succeeded or failed before the refusal, or null. */
   readonly earlier: Recorded | null;
 }
 
@@ -59,7 +59,7 @@ function refusedInTheEnd(history: History, { attempts }: ReferenceUse): Refusal 
   return { told: earlier === null ? "refusal" : "refusal-after-failure", refusal, earlier };
 }
 
-/** A later retry may use another credential, or one that has expired. */
+/** Whether a 403 may be a real permission error. A later retry may use another credential, or an expired one. */
 function mayLackRights({ outcome, invokedAt }: RecordedResponse, earlier: Recorded): boolean {
   return outcome.status === FORBIDDEN && invokedAt > earlier.completedAt && !USED_UP.test(outcome.body.text);
 }
@@ -67,7 +67,8 @@ function mayLackRights({ outcome, invokedAt }: RecordedResponse, earlier: Record
 function isLastWord(history: History, last: Recorded): last is RecordedResponse {
   const signal = refusalOf(history, last);
   if (signal !== "unclear") return signal === "final";
-  // With a documented lease, `every-key-resolves` knows how long a client must wait.
+  // An ambiguous "retry" response counts as final only without a documented lease. With one, `every-key-resolves`
+  // checks the wait.
   const { contract } = history;
   return isFinal(contract, last.outcome) || (last.attempt.persistent && contract.leaseMs === "undocumented");
 }

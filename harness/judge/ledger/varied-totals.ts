@@ -13,7 +13,7 @@ import { isSuccess } from "../evidence/responses/responses.ts";
 
 export interface VariedTotal {
   readonly expected: string;
-  /** False: no rule explains the totals of the other operations, so a difference proves nothing. */
+  /** False if no formula fits the totals of the other operations. A difference from `expected` then proves nothing. */
   readonly isKnown: boolean;
 }
 
@@ -37,7 +37,8 @@ export function variedTotal(history: History, endpoint: string, column: string, 
 
 export function isSameTotal(one: string, other: string): boolean {
   if (one === other) return true;
-  // Databases write one number in several ways, and may add floating-point numbers in another order.
+  // Compares numerically with a tolerance, because databases format numbers differently and may sum floats in another
+  // order.
   const [first, second] = [Number(one), Number(other)];
   return one !== "" && other !== "" && Math.abs(first - second) <= Math.abs(first) * TOTAL_TOLERANCE;
 }

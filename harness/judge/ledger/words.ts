@@ -10,13 +10,13 @@ export function nounOf({ source, site }: Tally): string {
   return source !== "call" ? "effect" : site === CHARGES ? "charge" : "call";
 }
 
-/** A query may read any store, so only a watched place has a name. */
+/** Names where the effects were counted. A query may read any store, so its result is called "the stored data". */
 export function placeOf({ source, site, isMain }: Tally): string {
   if (source === "call") return site === CHARGES ? "the processor's records" : site;
   return isMain && source !== "table" ? "the stored data" : site;
 }
 
-/** Such as `1 effect`, or `the change to accounts.balance: 20`. */
+/** Describes a count, such as `1 effect` or `the change to accounts.balance: 20`. */
 export function foundText(tally: Tally): string {
   const { amounts, isMain, least } = tally;
   return amounts === undefined || isMain ? counted(least, nounOf(tally)) : `${amounts.what}: ${amounts.found}`;

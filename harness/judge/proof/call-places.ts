@@ -1,4 +1,6 @@
-/** The routes that a fault-free operation writes to, as places for planted defects. */
+/**
+ * Lists the dependency routes at which the self-check can plant a defect: those that a fault-free operation writes to.
+ */
 import { counted } from "../../core/counted.ts";
 import { grouped } from "../../core/grouped.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";

@@ -1,4 +1,4 @@
-/** The rows, sums, and calls of each group of related messages, as places for planted defects. */
+/** Lists the rows, sums, and calls of each group of related messages at which the self-check can plant a defect. */
 
 import { counted } from "../../core/counted.ts";
 import { grouped } from "../../core/grouped.ts";

@@ -24,7 +24,7 @@ export interface Place extends Pick<PlaceProof, "operation" | "name" | "amount">
   readonly excuses: Readonly<Partial<Record<Defect, string>>>;
   /** The lines of the target file to suggest if a defect goes unnoticed here. */
   readonly choices: Question["choices"];
-  /** What else would let a run notice a defect here. */
+  /** Further advice on how to make a defect at this place detectable. */
   readonly advice?: string;
   readonly victims: readonly Victim[];
   /** The writes do not identify their operation, so a defect may show in any scenario of the victim's environment. */
@@ -42,7 +42,7 @@ export interface Place extends Pick<PlaceProof, "operation" | "name" | "amount">
 /** Finds the places of one source. `recorded` is the raw history, and `tallied` is the result of `withFootprints`. */
 export type PlaceFinder = (recorded: RunHistory, tallied: RunHistory) => readonly Place[];
 
-/** What each defect multiplies an effect by. */
+/** The factor by which each planted defect multiplies the correct count or amount. */
 export const FACTORS: Readonly<Record<Defect, number>> = { second: 2, missing: 0, "wrong-amount": WRONG_AMOUNT_FACTOR };
 
 export function allExcused(reason: string): Place["excuses"] {

@@ -1,4 +1,4 @@
-/** Every place of a run into which a defect can be planted. */
+/** Lists all tables, columns, queries, and routes at which the self-check can plant a defect in a run's history. */
 
 import type { RunHistory } from "../../model/run/history.ts";
 import type { Memory } from "../footprints/memory.ts";

@@ -15,7 +15,7 @@ export interface CallVictim extends Victim {
 /** Maps each changed call to its replacements. */
 type Changes = Map<OutboundCall, readonly OutboundCall[]>;
 
-/** Null: no victim has a call to `site` that can take the defect. */
+/** Returns null if none of the chosen operations has a call to `site` to which the defect applies. */
 export function withPlantedCalls(
   recorded: RunHistory,
   site: string,
@@ -68,7 +68,7 @@ function plantedIn(call: OutboundCall, defect: Defect): readonly OutboundCall[] 
   }
 }
 
-/** The scenarios of one environment share their calls, so all of them get a copy. */
+/** Copies all scenarios of one environment with the changed calls, because they share one list of calls. */
 function copiesIn(histories: readonly History[], changes: Changes): readonly (readonly [History, History])[] {
   const [first] = histories;
   if (!first?.calls.known) return [];

@@ -1,4 +1,4 @@
-/** Changes what a change stream showed, as if some operations had a defect at one place. */
+/** Plants a defect for the self-check, by editing the recorded writes of some operations to one table or column. */
 import { WRONG_AMOUNT_FACTOR } from "../../model/run/tolerances.ts";
 import { type Site, type Span, type TableReading, type Untied, type Write, writeOf } from "../../model/run/writes.ts";
 import type { Measure } from "../footprints/measures.ts";
@@ -6,7 +6,7 @@ import { stepCountOf } from "../footprints/untied-steps.ts";
 import type { WrittenUse } from "../footprints/written-uses.ts";
 import type { Defect } from "./place.ts";
 
-/** Null: the defect does not fit this place, or none of the operations has written there. */
+/** Returns null if the defect does not apply to `site`, or if none of the operations wrote there. */
 export function withPlantedWrites(
   reading: TableReading,
   site: Measure,

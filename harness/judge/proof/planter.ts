@@ -33,7 +33,7 @@ export class Planter {
     this.places = placesOf(recorded, judgement.history, this.#memory);
   }
 
-  /** Null: the defect does not fit the place. */
+  /** Plants the defect and returns how the judge reacts. Null if the defect does not apply to this place. */
   outcomeOf(place: Place, defect: Defect, victims: readonly Victim[]): Outcome | null {
     const foreseen = place.foresee?.(defect, victims);
     if (foreseen && this.#confirmed.has(`${defect} ${foreseen}`)) return foreseen;
@@ -65,7 +65,7 @@ export class Planter {
     return hasMore(harmsIn) ? "allowed" : "passes";
   }
 
-  /** Does the run as a whole ask about the place, or have a new blind spot? */
+  /** Whether the run raises a question about this place, or reports a new blind spot. */
   #asks(tallied: RunHistory, { name }: Place): boolean {
     const { history, scenarios } = this.#judgement;
     const doubts = scenarios.flatMap((one) => one.doubts);

@@ -1,4 +1,4 @@
-/** What the `effects` and `totals` queries read, as places for planted defects. */
+/** Lists the results of the `effects` and `totals` queries in which the self-check can plant a defect. */
 
 import { grouped } from "../../core/grouped.ts";
 import type { Effect } from "../../model/run/event.ts";
@@ -33,7 +33,10 @@ export function queryPlaces(recorded: RunHistory): readonly Place[] {
   });
 }
 
-/** The plain operations that were acknowledged, and that share nothing with another. */
+/**
+ * Selects the operations that can get a planted defect: successful default requests that share no key or marker with
+ * another.
+ */
 function victimsIn(history: History, scenario: number) {
   const victims = rememberedReferences(history).flatMap(({ reference, operations, attempts, requests }) => {
     const kinds = operations.flatMap((one) => one.kinds);

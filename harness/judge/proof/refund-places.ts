@@ -1,4 +1,7 @@
-/** The calls that take back the charge of a request that fails by design, as places for planted defects. */
+/**
+ * Lists the refund calls at which the self-check can plant a defect. They belong to requests that fail by design after
+ * a charge.
+ */
 import { counted } from "../../core/counted.ts";
 import { grouped } from "../../core/grouped.ts";
 import type { RunHistory } from "../../model/run/history.ts";

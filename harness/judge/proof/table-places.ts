@@ -1,4 +1,4 @@
-/** The tables and columns that each operation writes, as places for planted defects. */
+/** Lists the tables and columns at which the self-check can plant a defect: those that each operation writes. */
 
 import type { StageName } from "../../model/run/event.ts";
 import type { RunHistory } from "../../model/run/history.ts";
@@ -38,7 +38,7 @@ export function tablePlaces(recorded: RunHistory, memory: Memory): readonly Plac
   });
 }
 
-/** One plain operation with a key of its own, which was acknowledged. */
+/** Whether this is a single successful operation with the default request and a unique key. */
 function isOrdinary(use: WrittenUse): boolean {
   const { isComparable, hasOwnKey, hasLostRedis, isAcceptedAfterDecline, due, allowed } = use;
   return isComparable && hasOwnKey && !hasLostRedis && !isAcceptedAfterDecline && due.length === 1 && allowed === 1;

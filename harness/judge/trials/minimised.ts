@@ -1,4 +1,7 @@
-/** The trials that minimised the failures of a run. They are kept apart from its scenarios. */
+/**
+ * Handles the trials that reduce each failure to a minimal reproduction. The history stores them separately from the
+ * scenarios.
+ */
 import type { History, RunHistory } from "../../model/run/history.ts";
 import { withFootprints } from "../footprints/footprints.ts";
 
@@ -22,7 +25,7 @@ export function withTrials(run: RunHistory): RunHistory {
     : { ...run, experiments: { ...experiments, trials: withTrialFootprints(run, experiments.trials) } };
 }
 
-/** The experiments of several shards. */
+/** Merges the minimisation trials and results of several shards. */
 export function joinedExperiments(histories: readonly RunHistory[]): Pick<RunHistory, "experiments"> {
   const all = histories.flatMap(({ experiments }) => experiments ?? []);
   const [first] = all;
@@ -35,7 +38,7 @@ export function trialsOf({ experiments }: RunHistory): readonly History[] {
   return experiments?.trials.scenarios ?? [];
 }
 
-/** A scenario of the run, or a trial. */
+/** Finds a scenario or a minimisation trial by its id. */
 export function historyNamed(history: RunHistory, id: string): History | undefined {
   return [...history.scenarios, ...trialsOf(history)].find(({ scenario }) => scenario.id === id);
 }

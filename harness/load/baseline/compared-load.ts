@@ -89,7 +89,7 @@ export function differencesOf(before: ComparedLoad, now: ComparedLoad): readonly
 
 function otherRate({ offered: before }: ComparedLoad, { offered: now, conditions }: ComparedLoad): string | null {
   if (before === null || now === null) return null;
-  // With random gaps, the number of operations varies by about its square root.
+  // Adds a tolerance for random pacing, where the number of operations varies by about its square root.
   const chance = conditions["pace"] === "constant" ? 0 : 4 / Math.sqrt(Math.min(before.operations, now.operations));
   if (Math.abs(now.rate - before.rate) <= before.rate * (RATE_SHARE + chance)) return null;
   return `the offered rate was ${rateText(before.rate)}/s, and is ${rateText(now.rate)}/s now`;

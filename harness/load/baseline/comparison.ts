@@ -1,4 +1,7 @@
-/** Adds the change from an earlier load to a concluded report. Its limits never steer a search, and never hide harm. */
+/**
+ * Adds the comparison with an earlier load (`--baseline`) to a finished report. Baseline thresholds never affect the
+ * rate search, and never hide a violation.
+ */
 
 import { changeText, valueText } from "../report/baseline-lines.ts";
 import type { Baseline, Comparison } from "../report/load-baseline.ts";

@@ -21,7 +21,7 @@ export class Meter {
   began: Micros = 0;
   /** Requests without an outcome so far. */
   inFlight = 0;
-  /** Requests that may have taken effect without a success: they got no response, or a 5xx. */
+  /** The number of requests that got a 5xx or no response, and so may or may not have taken effect. */
   uncertain = 0;
   recovery: RecoveryWatch | null = null;
   generatorFailure: string | null = null;
@@ -31,7 +31,7 @@ export class Meter {
   #live = new Tally(2);
   #backlog = 0;
 
-  /** `isMix`: each step also has figures for each operation. */
+  /** `isMix` is true if the load sends several kinds of operation. Each step then also counts them separately. */
   constructor(isMix = false) {
     this.#isMix = isMix;
   }
@@ -79,12 +79,12 @@ export class Meter {
     this.#pointAt(at).countRequest(latency, ending);
   }
 
-  /** `reason`: why a request got no connection. */
+  /** Records a connection error that the load generator's own machine caused. `reason` is the error code. */
   noteRefusal(reason: string): void {
     if (Object.hasOwn(OWN_ERRORS, reason)) this.generatorFailure ??= OWN_ERRORS[reason] ?? null;
   }
 
-  /** What happened since the last call. */
+  /** Returns the counts since the previous call, and resets them. */
   takeLive(): Tally {
     const live = this.#live;
     this.#live = new Tally(2);

@@ -1,11 +1,16 @@
-/** The tally of one step of a load. It also sees whether the service keeps up, and whether the generator does. */
+/**
+ * The counts and latencies of one step of a load. Also detects whether the service or the load generator falls behind.
+ */
 
 import type { Micros } from "../../model/target/operation.ts";
 import type { LoadStep } from "../report/load-report.ts";
 import { newHistogram, recordLatency } from "./histogram.ts";
 import { Tally } from "./tally.ts";
 
-/** The backlog may grow by this share of the operations, or by a few, before the service counts as behind. */
+/**
+ * The service counts as falling behind if its backlog grows by more than this share of the started operations, and by
+ * more than `GROWTH_MIN`.
+ */
 const GROWTH_SHARE_MAX = 0.03;
 const GROWTH_MIN = 2;
 const FIFTHS = 5;

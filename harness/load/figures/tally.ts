@@ -35,7 +35,7 @@ export class Tally {
     this.#refusals = newHistogram(digits);
   }
 
-  /** The sum of figures that were reported before. */
+  /** Builds one tally by adding up figures from reports. */
   static of(parts: readonly LoadFigures[], digits: Digits = 3): Tally {
     const tally = new Tally(digits);
     for (const part of parts) {

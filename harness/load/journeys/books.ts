@@ -5,7 +5,7 @@
 import { isRead, type Journey, type JourneyStep } from "./journey.ts";
 
 export interface StepCounts {
-  /** Users who got the recorded response. */
+  /** The number of users who got the expected (recorded) response at this step. */
   done: number;
   /** Users who stopped here. Their request may have taken effect, in whole or in part. */
   open: number;

@@ -11,7 +11,7 @@ import type { SumReader } from "./sum-reader.ts";
 import { growth, isSame, type Sums } from "./sums.ts";
 import { answerText, statusOf, User } from "./user.ts";
 
-/** Limit for the plays that try other constants for one step. */
+/** The most attempts to make one step work for a new user by varying its constant values. */
 const TRIES_MAX = 16;
 /** The pause after a write. Changes during it count as background work. */
 const PAUSE_MS = 30;
@@ -36,7 +36,7 @@ export class CleanPlays {
    * per step.
    */
   readonly late = new Set<string>();
-  /** The sites at which two users did not add twice as much as one. */
+  /** The names of the sums, such as a row count, to which two users did not add twice as much as one user. */
   readonly uneven = new Set<string>();
   quietMs = QUIET_MS.short;
   readonly #reader: SumReader;

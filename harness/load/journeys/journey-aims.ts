@@ -1,4 +1,4 @@
-/** The faults that wait for a write or a call of a journey. */
+/** Plans the faults of a journey load that target a specific database write or outgoing call. */
 import { grouped } from "../../core/grouped.ts";
 import { isPattern } from "../../model/run/writes.ts";
 import type { Aim } from "../aimed-faults.ts";
@@ -6,7 +6,7 @@ import { type SampledWrite, writeText } from "../write-kinds.ts";
 import type { JourneyStep } from "./journey.ts";
 import type { ReadyJourneys } from "./ready-journeys.ts";
 
-/** The refused writes come last, because they take longest. */
+/** Lists the targeted faults in order of injection. Refused database writes come last, because they take longest. */
 export function journeyAims(ready: ReadyJourneys): readonly Aim[] {
   const { stage, journeys, reader, plays } = ready;
   const steps = journeys.flatMap((one) => one.steps).filter(({ isOnce }) => isOnce);
@@ -23,7 +23,7 @@ export function journeyAims(ready: ReadyJourneys): readonly Aim[] {
   ];
 }
 
-/** Each kind of write, and one commit of each step. */
+/** The database writes to refuse: each distinct kind of write, and one commit per step. */
 function writesOf(steps: readonly JourneyStep[], { changes, roles }: ReadyJourneys): readonly SampledWrite[] {
   const all = changes
     .filter(

@@ -11,7 +11,7 @@ export interface JourneyStep {
   readonly script: ScriptStep;
   readonly response: Responded;
   readonly answer: RouteAnswer | undefined;
-  /** The headers that hold its key. */
+  /** The names of the request headers that hold the idempotency key. */
   readonly keyHeaders: readonly string[];
   /** The idempotency key in the recording. */
   readonly key?: string | undefined;
@@ -20,13 +20,13 @@ export interface JourneyStep {
    */
   readonly hasKey: boolean;
   readonly isSigned: boolean;
-  /** The tables that it changed in both recordings. */
+  /** The tables that this request changed in both recordings of the journey. */
   readonly places: readonly string[];
   /** The tables among `places` that got a new row. */
   readonly inserts: readonly string[];
   /** How long the recorded test waited before this request. */
   readonly waitMs: number;
-  /** For a read: the fields that show that a job has ended, each with its value then. */
+  /** For a read that polls a background job: the response fields and values that show that the job has ended. */
   readonly awaited: readonly (readonly [pointer: string, value: string])[];
   /** Absent for a read. */
   evidence?: StepEvidence | undefined;

@@ -1,4 +1,4 @@
-/** Lets PostgreSQL add up its tables. The rows of a long load would not fit into memory. */
+/** Computes row counts and sums inside PostgreSQL, because the rows of a long load would not fit into memory. */
 
 import { type RestoredTable, readSchema } from "../../stores/postgres/restored-schema.ts";
 import { PostgresSession } from "../../stores/postgres/session.ts";

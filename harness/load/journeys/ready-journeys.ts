@@ -32,7 +32,7 @@ interface Options {
   readonly signal: AbortSignal;
   readonly progress: Progress;
   readonly usesLinks: boolean;
-  /** Gets the journeys as they were recorded. It may throw, or shorten them. */
+  /** Called with the journeys right after recording. It may throw, or remove steps from them. */
   readonly onRecorded: (journeys: readonly Journey[]) => void;
 }
 
@@ -43,7 +43,7 @@ export interface ReadyJourneys extends AsyncDisposable {
   readonly plays: CleanPlays;
   /** Has a long timeout, and bypasses Toxiproxy. */
   readonly transport: Transport;
-  /** What the recordings wrote. */
+  /** The changes that the recorded requests made in the stores. */
   readonly changes: readonly StateChange[];
   readonly keyRecords: readonly string[];
   readonly roles: SumRoles;

@@ -1,4 +1,4 @@
-/** Records each journey twice from the same state, and writes its script. */
+/** Records each journey twice from the same state, and builds the script that the virtual users replay. */
 import { readFile } from "node:fs/promises";
 import { resolve } from "node:path";
 import { fieldText } from "../../core/field.ts";
@@ -28,7 +28,7 @@ const LITERAL = /(?<=["'`=])[^\s"'`]{4,200}(?=["'`]|$)/gm;
 export interface RecordedJourney {
   readonly journey: Journey;
   readonly changes: readonly StateChange[];
-  /** The tables whose rows hold a key, and otherwise only a response or bookkeeping. */
+  /** The tables that only store idempotency keys, with a response or other bookkeeping. */
   readonly keyRecords: readonly string[];
   readonly notes: readonly string[];
 }

@@ -28,7 +28,7 @@ export interface StepEvidence {
   readonly moved: readonly string[];
 }
 
-/** A request that writes, and the same one in the other recording. */
+/** A request that writes. `other` is the same request in the journey's other recording. */
 type Writer = JourneyRequest & { readonly other: JourneyRequest };
 
 /** Returns the evidence for each of `writers`, and restores the stores afterwards. */

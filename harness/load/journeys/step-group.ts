@@ -1,4 +1,4 @@
-/** A step of a load in the form that the judge of a run reads. */
+/** Converts a step of a journey load to a `RouteGroup`, so that the load can reuse the judge of `run`. */
 import { type Weight, weightOf } from "../../journeys/judge/policy.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import type { StateChange, StateDifference } from "../../model/run/state-changes.ts";
@@ -18,7 +18,8 @@ export function groupOf(step: WritingStep, sites: ReadonlyMap<string, Site>, rul
   const once = [...evidence.changes, ...calls.map((place) => ({ place, kind: "call", cells: {} }) as const)];
   const { status = step.response.status } = repeat ?? {};
   const effect = status >= 400 ? "refused" : isOnce ? "changes-nothing" : "runs-again";
-  // A job of the first request may have ended during the recorded repeat, so a second repeat must confirm each place.
+  // Keeps a repeat's changes only if a second repeat changed the same table. They may otherwise come from a background
+  // job of the first request.
   const places = [...(repeat?.adds.keys() ?? [])].map((site) => sites.get(site)?.place);
   const again = evidence.ofRepeat.filter(({ place }) => repeat === undefined || places.includes(place));
   return {

@@ -29,7 +29,7 @@ export class SumReader implements AsyncDisposable {
   readonly sites = new Map<string, Site>();
   /** All tables that were read, including empty ones. */
   readonly tables = new Set<string>();
-  /** The sites of calls that were executed without a key. */
+  /** The dependency routes that executed a call without an idempotency key. */
   readonly keyless = new Set<string>();
   readonly #calls = new Map<string, number>();
   readonly #refusals = new Set<string>();
@@ -93,7 +93,10 @@ export class SumReader implements AsyncDisposable {
     return new Map([...sums, ...this.#calls]);
   }
 
-  /** Reads until no site that `counts` has changed for `quietMs`, or until `withinMs` are over. */
+  /**
+   * Polls the sums until they have not changed for `quietMs`, but at most for `withinMs`. `counts` selects the sums
+   * that must be stable.
+   */
   async settled(quietMs: number, withinMs: number, counts: (site: string) => boolean) {
     const from = performance.now();
     let [sums, changedAt] = [await this.read(), performance.now()];

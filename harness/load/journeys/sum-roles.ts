@@ -1,6 +1,6 @@
 /**
- * Which sums a load counts, and how much a wrong one matters. The roles and the policy of a run decide both: a sum stands
- * for the recorded writes that move it.
+ * Decides which sums a load checks, and how serious a wrong sum is. It applies the table roles and the policy of `run`
+ * to the recorded writes that change each sum.
  */
 import type { Weight } from "../../journeys/judge/policy.ts";
 import { isNamedAsAmount, isNamedAsQuantity } from "../../journeys/judge/roles/names.ts";

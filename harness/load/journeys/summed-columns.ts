@@ -1,4 +1,6 @@
-/** The columns by which a load adds up a table. Their names suggest some, and the recorded writes show others. */
+/**
+ * Decides which columns a load sums (amounts) and groups by (states). It uses the column names and the recorded writes.
+ */
 import { saysFailed } from "../../journeys/judge/roles/failed-tries.ts";
 import { isNamedAsAmount, isState } from "../../journeys/judge/roles/names.ts";
 import type { Journey } from "./journey.ts";

@@ -1,4 +1,7 @@
-/** What the stores hold, as numbers that each user raises by the same amount: rows, amounts, states, and calls. */
+/**
+ * Summarises the stores as sums that each user changes by the same amount: row counts, column totals, rows per state,
+ * and call counts. A `Site` identifies one sum.
+ */
 
 import { saysFailed } from "../../journeys/judge/roles/failed-tries.ts";
 import { isNumeric, type StateChange } from "../../model/run/state-changes.ts";
@@ -21,13 +24,16 @@ export interface Site {
 
 export type KindOfColumn = (place: string, column: string) => "state" | "amount" | undefined;
 
-/** Rows with the same states. Each amount of `cells` is their sum. */
+/**
+ * The rows of a table that have the same values in their state columns. In `cells`, each amount column holds the sum
+ * over these rows.
+ */
 export interface RowGroup {
   readonly cells: Row;
   readonly count: number;
 }
 
-/** Sums of decimals are not exact. */
+/** The tolerance for comparing sums, because floating-point addition is not exact. */
 const TOLERANCE = 1e-4;
 const STATE = /^[a-z_. -]{1,32}$/i;
 

@@ -1,4 +1,7 @@
-/** The virtual users of a load. Each plays a whole journey, and repeats only the requests that take effect once. */
+/**
+ * The virtual users of a load. Each runs a whole journey, and sends duplicates only of requests that must be
+ * idempotent.
+ */
 import { setMaxListeners } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Random } from "../../core/random.ts";
@@ -51,9 +54,11 @@ interface Visit {
 
 export class Users implements LoadClients {
   readonly books = new Books();
-  /** By step: the users who stopped although none of their requests there had failed. */
+  /**
+   * For each step: how many users stopped at an unexpected response that no earlier failed request explains, and why.
+   */
   readonly refused = new Map<JourneyStep, Stop & { count: number }>();
-  /** Why the last plain user was refused. */
+  /** Set if the service refused the latest user of `sendPlain`, probably because its seed data has run out. */
   ranOut: Stop | undefined;
   abandonedAt = Infinity;
   usualMs = Infinity;
@@ -93,7 +98,10 @@ export class Users implements LoadClients {
     while (this.#active > 0) await sleep(20);
   }
 
-  /** Retries the latest keys without a final response. Each success makes the sums more exact. */
+  /**
+   * Retries the most recent keyed requests that never got a final response. Each success narrows the expected range of
+   * the sums.
+   */
   async finish(transport: Transport): Promise<void> {
     const { now, stop } = this.#parts;
     const endAt = now() + LAST_RETRIES.withinMicros;

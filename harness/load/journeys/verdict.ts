@@ -1,4 +1,7 @@
-/** After the last user: waits for late work, and says what the sums show and what they cannot. */
+/**
+ * Judges a journey load after its last user. Waits for background work, compares the sums with their expected values,
+ * and lists what could not be checked.
+ */
 
 import { counted } from "../../core/counted.ts";
 import { grouped } from "../../core/grouped.ts";

@@ -1,6 +1,6 @@
 /**
- * Reads the ground truth of a few windows. The query of the target file returns the effects of the whole load, which can
- * be millions. So the database selects the rows by the start of their marker, where the query allows that.
+ * Reads the effects for a few windows (parts of a load's history) at a time. The target file's query may return
+ * millions of rows, so the database filters them by marker prefix where possible.
  */
 import { accountAt } from "../../environment/dependencies/running-processor.ts";
 import type { Effect, GroundTruthReading } from "../../model/run/event.ts";
@@ -25,13 +25,19 @@ export interface EffectSources {
   readonly secrets: readonly string[];
   /** The effects come from an HTTP list, which the generator reads after the traffic. */
   readonly isListed?: boolean;
-  /** How the queries show the operations that have a setup, and the folder of the reports with their windows. */
+  /**
+   * For operations with a `setup`: `rules` says how query rows identify them, and `directory` is the report folder with
+   * their recorded setups.
+   */
   readonly setups: { readonly rules: RowRules; readonly directory: string };
 }
 
 /** How many windows are read at once if the database can filter by window. More windows take more memory. */
 const WINDOWS_AT_ONCE = { least: 4, most: 32 };
-/** A slower query probably scans the whole table, which takes as long for many windows as for a few. */
+/**
+ * After a slower query, more windows are read at once. It probably scans the whole table, so more windows cost no extra
+ * time.
+ */
 const SLOW_READING_MS = 500;
 
 export class EffectReader {
@@ -74,7 +80,7 @@ export class EffectReader {
     return rows === undefined ? null : rows.length > 0;
   }
 
-  /** One reading for each window. */
+  /** Reads the effects of these windows together, and returns them by window number. */
   async readWindows(windows: readonly number[]): Promise<ReadonlyMap<number, GroundTruthReading>> {
     const { runId } = this.#sources;
     const prefixes = windows.map((window) => windowPrefix(runId, window));

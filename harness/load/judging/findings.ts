@@ -1,4 +1,7 @@
-/** What the judge has found in one window, or in many. Times are in milliseconds on the clock of the histories. */
+/**
+ * The judge's findings for one or more windows (parts of a load's history). Times are in milliseconds on the history's
+ * clock.
+ */
 import { counted } from "../../core/counted.ts";
 import { HARM_IDS } from "../../model/target/harm.ts";
 import type { JudgedLoad, LoadReport, LoadViolation } from "../report/load-report.ts";
@@ -8,11 +11,11 @@ import { joinedWarnings, joinedWatched, NOTHING_WATCHED, type Warning, type Watc
 const GAPS_MAX = 3;
 
 export interface Findings extends Omit<JudgedLoad, "hasGroundTruth"> {
-  /** One for each invariant. */
+  /** One entry for each violated invariant, with a count and an example. */
   readonly violations: readonly LoadViolation[];
   /** When the first request of each violation was sent. */
   readonly violatedAtMs: readonly number[];
-  /** Harm that the target file documents as a limit. */
+  /** The number of violations that the target file documents as known limits. */
   readonly limited: number;
   /**
    * For a load without a ground truth: whether the responses distinguish a replay from a second execution. Null if
@@ -21,9 +24,9 @@ export interface Findings extends Omit<JudgedLoad, "hasGroundTruth"> {
   readonly tellsReplays: boolean | null;
   readonly watched: Watched;
   readonly weakEvidence: readonly Warning[];
-  /** Where an effect may have gone unseen, in sentences. */
+  /** Sentences for the report that say where the load may have missed an effect. */
   readonly blindSpots: readonly string[];
-  /** The places for which `watched.omitted` says that repeats may be hidden, by their ids. */
+  /** The ids of the tables and calls for which `watched.omitted` already warns that duplicates may be hidden. */
   readonly inexact?: readonly string[];
   /** Set only in the findings of a whole load that watched tables or calls. */
   readonly watching?: LoadReport["watching"];
@@ -61,7 +64,7 @@ export function together(one: Findings, other: Findings): Findings {
   };
 }
 
-/** The worst harm has the lowest number. */
+/** The sort key of a violation. The most serious harm has the lowest number. */
 export function rankOf({ harm }: { readonly harm?: LoadViolation["harm"] }): number {
   return harm === undefined ? HARM_IDS.length : HARM_IDS.indexOf(harm);
 }
@@ -88,7 +91,7 @@ export function gapOf(reason: string): Findings {
   return { ...NO_FINDINGS, gaps: [reason] };
 }
 
-/** Something that was not watched, or not judged. */
+/** Creates findings that only note something that was not watched or not judged. */
 export function omission(sentence: string): Findings {
   return { ...NO_FINDINGS, watched: { ...NOTHING_WATCHED, omitted: [sentence] } };
 }

@@ -8,7 +8,10 @@ import { runInNewContext } from "node:vm";
 setFlagsFromString("--expose-gc");
 
 const collect = runInNewContext("gc") as () => void;
-/** Less garbage is not worth a collection, which takes as long as judging a small window. */
+/**
+ * The heap must grow by this much before the next collection, because a collection takes as long as judging a small
+ * window.
+ */
 const GROWTH_BYTES_MIN = 32 * 1024 * 1024;
 let liveBytes = 0;
 

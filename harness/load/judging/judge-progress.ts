@@ -74,7 +74,10 @@ export class JudgeProgress {
     return isInterrupted ? `${what} ${when}` : `${what} ${when}. ${advice}`;
   }
 
-  /** The findings of a judge that did not reach its end, because of `why`. */
+  /**
+   * Returns the findings so far if the judge could not finish. Adds a note with the unchecked operations and the
+   * reason, `why`.
+   */
   cutShort(why: string, traffic: Traffic): Findings {
     const { unjudged } = this;
     const parts = [

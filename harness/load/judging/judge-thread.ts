@@ -1,4 +1,7 @@
-/** Starts the thread that judges a load, and talks to it. It keeps the latest findings, so it can end without the thread. */
+/**
+ * Starts and controls the worker thread that judges a load. Keeps a copy of the latest findings, so that the load can
+ * report even if the thread does not finish.
+ */
 
 import { Worker } from "node:worker_threads";
 import { messageOf } from "../../core/fail.ts";

@@ -1,4 +1,4 @@
-/** The thread that judges a load. Reading effects and judging take long enough to make the generator late. */
+/** The worker thread that judges a load. On the main thread, reading effects and judging would delay the requests. */
 
 import { cpus, getPriority, setPriority } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -97,6 +97,6 @@ function regainPriority(): void {
   try {
     if (isNice) setPriority(usualPriority);
   } catch {
-    // Only a privileged user may raise a priority again.
+    // Ignores the error, because only a privileged user may raise a priority.
   }
 }

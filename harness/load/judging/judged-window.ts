@@ -1,4 +1,4 @@
-/** The file of one window, with the verdict on its latest reading of the ground truth. */
+/** One window (a part of a load's history): its file, and its verdict for the most recently read effects. */
 
 import { appendFileSync, statSync, truncateSync } from "node:fs";
 import { readFile, rm } from "node:fs/promises";
@@ -27,7 +27,7 @@ export class JudgedWindow {
   verdict: WindowVerdict | null = null;
   /** The window's changes and calls are in its file, and the watcher has dropped them from memory. */
   isFinal = false;
-  /** How many effects and totals its latest reading had. */
+  /** The number of `effects` and `totals` rows in the latest read for this window. */
   rows = 0;
   #digest = "";
   /** The size of the events about tables and calls, which follow the requests in the file. */

@@ -3,7 +3,10 @@ import type { TargetFile } from "../../model/target/target.ts";
 
 export type Queries = Pick<TargetFile, "effects" | "totals">;
 
-/** Markers have only letters, digits, and hyphens, so they need no escapes. All have the same length. */
+/**
+ * A SQL condition for markers that start with one of `prefixes`, which must have equal length. Markers have only
+ * letters, digits, and hyphens, so they need no escaping.
+ */
 export function startsWithAny(prefixes: readonly string[]): string {
   return `where substr(operation, 1, ${prefixes[0]?.length}) in ('${prefixes.join("', '")}')`;
 }
@@ -19,7 +22,7 @@ export function orNamedBy(condition: string, values: readonly string[]): string 
     : "";
 }
 
-/** Other sources than SQL stay as they are. */
+/** Wraps each SQL query in an outer query with `condition`. Sources that are not SQL stay unchanged. */
 export function narrowed({ effects, totals }: Queries, condition: string, columns = "*"): Queries {
   const inside = (source: Queries["effects"]): Queries["effects"] =>
     source !== undefined && "sql" in source

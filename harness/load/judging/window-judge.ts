@@ -52,7 +52,7 @@ export interface JudgeSettings {
   readonly run: LoadOutcome["run"];
   /** Null if the load watches neither tables nor calls. */
   readonly watch: WatchSettings | null;
-  /** When the clock of the histories began, in milliseconds since 1970. */
+  /** The moment that is time 0 in the histories, in milliseconds since 1970. */
   readonly origin: number;
 }
 
@@ -64,7 +64,7 @@ interface Quiet {
 }
 
 export class WindowJudge implements AsyncDisposable {
-  /** Null while the traffic goes on. */
+  /** The judge's deadline. Null while the traffic is still running. */
   ending: JudgeEnding | null = null;
   readonly #settings: JudgeSettings;
   readonly #tell: (message: FromJudge) => void;
@@ -74,7 +74,7 @@ export class WindowJudge implements AsyncDisposable {
   readonly #windows: KeptWindows;
   #failure: string | null = null;
   #watch: LoadWatch | null = null;
-  /** The marker of a plain operation before the load. */
+  /** The marker (unique value) of a sample operation that succeeded before the load. */
   #firstMarker = "";
   #lastClosedAt: Micros = 0;
 
@@ -90,7 +90,7 @@ export class WindowJudge implements AsyncDisposable {
     this.#windows = new KeptWindows(settings.keepsAll);
   }
 
-  /** Call it before the first request. */
+  /** Starts watching tables and calls. Call this before the first request. */
   async open(): Promise<void> {
     const { watch, sources, ...context } = this.#settings;
     this.#watch = watch && (await LoadWatch.open(watch, { ...sources, ...context, now: () => this.now() }));
@@ -133,7 +133,7 @@ export class WindowJudge implements AsyncDisposable {
     return excess && excess + because;
   }
 
-  /** Judges the new windows, and retires the old ones. */
+  /** Judges the new windows of the history. Checks old windows a last time, and deletes those that passed. */
   async catchUp(): Promise<void> {
     if (this.#settings.sources.isListed || !(await this.#follow(false))) return;
     const old = this.#windows.beyondBudget.filter(
@@ -241,7 +241,8 @@ export class WindowJudge implements AsyncDisposable {
       if (failures === FAILURES_MAX)
         return { quietMs: null, doubt: patienceMs > 0 ? "the wait for late calls ended early" : null };
       if (this.readsNothing) return { quietMs: 0, doubt: null };
-      // The generator has already waited until the list was quiet.
+      // Effects from an HTTP list need no further wait. The main thread has already polled the list until it stopped
+      // changing.
       if (this.#reader.listed && result !== "unreadable") return { quietMs: EFFECT_WITHIN_MS, doubt: null };
       if (result === "changed") changedAt = performance.now();
       const { at = Infinity, isHurried = false } = this.ending ?? {};
@@ -264,7 +265,10 @@ export class WindowJudge implements AsyncDisposable {
     }
   }
 
-  /** `changed`: a window that had a verdict got a new one. */
+  /**
+   * Reads the effects of these windows, and judges them. Returns `changed` if the effects of an already judged window
+   * have changed.
+   */
   async #judge(windows: readonly JudgedWindow[]): Promise<"same" | "changed" | "unreadable"> {
     let result: "same" | "changed" = "same";
     for (const left = [...windows]; left.length > 0; ) {
@@ -303,7 +307,7 @@ export class WindowJudge implements AsyncDisposable {
     return isNew;
   }
 
-  /** Throws if the load has ended without the judge. */
+  /** Reports the current activity to the main thread. Throws if the load has stopped waiting for the judge. */
   #turnTo(activity: Activity): void {
     this.#signal.throwIfAborted();
     this.#tell({ type: "doing", activity });

@@ -10,9 +10,9 @@ export interface OutlinedOperation {
   readonly reference: string;
   readonly endpoint: string;
   readonly key: string | null;
-  /** When its first request was sent. */
+  /** When the operation's first request was sent. */
   from: Micros;
-  /** One for each attempt. */
+  /** The outcome of each attempt of the operation. */
   readonly outcomes: Outcome[];
 }
 

@@ -1,4 +1,7 @@
-/** The setups that a window has recorded. `effects` and `totals` may name an operation by a value of its setup. */
+/**
+ * Reads the results of `setup` requests from a window's history. The `effects` and `totals` queries may identify an
+ * operation by a value from its setup.
+ */
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Event } from "../../model/run/event.ts";
@@ -20,7 +23,7 @@ export async function setupsOfWindow(directory: string, window: number): Promise
   });
 }
 
-/** The values that stand in the column `operation` in place of markers. */
+/** The setup values that identify operations in a query's `operation` column, where a marker would normally be. */
 export function namingValues(setups: readonly FinishedSetup[], rules: RowRules): readonly string[] {
   const values = setups.flatMap(({ endpoint, values: own }) =>
     ROW_SOURCES.flatMap((source) => own[rules.get(endpoint)?.[source].step ?? ""] ?? []),

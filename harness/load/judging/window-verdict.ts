@@ -23,7 +23,7 @@ export interface WindowVerdict extends Findings {
   readonly shares: readonly Share[];
 }
 
-/** `history`: the path as the report names it. */
+/** Judges the history file at `path`. `history` is that file's path as the report shows it. */
 export async function verdictOfWindow(path: string, history: string): Promise<WindowVerdict> {
   return foldedVerdict(path, history) ?? verdictOf(judge(await readHistory(path), invariants), history);
 }
@@ -85,7 +85,9 @@ export function sharesIn(window: RunHistory): readonly Share[] {
 
 type SubjectOf = (violation: Violation) => string | null;
 
-/** A violation is about a key, or without one about an operation. */
+/**
+ * Returns a function that gives the subject of a violation: its idempotency key, or else the marker of its operation.
+ */
 function subjectsIn(history: History): SubjectOf {
   let markers: ReadonlyMap<string, string> | undefined;
   return ({ key, attempts: [first = ""] }) => {
@@ -97,7 +99,10 @@ function subjectsIn(history: History): SubjectOf {
 
 interface Reported {
   readonly violation: LoadViolation;
-  /** By subject, so that one operation that violates several invariants counts once. */
+  /**
+   * The key or marker of each violation, with its time. The key lets an operation that violates several invariants
+   * count once.
+   */
   readonly times: readonly (readonly [string | null, number])[];
 }
 

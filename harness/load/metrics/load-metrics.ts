@@ -1,4 +1,6 @@
-/** The figures of a load as metrics. Each scrape reads the tallies, so a request costs nothing more. */
+/**
+ * Exposes a load's figures as Prometheus metrics. They are computed at each scrape, so they add no cost per request.
+ */
 import { Counter, Gauge, type Metric, Registry } from "prom-client";
 import type { Meter } from "../figures/meter.ts";
 import type { Tally } from "../figures/tally.ts";

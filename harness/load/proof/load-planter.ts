@@ -16,9 +16,9 @@ import type { Conservation, StepKind } from "../watching/conservation.ts";
 
 export interface Balances {
   readonly conservation: Conservation;
-  /** A time after the last change. */
+  /** A time after the last real change. The artificial defects get this timestamp. */
   readonly endedAt: number;
-  /** What the load would find at this place. */
+  /** Judges the totals in `conservation` for the table or call with this id, as the load would. */
   findingsAt(conservation: Conservation, id: string): Findings;
 }
 
@@ -29,7 +29,7 @@ const PLANTED: Readonly<Record<Defect, readonly [StepKind, number]>> = {
   "wrong-amount": ["odd", 1],
 };
 const WORST_FIRST: readonly Outcome[] = ["fails", "asks", "allowed", "passes"];
-/** No window of a load has this number. */
+/** The window number for artificial defects. No real window uses it. */
 const PLANTED_WINDOW = 0;
 
 export class LoadPlanter {

@@ -23,7 +23,9 @@ import { TrafficLimit } from "./traffic-limit.ts";
 const PAUSE_MS = { least: 1_000, most: 65_000 };
 
 export class Allowance {
-  /** The service has asked for a longer pause than a measurement can wait. */
+  /**
+   * True if the service's rate limit requires a longer pause than `PAUSE_MS.most`. No further operation starts then.
+   */
   isBlocked = false;
   readonly limit: TrafficLimit;
   readonly #meter: Meter;
@@ -134,7 +136,7 @@ export class Allowance {
 
 const allowances = onceFor((meter: Meter) => new Allowance(meter));
 
-/** Undefined without `--url` and `--rate-limit`. */
+/** Returns the target's shared request counter, or undefined if neither `--url` nor `--rate-limit` is set. */
 export function allowanceOf(target: Pick<Target, "remote">): Allowance | undefined {
   const meter = target.remote?.isDirect || target.remote?.rate ? meterOf(target) : undefined;
   return meter && allowances(meter);

@@ -1,8 +1,11 @@
-/** Says before a load without `--effects` what its verdict can be. Its objects stay at the service either way. */
+/**
+ * Warns that a `--url` load without `--effects` may be unable to pass. The warning comes first, because the created
+ * objects stay in the service whatever the verdict is.
+ */
 import type { Target } from "../../model/target/target.ts";
 import type { LoadPlan } from "../load-plan.ts";
 
-/** Undefined: the load has a list, or a target file. */
+/** Returns undefined if no warning is needed, because the load has `--effects` or a target file. */
 export function blindLoadWarning(
   { remote, contract, hasEqualReplays }: Target,
   { mix, shape }: LoadPlan,

@@ -1,4 +1,7 @@
-/** The list of a running service is slow and shares its rate limit, so a load reads it only after the traffic. */
+/**
+ * Reads effects from the service's HTTP list endpoint. A load does this only after its traffic, because the endpoint is
+ * slow and counts towards the same rate limit.
+ */
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { Failure } from "../../core/fail.ts";

@@ -6,10 +6,10 @@ import type { Ticket } from "../../runner/remote/pace.ts";
 import type { LoadPlan } from "../load-plan.ts";
 import { type Allowance, isThrottled } from "./allowance.ts";
 
-/** This part of the allowance is kept for the plain request and the retries after the traffic. */
+/** The part of the request budget that is reserved for the health check and the retries after the traffic. */
 export const KEPT = { share: 1 / 8, least: 3, most: 30 };
 
-/** What the requests with one key have got so far. */
+/** The responses for one idempotency key so far: how many were throttled, and the first success. */
 export interface KeyLog {
   throttled: number;
   success?: Responded;
@@ -17,7 +17,7 @@ export interface KeyLog {
 
 interface Landing {
   readonly ticket: Ticket | undefined;
-  /** No other request has used its key, so its 429 cannot mean a duplicate in flight. */
+  /** True if this is the only request with its key. A 429 then means a rate limit, and not a concurrent duplicate. */
   readonly isAlone: boolean;
   readonly isSuccess: boolean;
   readonly volatile: readonly string[] | undefined;
@@ -45,7 +45,10 @@ export class RemoteTraffic {
     return this.#end.signal;
   }
 
-  /** A new operation needs room for its duplicate. */
+  /**
+   * Whether a new operation may start. The request budget must have room for two requests: the original and its
+   * duplicate.
+   */
   mayStart(): boolean {
     if (this.allowance.left < this.#kept + 2 || this.allowance.isBlocked) this.#end.abort();
     return !this.over.aborted;
@@ -81,7 +84,7 @@ export class RemoteTraffic {
     this.#hasRaced ||= throttled === 0 || (throttled === 1 && !this.#hasMetLimit);
   }
 
-  /** Why no request could follow the traffic, or null. */
+  /** Explains why no more requests can be sent after the traffic. Null if they can. */
   get whyStopped(): string | null {
     if (this.allowance.isBlocked)
       return "the service responds with 429 for over a minute, so the load has ended: wait until its limit is renewed";

@@ -1,6 +1,6 @@
 /**
- * Recognises a rate limit that refuses the traffic of a load or a bench with another status than 429 or 503. The traffic
- * is its own experiment: the same fresh request has worked at the slow rate before it, and must work again after it.
+ * Detects a rate limit that uses a status other than 429 or 503 during a load or a bench. No extra probe is needed: the
+ * same request with a new key worked before the traffic, and must work again after it.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { isShed } from "../../model/run/shed-load.ts";
@@ -8,23 +8,30 @@ import type { Outcome } from "../../model/target/operation.ts";
 import { kindOf, maySignalLimit, namesLimit } from "../../runner/remote/limit-refusals.ts";
 import type { Meter } from "../../runner/remote/meter.ts";
 
-/** A limit may refuse a retry first. Its response waits this long for a fresh request that gets the same. */
+/**
+ * How long a refused retry waits to be classified. If a request with a new key gets the same refusal in this time, both
+ * count as throttled.
+ */
 const FRESH_WITHIN_MS = 1_200;
 
 export class TrafficLimit {
   readonly #meter: Meter;
-  /** By the kind of refusal, so that only its first responses wait. */
+  /** One shared timer per kind of refusal, so that only the first responses of each kind wait. */
   readonly #waits = new Map<string, Promise<void>>();
 
   constructor(meter: Meter) {
     this.#meter = meter;
   }
 
-  /** Marks the outcome if a rate limit has sent it. `isFresh`: no other request has used its key. */
+  /**
+   * Sets `isThrottled` on a response that comes from a rate limit. `isFresh` is true if no earlier request used the
+   * same key.
+   */
   async marked(outcome: Outcome, isFresh: boolean): Promise<Outcome> {
     if (outcome.kind !== "responded" || isShed(outcome) || !maySignalLimit(outcome)) return outcome;
     const { limits, remote } = this.#meter;
-    // The requests of a target file may differ, so one of them may really be invalid.
+    // A refused new request proves a rate limit only with `--url`. The requests of a target file vary, so one may
+    // really be invalid.
     if ((isFresh && remote.isDirect) || namesLimit(outcome)) limits.add(outcome);
     if (!limits.has(outcome)) {
       const wait = this.#waits.get(kindOf(outcome)) ?? sleep(FRESH_WITHIN_MS);

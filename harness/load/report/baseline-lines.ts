@@ -13,7 +13,10 @@ export function valueText(figure: ComparedFigure, value: number): string {
   return isShare(figure) ? percentText(value) : timeText(value);
 }
 
-/** A share changes by percentage points, since it is often zero. */
+/**
+ * Formats the change of a figure. Error and shed rates change in percentage points, because their baseline is often
+ * zero.
+ */
 export function changeText(figure: ComparedFigure, before: number, now: number): string {
   if (before === now) return "none";
   const sign = now > before ? "+" : "-";

@@ -9,17 +9,17 @@ export const COMPARED = ["rate", "p50", "p90", "p99", "p99.9", "max", "errors", 
  */
 const values = z.record(z.enum(COMPARED), z.number()).nullable();
 
-/** What a comparison needs of a load. */
+/** The data of one of the two compared loads. */
 const side = z.strictObject({
   startedAt: z.string(),
   values,
   /** The values of each operation in a mix. */
   byOperation: z.record(z.string(), values).optional(),
-  /** What decides the figures besides the service, in words, such as the number of connections. */
+  /** The test conditions that affect the figures, as text, such as the number of connections. */
   conditions: z.record(z.string(), z.string()),
   /** The offered traffic of the whole load. Null if the service's speed decided it, as in a search or a closed loop. */
   offered: z.strictObject({ rate: z.number(), operations: z.int() }).nullable(),
-  /** Why its figures cannot be trusted, or null. */
+  /** Why this load's figures are unreliable. Null if they are reliable. */
   doubt: z.string().nullable(),
 });
 

@@ -103,7 +103,9 @@ export function summaryText({ total, judged, violations, load }: LoadReport, wai
   return parts.join(", ");
 }
 
-/** The shard, such as `1/2`, of a report that would pass if it were the whole load. Otherwise null. */
+/**
+ * Returns the shard's label, such as `1/2`, if this is the passing report of a single shard. Otherwise returns null.
+ */
 export function passingShard({ result, shard }: LoadReport): string | null {
   return result === "pass" && shard !== undefined ? `${shard.index}/${shard.count}` : null;
 }

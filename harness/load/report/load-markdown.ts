@@ -1,4 +1,4 @@
-/** A load for a pull request or the summary of a CI job. */
+/** Formats a load's report as Markdown, for a pull request or a CI job summary. */
 
 import { cell } from "../../report/reporters/markdown/markdown-cell.ts";
 import { proofMarkdown } from "../../report/reporters/markdown/proof-markdown.ts";

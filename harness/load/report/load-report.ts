@@ -22,7 +22,7 @@ const percentiles = z.strictObject({
 const latencies = z.strictObject({ requests: z.int(), latencyMicros: percentiles, histogram: z.string() });
 
 const counts = z.strictObject({
-  /** From the start of the load. */
+  /** The start of this time span, in milliseconds since the load began. */
   atMs: z.number(),
   durationMs: z.number(),
   /** Operations that were started. */
@@ -47,7 +47,7 @@ const counts = z.strictObject({
    * request.
    */
   latencyMicros: percentiles.nullable(),
-  /** HdrHistogram, V2, compressed, base64; microseconds. */
+  /** The latencies in microseconds, as a compressed HdrHistogram (V2) in base64. */
   histogram: z.string(),
   /** The requests that succeeded, with replays. Left out if there was none, and by older releases. */
   successes: latencies.optional(),
@@ -64,11 +64,11 @@ const figures = counts.extend({
 });
 
 export const STEP_KINDS = [
-  /** `--rate`, or a part of a stage. */
+  /** A fixed rate from `--rate`, or a part of a ramp from `--stages`. */
   "rate",
   /** A rate that the search tries. */
   "search",
-  /** The best rate of the search again, for longer. */
+  /** A longer run that confirms the highest rate that the search found. */
   "confirm",
   "faults",
   "overload",
@@ -81,7 +81,7 @@ export const STEP_KINDS = [
 /** A part of the load with one purpose. Its requests are those of the operations that started in it. */
 const step = figures.extend({
   kind: z.enum(STEP_KINDS),
-  /** The number of operations that wait for their success did not grow. */
+  /** True if the backlog of unfinished operations did not grow during the step. */
   keepsUp: z.boolean(),
   /** The service kept up, and met the limits for latency and errors. */
   isHeld: z.boolean(),
@@ -99,11 +99,11 @@ const point = counts.extend({
   violations: z.int(),
 });
 
-/** A fault, or the overload after a search, and how long the service needed afterwards. */
+/** A fault, or the overload step of a rate search, with the service's recovery time. */
 const disruption = z.strictObject({
   /** The id of a fault, or `overload`. */
   id: z.string(),
-  /** For people, such as "replica 1 is killed". */
+  /** A readable description, such as "replica 1 is killed". */
   label: z.string(),
   atMs: z.number(),
   untilMs: z.number(),
@@ -165,9 +165,12 @@ export const loadSchema = z.strictObject({
   result: z.enum(["pass", "fail", "inconclusive", "missed"]),
   /** The result in two sentences: the rate, and the harm. */
   headline: z.tuple([z.string(), z.string()]),
-  /** Why it is not a pass. */
+  /** The reasons why the result is not `pass`. */
   reasons: z.array(z.string()),
-  /** Why the figures do not show what the service can do, or null. Left out by older releases. */
+  /**
+   * Set if the load generator or a missing shard limited the figures, so they do not show the service's capacity.
+   * Absent in files of older releases.
+   */
   limitedBy: z.enum(["generator", "missing-shard"]).nullable().optional(),
   /** What was not checked, and other facts that do not change the result. */
   notes: z.array(z.string()),
@@ -187,18 +190,21 @@ export const loadSchema = z.strictObject({
     connections: z.int().nullable(),
     pace: z.enum(PACES),
     timeoutMs: z.number(),
-    /** In percent of all operations. */
+    /** The percentage of operations that get each kind of extra request. */
     mix: z.strictObject({ duplicates: z.number(), retries: z.number(), mismatches: z.number() }),
     /** For a mix: the share of each operation, from 0 to 1. */
     shares: z.record(z.string(), z.number()).optional(),
-    /** An operation is a whole journey of one user. `shares` and `byOperation` are then by route. */
+    /** True if each operation is one user's whole journey. `shares` and `byOperation` are then keyed by route. */
     isOfJourneys: z.literal(true).optional(),
     /** The limit for `lateMicros`. Beyond it the figures are inconclusive. */
     lateMicrosMax: z.number(),
   }),
   /** The index in `steps` of the highest rate that the service held, or null if it held none. */
   held: z.int().nullable(),
-  /** What the thresholds apply to: the held step of a search, the step with keys of a closed loop, or `total`. */
+  /**
+   * The figures that thresholds are checked against: the highest sustained step of a search, the step with keys of a
+   * closed loop, or otherwise `total`.
+   */
   figures,
   total: figures,
   /** Completed operations per second, for a closed loop whose target has a baseline without keys. */
@@ -214,23 +220,23 @@ export const loadSchema = z.strictObject({
   judged,
   /** Where the load looked for effects. Absent in files of older releases. */
   watched: watchedSchema.optional(),
-  /** Findings that do not change the result until the target file settles them. */
+  /** Warnings and open questions. They do not change the result until the target file says how to treat them. */
   weakEvidence: z.array(warningSchema).optional(),
-  /** What watching cost the database: how many changed rows were read, and how long a session took for that. */
+  /** The database cost of watching tables: the number of changed rows read, and the time spent reading them. */
   watching: z.strictObject({ changes: z.int(), readMs: z.number() }).optional(),
   /**
    * The self-check: whether this load would detect an artificial defect. Absent after a violation, and in files of
    * older releases.
    */
   proof: proofSchema.optional(),
-  /** Only with `--url` or `--rate-limit`. */
+  /** The requests sent to the service, and the objects created there. Set only with `--url` or `--rate-limit`. */
   spent: spendingSchema.optional(),
-  /** The worst harm first. */
+  /** The violations, most serious first. */
   violations: z.array(violation),
   thresholds: z.array(
     z.strictObject({ text: z.string(), result: z.enum(["met", "missed", "unknown"]), reason: z.string() }),
   ),
-  /** With `--baseline`. */
+  /** The comparison with an earlier load. Set only with `--baseline`. */
   baseline: baselineSchema.optional(),
   /** Only in the report of one shard. */
   shard: shardStartSchema.optional(),

@@ -1,12 +1,12 @@
 /** Questions about a load's steps that its verdict, terminal output, and HTML page share. */
 import type { LoadFigures, LoadReport, LoadStep, LoadViolation } from "./load-report.ts";
 
-/** The generator fell behind in this step. */
+/** Whether the load generator fell behind its schedule in this step. */
 export function isLate({ lateMicros, notStarted }: LoadStep, { load }: Pick<LoadReport, "load">): boolean {
   return lateMicros > load.lateMicrosMax || notStarted > 0;
 }
 
-/** The start of a step is rounded to a millisecond, so its first request can seem to come before it. */
+/** Whether the time `ms` is within the step. Allows 1 ms before it, because the step's start time is rounded. */
 export function isDuring({ atMs, durationMs }: LoadStep, ms: number): boolean {
   return atMs <= ms + 1 && ms < atMs + durationMs;
 }
@@ -19,7 +19,7 @@ export function isOfSums({ rule }: LoadViolation, { load }: Pick<LoadReport, "lo
   return load.isOfJourneys === true && rule === undefined;
 }
 
-/** What a rate counts. */
+/** The unit of the load's rates: "journey" or "operation". */
 export function nounOf({ isOfJourneys }: LoadReport["load"]): string {
   return isOfJourneys ? "journey" : "operation";
 }

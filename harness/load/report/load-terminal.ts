@@ -1,4 +1,4 @@
-/** A load for the terminal: the result in two sentences, the figures, the evidence, and one last line. */
+/** Formats a load's report for the terminal: a two-sentence result, the figures, the evidence, and a summary line. */
 
 import pc from "picocolors";
 import { MERGE_DECIDES } from "../../report/parts/shard-report.ts";
@@ -50,7 +50,7 @@ export function loadTerminal(
       ...thresholds.map((one) => `${mark(STATES[one.result], colors)} ${thresholdText(one)}`),
     ],
     ...violations.map((one) => violationLines(one, report, colors, pathOf)),
-    // Violations and thresholds have their own lines.
+    // Prints only the remaining reasons, because violations and thresholds are printed above.
     report.reasons
       .slice(violations.length)
       .filter((reason) => !thresholds.some((one) => reason === thresholdText(one)))

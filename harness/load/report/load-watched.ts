@@ -1,4 +1,4 @@
-/** What a load watched: how the parts of a load add up, and how its reports say it. */
+/** Merges and formats the lists of tables, dependencies, and queries in which a load looked for effects. */
 
 import { counted } from "../../report/reporters/counted.ts";
 import { isQuestion, questionLines } from "../../report/reporters/questions.ts";
@@ -43,7 +43,7 @@ export function joinedWarnings(all: readonly Warning[]): Warning[] {
   );
 }
 
-/** For a headline. Such as `2 tables`, `stripe`, `the effects query`. */
+/** Short names of what the load watched, for the headline: for example `2 tables`, `stripe`, `the effects query`. */
 export function placesOf({ tables: all, dependencies, queries }: Watched): readonly string[] {
   const [tables, files] = tablesAndFiles(all);
   const named = counted(tables.length, "table");
@@ -55,7 +55,7 @@ export function placesOf({ tables: all, dependencies, queries }: Watched): reado
   ];
 }
 
-/** The lines below the headline. A report of an earlier release has none. */
+/** The lines below the headline that say what the load watched. Empty for a report of an older release. */
 export function watchedLines({ watched, watching }: LoadReport): readonly string[] {
   if (watched === undefined) return [];
   const places = namedPlaces(watched);
@@ -73,7 +73,9 @@ export function watchedLines({ watched, watching }: LoadReport): readonly string
   ];
 }
 
-/** What was left out, the warnings, and each question with the lines that settle it. */
+/**
+ * Lists what was not checked, the warnings, and each open question with the target file settings that would answer it.
+ */
 export function doubtLines(report: LoadReport): readonly string[] {
   const { watched, weakEvidence = [] } = report;
   const warnings = weakEvidence.filter((one) => !isQuestion(one));
@@ -92,7 +94,10 @@ export function doubtLines(report: LoadReport): readonly string[] {
   ];
 }
 
-/** Says why a load passes although a step missed a limit. A search misses one on purpose. */
+/**
+ * Explains why a load passes although a step missed a default limit. Ignores the steps of a search, which exceeds
+ * limits on purpose.
+ */
 function defaultLimitLines({ steps, thresholds, result }: LoadReport): readonly string[] {
   const isDefault = (limit: string | undefined): boolean =>
     limit !== undefined && thresholds.every(({ text }) => text !== limit);

@@ -14,7 +14,7 @@ export function timeText(micros: number): string {
   return `${(micros / 1000).toFixed(micros >= 9_950 ? 0 : 1)} ms`;
 }
 
-/** A share above zero never reads as 0 %. */
+/** Formats a share as a percentage. A share above zero is never shown as 0 %. */
 export function percentText(share: number): string {
   const percent = share * 100;
   if (percent > 0 && percent < 0.01) return "below 0.01 %";

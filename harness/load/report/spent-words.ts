@@ -4,10 +4,10 @@ import { counted } from "../../core/counted.ts";
 import type { Spending } from "../../model/run/spending.ts";
 import { spendingNotes } from "../../report/remarks/spending-remarks.ts";
 
-/** A report has no more ids than this. */
+/** The most ids of created objects that a report stores. */
 export const IDS_MAX = 100_000;
 
-/** `file`: the JSON report. */
+/** `file` is the name of the JSON report that lists the created ids. */
 export function spentTexts(spent: Spending, file: string): readonly string[] {
   return [countsText(spent, file), ...spendingNotes(spent)];
 }

@@ -15,9 +15,9 @@ export class ConnectionPool implements ConnectionOwner, Disposable {
   readonly #open = new Set<Connection>();
   /** Used as a stack, so that a few connections stay busy and the others may expire. */
   readonly #free: Connection[] = [];
-  /** A connection of this target has responded to a second request. */
+  /** True once the target has answered a second request on one connection, which proves that keep-alive works. */
   #hasReusedConnection = false;
-  /** The target closes every connection after its first response. */
+  /** True if the target closes every connection after its first response. */
   #closesAfterResponse = false;
 
   constructor(base: URL, sockets: Sockets) {

@@ -107,7 +107,7 @@ export class Connection {
 
   /** Returns true to continue reading. */
   #read(bytes: number, buffer: Buffer): boolean {
-    // No request asked for these bytes.
+    // Closes the connection if bytes arrive while no request is waiting for a response.
     if (this.#pending?.isWritten !== true) this.#fail(new Error("closed"));
     if (this.#isClosed) return false;
     const progress = this.#parser.read(buffer, bytes);

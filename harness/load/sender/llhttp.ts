@@ -36,7 +36,7 @@ export const STOP = -1;
 /** Returned by `onHeadersComplete`: no body follows, whatever the headers say. */
 export const NO_BODY = 1;
 
-/** Declared here because neither Node's types nor the `lib` of tsconfig.json declare it. */
+/** Declares the `WebAssembly` global, because neither Node's types nor the `lib` of tsconfig.json include it. */
 declare const WebAssembly: {
   readonly Module: new (code: Buffer) => object;
   readonly Instance: new (module: object, imports: object) => { readonly exports: unknown };

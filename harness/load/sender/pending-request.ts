@@ -1,4 +1,4 @@
-/** One request from its text to its outcome, with its time limit. */
+/** A request that waits for its outcome, with its serialised text and its timeout. */
 import { connectTimeoutOf } from "../../model/run/shed-load.ts";
 import type { Outcome } from "../../model/target/operation.ts";
 
@@ -14,7 +14,7 @@ export class PendingRequest {
   readonly outcome: Promise<Outcome>;
   readonly #timer: NodeJS.Timeout;
   #resolve: (outcome: Outcome) => void = () => undefined;
-  /** The connection that sends it. */
+  /** The connection that sends this request. */
   connection: Closable | null = null;
   isWritten = false;
   #isSettled = false;

@@ -12,7 +12,7 @@ export type Progress = "unfinished" | "complete" | "switched" | "oversized" | "m
 
 /** Whitespace at its end is not part of a header's value (RFC 9112 section 5.1). */
 const BLANK_AT_END = /[ \t]$/;
-/** `node:http` keeps only the first of these when they are repeated. A run reads its responses with `node:http`. */
+/** If one of these headers is repeated, only its first value is kept. This matches `node:http`, which `run` uses. */
 const SINGLE_HEADERS: ReadonlySet<string> = new Set([
   "age",
   "content-length",
@@ -34,10 +34,13 @@ const llhttp = loadLlhttp({
   onBody: (at, bytes) => active.onBody(chunk.subarray(at - input, at - input + bytes)),
   onMessageComplete: () => active.onMessageComplete(),
 });
-/** Where llhttp reads its input. */
+/** The address of the input buffer in llhttp's WebAssembly memory. */
 const input = llhttp.malloc(READ_BYTES);
 let memory = new Uint8Array(llhttp.memory.buffer);
-/** The parser that llhttp is working for, and the bytes it reads. All parsers share them: llhttp is synchronous. */
+/**
+ * The parser and the bytes that llhttp is currently processing. Module-level variables are safe, because llhttp is
+ * synchronous.
+ */
 let active: ResponseParser;
 let chunk: Buffer;
 /** `chunk` as text, made when the first header needs it. */
@@ -111,12 +114,12 @@ export class ResponseParser implements Disposable {
     this.#headerBytes = 0;
   }
 
-  /** The headers of the final response have arrived. */
+  /** Whether the headers of the final (not 1xx) response have arrived. */
   get hasBegun(): boolean {
     return this.#status >= 200;
   }
 
-  /** The server keeps the connection open, and no bytes followed the response. */
+  /** Whether the connection can be reused: the server keeps it open, and no bytes followed the response. */
   get keepsConnection(): boolean {
     return this.#keepsConnection;
   }
@@ -163,7 +166,7 @@ export class ResponseParser implements Disposable {
   }
 
   onHeaderName(text: string): number {
-    // What follows the body is a trailer, which is not a header.
+    // A field after the body is a trailer. It counts towards the size limit, but is not stored.
     if (this.hasBegun) return this.#countHeader(text);
     if (this.#isInValue) this.#addHeader();
     this.#name += text;

@@ -1,6 +1,6 @@
 /**
- * The HTTP client of a bench: it keeps connections open, as a client in production does, and sends one request at a
- * time over each. Only this file is for other modules; harness/DESIGN.md says why it is not a library.
+ * The HTTP client for benches and loads. Like a production client, it keeps connections open and sends one request at a
+ * time on each. Other modules import only this file. harness/DESIGN.md explains why no library is used.
  */
 import type { Outcome } from "../../model/target/operation.ts";
 import { ConnectionPool } from "./connection-pool.ts";

@@ -11,7 +11,10 @@ import { closedSteps } from "./closed-steps.ts";
 import { sleepUntil } from "./open-step.ts";
 import { isTrafficOver, type PacedLoad } from "./running-load.ts";
 
-/** Enough for three tries with the default timeout. A queue of jobs can take much longer. */
+/**
+ * The longest wait for one step's clients before the next step starts. It covers three tries with the default timeout.
+ * A job queue can take much longer.
+ */
 const BETWEEN_STEPS_MS_MAX = 10_000;
 
 interface ClosedLoop {
@@ -70,7 +73,7 @@ async function runClosedStep(
   step.until = stage.now();
 }
 
-/** A new user starts when one has ended. The last ones end after the step. */
+/** Keeps `count` users active, by starting a new one when one finishes. The last users may finish after the step. */
 async function runUsers(load: PacedLoad, step: StepTally, count: number): Promise<void> {
   const { stage, clients, transport, signal } = load;
   const oneAfterAnother = async (): Promise<void> => {

@@ -14,7 +14,7 @@ export interface LoopClock {
   turnUntil(time: Micros): Promise<void>;
 }
 
-/** After this many overdue starts in a row, responses are read. */
+/** After starting this many overdue requests in a row, the loop yields so that responses can be read. */
 const STARTS_AT_ONCE_MAX = 16;
 /** A timer may fire this late, so the last part of a wait spins the event loop instead. */
 const TIMER_MICROS = 1_200;

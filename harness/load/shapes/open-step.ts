@@ -8,9 +8,12 @@ import { openLoop } from "./open-loop.ts";
 import { isTrafficOver, type PacedLoad } from "./running-load.ts";
 import { StartClock, tickMsOf } from "./start-clock.ts";
 
-/** Each request in flight is a connection, and a process has a limited number of files and ports. */
+/** Limits the requests in flight. Each needs a connection, and a process has a limited number of files and ports. */
 const IN_FLIGHT_MAX = 15_000;
-/** An operation that is later than this, and than `--lateness`, is left out, so that an overloaded generator ends on time. */
+/**
+ * Skips an operation whose start is overdue by more than this and `--lateness`, so that an overloaded generator still
+ * ends on time.
+ */
 const LATE_MICROS_MAX = 1_000_000;
 /** The precision of timers. If a start is later than its tick plus this, the delay counts as latency. */
 const TIMER_MICROS = 1_000;

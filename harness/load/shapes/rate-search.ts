@@ -1,4 +1,4 @@
-/** Finds the highest rate that a service holds. It knows only the results of its trials. */
+/** Searches for the highest rate that a service can sustain ("hold"). It uses only the result of each trial. */
 import { RATE_MAX } from "../load-plan.ts";
 
 const FIRST_RATE = 25;
@@ -7,13 +7,16 @@ const FIRST_RATE = 25;
  */
 const FIRST_RATE_MIN = 3;
 const RATE_MIN = 0.5;
-/** The search ends when a rate that failed is at most this much above one that held. */
+/** The search ends when the lowest failed rate is within this factor of the highest sustained rate. */
 const PRECISION = 1.04;
 const TRIALS_MAX = 30;
 const CONFIRMED_PRECISION = 1.05;
 const CONFIRMATIONS_MAX = 8;
 
-/** `rough`: a short trial while the rate doubles. `unknown`: the load has ended. */
+/**
+ * Runs the load at one rate. A `rough` trial is short, and is used while the rate still doubles. The result is
+ * `unknown` if the load was stopped.
+ */
 export type Trial = (rate: number, kind: "rough" | "fine" | "confirm") => Promise<"held" | "failed" | "unknown">;
 
 /**
@@ -38,7 +41,10 @@ export async function highestRate(trial: Trial, journeyMs = 0): Promise<number |
   return held;
 }
 
-/** A cold cache or a pause of the machine can fail one trial. So the rate that ends the search must fail twice. */
+/**
+ * Finds the highest rate that passes short trials. The next higher rate must fail twice, because a cold cache or a
+ * machine pause can fail one trial.
+ */
 async function candidateOf(trial: Trial, firstRate: number): Promise<number | null> {
   let held = 0;
   let failures: readonly number[] = [];

@@ -1,4 +1,4 @@
-/** A load whose target is ready: all that its steps need. */
+/** The state and helpers that the steps of a load use once its target is ready. */
 
 import type { Random } from "../../core/random.ts";
 import type { CallCuts } from "../../environment/dependencies/call-cuts.ts";
@@ -35,7 +35,7 @@ export interface PacedLoad extends Pick<TrafficParts, "stage" | "meter" | "remot
   readonly measured: Pick<TrafficParts["measured"], "target" | "baseline">;
   /** Absent if the load writes no history. */
   readonly windows?: TrafficParts["windows"];
-  /** Undefined without dependencies. */
+  /** Fails or pauses chosen outgoing calls at the mocks. Undefined if the target has no dependencies. */
   readonly cuts: (Pick<CallCuts, "arm"> & { release(): unknown }) | undefined;
   readonly random: Random;
   /** The replicas' addresses. They go through Toxiproxy if the faults need it. */
@@ -55,7 +55,10 @@ export interface PacedLoad extends Pick<TrafficParts, "stage" | "meter" | "remot
   /** Each entry of `targets` is a fault id followed by what it hit. `failure` says why no write could be refused. */
   readonly hits: { readonly targets: Set<string>; failure: string | null };
   readonly deadline: Deadline;
-  /** Starts the deadline. Call it when the last operation has begun, before any wait. */
+  /**
+   * Starts the countdown of `deadline`. Call this right after the last operation has started, before waiting for
+   * anything.
+   */
   endTraffic(): void;
   /** A search calls this before its overload step, while the service is idle. */
   beforeOverload?(): Promise<void>;
@@ -63,7 +66,7 @@ export interface PacedLoad extends Pick<TrafficParts, "stage" | "meter" | "remot
   readonly signal: AbortSignal;
 }
 
-/** No further operation may start. */
+/** Whether the load must start no more operations. */
 export function isTrafficOver({ signal, remote }: PacedLoad): boolean {
   return signal.aborted || remote?.over.aborted === true;
 }

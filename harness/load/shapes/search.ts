@@ -1,4 +1,7 @@
-/** The load without a rate: find the highest one that the service holds, go beyond it, and see whether it recovers. */
+/**
+ * Runs a load that has no given rate. Finds the highest rate that the service sustains, overloads it, and checks that
+ * it recovers.
+ */
 import { injectFaults } from "../fault-schedule.ts";
 import { RecoveryWatch } from "../figures/recovery-watch.ts";
 import { isHeld, latencyLimitOf } from "../thresholds.ts";

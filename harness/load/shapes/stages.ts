@@ -4,7 +4,7 @@ import type { LoadStage } from "../load-plan.ts";
 import { type OpenStep, runOpenStep } from "./open-step.ts";
 import { isTrafficOver, type PacedLoad } from "./running-load.ts";
 
-/** A long ramp has longer parts. */
+/** A ramp is measured in parts of at most this length. They get longer if there would be more than `PARTS_MAX`. */
 const PART_MS_MAX = 2_000;
 const PARTS_MAX = 20;
 

@@ -1,6 +1,7 @@
 /**
- * The clock of an open loop. It leaves the processor to the target while it waits. Waking up costs about as much as a
- * request, and interrupts a target on the same machine. So while many requests are in flight, it starts several in one tick.
+ * The clock that schedules the requests of an open loop. It sleeps between them, to leave the CPU to the target. Each
+ * wake-up costs about as much as a request, and interrupts a target on the same machine. So with many requests in
+ * flight, it starts several per wake-up (tick).
  */
 import { setImmediate as nextTurn } from "node:timers/promises";
 import type { Micros } from "../../model/target/operation.ts";
@@ -10,7 +11,10 @@ import type { LoopClock } from "./open-loop.ts";
 const SHARE_MAX = 0.1;
 const TICK_MS_MAX = 10;
 
-/** `perSecond`: the rate of this shard. `lateMicrosMax`: the limit for late starts, which a tick must not use up. */
+/**
+ * Chooses the time between wake-ups. `perSecond` is this shard's rate. A tick may take only a small share of
+ * `lateMicrosMax`, the limit for late starts.
+ */
 export function tickMsOf(inFlight: number, perSecond: number, lateMicrosMax: Micros): number {
   const ms = Math.floor(
     Math.min((inFlight * SHARE_MAX * 1000) / perSecond, TICK_MS_MAX, (lateMicrosMax * SHARE_MAX) / 1000),

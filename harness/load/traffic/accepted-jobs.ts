@@ -16,7 +16,7 @@ const PAUSE_MS = { first: 500, most: 8_000 };
 export class AcceptedJobs {
   readonly #stage: Stage;
   readonly #signal: AbortSignal;
-  /** By endpoint: when one of its jobs was last seen to have ended. */
+  /** For each endpoint: the last time that a poll found one of its jobs finished. */
   readonly #movedAt = new Map<string, number>();
   #busyUntil = 0;
 

@@ -1,4 +1,6 @@
-/** The lines of an attempt and of its outcome, as `JSON.stringify` writes their events, but faster. */
+/**
+ * Builds the history lines for a request and its outcome. The result equals that of `JSON.stringify`, but is faster.
+ */
 import type { Body, Headers, Micros, Outcome } from "../../model/target/operation.ts";
 
 /** Caches the JSON of the last headers. Responses with identical headers share one object. */
@@ -9,7 +11,7 @@ export function invokedLine(at: Micros, attempt: string): string {
   return `{"type":"invoked","at":${at},"attempt":${attempt}}`;
 }
 
-/** `attemptId` needs no escapes. */
+/** `attemptId` is inserted as it is, so it must need no JSON escaping. */
 export function completedLine(at: Micros, attemptId: string, outcome: Outcome): string {
   return `{"type":"completed","at":${at},"attemptId":"${attemptId}","outcome":${outcomeJson(outcome)}}`;
 }

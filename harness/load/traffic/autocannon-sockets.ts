@@ -7,7 +7,7 @@ import { Socket } from "node:net";
 import type autocannon from "autocannon";
 import { OWN_SOCKETS, type Sockets } from "../sender/sender.ts";
 
-/** What autocannon's types leave out. */
+/** The private members of an autocannon client, which its type declarations omit. */
 interface Internals {
   conn: Socket;
   readonly pipelinedRequests: { insertRequest(): void };
@@ -29,7 +29,7 @@ export function socketsOf(given: autocannon.Client, onStart: () => void): Socket
   // A placeholder socket, because autocannon closes `conn` at the end even if it has sent nothing.
   client.conn = new Socket();
   client._connect = () => {
-    // The sender builds, times, and counts the requests.
+    // Disables these parts of autocannon, because our `Sender` builds, times, and counts the requests.
     client.pipelinedRequests.insertRequest = skip;
     client.requestIterator.nextRequest = skip;
     client.timeoutTicker.reschedule = skip;

@@ -22,7 +22,7 @@ export interface AutocannonOptions {
    * idle.
    */
   readonly startOperation: (transport: Transport) => void;
-  /** Takes the requests that come when autocannon has ended. */
+  /** The transport for requests that are sent after autocannon has stopped. */
   readonly afterwards: Transport;
 }
 

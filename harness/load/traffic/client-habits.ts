@@ -1,16 +1,16 @@
-/** How the clients of a load repeat their requests, whether they play operations or journeys. */
+/** The retry and duplicate behaviour of a load's clients, for both operations and journeys. */
 import type { Random } from "../../core/random.ts";
 import { retryAfterMs } from "../../model/run/retry-policy.ts";
 import type { Outcome } from "../../model/target/operation.ts";
 import type { StepTally } from "../figures/step-tally.ts";
 import type { Mix } from "../load-plan.ts";
 
-/** The wait before the first retry. It doubles, and half of it is random. */
+/** The backoff before the first retry. It doubles with each retry, and jitter shortens it by up to half. */
 const BACKOFF_MS = 200;
-/** A client that is told to wait for longer gives up. */
+/** A client gives up if `Retry-After` asks for a longer wait than this. */
 const RETRY_AFTER_MS_MAX = 5_000;
 
-/** What a client sends beside its request and the retries after errors. */
+/** The extra request that a client sends on purpose, in addition to its first request and its retries after errors. */
 export type Extra = "duplicate" | "retry" | "mismatch" | null;
 
 /** `draw` is a random number from 0 to 100. */

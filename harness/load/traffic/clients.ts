@@ -40,7 +40,7 @@ export class Clients {
   readonly #stop: AbortController;
   #count = 0;
 
-  /** Once `stop` is aborted, no client sends another request. An error of a client aborts it. */
+  /** No client sends another request after `stop` is aborted. An internal error in any client aborts `stop`. */
   constructor(parts: TrafficParts, plan: Pick<LoadPlan, "mix" | "timeoutMs">, random: Random, stop: AbortController) {
     this.#parts = { ...parts, jobs: new AcceptedJobs(parts.stage, stop.signal), timeoutMs: plan.timeoutMs };
     this.#turns = new Turns(parts.measured);

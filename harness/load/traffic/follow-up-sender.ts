@@ -1,4 +1,7 @@
-/** Sends follow-ups until they are acknowledged, as Stripe does, and counts them for the report. */
+/**
+ * Sends the messages that follow a request, such as webhooks. Retries each until it is acknowledged, as Stripe does,
+ * and counts them for the report.
+ */
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, type HttpRequest, type Outcome } from "../../model/target/operation.ts";
 import { type CallerSessions, refusesToken } from "../../runner/sending/caller-sessions.ts";
@@ -17,7 +20,10 @@ export interface Channel {
   readonly signal: AbortSignal;
 }
 
-/** `racing`: each message goes twice at once, and the browser returns while the events arrive. */
+/**
+ * The order of the webhook events and the browser's request for the return page. With `racing`, both run concurrently,
+ * and each message is sent twice at once.
+ */
 export type Timing = "events-first" | "return-first" | "racing";
 
 export class FollowUpSender {
@@ -84,7 +90,7 @@ export class FollowUpSender {
     for (let tries = 0; ; tries += 1) {
       const sent = Array.from({ length: tries === 0 ? copies : 1 }, () => this.#send(followUp, tries > 0, channel));
       const refusals = await Promise.all(sent);
-      // One success is enough for a client. A sender of webhooks repeats each delivery that failed.
+      // A client stops if any copy succeeded. A webhook sender retries if any copy failed.
       const isDone = followUp.caller !== null && refusals.includes(null);
       const refusal = isDone ? null : (refusals.find((one) => one !== null) ?? null);
       const pauseMs = channel.pausesMs[tries];

@@ -13,7 +13,10 @@ export interface FollowUp {
   request(): HttpRequest;
 }
 
-/** Each list has a fixed order. The two lists may arrive in any order. */
+/**
+ * `ordered` has the webhook events and related requests, and `returns` the browser's requests for the return page. Each
+ * list keeps its order, but either list may arrive first.
+ */
 export interface FollowUps {
   readonly ordered: readonly FollowUp[];
   readonly returns: readonly FollowUp[];

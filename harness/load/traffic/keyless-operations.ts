@@ -51,7 +51,7 @@ function keylessContract({ replay }: Contract): Contract {
   };
 }
 
-/** As in a run, a redirect is a success, unless `success` names another one. */
+/** Counts all redirect statuses as success, as `run` does, unless `success` already lists a redirect status. */
 function withRedirects(operation: TargetOperation): TargetOperation {
   const { success } = operation;
   return success.some(isRedirect) ? operation : { ...operation, success: [...success, ...REDIRECTS] };

@@ -1,6 +1,6 @@
 /**
- * Turns the groups of `related` into operations of a load. One member leads: it is the request of the operation, with all
- * its retries. The other members are its follow-ups.
+ * Turns each group in `related` into one operation of a load. One member, the leader, is the operation's request and
+ * gets the retries. The other members are sent as follow-up messages.
  */
 import { type GroupKind, kindOfGroup } from "../../model/target/related.ts";
 import type { Target, TargetOperation } from "../../model/target/target.ts";
@@ -38,7 +38,10 @@ export interface LoadGroups {
    */
   readonly parts: readonly Target[];
   readonly groups: readonly LoadGroup[];
-  /** The names of the operations with `once`. They are operations of the first part. */
+  /**
+   * The names of the operations with `once`, which have no idempotency key. They are added to the first entry of
+   * `parts`.
+   */
   readonly keyless: readonly string[];
   /** For each group that a load cannot send, a sentence with the reason. */
   readonly unsendable: ReadonlyMap<string, string>;
@@ -101,7 +104,7 @@ function withGroup(part: Target, { name, leader, target }: LoadGroup): Target {
   const delivered = { ...file, deliveries: { ...deliveries, [name]: { ...delivery, ...ofGroup } } };
   const hasClients = Object.keys(target.file.operations).some((one) => target.file.deliveries?.[one] === undefined);
   if (!hasClients || part.setupContract !== undefined) return { ...part, file: delivered };
-  // The requests of the group need a caller, whose headers the deliveries must not get.
+  // Adds a caller for the group's client requests. The deliveries must not get that caller's headers.
   const callers = Object.fromEntries(Object.entries(target.file.callers).slice(0, 1));
   return { ...part, file: { ...delivered, callers }, setupContract: target.contract };
 }

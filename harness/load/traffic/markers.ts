@@ -1,6 +1,6 @@
 /**
- * The names of the operations of a load. A marker starts with the run and the window, so that a query can select the
- * effects of one window, and the harness needs no list of the operations that it sent.
+ * Generates the marker (unique value) and key of each operation in a load. A marker starts with the run id and the
+ * window number, so a query can select one window's effects without a list of sent operations.
  */
 
 import { LOAD_SCENARIO } from "../../model/run/scenario.ts";
@@ -24,7 +24,10 @@ export function windowOf(runId: string, marker: string): number {
   return Number(marker.slice(from, from + WINDOW_DIGITS - 1));
 }
 
-/** `key` is any key of the right form. The keys of the load differ from it in their first digits, as random ones do. */
+/**
+ * Builds the id, marker, and key of operation `number`. `key` is a sample key in the right format. Its first digits are
+ * replaced, so that the keys are spread like random ones.
+ */
 export function namesOf(prefix: string, key: string, number: number): OperationNames {
   const digits = spreadDigits(number);
   return {

@@ -15,7 +15,10 @@ export interface GroupObject {
   callerHeaders(): Headers;
 }
 
-/** Call it before the leading member is sent. Stripe's mock then knows the object that this member announces. */
+/**
+ * Call this before the group's leader is sent, so that the Stripe mock already knows the object in the leader's
+ * message.
+ */
 export function memberFollowUps(stage: Stage, group: LoadGroup, object: GroupObject): readonly FollowUp[] {
   // Creates new members for every operation, because members keep state for each object that they have seen.
   const members = membersOf({ ...stage, target: group.target }, group.members, group.kind);

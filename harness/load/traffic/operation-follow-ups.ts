@@ -59,13 +59,16 @@ export class OperationFollowUps {
     return this.#parts.sender.sendAll(all, "events-first", this.#channel);
   }
 
-  /** Call it after the setup, before the first request. */
+  /** Prepares the group's other messages. Call this after the setup, and before the first request. */
   begin(values: Values): void {
     const { group } = this.#operation;
     if (group !== undefined) this.#members = memberFollowUps(this.#stage, group, { ...this.#operation, values });
   }
 
-  /** Call it right after the first request has begun. Members that may come in any order then race it. */
+  /**
+   * Sends the group's other messages concurrently with the first request, if any order is allowed. Call this right
+   * after that request has started.
+   */
   async race(): Promise<void> {
     if (!this.#operation.group?.hasAnyOrder) return;
     this.#hasRaced = true;

@@ -28,7 +28,7 @@ export interface OperationMix {
    * operations, or the target file has no baseline.
    */
   readonly baseline: string | null;
-  /** Which groups the load leaves out, and how it judges the others. */
+  /** Report notes on which groups of related requests were not sent, and how the others were judged. */
   readonly notes: readonly string[];
 }
 
@@ -113,7 +113,9 @@ export function operationMixOf(
   };
 }
 
-/** Do other messages follow its request: the members of its group, or Stripe's events? */
+/**
+ * Whether other messages follow the operation's request: the other members of its group, or Stripe's webhook events.
+ */
 export function hasFollowUps({ target }: OperationMix, { group }: MixedOperation): boolean {
   return group !== undefined || webhooksOf(target.file).length > 0;
 }
@@ -141,12 +143,15 @@ export function sendsKeys({ target, operations }: OperationMix): boolean {
   return operations.some(({ name }) => target.keylessContracts?.[name] === undefined);
 }
 
-/** Is this one of the operations of the load? The baseline is not. */
+/** Whether the load's mix includes this operation. False for the baseline, which is the request without a key. */
 export function isInMix({ operations }: OperationMix, name: string): boolean {
   return operations.some((one) => one.name === name);
 }
 
-/** One target with the chosen operations of both parts. An operation hides a delivery of the same name. */
+/**
+ * Merges the chosen operations of `main` and deliveries of `other` into one target. If both have the same name, the
+ * operation wins.
+ */
 function targetWith(main: Target, other: Target | undefined, chosen: ReadonlySet<string>): Target {
   const only = <One>(all: Readonly<Record<string, One>> = {}, hidden = {}): Record<string, One> =>
     Object.fromEntries(Object.entries(all).filter(([name]) => chosen.has(name) && !Object.hasOwn(hidden, name)));

@@ -72,7 +72,7 @@ export class Operation {
   /** The step of the load that counts the operation's requests. Null if they are not counted. */
   step: StepTally | null;
   hasSucceeded = false;
-  /** Filled only with `remote`. */
+  /** Tracks this operation's throttled and successful responses. Used only with `--url` or `--rate-limit`. */
   readonly log: KeyLog = { throttled: 0 };
   readonly #parts: OperationParts;
   readonly #own: OwnRequests | null;

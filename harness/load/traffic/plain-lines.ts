@@ -1,6 +1,6 @@
 /**
- * Records the first attempts of one window when they end. A plain success gets one short line, and any other outcome gets
- * the full ones. The judge reads a short line without building its request.
+ * Records each operation's first attempt when it ends. A success without other attempts gets one compact history line,
+ * which the judge can read without rebuilding the request. Any other outcome gets the full lines.
  */
 import type { Journal } from "../../history/journal.ts";
 import type { Headers, Micros, Outcome, Responded } from "../../model/target/operation.ts";
@@ -17,7 +17,7 @@ export interface HeldAttempt {
 export class PlainLines {
   readonly #journal: Journal;
   readonly #open = new Set<HeldAttempt>();
-  /** By `LoadAttempt.template`. */
+  /** The templates already written to this history, keyed by `LoadAttempt.template`. */
   readonly #templates = new Map<string, { readonly template: number; readonly headers: Headers }>();
 
   constructor(journal: Journal) {
@@ -30,7 +30,7 @@ export class PlainLines {
     return held;
   }
 
-  /** `isPlain`: it is a success, and the only attempt of its operation so far. */
+  /** Records the attempt's outcome. `isPlain` is true if it succeeded, and is its operation's only attempt so far. */
   end(held: HeldAttempt, at: Micros, outcome: Outcome, isPlain: boolean): void {
     const isOpen = this.#open.delete(held);
     if (isOpen && isPlain && outcome.kind === "responded") {

@@ -1,4 +1,7 @@
-/** The messages of one operation of a load. Each delivery to a replica is an attempt, as in `run`. */
+/**
+ * Publishes the queue messages of one operation of a load. Each delivery to a replica is recorded as an attempt, as in
+ * `run`.
+ */
 import type { Event } from "../../model/run/event.ts";
 import type { HttpRequest, Outcome } from "../../model/target/operation.ts";
 import type { BuiltAttempt } from "../../runner/sending/attempt-builder.ts";

@@ -9,7 +9,9 @@ import { contractOf, type Target } from "../../model/target/target.ts";
 
 export type RequestResult =
   | "success"
-  /** Another request of the operation is in flight. That is the right response, and no error. */
+  /**
+   * The service says that another request with this key is in progress. This is correct behaviour, and not an error.
+   */
   | "conflict"
   | "shed"
   /** A server error or a lost connection. */
@@ -19,7 +21,10 @@ export type RequestResult =
   /** The load ended while the request was in flight, or before it could be sent. */
   | "aborted";
 
-/** `isAlone`: no other request has used its key, so a conflict can only mean that the service has too much to do. */
+/**
+ * Classifies an outcome. `isAlone` is true if no other request has used the same key. A conflict response can then only
+ * mean overload.
+ */
 export function resultOf(target: Target, name: string, outcome: Outcome, isAlone: boolean): RequestResult {
   const contract = contractOf(target, name);
   if (outcome.kind === "responded") {

@@ -28,7 +28,7 @@ export class RequestTemplate {
   readonly #built: BuiltAttempt;
   readonly #path: TextTemplate;
   readonly #headers: string[];
-  /** The headers that contain names. */
+  /** The headers with values that differ per operation, such as the key or the marker. */
   readonly #namedHeaders: readonly { readonly index: number; readonly value: TextTemplate }[];
   readonly #body: TextTemplate;
   readonly #text: TextTemplate;
@@ -92,7 +92,7 @@ function numberOf({ reference }: OperationNames): string {
 class TextTemplate {
   readonly #first: string;
   readonly #rest: readonly string[];
-  /** For each piece of the rest, the index of the name before it. */
+  /** For each entry of `#rest`: the index of the name to insert before it. */
   readonly #nameIndexes: readonly number[];
 
   constructor(text: string, names: readonly string[]) {

@@ -21,13 +21,13 @@ const TEMPLATE = "template";
 
 export class Requests {
   readonly builder: AttemptBuilder;
-  /** A key of the form that the contract asks for. */
+  /** A sample idempotency key in the contract's format. The keys of the load are derived from it. */
   readonly key: string;
   readonly #mix: OperationMix;
   readonly #stage: Stage;
-  /** By operation, kind, and replica. */
+  /** Caches the request templates by operation, request kind, and replica. */
   readonly #templates = new Map<MixedOperation, Record<RequestKind, RequestTemplate[]>>();
-  /** The operations whose requests differ in more than their names. */
+  /** The operations that cannot use a template, because their requests differ in more than ids, keys, and markers. */
   readonly #withoutTemplate: ReadonlySet<MixedOperation>;
   readonly #rows: ReadonlyMap<MixedOperation, RowTurns | null>;
   #version = 0;
@@ -69,7 +69,7 @@ export class Requests {
   write(mixed: MixedOperation, kind: RequestKind, replica: number, names: OperationNames): LoadAttempt {
     const { version } = this.#stage.sessions;
     if (this.#version !== version) {
-      // The caller has a new token.
+      // Discards the templates, because they contain the caller's old login token.
       this.#templates.clear();
       this.#version = version;
     }

@@ -1,4 +1,4 @@
-/** Digits that look random, and that cost almost nothing to make. */
+/** Cheaply turns a counter into hexadecimal digits that look random. */
 
 /** Multiplying by this odd number spreads counters evenly over 32 bits, like random ones, and never repeats one. */
 export const SPREAD = 0x9e3779b1;

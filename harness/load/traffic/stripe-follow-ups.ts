@@ -1,4 +1,7 @@
-/** What follows a successful request at Stripe: the customer pays, the events arrive, and the browser returns. */
+/**
+ * Builds the messages that follow a successful request in a Stripe payment: the simulated customer pays, Stripe sends
+ * webhook events, and the browser opens the return page.
+ */
 import type { PlainEvent } from "../../environment/dependencies/held-news.ts";
 import { textWithIds } from "../../model/run/name-index.ts";
 import { formsOfKey } from "../../model/target/key-forms.ts";

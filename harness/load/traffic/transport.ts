@@ -5,8 +5,8 @@ import type { LoadRequest } from "../sender/load-request.ts";
 import type { Sender } from "../sender/sender.ts";
 
 /**
- * Calls `write` when it sends the request, with the replica that gets it. `turn` says which replica the client would
- * take next. It rejects only if `write` throws.
+ * Sends one request. It calls `write` at the moment of sending, to build the request for the chosen replica. `turn` is
+ * the client's round-robin position. Rejects only if `write` throws.
  */
 export type Transport = (turn: number, write: (replica: number) => LoadRequest) => Promise<Outcome>;
 

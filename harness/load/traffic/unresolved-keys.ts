@@ -50,7 +50,7 @@ export class UnresolvedKeys {
     return new Set([...this.#samples.values()].flatMap((sample) => [...sample]));
   }
 
-  /** Call it when the service is idle. */
+  /** Retries the sampled operations until they get a final response. Call this when the service is idle. */
   async retry(transport: Transport, signal: AbortSignal): Promise<void> {
     const retries = [...this.operations].map(async (operation) => {
       await this.#retryOne(operation, transport, signal);

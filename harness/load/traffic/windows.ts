@@ -29,10 +29,10 @@ export interface Window {
   /** Writes the short history lines. Null if every attempt is recorded in full. */
   readonly plain: PlainLines | null;
   readonly openedAt: Micros;
-  /** When its last operation began. */
+  /** When the latest operation in this window began. */
   enteredAt: Micros;
   operations: number;
-  /** How many clients may still write to it. */
+  /** A reference count of the clients that may still write to this window. The window closes at 0. */
   holders: number;
 }
 
@@ -56,7 +56,10 @@ export class Windows {
   #count = 0;
   #closed = NO_OPERATIONS;
 
-  /** `isShort`: a plain success gets one short line. `onClosed` is called when the file of a window is complete. */
+  /**
+   * With `isShort`, an operation that succeeds at its first attempt gets one compact history line. `onClosed` is called
+   * when a window's file is complete.
+   */
   constructor(stage: Stage, facts: RunFacts, directory: string, isShort: boolean, onClosed: OnClosed) {
     this.#isShort = isShort;
     this.#stage = stage;
@@ -65,7 +68,7 @@ export class Windows {
     this.#onClosed = onClosed;
   }
 
-  /** The window of a new operation. Release it when the operation is over. */
+  /** Returns the window in which a new operation is recorded. Call `release` when the operation has ended. */
   enter(now: Micros): Window {
     let window = this.#current;
     if (window === null || window.operations >= OPERATIONS_MAX || now - window.openedAt > OPEN_MICROS_MAX) {

@@ -1,4 +1,7 @@
-/** The change logs of a load, as one stream. A log that fails never ends the load: `failure` says what went wrong. */
+/**
+ * Reads the change logs of all databases as one stream. If a log fails, the load continues, and `failure` holds the
+ * error.
+ */
 import { messageOf } from "../../core/fail.ts";
 import { isListed, isPattern } from "../../model/run/writes.ts";
 import type { ChangeLog, Commit } from "../../probes/tables/change-log.ts";
@@ -27,7 +30,7 @@ export class ChangeStreams implements AsyncDisposable {
   readonly found: Logs;
   readonly #opened: readonly ChangeLog[];
   readonly #streams: readonly Stream[];
-  /** The tables that the operations write, and those that were dropped or truncated. */
+  /** `#written` has the tables that the operations write. `#wiped` has the tables that were dropped or truncated. */
   readonly #written: readonly string[];
   readonly #wiped = new Set<string>();
   #dropsAskedMs = 0;
@@ -97,7 +100,9 @@ export class ChangeStreams implements AsyncDisposable {
       throw new EmptiedAtStart(this.#written);
   }
 
-  /** For each log: its commits up to this time, and those that were read beyond it. */
+  /**
+   * For each log, removes and returns the commits up to `untilMs`. Also returns the later commits, which stay queued.
+   */
   take(untilMs: number): readonly (readonly [due: readonly Commit[], later: readonly Commit[]])[] {
     return this.#streams.map(({ waiting }) => {
       const end = waiting.findIndex(({ fromMs }) => fromMs > untilMs);

@@ -25,7 +25,7 @@ export interface Suspects {
   readonly operations: number;
   /** How many extra executions these operations can explain. */
   readonly executions: number;
-  /** Their attempts after the first. */
+  /** The total number of attempts of these operations, not counting each first attempt. */
   readonly retries: number;
 }
 
@@ -40,7 +40,7 @@ export interface WindowShares {
 export interface Balance {
   /** The expected changes, summed over all windows. */
   readonly share: Share;
-  /** The changes that were counted. */
+  /** The number of changes that were actually counted. */
   readonly steps: number;
   /** The moment of the largest surplus: how many changes existed, and how many the operations could have made. */
   readonly peak: { readonly steps: number; readonly may: number };
@@ -49,9 +49,9 @@ export interface Balance {
   readonly odd: number;
   /** How many operations with an unknown outcome made no change. Each of them can hide one duplicate. */
   readonly unused: number;
-  /** When the first surplus came. */
+  /** When the counted changes first exceeded the allowed number. */
   readonly at: Micros;
-  /** About how many operations made the surplus. */
+  /** An estimate of how many operations caused the extra changes. */
   readonly operations: number;
   /**
    * False if the operations with a retry or a fault cannot explain the surplus. Something else then writes to this
@@ -131,7 +131,10 @@ export class Conservation {
     return joined([...this.#windows.values()].flatMap(({ shares }) => shares.filter(({ id }) => id === place)));
   }
 
-  /** Call it when all windows are set, with one of `places`. */
+  /**
+   * Compares the counted and the expected changes at `place`, which must be in `places`. Call this after the last
+   * `setWindow`.
+   */
   balanceAt(place: string, { takesOdd, shards }: Counting): Balance {
     const windows = [...this.#windows.values()].sort((one, other) => one.openedAt - other.openedAt);
     const shares = windows.map(({ shares: all }) => all.find(({ id }) => id === place));
@@ -142,7 +145,8 @@ export class Conservation {
     let [steps, may, at, next] = [0, 0, Infinity, 0];
     let peak = { steps, may };
     for (const second of seconds) {
-      // A window that did not judge this place sets no limit.
+      // Adds the changes that each window opened so far allows. A window without an expected count for this place
+      // allows any number.
       for (; (windows[next]?.openedAt ?? Infinity) <= second.until; next += 1)
         may += (shares[next]?.may ?? Infinity) * shards;
       steps += stepsIn(second);

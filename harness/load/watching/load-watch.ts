@@ -76,7 +76,7 @@ export class LoadWatch implements AsyncDisposable {
     listeners.push(...[this.tables, this.calls].filter((one) => one !== null));
   }
 
-  /** Call it before the first request of the load. */
+  /** Opens the change streams. Call this before the first request of the load. */
   static async open(settings: WatchSettings, context: WatchContext): Promise<LoadWatch> {
     return new LoadWatch(settings, context, await ChangeStreams.open(settings.tables));
   }
@@ -108,7 +108,9 @@ export class LoadWatch implements AsyncDisposable {
     return true;
   }
 
-  /** The events that end the history of a closed window. */
+  /**
+   * The events to append to a closed window's history: its table changes, outgoing calls, and relevant later faults.
+   */
   eventsOf(window: number): readonly Event[] {
     if (this.#isBlind) return [];
     const { sent, changed } = this.parts;
@@ -119,7 +121,8 @@ export class LoadWatch implements AsyncDisposable {
     const reading = this.tables?.readingOf(window, this.settings.tables.rules);
     const { lost } = this.streams;
     const outbound = this.calls?.outboundOf(window);
-    // A job may repeat a call because of a fault that came after the window.
+    // Includes faults from after the window closed, because they may explain why one of its background jobs repeated a
+    // call.
     const faults = sent.faultsAfter(window);
     const isAffected = outbound?.calls.some((call) => call.at > (faults[0]?.at ?? Infinity));
     return [
@@ -141,11 +144,15 @@ export class LoadWatch implements AsyncDisposable {
     ];
   }
 
-  /** Call it with each new verdict on a window, until the window is final. */
+  /**
+   * Records how many changes a window's operations are expected to make (`shares`). Call this after each new verdict on
+   * the window, until it is final.
+   */
   noteShares(window: number, shares: readonly Share[]): void {
     const { sent, conservation } = this.parts;
     const all = [...sent.operationsOf(window).values()];
-    // One attempt executes at most once, unless the service tries again by itself after a failure or a fault.
+    // How many extra executions the operation can explain: one per retry, plus one if the service may have retried
+    // internally after an error or a fault.
     const furtherOf = (one: SentOperation): number =>
       one.attempts - (one.isInterrupted || sent.hasFault(window) ? 0 : 1);
     const suspectsAmong = (some: readonly SentOperation[]): Suspects => ({

@@ -21,15 +21,15 @@ export interface PlaceFacts {
   readonly rules: TableRules;
   readonly shard: Shard;
   readonly endedAt: Micros;
-  /** The requests have varying values. */
+  /** True if the requests differ in their values, such as amounts from a data file. */
   readonly isVaried: boolean;
   /** Setups or jobs also write to this place. */
   readonly isCrowded: boolean;
   /** The place was still changing when the load ended. */
   readonly isBusy: boolean;
-  /** The load has waited for late work. */
+  /** True if the load waited for background work before it ended. */
   readonly hasWaited: boolean;
-  /** The windows have shown harm that the target file documents. */
+  /** True if the load has already seen harm that the target file documents as a known limit. */
   readonly isLimited: boolean;
 }
 
@@ -49,7 +49,7 @@ export function placeFindings(conservation: Conservation, id: string, facts: Pla
     ceilingOf(balance, facts, share.proves.twice && isAlone),
     floorOf(share, seen, facts, provesLoss),
     ...(isVaried ? [ceilingOf(loose, facts, false)] : []),
-    // Equal requests change a sum by equal amounts.
+    // Identical requests must change a sum by the same amount, so this check counts only changes of that amount.
     ...(!isVaried && share.site?.kind === "sum"
       ? [floorOf(share, seen - odd, facts, false, " by the usual amount")]
       : []),
@@ -72,7 +72,7 @@ export function placeFindings(conservation: Conservation, id: string, facts: Pla
   return facts.isLimited || count === 0 ? { ...NO_FINDINGS, limited: count } : violationOf(decision);
 }
 
-/** Why the operations may make more changes than they must. */
+/** Explains why the expected number of changes is a range, and not an exact number. */
 export function slackText({ isOptional }: Share): string {
   return isOptional ? "only some operations make one" : "the outcome of some requests is unknown";
 }
@@ -141,7 +141,7 @@ function surplusText({ share, peak }: Balance): string {
   return `found ${changesTo(share, peak.steps)}, but the operations that were sent can make at most ${countText(peak.may)}`;
 }
 
-/** Such as `2 changes to wallets.balance`. */
+/** Formats a phrase such as `2 changes to wallets.balance`. */
 function changesTo(share: Share, count?: number): string {
   const number = count === undefined ? "" : `${countText(count)} `;
   return `${number}${nounOf(share)}${count === 1 ? "" : "s"} to ${share.name}`;

@@ -1,4 +1,4 @@
-/** What the samples of the calibration say about the changes of a load. */
+/** Learns which table changes to expect during a load, from the sample requests that were sent before it. */
 import { grouped } from "../../core/grouped.ts";
 import { hasEnoughSamples, idOf, type Measure, measuresOf } from "../../judge/footprints/measures.ts";
 import type { Sample, Write } from "../../model/run/writes.ts";
@@ -23,7 +23,7 @@ export interface Comparison {
 import { timerTest } from "../../probes/tables/timers.ts";
 
 export class SampledTables {
-  /** The tables that samples wrote. */
+  /** The tables that the sample requests changed. */
   readonly written: ReadonlySet<string>;
   /** The tables into which every sample of some operation inserted a row. */
   readonly ownRows: ReadonlySet<string>;
@@ -44,7 +44,7 @@ export class SampledTables {
   readonly #isPublic: (text: string) => boolean;
   readonly #changedColumns = new Set<string>();
 
-  /** `names` must know the samples. */
+  /** `names` must already contain the markers and keys of the sample requests. */
   constructor(calibration: TableCalibration, names: OperationNames, isPublic: (text: string) => boolean) {
     this.#calibration = calibration;
     this.#names = names;
@@ -64,12 +64,15 @@ export class SampledTables {
     this.learn(commits);
   }
 
-  /** Call it with all commits. */
+  /** Records which columns these commits change. Call this for every commit of the load. */
   learn(commits: readonly Commit[]): void {
     addChangedColumns(this.#changedColumns, commits);
   }
 
-  /** Does each transaction that changed this table have the marker, or the id of what the setup made? */
+  /**
+   * Whether each sample transaction that changed this table contains the operation's marker, or the id of an object
+   * from its setup.
+   */
   isNamedBySetup(table: string, withSetup: readonly string[]): boolean {
     return this.#calibration.samples.every((sample) => {
       const { reference, endpoint, request } = sample.attempt;

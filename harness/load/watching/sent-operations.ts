@@ -25,7 +25,7 @@ export interface SentOperation {
   until: Micros;
   attempts: number;
   open: number;
-  /** A request got no response, or a server error. */
+  /** True if any request of the operation got a server error or no response. */
   isInterrupted: boolean;
 }
 
@@ -38,11 +38,11 @@ export interface AttemptListener {
 }
 
 interface Tail {
-  /** By marker. */
+  /** The window's operations, keyed by marker. */
   readonly operations: Map<string, SentOperation>;
   readonly open: Map<string, Attempt>;
   offset: number;
-  /** Undefined until its first line is written. */
+  /** The time of the window's first event. Undefined while its file is empty. */
   openedAt?: Micros;
   /** The time of the window's last fault event, or -1 if it has none. */
   faultAt: Micros;
@@ -102,7 +102,7 @@ export class SentOperations {
     return this.#tails.get(this.windowOf(marker) ?? 0)?.operations.get(marker);
   }
 
-  /** Reads what is new in the windows that began before this time. */
+  /** Reads the new lines in the files of all windows that began before `time`. */
   readUntil(time: Micros): void {
     for (const [window, tail] of this.#tails) if (!tail.isComplete) this.#read(window, tail);
     while ((this.#tails.get(this.#count)?.openedAt ?? 0) < time && existsSync(this.#pathOf(this.#count + 1))) {
@@ -113,7 +113,7 @@ export class SentOperations {
     }
   }
 
-  /** Call it for a closed window, before the judge adds to its file. */
+  /** Reads a closed window's file to its end. Call this before the judge appends to that file. */
   complete(window: number): void {
     while (this.#count < window) this.readUntil((this.#tails.get(this.#count)?.openedAt ?? 0) + 1);
     const tail = this.#tails.get(window);

@@ -40,7 +40,7 @@ export class StreamedCalls implements AttemptListener {
   #waiting: EndedCall[] = [];
   #refusedHosts: readonly string[] = [];
   #untiedAt: Micros = -1;
-  /** The windows whose verdict assumes that the load has no fault. */
+  /** The windows that were judged before any fault. They are judged again once a fault is injected. */
   readonly #calmWindows = new Set<number>();
 
   constructor(settings: CallSettings, parts: WatchParts) {
@@ -113,7 +113,7 @@ export class StreamedCalls implements AttemptListener {
     };
   }
 
-  /** Frees what belongs to windows that `SentOperations` has forgotten. */
+  /** Frees the calls and ids of the windows that `SentOperations` has already dropped. */
   forget(): void {
     const { sent } = this.#parts;
     const isOld = (marker: string): boolean => sent.isForgotten(sent.windowOf(marker) ?? Infinity);

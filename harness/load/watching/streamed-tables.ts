@@ -19,7 +19,7 @@ import type { WatchParts } from "./watch-parts.ts";
 
 export class StreamedTables implements AttemptListener {
   readonly sampled: SampledTables;
-  /** Tables that no sample wrote, and whose changes name no operation. */
+  /** Tables that no sample request wrote, and whose changes cannot be matched to an operation. */
   readonly unexplained = new Set<string>();
   readonly #parts: WatchParts;
   readonly #names: OperationNames;
@@ -28,7 +28,7 @@ export class StreamedTables implements AttemptListener {
   /** The owner of each row whose short id a setup returned. Null if several setups returned that id. */
   readonly #setupRows = new Map<string, string | null>();
   readonly #places: ReadonlyMap<string, readonly Measure[]>;
-  /** By window and by marker, in the order of the log. */
+  /** The changes that were matched to an operation, keyed by window and then by marker, in log order. */
   readonly #tied = new Map<number, Map<string, OwnedChange[]>>();
 
   constructor(calibration: TableCalibration, shapes: readonly TableShape[], parts: WatchParts) {
@@ -106,7 +106,7 @@ export class StreamedTables implements AttemptListener {
     return { written: writtenBy(operations), untied: [], ofLoad, quiet: true, omitted: [], samples, rules };
   }
 
-  /** Frees what belongs to windows that `SentOperations` has forgotten. */
+  /** Frees the changes and ids of the windows that `SentOperations` has already dropped. */
   forget(): void {
     const { sent } = this.#parts;
     const isOld = (marker: string): boolean => sent.isForgotten(sent.windowOf(marker) ?? Infinity);
@@ -140,14 +140,16 @@ export class StreamedTables implements AttemptListener {
       const span = this.#spanOf(commit);
       const isLate = own.some(({ change }) => late.has(change));
       for (const write of writesOf(own)) {
-        // A compensation may delete the row that an earlier transaction inserted.
+        // Counts an unexpected delete as undoing an insert, because a compensating transaction may remove an earlier
+        // row.
         const isRemoval = write.kind === "deleted" && !places.has(idOf(write));
         const place = idOf(isRemoval ? { table: write.table, kind: "rows" } : write);
         const measures = places.get(place);
         if (measures === undefined || (isRemoval && measures.some(({ isTransient }) => isTransient))) continue;
         const [found, steps] = isRemoval ? (["undone", 1] as const) : stepsOf(write, measures, commit);
         const kind = found === "undone" && write.kind === "sum" && this.#parts.sent.hasBothSigns ? "odd" : found;
-        // One update may add the amounts of several equal requests.
+        // Counts an unusual amount as several changes if it fits, because one update may apply several identical
+        // requests.
         const merged = kind === "odd" && this.#parts.sent.varied.size === 0 ? stepCountOf(write, measures, true) : null;
         conservation.count(place, kind === "usual" && isLate ? "late" : kind, span, Math.max(steps, merged ?? 0));
         if (kind === "usual" && steps > 0) this.#parts.noteWork(place, span.until);

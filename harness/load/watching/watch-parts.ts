@@ -12,7 +12,7 @@ export interface WatchParts {
   readonly withSetup: readonly string[];
   readonly sent: SentOperations;
   readonly conservation: Conservation;
-  /** The windows that got a change or a call since their last reading. */
+  /** The windows that got a new table change or outgoing call since they were last judged. */
   readonly changed: Set<number>;
   /**
    * Records that the service worked for an operation at this time. For work that matches no operation, `place` is a

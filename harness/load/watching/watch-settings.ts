@@ -32,7 +32,7 @@ export interface CallSettings {
   readonly outlastsFaults: boolean;
   /** The dependencies that were called during calibration. */
   readonly called: readonly string[];
-  /** The routes that setups or jobs call too. */
+  /** The dependency routes that setups or background jobs also call. */
   readonly crowded: readonly string[];
 }
 

@@ -33,7 +33,9 @@ const BUSY_NOISE_MS = 10;
 /** A retry within this time counts as immediate. The time covers a new connection and a request. */
 const AT_ONCE_MS = 25;
 
-/** For each round and route: the requests that got the fault, and the retry after the last of them. */
+/**
+ * Builds one retry chain per round and route: the requests that got `fault`, and the retry that followed the last one.
+ */
 export function chainsOf(rounds: readonly Round[], fault: ResponseFault): readonly (readonly ClientRequest[])[] {
   return rounds.flatMap(({ requests }) =>
     [...grouped(requests, ({ route }) => route).values()].flatMap((sent) => {
@@ -56,7 +58,7 @@ export function wasBusy(rounds: readonly Round[]): boolean {
   return mean(rounds.map(({ end }) => end?.slowdown ?? 1)) > BUSY_SLOWDOWN;
 }
 
-/** Is the last wait of a chain longer than an early one, on average? */
+/** Tests whether the client backs off: on average, the last wait of a retry chain must be longer than an early wait. */
 export function growthIn(all: readonly Waits[], isBusy = false): Sign {
   const chains = all.filter(({ length }) => length >= 2);
   if (chains.length === 0) return "unseen";
@@ -74,7 +76,7 @@ function growthFrom(early: number, chains: readonly Waits[]): Sign {
   const gains = chains.map((waits) => (waits.at(-1) ?? 0) - (waits[early] ?? 0));
   const gain = mean(gains);
   const error = Math.sqrt(mean(gains.map((one) => (one - gain) ** 2)) / (chains.length - 1));
-  // Close to Student's t for 99.9 %, one-sided.
+  // The confidence margin. The factor approximates Student's t for a one-sided test at 99.9 %.
   const margin = (3 + 16 / (chains.length - 1)) * error;
   const isLast = chains.length >= CHAINS_MAX;
   if (gain > wait / 10 + NOISE_MS && gain > (isLast ? 3 * error : margin)) return "present";
@@ -83,7 +85,7 @@ function growthFrom(early: number, chains: readonly Waits[]): Sign {
   return gain + margin < wait * GROWTH_MIN + NOISE_MS ? "absent" : "open";
 }
 
-/** Does the same wait differ from chain to chain by more than the noise of the machine? */
+/** Tests for jitter: the wait before the same retry must vary between chains by more than the measurement noise. */
 export function jitterIn(all: readonly Waits[], isBusy = false): Sign {
   const chains = all.filter(({ length }) => length >= 1);
   if (chains.length === 0) return "unseen";

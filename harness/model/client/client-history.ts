@@ -1,4 +1,7 @@
-/** The lines of `history.ndjson` for a client. They hold no header and no body, only keys, markers, and digests. */
+/**
+ * The events in `history.ndjson` for a test of a client. They store keys, operation markers, and digests, but no
+ * headers or bodies.
+ */
 
 import { grouped } from "../../core/grouped.ts";
 import type { Contract } from "../target/contract.ts";
@@ -9,7 +12,10 @@ import type { ResponseFault, ResponseKind } from "./response-fault.ts";
 /** The scenario that every run executes first. It shows what the client does when nothing fails. */
 export const UNDISTURBED = "undisturbed";
 
-/** What a run does to one request. `kill-*` kills the client while it waits. Only `stutter` sends duplicates. */
+/**
+ * A fault that is injected into one request. `kill-*` kills the client while it waits for the response. `copy-*`
+ * duplicates the request, and only the command `stutter` uses it.
+ */
 export type PlacedFault = ResponseFault | "kill-before-effect" | "kill-after-effect" | "copy-later" | "copy-at-once";
 
 export interface ClientScenarioFacts {
@@ -27,7 +33,7 @@ export interface ClientFacts {
   /** The start of the run as a Unix time. All other times are relative to it. */
   readonly startedAtMs: number;
   readonly version: string;
-  /** The command line that repeats this run. Further options go between its two parts. */
+  /** The command line that repeats this run, split in two at the position where more options can be inserted. */
   readonly command: readonly [string, string];
   readonly contract: Contract;
   readonly key: Place;
@@ -37,7 +43,7 @@ export interface ClientFacts {
   readonly scenarios: readonly ClientScenarioFacts[];
 }
 
-/** The response of the real API behind `stutter`. */
+/** A response of the real API, to which the `stutter` proxy forwards requests. */
 export interface ApiResponse {
   /** Null if the API did not respond. */
   readonly status: number | null;
@@ -52,14 +58,14 @@ export interface ClientRequest {
   /** Which start of the client sent the request: 0, or 1 after a kill and a restart. */
   readonly life: number;
   readonly arrivedAt: Micros;
-  /** Taken before the response is written, so that a wait is never measured too short. */
+  /** The time right before the response is written, so that the client's next wait is never underestimated. */
   readonly answeredAt: Micros;
   /** Method and path, with `*` for each id. */
   readonly route: string;
   readonly key: string | null;
   /** The API would not accept this key. */
   readonly isMalformed?: true;
-  /** For a request without a key: the place of a value that looks like a key. */
+  /** If the request has no key in the expected location: where else it has a value that looks like a key. */
   readonly keyElsewhere?: Place;
   readonly reference: string | null;
   /** A digest that is equal for requests with the same meaning. */

@@ -1,6 +1,6 @@
 /**
- * The keys of a client file: how to start a program that calls an API, and how that API looks to it. The descriptions
- * are published in `docs/reference/client-file.md`.
+ * The schema of a client file. It says how to start the client under test, and how the mock API responds. The
+ * descriptions are published in `docs/reference/client-file.md`.
  */
 import { z } from "zod";
 import { type Contract, contractOverridesSchema, LEVELS, status } from "../target/contract.ts";

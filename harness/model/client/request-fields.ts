@@ -4,7 +4,10 @@
 import { visit } from "jsonc-parser";
 import { parseJson, pointerTo } from "../../core/json.ts";
 
-/** Each value is JSON text. A body that is neither JSON nor a form is one text at the pointer "". */
+/**
+ * Maps each JSON pointer to its value as JSON text. A body that is neither JSON nor a form has one entry, with the
+ * empty pointer.
+ */
 export type Fields = ReadonlyMap<string, string>;
 
 export function bodyFields(body: string, contentType: string): Fields {
@@ -16,7 +19,7 @@ export function bodyFields(body: string, contentType: string): Fields {
   return new Map([["", JSON.stringify(boundary === undefined ? body : body.replaceAll(boundary, ""))]]);
 }
 
-/** `a[b]=1` is the field `/a/b`. */
+/** Parses a URL-encoded form. For example, `a[b]=1` becomes the field `/a/b`. */
 export function formFields(form: string): Fields {
   const fields = new Map<string, string>();
   for (const [name, value] of new URLSearchParams(form)) {

@@ -1,4 +1,4 @@
-/** The faults that the test processor can inject into one request of a client, instead of a normal response. */
+/** The faults that the mock payment processor can inject into one request of a client, instead of a normal response. */
 
 /** Each fault, as `idemproof serve --help` explains it. */
 export const RESPONSE_FAULTS = {
@@ -24,5 +24,8 @@ export function isResponseFault(name: unknown): name is ResponseFault {
   return typeof name === "string" && Object.hasOwn(RESPONSE_FAULTS, name);
 }
 
-/** What a response tells a client. `success` and `refusal` are final. `unanswered`: it got no whole response. */
+/**
+ * The meaning of a response for the client. `success` and `refusal` are final. `unanswered` means that no complete
+ * response arrived.
+ */
 export type ResponseKind = "success" | "refusal" | "conflict" | "error" | "unanswered";

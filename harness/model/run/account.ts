@@ -1,4 +1,4 @@
-/** The ledger of the environment's processor: every call that it received, and every charge that it made. */
+/** The ledger of the mock payment processor: every call that it received, and every charge that it made. */
 
 export type ChargeStatus = "succeeded" | "declined";
 
@@ -14,8 +14,12 @@ export interface Charge {
 }
 
 /**
- * The result of a call. `charged` and `declined` are decisions, and `replayed` repeats one. `mismatch` and `in-flight`
- * refuse a key. `failed` is a 5xx, or no response. `found` and `unknown` are the results of a status query.
+ * The result of a call to the mock processor:
+ * - `charged`, `declined`: it decided on a new charge.
+ * - `replayed`: it repeated an earlier decision.
+ * - `mismatch`, `in-flight`: it rejected the idempotency key.
+ * - `failed`: it returned a 5xx, or no response.
+ * - `found`, `unknown`: the results of a status query.
  */
 export type CallResult =
   | "charged"

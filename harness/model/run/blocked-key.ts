@@ -1,17 +1,20 @@
-/** What the stores showed about a key whose client gave up. It holds no text of any row. */
+/**
+ * The stored state of an idempotency key that stayed blocked until its client stopped retrying. It contains no row
+ * contents.
+ */
 import type { Micros } from "../target/operation.ts";
 
 export interface BlockedKey {
   readonly operation: string;
   /** When the client gave up. Later attempts are the final retries at the end of the run. */
   readonly gaveUpAt: Micros;
-  /** Left out if no watched row holds the key. */
+  /** Absent if no row of the watched tables contains the key. */
   readonly claim?: Claim;
   /** How far the timestamps in the key's rows were backdated before the final retries. Absent if they were not. */
   readonly agedMs?: number;
 }
 
-/** The rows that hold a key. */
+/** Describes the database rows that contain an idempotency key. */
 export interface Claim {
   /** The table of the rows. If one row has an expiry, this is the table of that row. */
   readonly table: string;

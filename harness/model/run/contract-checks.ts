@@ -1,4 +1,7 @@
-/** The scenarios in the history of a journey that check its contract, and the invariants that judge them. */
+/**
+ * Identifies the scenarios that check the idempotency contract on a journey's routes, and lists the invariants that
+ * judge them.
+ */
 import type { History } from "./history.ts";
 import type { InvariantId } from "./invariant.ts";
 import { isKeySituation } from "./key-checks.ts";
@@ -8,7 +11,7 @@ export function isKeyCheck(history: Pick<History, "run" | "scenario">): boolean 
   return history.run.checksContract === true && isKeySituation(situationOf(history));
 }
 
-/** The scenario's id without the shard number that merging reports appends. */
+/** Returns the scenario's id without the `@` and shard number, which are appended when reports are merged. */
 export function situationOf({ scenario }: Pick<History, "scenario">): string {
   return scenario.id.replace(/@.*/, "");
 }

@@ -1,6 +1,6 @@
 /**
- * What the environment can do to a running target. A control is missing if the environment did not start the part that
- * it needs.
+ * The actions that faults use on a running service, such as killing a replica. An action is absent if Idemproof did not
+ * start the component that it needs.
  */
 import type { LinkName, ProcessorBehaviour } from "./fault.ts";
 import type { StatementFault } from "./statement-fault.ts";
@@ -10,15 +10,17 @@ export interface Controls {
   readonly pause?: (replica: number) => Promise<void>;
   readonly resume?: (replica: number) => Promise<void>;
   readonly kill?: (replica: number) => Promise<void>;
-  /** Kills the command that runs with the addresses of this replica. Resolves to whether there was one. */
+  /**
+   * Kills the operation's command that runs with this replica's addresses. Resolves to false if no command was running.
+   */
   readonly killCommand?: (replica: number) => Promise<boolean>;
   /** Asks a replica to end (SIGTERM), and kills it if that takes too long. Resolves when it has ended. */
   readonly stop?: (replica: number) => Promise<void>;
   /** Starts a replica with these additional environment variables. Resolves when it is ready. */
   readonly restart?: (replica: number, env?: Variables) => Promise<void>;
-  /** The variables that make a replica another version of the target (`start.redeploy`). */
+  /** The environment variables that start a replica as another version of the service (`start.redeploy`). */
   readonly redeployed?: Variables;
-  /** Missing where the machine has no libfaketime. */
+  /** Absent if libfaketime is not installed. */
   readonly skewedClock?: SkewedClock;
   /** Returns null if the link does not go through Toxiproxy. */
   readonly link?: (name: LinkName, replica: number) => FaultyLink | null;
@@ -34,9 +36,9 @@ export interface Controls {
   ) => Promise<() => Promise<Injection>>;
   readonly workers?: WorkerControls;
   readonly database?: DatabaseControls;
-  /** For a SQLite file of the environment, if the target has no `database`. */
+  /** Controls the service's SQLite file. Used only if the target has no `database`. */
   readonly sqlite?: SqliteControls;
-  /** The store in which a target keeps its keys, where that is not PostgreSQL. */
+  /** Controls the store of the idempotency keys, if that store is not PostgreSQL. */
   readonly store?: StoreControls;
   /**
    * Controls for a single database, by its name in the target file. `database` and `store` affect all databases at
@@ -101,14 +103,17 @@ export interface DatabaseControls {
   crash?(): Promise<Cure>;
   /** Prepares `failOnce`. Until the returned function is called, every write and commit checks whether it must fail. */
   readyToFail(error: DatabaseError, own?: OwnWrites): Promise<Cure>;
-  /** One write or commit fails: the next one, or the n-th from now on (`moment`, from 1). */
+  /** Makes one write or commit fail. `moment` selects it, counted from 1 starting now. The default is the next one. */
   failOnce(moment?: number, own?: OwnWrites): Promise<() => Promise<Injection>>;
   /** Blocks every statement on the target's tables until the returned function is called. */
   lockTables(): Promise<() => Promise<Injection>>;
 }
 
 export interface SqliteControls extends Pick<DatabaseControls, "failOnce"> {
-  /** Prepares `failOnce`. It calls `send` twice, for one plain request each time. */
+  /**
+   * Prepares `failOnce` by observing what a request writes. It calls `send` twice, and each call must send one
+   * fault-free request.
+   */
   learnWrites(send: () => Promise<unknown>): Promise<void>;
   /** An alternative to `learnWrites`: makes `failOnce` refuse this write, if the SQLite file has its table. */
   chooseWrite(write: SqliteWrite): Promise<void>;
@@ -119,7 +124,7 @@ export interface SqliteWrite {
   readonly verb: "insert" | "update" | "delete";
 }
 
-/** Where the requests of an operation write. Names of tables are in lower case and have no schema. */
+/** The tables that an operation's requests write. The names are in lower case and have no schema. */
 export interface WrittenTables {
   /** Null if the requests call a database function, which may write to any table. */
   readonly all: readonly string[] | null;

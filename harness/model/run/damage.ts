@@ -1,4 +1,7 @@
-/** What a failed trial of a journey has damaged. It ranks failures, and never decides whether a trial fails. */
+/**
+ * Classifies the damage that a failed trial caused. The class is used only to rank failures, and never decides whether
+ * a trial fails.
+ */
 
 /** The kinds of damage, worst first. */
 export const DAMAGES = [

@@ -10,7 +10,7 @@ export interface Deadline {
   readonly slack: number;
 }
 
-/** Services round their times to minutes, so no finer difference counts. */
+/** Smaller differences between deadlines are ignored, because services round their times to minutes. */
 export const FINEST_SECONDS = 60;
 
 export function isSameDeadline(one: Deadline, other: Deadline): boolean {

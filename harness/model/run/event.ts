@@ -1,6 +1,6 @@
 /**
- * One line of `history.ndjson`. Verdicts depend only on events, so everything that the judge needs is an event, even
- * the ground truth.
+ * An event is one line of `history.ndjson`. Verdicts depend only on events, so events record everything that the judge
+ * needs, including the effects read from the stores (the ground truth).
  */
 
 import type { Contract, ResponsePattern, Statuses } from "../target/contract.ts";
@@ -28,7 +28,7 @@ import type { Spending } from "./spending.ts";
 import type { Trace } from "./trace.ts";
 import type { TableReading } from "./writes.ts";
 
-/** What a run knew about its target when it began, without secrets. */
+/** The configuration of a run and its target at the start, without secrets. */
 export interface RunFacts {
   readonly runId: string;
   readonly seed: number;
@@ -37,21 +37,28 @@ export interface RunFacts {
   readonly target: string;
   /** The command line that repeats this run. */
   readonly command: string;
-  /** What `replay` needs. Left out if the run was not started from the command line, and by early versions. */
+  /**
+   * The settings that `replay` needs. Absent in older histories, and if the run was not started from the command line.
+   */
   readonly recipe?: ReplaySettings;
-  /** Only with `--shard`. */
+  /** Set only if the run used `--shard`. */
   readonly shard?: ShardStart;
   /** The run comes from `explore`, which passes only if it ran interleavings. Absent in older histories. */
   readonly explores?: true;
   readonly urls: readonly string[];
-  /** Idemproof did not start the target, so `urls` still lead to it after the run. Left out by older releases. */
+  /**
+   * The service keeps running at `urls` after the run, because Idemproof did not start it. Absent in older histories.
+   */
   readonly outlivesRun?: true;
   readonly callers: readonly string[];
-  /** The names of each caller's headers, for curl lines. Their values are secrets. */
+  /** The header names of each user, for the curl commands in reports. The values are secret, so they are not stored. */
   readonly callerHeaders: Readonly<Record<string, readonly string[]>>;
   readonly endpoints: Readonly<Record<string, EndpointFacts>>;
   readonly contract: Contract;
-  /** Which sources of ground truth the target has. `downstream`: it uses the environment's processor. */
+  /**
+   * Which sources can show what the service really did. `downstream` is true if the service calls the mock payment
+   * processor.
+   */
   readonly books: {
     readonly effects: boolean;
     readonly records: boolean;
@@ -60,23 +67,23 @@ export interface RunFacts {
   };
   /** The names of the user-defined `rules`. Absent if the target file has none. */
   readonly rules?: readonly string[];
-  /** Left out if the target file names none. */
+  /** Absent if the target file has no dependencies. */
   readonly dependencies?: Readonly<Record<string, DependencyFacts>>;
   /** Notes from the fault-free requests before the first scenario. Absent if there are none. */
   readonly notes?: readonly string[];
-  /** The operations are deliveries of messages. Left out for requests of clients. */
+  /** The service receives messages, such as webhooks. Absent if its operations are client requests. */
   readonly isReceiver?: true;
   /** The run tests only groups of related messages. */
   readonly isRelated?: true;
   /** The kinds of the run's groups of related messages. Absent in older histories. */
   readonly groupKinds?: readonly GroupKind[];
-  /** Only for journeys: the target file names the contract, so their keyed routes get its checks. */
+  /** Only for journeys: the target file names an idempotency contract, so routes with a key are checked against it. */
   readonly checksContract?: true;
   /** Set for a message receiver if no group in its target file has `inOrder`. Absent in older histories. */
   readonly lacksOrder?: true;
   /** The names of a receiver's deliveries that belong to no group, if there are several. */
   readonly unrelated?: readonly string[];
-  /** The routes of `untested` that no part of the target file tests. Left out if there are none. */
+  /** The routes that the target file lists under `untested` and does not test elsewhere. Absent if there are none. */
   readonly untested?: readonly string[];
   /** Harms that the publisher of the target documents as known limits. Absent if there are none. */
   readonly limits?: readonly Limit[];
@@ -97,7 +104,7 @@ export interface EndpointFacts {
   readonly invalidStatus: Statuses;
   /** Responses that refuse the request although their status is one of `success`. */
   readonly refused?: readonly ResponsePattern[];
-  /** Left out if the operation is done when its response is sent. */
+  /** Describes an operation that continues after its response. Absent if the operation is complete when it responds. */
   readonly pending?: Pending;
   /** The operation has a request that fails by design after its charge. */
   readonly isCompensated?: true;
@@ -113,13 +120,16 @@ export interface EndpointFacts {
    * Maps each effect column to the response field with the same value. Null means the top-level field of the same name.
    */
   readonly answer: Readonly<Record<string, string>> | null;
-  /** What one plain request adds to the totals. Left out if nothing, or if this is unknown. */
+  /**
+   * How much one fault-free request adds to the `totals` of the target file. Absent if it adds nothing, or if this is
+   * unknown.
+   */
   readonly totals?: PlainTotals;
-  /** What one plain request writes before it responds. Empty or left out if this is unknown. */
+  /** The writes that one fault-free request makes before it responds. Empty or absent if they are unknown. */
   readonly writes?: readonly PlainWrite[];
   /** How long the handler takes when a request asks it to be slow. Null if the handler does not support that. */
   readonly slowMs: number | null;
-  /** Each operation acts on a resource of its own, so their requests differ in more than marker and key. */
+  /** A setup step gives each operation its own resource, so requests differ in more than their marker and key. */
   readonly hasSetup?: true;
   /**
    * How long the receiver must accept a signature. Absent if the signature has no timestamp, and in older histories.
@@ -132,22 +142,22 @@ export interface EndpointFacts {
    * never sent.
    */
   readonly keylessContract?: Contract;
-  /** The operation calls the processor. */
+  /** The operation calls the payment processor. */
   readonly isDownstream?: boolean;
   /** The dependency call that counts as this operation's call to the payment processor. */
   readonly mainCall?: MainCall;
-  /** The operation without its key layer, for comparison in a bench. */
+  /** This is the variant of the operation without idempotency handling. Benchmarks use it as their baseline. */
   readonly isBaseline?: boolean;
 }
 
-/** The totals after a plain request that was sent once. */
+/** The totals after one fault-free request without retries. */
 export interface PlainTotals {
   /** The result of `requestWithoutNames` for that request. A request with another body may give different totals. */
   readonly request: string;
   readonly columns: Readonly<Record<string, string>>;
 }
 
-/** Something that really happened, as the target's ground truth shows it. */
+/** An observed effect of an operation, such as a row in the service's database. */
 export interface Effect {
   readonly operation: string;
   readonly columns: Readonly<Record<string, string>>;
@@ -179,22 +189,22 @@ export interface RaceReceipt {
   readonly replicas: readonly number[];
 }
 
-/** What one reading of the ground truth showed. */
+/** A snapshot of the ground truth: the effects, key records, and totals that really exist. */
 export interface GroundTruthReading {
   /** Null if the target has no source for its effects. */
   readonly effects: readonly Effect[] | null;
   readonly records: readonly KeyRecord[] | null;
   /** The totals of each operation, by column. Absent if the target file has no `totals`. */
   readonly totals?: readonly Effect[];
-  /** What the environment's processor did during this run. Left out if the target does not use it. */
+  /** The calls and charges of the mock payment processor during this run. Absent if the service does not use it. */
   readonly account?: Account;
-  /** Two readings in a row were equal, and no request was in flight. */
+  /** The state was stable: two consecutive snapshots were equal, and no request was in flight. */
   readonly quiet: boolean;
   /** Why the ground truth could not be read, or null. */
   readonly failure: string | null;
   /** Why `effects` may be incomplete. An incomplete list can prove a duplicate, but not a loss. */
   readonly partial?: string;
-  /** The key of the target file whose query has failed. */
+  /** The setting in the target file whose query failed. */
   readonly failedSource?: "effects" | "records" | "totals";
 }
 
@@ -214,11 +224,11 @@ export interface LoadSetup {
   readonly values: Readonly<Record<string, string>> | null;
 }
 
-/** A message of a load that followed the request of an operation, such as an event of Stripe. */
+/** A message that a load test sent after an operation's request, such as a Stripe event. */
 export interface SentFollowUp {
   /** The marker of the operation. */
   readonly reference: string;
-  /** The type of the event, or the name of the member. */
+  /** The event type, or the name of the message in its group. */
   readonly name: string;
   /** Rows and calls that contain one of these ids belong to the operation. */
   readonly ids: readonly string[];
@@ -232,8 +242,8 @@ export interface SentFollowUp {
 export type Ending = "done" | "interrupted" | "target-lost" | "failed";
 
 /**
- * An environment: one running instance of the target with its own database. `calm` is the fault-free one. In the
- * others, processes are killed and connections are cut.
+ * The name of an environment, which is one running instance of the service with its own database. `calm` gets no
+ * faults. In the others, processes are killed and connections are cut.
  */
 export type StageName = "calm" | `faulty-${number}`;
 
@@ -247,9 +257,9 @@ export type Event =
       readonly title: string;
       readonly requirement: string;
       readonly exercises: readonly string[];
-      /** Only for `fuzz`. */
+      /** The generated sequences. Set only by `fuzz`. */
       readonly batch?: Batch;
-      /** Default: `calm`. */
+      /** The environment that runs the scenario. Default: `calm`, which gets no faults. */
       readonly stage?: StageName;
     }
   | {
@@ -271,7 +281,7 @@ export type Event =
       readonly state: "skipped";
       readonly title: string;
       readonly reason: string;
-      /** Left out by older releases. */
+      /** The category of the skip. Absent in older histories. */
       readonly kind?: SkipKind;
       /** The environment lacks something that the scenario needs. Left out if the scenario was skipped on purpose. */
       readonly isLacking?: boolean;
@@ -307,7 +317,7 @@ export type Event =
       readonly scenario: string;
       /** Distinguishes faults of the same kind. */
       readonly id?: string;
-      /** The kind of fault, such as `latency`. It decides what the fault can explain. */
+      /** The kind of fault, such as `latency`. It determines which errors the judge accepts as caused by the fault. */
       readonly fault: string;
       /** The name of the fault in reports. Default: `fault`. */
       readonly label?: string;
@@ -360,20 +370,23 @@ export type Event =
   | { readonly type: "trace"; readonly at: Micros; readonly scenario: string; readonly trace: Trace }
   | { readonly type: "recovery"; readonly at: Micros; readonly scenario: string; readonly check: RecoveryCheck }
   | {
-      /** The times in which the machine lacked CPU, in order. `isStall`: Idemproof itself did not run at all. */
+      /**
+       * Lists the periods in which the machine lacked CPU, in order. `isStall` means that Idemproof's own process did
+       * not run at all.
+       */
       readonly type: "busy";
       readonly at: Micros;
       readonly spans: readonly { readonly from: Micros; readonly until: Micros; readonly isStall?: true }[];
     }
   | {
-      /** One step of a request at the store, during an interleaving. */
+      /** Records one statement that a request sent to the store during an interleaving. */
       readonly type: "statement";
       readonly at: Micros;
       readonly attemptId: string;
       readonly replica: number;
       /** The statement without its values, or `commit`. */
       readonly text: string;
-      /** Such as `INSERT 0 1`, or the error. */
+      /** The store's reply, such as `INSERT 0 1`, or its error. */
       readonly result: string;
       /** The statement waited for a lock that the other request held. */
       readonly hasWaited?: true;
@@ -385,14 +398,14 @@ export type Event =
       readonly scenario: string;
       readonly endpoint: string;
       readonly start: InterleavingStart;
-      /** From 1, among the interleavings with this endpoint and this start. */
+      /** The position, counted from 1, among the interleavings with the same `endpoint` and `start`. */
       readonly number: number;
       readonly switches: number;
       /** Which request continued at each point where both could. */
       readonly sides: readonly Side[];
-      /** Every step, for `replay`. Earlier releases have only `sides`. */
+      /** All steps of the interleaving, so that `replay` can repeat it. Older histories have only `sides`. */
       readonly moves?: readonly string[];
-      /** The first and the second request. */
+      /** The attempt ids of the two interleaved requests. */
       readonly attempts: readonly string[];
     }
   | {
@@ -403,9 +416,9 @@ export type Event =
       readonly endpoint: string;
       readonly start: InterleavingStart;
       readonly played: number;
-      /** Interleavings that are known and were not run. */
+      /** The number of known interleavings that were not run. */
       readonly left: number;
-      /** Every interleaving with at most this many switches was run. Null: every interleaving. */
+      /** All interleavings with at most this many context switches were run. Null if all were run, without a limit. */
       readonly switches: number | null;
       /** Why no interleaving could run, or why some of them are weaker evidence. */
       readonly reason?: string;
@@ -446,13 +459,16 @@ export type Event =
       readonly at: Micros;
       readonly ending: Ending;
       readonly message: string | null;
-      /** Only with `failed`: Idemproof itself stopped while the environment was intact, so the violations so far count. */
+      /**
+       * Set only if `ending` is `failed`. The error was in Idemproof and the environment was intact, so earlier
+       * violations still count.
+       */
       readonly keepsFailures?: true;
-      /** By how much the machine's wall clock was changed during the run, in milliseconds. Left out: unknown. */
+      /** How far the machine's wall clock was adjusted during the run, in milliseconds. Absent if unknown. */
       readonly clockSetMs?: number;
       /** When a part of the environment, such as its database, became unavailable. Absent if no loss is known. */
       readonly lostAt?: Micros;
-      /** The environments in which a replica did not start again after a fault. Left out: none. */
+      /** The environments in which a replica failed to restart after a fault. Absent if there are none. */
       readonly failedRestarts?: readonly StageName[];
       /** What the sandbox blocked during the run. Left out if it blocked nothing. */
       readonly notes?: readonly string[];

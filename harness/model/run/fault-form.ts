@@ -1,4 +1,7 @@
-/** The special forms of a journey's faults. A service often handles each of them in code of its own. */
+/**
+ * Special variants of the faults in a journey, such as a deadlock or a 429. A service often has separate handling code
+ * for each.
+ */
 
 /**
  * `name` becomes part of trial names in files of known failures, so it must never change.

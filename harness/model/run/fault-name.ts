@@ -47,7 +47,7 @@ const WORKER_FAULTS: Readonly<Record<string, string>> = {
   "worker-error": "an injected error in",
 };
 
-/** Such as "`insert into orders` in mysql ends in a deadlock". */
+/** Describes a fault at a statement, such as "`insert into orders` in mysql ends in a deadlock". */
 export function statementClause(fault: string, place: string): string {
   if (fault === "write-refused") return `the database refuses ${place}`;
   return fault === "reply-lost" ? `the reply to ${place} is lost` : `${place} ends in ${faultName(fault)}`;

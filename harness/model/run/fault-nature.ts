@@ -21,7 +21,7 @@ export interface FaultNature {
   readonly firesOnce: boolean;
   /** The client can be left without a response, although the request was executed. */
   readonly losesResponses: boolean;
-  /** The request that holds a key is gone or paused, so the key stays claimed until its lease ends. */
+  /** The fault can end or pause the request that claimed a key. The key then stays claimed until its lease expires. */
   readonly removesHolder: boolean;
   /**
    * The fault closes database connections. A later request may get a dead one from the pool and fail with a server
@@ -51,7 +51,10 @@ const DATABASE: FaultNature = {
   cutsConnections: false,
   keepsLocks: false,
 };
-/** A link belongs to one replica. Whether database connections end depends on which link it is. */
+/**
+ * Network faults affect a link of one replica. The function `cutsConnections` checks whether they close database
+ * connections, because that depends on the link.
+ */
 const LINK: FaultNature = { ...DATABASE, reach: "replica", keepsLocks: true };
 const LOSSY_LINK: FaultNature = { ...LINK, losesResponses: true };
 
@@ -104,7 +107,10 @@ export function natureOf(fault: string): FaultNature | null {
   return Object.hasOwn(FAULT_NATURES, fault) ? FAULT_NATURES[fault as FaultName] : null;
 }
 
-/** A fault of a link cuts store connections if the link leads to the database and loses data. */
+/**
+ * Whether the fault closes connections to the store. A network fault does so if it loses data on the link to the
+ * database.
+ */
 export function cutsConnections({
   fault,
   link,

@@ -1,6 +1,6 @@
-/** A fault as a plan names it: what is injected, where, and when. */
+/** The fault steps of a plan. Each says which fault to inject, where, and when. */
 
-/** What the test processor does with one call when a fault tells it to. */
+/** How the mock payment processor handles a call during a fault. */
 export type ProcessorBehaviour =
   /** Refuses the charge permanently. */
   | { readonly do: "decline" }
@@ -23,29 +23,29 @@ export type ProcessorBehaviour =
   | { readonly do: "throttle-before" | "busy-before" }
   /** Only for dependencies: a 400, as for a call that fails validation. The call has no effect, and its key stays free. */
   | { readonly do: "refuse-before" }
-  /** Charges and responds this much later. */
+  /** Charges, and delays the response by `ms`. */
   | { readonly do: "late"; readonly ms: number };
 
-/** The moment at which an operation passes a phase for the n-th time, in any of its attempts and in any process. */
+/**
+ * The trigger of a fault: the n-th time that an operation reaches a phase, counted across all attempts and processes.
+ */
 export interface Placement {
   /** The name of the operation in the plan. */
   readonly operation: string;
   /** The operation whose key this operation sends. Default: itself. */
   readonly keyOwner?: string;
-  /** Only for a fault in the work after the response. */
+  /** Set only if the fault targets background work after the response. */
   readonly endpoint?: string;
   readonly phase: string;
   /** Which pass through the phase triggers the fault, counted from 1. */
   readonly pass: number;
 }
 
-/**
- * The connections between parts of an environment that faults can touch. `client` leads from Idemproof to a replica.
- */
+/** The network connections on which faults can be injected. `client` connects Idemproof to a replica. */
 export const LINKS = ["client", "database", "processor"] as const;
 export type LinkName = (typeof LINKS)[number];
 
-/** What can happen on a link. `undisturbed` is the control: the same route through Toxiproxy, without a fault. */
+/** The faults of a network link. `undisturbed` is the control case: traffic goes through Toxiproxy without a fault. */
 export const NETWORK_FAULTS = [
   "undisturbed",
   "latency",
@@ -94,7 +94,7 @@ export type FaultStep = (
   | { readonly fault: "redeploy" }
   /** The replica is started again with a clock that is more than a day ahead, and with the right one when healed. */
   | { readonly fault: "skewed-clock" }
-  /** The process itself waits, fails, or hangs at the phase. These three need a placement. */
+  /** The service's process waits, throws, or hangs at a phase. These three faults need a trigger in `at`. */
   | { readonly fault: "delay"; readonly ms: number }
   | { readonly fault: "throw" }
   | { readonly fault: "hang" }
@@ -108,14 +108,17 @@ export type FaultStep = (
       readonly fault: "processor";
       readonly operation: string;
       readonly behaviours: readonly ProcessorBehaviour[];
-      /** The route of a dependency. Default: the usual call of the operation. */
+      /** The dependency route that gets the fault. Default: the operation's usual call. */
       readonly call?: string;
-      /** Which call of the operation to that route, from 1. The fault then lasts until a job has tried again. */
+      /**
+       * Selects the operation's n-th call to that route, counted from 1. If set, the fault lasts until a background job
+       * has retried.
+       */
       readonly nth?: number;
     }
   /**
-   * One write or commit of the target fails. `moment` says which one, counted from now on, from 1. Without it, the store proxy
-   * refuses the statement at which the fault fires.
+   * One write or commit of the service fails. `moment` selects it, counted from 1 starting now. Without `moment`, the
+   * store proxy refuses the statement that triggers the fault.
    */
   | { readonly fault: "write-refused"; readonly moment?: number; readonly isLastTried?: boolean }
   | { readonly fault: DatabaseFault }
@@ -133,7 +136,7 @@ export type FaultStep = (
 ) & {
   /** The replica that the fault affects. Default: the one that reaches the phase, or the first. */
   readonly replica?: number;
-  /** Without a placement the fault fires at once. */
+  /** The trigger of the fault. By default, the fault fires immediately. */
   readonly at?: Placement;
   /**
    * Only for `STATEMENT_FAULTS`: the position in `Endpoint.statements`, from 1, at which the store proxy injects the
@@ -145,13 +148,14 @@ export type FaultStep = (
 };
 
 /**
- * What running an interleaving can do to a request. `lost-holder`: every connection of the request ended after its
- * claim. `held-statement`: a time limit of the target or the database ran out while a statement was held.
+ * The faults that running an interleaving can cause:
+ * - `lost-holder`: all connections of a request closed after it claimed its key.
+ * - `held-statement`: the service or the database timed out while a statement was paused.
  */
 export type InterleavingFault = "lost-holder" | "held-statement";
 
 /** A replica ended because of another fault, and was started again. */
 export type Aftermath = "replica-ended";
 
-/** The steps of one fault, or of several that share a shape. */
+/** Narrows `FaultStep` to the faults in `Name`. */
 export type StepOf<Name extends FaultStep["fault"]> = FaultStep & { readonly fault: Name };

@@ -10,7 +10,7 @@ export function requestShape(attempt: Attempt): string {
   return withoutIds(requestWithoutNames(attempt));
 }
 
-/** What the watched tables add to the ground truth of a scenario. */
+/** The additional evidence about a scenario's effects that comes from watching table writes. */
 export interface Footprints {
   /** The markers of operations whose background job writes the rows that the effect queries read. */
   readonly lateQueries?: ReadonlySet<string>;
@@ -39,13 +39,13 @@ export interface Question {
   readonly column?: string;
   /** The question is about a provider's behaviour. The run cannot pass while a scorecard cell needs the answer. */
   readonly isAboutProvider?: true;
-  /** What the run would have found if the write is an effect. */
+  /** The harms that the run would report if the user counts this write as an effect. */
   readonly harms: readonly Harm[];
   readonly message: string;
   readonly choices: readonly { readonly when: string; readonly line: string }[];
 }
 
-/** What a whole run learned about tables. */
+/** Summarises the table writes that were observed in the whole run. */
 export interface WatchedTables {
   readonly tables: readonly string[];
   readonly omitted: readonly string[];
@@ -59,9 +59,9 @@ export interface WatchedTables {
   /** The names of the `footprints` that every attempt writes, including retries. */
   readonly perAttempt?: readonly string[];
   readonly warnings: readonly Question[];
-  /** Where an effect may have gone unseen, in sentences. They are part of `omitted`. */
+  /** Sentences that describe where the run may have missed an effect. `omitted` also contains them. */
   readonly blindSpots: readonly string[];
-  /** Only for a window of a load. */
+  /** The expected numbers of changes. Set only for a time window of a load test. */
   readonly shares?: readonly Share[];
 }
 

@@ -1,6 +1,6 @@
 /**
- * A history is what a run recorded, arranged for the judge: attempts with their outcomes, grouped by effective key and
- * by operation, together with the ground truth. `history/` makes it, and nothing changes it afterwards.
+ * A history holds the recorded data of a run in the form that the judge needs: attempts with their outcomes, grouped by
+ * scoped key and by operation, and the observed effects (the ground truth). `history/` builds it, and it is immutable.
  */
 
 import type { Contract } from "../target/contract.ts";
@@ -33,11 +33,11 @@ export interface Recorded {
   succeededIn?(history: History, work: (history: History, recorded: Recorded) => boolean): boolean;
 }
 
-/** Attempts that belong together. */
+/** The attempts of one key or of one operation. */
 interface AttemptGroup {
   /** In order of invocation. */
   readonly attempts: readonly Recorded[];
-  /** One attempt of each kind. Attempts of one kind differ only in their id, replica, times, and outcome. */
+  /** The distinct attempts. Attempts count as equal if they differ only in their id, replica, times, and outcome. */
   readonly kinds: readonly Attempt[];
   /** When the last attempt ended or, if its end is unknown, began. */
   readonly lastAt: Micros;
@@ -61,7 +61,7 @@ export interface OperationRecord extends AttemptGroup {
 export interface FaultWindow {
   readonly id: string;
   readonly fault: string;
-  /** Null: the fault does not target a single replica. */
+  /** Null if the fault does not target a single replica. */
   readonly replica: number | null;
   /** For a fault of the network: the link that it affected. */
   readonly link: string | null;
@@ -86,9 +86,9 @@ export interface FaultWindow {
   readonly isLastTried?: boolean;
 }
 
-/** A reading of the ground truth during a scenario. */
+/** A snapshot of the service's effects and key records, taken during a scenario. */
 export interface Observation {
-  /** When the reading began. It shows everything that was completed before. */
+  /** When the snapshot began. It includes all work that was complete by then. */
   readonly from: Micros;
   readonly at: Micros;
   readonly effects: ReadonlyMap<string, readonly Effect[]> | null;
@@ -96,8 +96,8 @@ export interface Observation {
 }
 
 /**
- * What the last reading of the ground truth showed, or why it is unknown. `absent`: the target file names no such
- * source.
+ * A value from the last snapshot of the service's real state, or the reason why it is unknown. `absent` means that the
+ * target file configures no source for it.
  */
 export type GroundTruth<Value> =
   | { readonly known: true; readonly value: Value }
@@ -112,7 +112,7 @@ export type GroundTruth<Value> =
 
 /** One interleaving of the statements of two requests, as it was run. */
 export type RunInterleaving = Omit<Extract<Event, { type: "order" }>, "type" | "at" | "scenario"> & {
-  /** In the order in which the store got them. */
+  /** The statements, in the order in which the store received them. */
   readonly steps: readonly InterleavingStep[];
 };
 
@@ -138,7 +138,7 @@ export interface ScenarioFacts {
   /** The time budget ran out after the scenario had started. */
   readonly isCutShort?: true;
   readonly finished: boolean;
-  /** The number of bursts that never overlapped, however often they were repeated. */
+  /** The number of bursts whose requests never overlapped, even after repeats. */
   readonly unraced: number;
   /** The start and end times are null if the scenario did not start or did not finish. */
   readonly startedAt: Micros | null;
@@ -161,7 +161,7 @@ export interface History {
   readonly contract: Contract;
   readonly scenario: ScenarioFacts;
   readonly attemptCount: number;
-  /** In order of invocation. Responses have only the headers that an invariant may read. */
+  /** The attempts, in the order in which they were sent. Responses keep only the headers that an invariant may read. */
   readonly attempts: readonly Recorded[];
   readonly groups: readonly KeyGroup[];
   readonly operations: readonly OperationRecord[];
@@ -175,50 +175,53 @@ export interface History {
   readonly explored: readonly Explored[];
   /** The groups of related messages that the scenario ran. Absent if there are none. */
   readonly related?: readonly RelatedGroup[];
-  /** In a load: the markers of the operations with a follow-up that failed and was sent again. */
+  /** Only in a load test: the markers of operations whose follow-up message failed and was sent again. */
   readonly resent?: ReadonlySet<string>;
-  /** By operation: the keys whose clients gave up. Left out if there are none, in a load, and by older releases. */
+  /**
+   * The keys that stayed blocked until their client gave up, by operation. Absent if there are none, in load tests, and
+   * in older histories.
+   */
   readonly blockedKeys?: ReadonlyMap<string, BlockedKey>;
   readonly faults: readonly FaultWindow[];
   /** Faults of the other scenarios in the same environment. Their consequences may last for a while. */
   readonly otherFaults: readonly FaultWindow[];
-  /** All scenarios in the same environment, including this one. They share the array. */
+  /** The histories of all scenarios in the same environment, including this one. They all reference the same array. */
   readonly environment: readonly History[];
   /** The checks that new operations succeed after the last fault. */
   readonly recoveries: readonly RecoveryCheck[];
   /** The times of the run in which the machine lacked CPU, in order. */
   readonly busy: Extract<Event, { type: "busy" }>["spans"];
-  /** Faults that never fired, in words. */
+  /** Descriptions of the faults that never fired. */
   readonly missedFaults: readonly string[];
-  /** Faults that could not fire, because the target's own reconciler came first, in words. */
+  /** The faults that could not fire, because the service's own reconciliation job handled the operation first. */
   readonly forestalledFaults: readonly { readonly fault: string; readonly words: string }[];
   /** Descriptions of the faults whose triggering step the service never executes. */
   readonly absentFaults?: readonly string[];
   /** A fault that found nothing to act on, and why. Left out if there is none. */
   readonly impossibleFault?: { readonly at: Micros; readonly reason: string } | undefined;
-  /** Readings of the ground truth during the scenario, in order. */
+  /** The snapshots of effects and key records that were taken during the scenario, in order. */
   readonly observations: readonly Observation[];
-  /** Effects by marker, from the last reading of the environment. */
+  /** The effects of each operation, by its marker. They come from the environment's last snapshot. */
   readonly effects: GroundTruth<ReadonlyMap<string, readonly Effect[]>>;
   /** The totals of each operation by marker, from the same reading as `effects`. */
   readonly totals: GroundTruth<ReadonlyMap<string, Effect>>;
-  /** Set by `withFootprints`, where a change stream showed what the operations wrote. */
+  /** The writes of each operation. `withFootprints` sets this if a database change stream recorded them. */
   readonly footprints?: Footprints;
-  /** States of key records by key, from the same reading. */
+  /** The states of the stored records of each key, from the same snapshot as `effects`. */
   readonly records: GroundTruth<ReadonlyMap<string, readonly string[]>>;
-  /** Keys whose record is unfinished and has no expiry, from the same reading. */
+  /** The keys whose record is unfinished and never expires, from the same snapshot as `effects`. */
   readonly endlessKeys: ReadonlySet<string>;
   /** The calls to the processor and to dependencies, by marker. */
   readonly calls: GroundTruth<ReadonlyMap<string, readonly OutboundCall[]>>;
-  /** The calls of this environment to dependencies. Null: none were recorded. */
+  /** All calls to dependencies in this environment. Null if none were recorded. */
   readonly outbound: Outbound | null;
   /** The results of the user-defined `rules` in this environment, in order. Absent if there are none. */
   readonly ruleReadings?: readonly RecordedRuleReading[] | undefined;
   /** When the ground truth was last read, or null. */
   readonly lastReadAt: Micros | null;
   /**
-   * Frees the memory of `attempts`, `groups`, and `operations`. Later uses make these objects again, so call it when the
-   * scenario is judged.
+   * Frees the memory of `attempts`, `groups`, and `operations`. Call it after judging the scenario, because any later
+   * access rebuilds them.
    */
   putAway(): void;
 }
@@ -229,15 +232,15 @@ export interface RunHistory {
   readonly scenarios: readonly History[];
   /** The last reading of the change streams of each environment. Left out if no table was watched. */
   readonly tables?: ReadonlyMap<StageName, TableReading>;
-  /** Set by `withFootprints`. */
+  /** A summary of the observed table writes. `withFootprints` sets it. */
   readonly watchedTables?: WatchedTables;
-  /** Only for a service that Idemproof did not start. */
+  /** What the run sent to the service. Set only if Idemproof did not start that service. */
   readonly spending?: Spending;
   /** The trials that minimised the run's failures, and their results. Absent if there were none. */
   readonly experiments?: { readonly trials: RunHistory; readonly results: readonly Minimised[] };
   readonly durationMs: number;
   readonly attempts: number;
-  /** `cut`: the history ends before the run does. */
+  /** How the run ended. `cut` means that the history is truncated. */
   readonly ending: Ending | "cut";
   readonly endingMessage: string | null;
   /** The run stopped with an error that cannot have caused its violations, so they still count. */
@@ -246,12 +249,14 @@ export interface RunHistory {
   readonly clockSetMs: number;
   /** When a part of the environment became unavailable. Null if no loss is known. */
   readonly lostAt: Micros | null;
-  /** The environments in which a replica did not start again after a fault. Left out: none. */
+  /** The environments in which a replica failed to restart after a fault. Absent if there are none. */
   readonly failedRestarts?: readonly StageName[];
   /** Describes the unreadable parts of the history, which may have held evidence. */
   readonly damage: readonly string[];
   /** Events are missing in the middle of the history. They might have explained a violation. */
   readonly hasGaps: boolean;
-  /** What the sandbox blocked, and what was ignored without loss, such as events of an unknown type. */
+  /**
+   * Notes about what the sandbox blocked, and about data that was safe to ignore, such as events of an unknown type.
+   */
   readonly notes: readonly string[];
 }

@@ -1,4 +1,7 @@
-/** How a fault is injected into a running target, and healed. Every fault is healed, whatever happens in between. */
+/**
+ * The interface for injecting a fault into a running service and healing (undoing) it. Every fault is healed, even
+ * after an error.
+ */
 
 import type { Controls, Cure, Injection, OwnWrites } from "./controls.ts";
 import type { FaultStep } from "./fault.ts";
@@ -32,7 +35,7 @@ export interface Injected {
   readonly isOver?: true;
 }
 
-/** What a process does at a failpoint. */
+/** The instruction for a service process that has reached a failpoint, where a fault can be injected. */
 export type Directive =
   | { readonly do: "go" }
   | { readonly do: "delay"; readonly ms: number }

@@ -1,6 +1,6 @@
 /** Interleavings of the statements of two requests. Reports and histories call an interleaving an `order`. */
 
-/** The first or the second request. Each has a replica of its own. */
+/** Identifies one of the two interleaved requests. Each runs on its own replica. */
 export type Side = 0 | 1;
 
 /**
@@ -29,7 +29,7 @@ export interface InterleavingLimits {
    * machine.
    */
   readonly counts?: Readonly<Record<InterleavingStart, number>>;
-  /** No further interleaving begins after this time. */
+  /** The time budget. No new interleaving starts after it is used up. */
   readonly ms: number;
   /** No further interleaving begins after this moment, on the clock of `performance.now()`. */
   readonly endsAt?: number;
@@ -48,14 +48,14 @@ export interface InterleavingLimits {
 /** Ends the search when a violation is certain. */
 export interface EarlyStop<Reading = object> {
   isDue(): boolean;
-  /** `reading`: an `observed` event with the ground truth at this moment. */
+  /** Whether a violation is already certain. `reading` is an `observed` event with the current effects. */
   hasFailed(reading: Reading | null): boolean;
 }
 
 interface ChosenInterleaving {
   readonly endpoint: string;
   readonly start: InterleavingStart;
-  /** Every step. Earlier releases stored only `sides`. */
+  /** All steps of the interleaving. Older histories have only `sides`. */
   readonly moves?: readonly string[] | undefined;
   /** Which request continued at each point where both could. */
   readonly sides: readonly Side[];

@@ -1,6 +1,6 @@
 /**
- * An invariant is one sentence that every history must satisfy, and the pure function that checks it. The rules by
- * which verdicts combine are here too, because they prevent a pass that checked nothing.
+ * An invariant is a requirement that every history must satisfy, with a pure function that checks it. This file also
+ * combines verdicts, so that a run cannot pass without checking anything.
  */
 
 import type { LEVELS } from "../target/contract.ts";
@@ -68,7 +68,7 @@ export interface Invariant<Evidence = History> {
   readonly level: Level;
   /** The requirement as one sentence. The report prints it with each failure. */
   readonly statement: string;
-  /** No clock, no randomness, no I/O: the same history always gets the same verdict. */
+  /** Must not use the clock, randomness, or I/O, so that the same history always gets the same verdict. */
   check(history: Evidence): Verdict;
 }
 
@@ -82,11 +82,11 @@ export interface Violation {
   readonly key: string | null;
   /** The ids of the fewest attempts that prove the violation. */
   readonly attempts: readonly string[];
-  /** What the client suffers. Left out for a broken promise that causes no harm by itself. */
+  /** The harm to the client. Absent for a contract violation that causes no harm by itself. */
   readonly harm?: Harm;
   /** For a wrong count: the actual (`found`) and expected (`due`) number of `noun`, such as `effect` or `charge`. */
   readonly count?: { readonly noun: string; readonly found: number; readonly due: number };
-  /** For a total or a state: the words for what was measured, and its table or column if it has one. */
+  /** For a wrong total or state: `what` describes the measured value, and `site` is its table or column, if any. */
   readonly measure?:
     | {
         readonly what: string;
@@ -95,7 +95,7 @@ export interface Violation {
         readonly due?: string | undefined;
       }
     | undefined;
-  /** The markers of the operations that suffer the harm. Default: that of the last attempt. */
+  /** The markers of the harmed operations. Default: the marker of the last attempt. */
   readonly markers?: readonly string[];
   /** The name of the header, if the violation is about one. */
   readonly header?: string;
@@ -111,7 +111,7 @@ export interface Violation {
   readonly isOfState?: true;
   /** The dependency route that the violation is about. */
   readonly call?: Route;
-  /** For a client: what to change in the program. */
+  /** In a test of a client: advice on how to fix the client program. */
   readonly repair?: string;
 }
 
@@ -124,7 +124,8 @@ export type Verdict =
     }
   | { readonly result: "inconclusive"; readonly reason: string; readonly remedy?: Remedy }
   /**
-   * `excused`: the user's own configuration leaves nothing to check (no ground truth, or no promise in the contract).
+   * `excused` is true if the user's configuration leaves nothing to check: it has no source of effects, or its contract
+   * lacks the promise.
    */
   | {
       readonly result: "skip";
@@ -145,38 +146,44 @@ export function combine(results: readonly Result[]): Result {
 
 const WORST_FIRST = ["fail", "inconclusive", "skip", "pass"] as const;
 
-/** Several runs pass together only if each passes. */
+/** Combines the results of several runs. The result is a pass only if every run passed. */
 export function worstOf(results: readonly Result[]): Result {
   return WORST_FIRST.find((result) => results.includes(result)) ?? "inconclusive";
 }
 
-/** The verdict on `checked` samples. Zero samples give a skip, with `nothing` as its reason. */
+/** Builds the verdict after `checked` cases were examined. Without any case, it is a skip with the reason `nothing`. */
 export function verdictOf(checked: number, violations: readonly Violation[], nothing: string): Verdict {
   const [first, ...others] = violations;
   if (first) return { result: "fail", checked, violations: [first, ...others] };
   return checked > 0 ? { result: "pass", checked } : { result: "skip", reason: nothing, excused: false };
 }
 
-/** A skip, because the contract does not document this promise. */
+/** Builds the skip verdict for a promise that the contract does not document. */
 export function undocumented(promise: string): Verdict {
   return { result: "skip", kind: "not-promised", reason: `the contract leaves ${promise} undocumented`, excused: true };
 }
 
-/** A skip, because the contract defines no such thing. */
+/** Builds the skip verdict for a `thing` that the contract or the target file does not define. */
 export function unnamed(thing: string): Verdict {
   const kind = thing === "deliveries" ? "no-deliveries" : "not-promised";
   const source = thing === "deliveries" ? "the target file" : "the contract";
   return { result: "skip", kind, reason: `${source} names no ${thing}`, excused: true };
 }
 
-/** The result without ground truth: excused if the target file names none, inconclusive if it was not read. */
+/**
+ * Builds the verdict for a check whose evidence is unknown: a skip if the target file configures no source, and
+ * inconclusive if the source was not read.
+ */
 export function withoutGroundTruth(truth: Extract<GroundTruth<unknown>, { known: false }>): Verdict {
   return truth.absent
     ? { result: "skip", reason: truth.reason, excused: true, ...(truth.kind && { kind: truth.kind }) }
     : { result: "inconclusive", reason: truth.reason };
 }
 
-/** A check that throws proves nothing about the target: inconclusive, with the error kept. */
+/**
+ * Runs the check. An exception proves nothing about the service, so it gives an inconclusive verdict with the error
+ * message.
+ */
 export function checkSafely<Evidence>(invariant: Invariant<Evidence>, history: Evidence): Verdict {
   try {
     return invariant.check(history);

@@ -1,4 +1,6 @@
-/** What experiments have shown about the life of one route's key: its lease, its retention, and its end after a failure. */
+/**
+ * The measured life cycle of one route's idempotency key: its lease, its retention, and what happens after a failure.
+ */
 import type { KeySituation, Seen } from "./key-checks.ts";
 
 export interface KeyLife {
@@ -8,9 +10,15 @@ export interface KeyLife {
    * early and no setting allows it, so the report asks the user.
    */
   readonly forgotten?: { readonly keptMs: number; readonly withinMs: number; readonly isAsked: boolean };
-  /** A declined call that a retry sent again with a new idempotency key, while no setting says whether that is allowed. */
+  /**
+   * A declined provider call that the service repeated with a new idempotency key on a retry. Set only if the target
+   * file does not say whether that is allowed.
+   */
   readonly retriedDecline?: string;
-  /** A call that a job gave up on although the client's retry got a success, while no setting says whether that is allowed. */
+  /**
+   * A provider call that a background job abandoned, although the client's retry got a success. Set only if the target
+   * file does not say whether that is allowed.
+   */
   readonly deadJob?: string;
 }
 

@@ -1,4 +1,4 @@
-/** How the last request of a trial differs from the one that first used its key. */
+/** Classifies how a trial reuses an idempotency key: with another payload, user, object, or route. */
 import { olderMemberFacts } from "./older-files.ts";
 import { plainPlaces } from "./plain-places.ts";
 import type { RelatedTrial } from "./related.ts";
@@ -11,7 +11,7 @@ export const NEW_KEY = "with a new key";
 export type KeyUse =
   | { readonly by: "payload"; readonly field: string }
   | { readonly by: "user" }
-  /** The same route with another id in its path, which may belong to another user too. */
+  /** The key is reused on the same route with another id in the path. That object may also belong to another user. */
   | { readonly by: "object" }
   | { readonly by: "route"; readonly route: string };
 

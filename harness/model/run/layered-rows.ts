@@ -72,7 +72,7 @@ class LayeredRows implements Rows {
   }
 }
 
-/** Returns `rows` itself if the edits change nothing. */
+/** Applies the edits without modifying `rows`. Returns `rows` itself if they change nothing. */
 export function withEdits(rows: Rows, all: Iterable<RowEdit>): Rows {
   const edits = [...new Map(all)].filter(([id, row]) => !isSameRow(row, rows.get(id)));
   if (edits.length === 0) return rows;
@@ -82,7 +82,7 @@ export function withEdits(rows: Rows, all: Iterable<RowEdit>): Rows {
   return copy;
 }
 
-/** The ids whose rows differ, or that only one side has. Those of `from` come first. */
+/** Lists the ids of the rows that were changed, deleted, or inserted between two versions. Inserted rows come last. */
 export function differingIds(from: Rows = NO_ROWS, to: Rows = NO_ROWS): readonly string[] {
   if (from === to) return [];
   const ids: string[] = [];
@@ -134,7 +134,7 @@ function layered(rows: Rows, edits: readonly RowEdit[]): Rows {
   return isEdited ? new LayeredRows(first, tree, size, nextOrder) : first;
 }
 
-/** The edits in the leaves that `other` does not share, in their order. */
+/** Lists the edits of `rows` in order, skipping the trie leaves that it shares with `other`. */
 function editsBeside(rows: Rows, other: Rows): readonly RowEdit[] {
   const theirs = treeOf(other);
   const found: (readonly [string, Edit])[] = [];

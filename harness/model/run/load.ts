@@ -5,7 +5,7 @@ import { SIZE_NAMES } from "../target/size.ts";
 export const loadLimitsSchema = z.strictObject({
   /** Limit for the requests that a scenario sends at once. Default: each scenario has its usual sizes. */
   inFlightMax: z.int().optional(),
-  /** Scenarios use this share of their usual keys and repetitions. Default: 1. */
+  /** The fraction of their usual keys and repetitions that scenarios use. Default: 1. */
   share: z.number().optional(),
   /** The number of simultaneous operations that the target can serve in time. Default: no limit. */
   crowdMax: z.int().optional(),
@@ -24,7 +24,7 @@ export const speedSchema = z.strictObject({
   setupMs: z.number(),
   /** The factor by which other processes slowed down this machine. */
   slowdown: z.number(),
-  /** The CPU time of a request, or its share of a `setup` if that is more. Left out if it is not known. */
+  /** The CPU time per request, or the CPU time of `setup` per request if that is larger. Absent if unknown. */
   cpuMs: z.number().optional(),
 });
 

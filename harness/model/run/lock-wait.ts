@@ -1,7 +1,7 @@
-/** Which database session waits for which: as a store reports it, and as a history records it. */
+/** Describes lock waits between database sessions, as stores report them and as the history records them. */
 import type { Micros } from "../target/operation.ts";
 
-/** Stands for a blocker that the store does not name. */
+/** The placeholder id for a blocking session that the store does not identify. */
 export const UNNAMED_SESSION = -1;
 
 /** One session waits for a lock of another. Both are identified by the store's session ids. */
@@ -26,7 +26,10 @@ export interface Block {
   readonly until: Micros;
 }
 
-/** Replaces each chain of waits by a wait for the idle session at its head. Chains without such a head are dropped. */
+/**
+ * Follows each chain of lock waits to the idle session that blocks it, and makes that session the direct blocker. Drops
+ * chains that lead to no idle session.
+ */
 export function waitsForIdle(waits: readonly LockWait[]): readonly LockWait[] {
   const heads = new Map(waits.flatMap(({ blocker, idleMark }) => (idleMark === null ? [] : [[blocker, idleMark]])));
   return [...heads].flatMap(([blocker, idleMark]) => {

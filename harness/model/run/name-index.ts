@@ -14,7 +14,7 @@ export interface NameOwner extends Pick<Attempt, "reference" | "key"> {
 
 type Kind = "byMarker" | "byKey" | "byId";
 
-/** The operations that have one name, in the order in which they were noted. An operation can occur several times. */
+/** The operations that share one identifier, in the order of indexing. An operation can occur several times. */
 export type NameOwners = Readonly<Record<Kind, readonly NameOwner[]>>;
 
 type Words = (text: string) => readonly string[];
@@ -25,7 +25,10 @@ export class NameIndex {
   readonly #wordsIn: Words;
   readonly #wordsOfName: Words;
   readonly #owners = new Map<string, Record<Kind, NameOwner[]>>();
-  /** Hashing and indexing wait for the next lookup, so that they do not slow down a burst. */
+  /**
+   * The texts that are not yet indexed. They are hashed and indexed at the next lookup, so that this work does not slow
+   * down a burst.
+   */
   #waiting: (readonly [Kind, NameOwner, text: string])[] = [];
 
   /** `wordsIn` splits a searched text into words. `wordsOfName` splits an indexed text. */

@@ -1,4 +1,4 @@
-/** The calls of a target to its dependencies, as a history keeps them: without their payloads. */
+/** The service's outgoing calls to its dependencies, as the history stores them. Payloads are not stored. */
 import { flowOf } from "../../core/yaml-flow.ts";
 import type { Micros } from "../target/operation.ts";
 import { type FixedResponse, withoutDefaults } from "../target/target-dependencies.ts";
@@ -6,8 +6,13 @@ import type { CallResult } from "./account.ts";
 import { TOTAL_DIGITS } from "./tolerances.ts";
 
 /**
- * `executed` took effect, and `replayed` repeats an earlier result. `declined` is a final decision against the call, and
- * `refused` an invalid call. `mismatch` and `in-flight` refuse its key. `failed` is a 5xx or a lost call, without an effect.
+ * How a mock handled a call:
+ * - `executed`: the call took effect.
+ * - `replayed`: the mock repeated an earlier result.
+ * - `declined`: the mock rejected the call permanently.
+ * - `refused`: the call was invalid.
+ * - `mismatch`, `in-flight`: the mock rejected the idempotency key.
+ * - `failed`: the call got a 5xx or was lost, and had no effect.
  */
 export type OutboundResult =
   | "executed"
@@ -29,10 +34,12 @@ export type OutboundResult =
  */
 export type TiedBy = "name" | "id" | "provider-key" | "flight";
 
-/** The dependency of the calls to `${processor}`. No target file can give a dependency this name. */
+/** The dependency name of the built-in mock processor. A target file cannot use this name, so it never collides. */
 export const PROCESSOR = "${processor}";
 
-/** The `Retry-After` of an injected refusal. The header has whole seconds, and 0 would ask for no wait. */
+/**
+ * The `Retry-After` value of an injected 429 or 503. The header takes whole seconds, so this is the shortest real wait.
+ */
 export const PROVIDER_RETRY_AFTER_S = 1;
 
 export interface Route {
@@ -69,13 +76,16 @@ export interface OutboundCall extends Route {
   readonly sharedWith?: string;
   /** Whether a fault hit the call before or after its effect. */
   readonly cut?: CallPosition;
-  /** The fault was a temporary refusal with this status, and with `Retry-After`. */
+  /** The status of an injected temporary error with `Retry-After`, if the call got one. */
   readonly throttled?: number;
   /** The fault declined the call with a 400 that the dependency did not store, so the same call can succeed later. */
   readonly isUnstored?: true;
   /** A fingerprint of the payload that ignores ids, numbers, and times. Set only for a write without a key. */
   readonly likeness?: string;
-  /** The digest of its `Idempotency-Key`, if the target file does not say whether the dependency honours it. */
+  /**
+   * A digest of the call's `Idempotency-Key` header. Set if the target file does not say whether the dependency honours
+   * that header.
+   */
   readonly undeclaredKey?: string;
 }
 
@@ -86,7 +96,7 @@ export interface CallSite extends Route {
   readonly count: number;
   /** How many of the effects equal an earlier one, apart from the provider key. Absent if none were recorded. */
   readonly repeats?: number;
-  /** The response to the client waits for the call. */
+  /** The service waits for this call before it responds to the client. */
   readonly isAwaited: boolean;
   /** The call identifies its operation, so it can be attributed while several operations are in flight. */
   readonly isNamed: boolean;
@@ -113,7 +123,7 @@ export interface Total {
   readonly currency: string;
 }
 
-/** One call of a fault-free operation, at which a fault can be placed. It may be a read. */
+/** One outgoing call of a fault-free operation, at which a fault can be injected. The call may be a read. */
 export interface CallPoint extends Route, Pick<CallSite, "noun" | "isAwaited" | "isNamed"> {
   /** The call's position, from 1, among the operation's calls to this route. `of` is the number of those calls. */
   readonly nth: number;
@@ -125,7 +135,10 @@ export interface Outbound {
   readonly calls: readonly OutboundCall[];
   /** The markers of operations that may have made an unattributed call. */
   readonly uncertain: readonly string[];
-  /** How many markers were sent to each endpoint, also outside the scenarios. Left out by older releases. */
+  /**
+   * The number of operation markers sent to each endpoint, including those sent outside scenarios. Absent in older
+   * histories.
+   */
   readonly markers?: Readonly<Record<string, number>>;
   /** The dependency routes that a fault-free operation calls, by endpoint. */
   readonly footprints: Readonly<Record<string, readonly CallSite[]>>;
@@ -133,9 +146,9 @@ export interface Outbound {
   readonly called: readonly string[];
   /** Hosts that the proxy refused. */
   readonly refusedHosts: readonly string[];
-  /** Left out by older releases. */
+  /** The state of the background calls that follow responses. Absent in older histories. */
   readonly late?: LateReading;
-  /** Left out if no request fails by design. */
+  /** The state of the refunds. Absent if the target file has no request that fails by design. */
   readonly compensation?: CompensationReading;
 }
 
@@ -187,7 +200,7 @@ export function siteOf({ dependency, route }: Route): string {
   return `${route} at ${dependency}`;
 }
 
-/** The inverse of `siteOf`. The name of a dependency has no space. */
+/** Parses a text such as `POST /charges at stripe` from `siteOf`. A dependency name never contains a space. */
 export function routeAt(site: string): Route {
   const [, route = site, dependency = ""] = /(.*) at (.*)/.exec(site) ?? [];
   return { route, dependency };
@@ -198,12 +211,12 @@ export function keyOf({ key, undeclaredKey }: Pick<OutboundCall, "key" | "undecl
   return key ?? undeclaredKey ?? null;
 }
 
-/** How many of these effects remain if the dependency honours the keys that the target file does not declare. */
+/** Counts the effects that would remain if the dependency deduplicated calls by their `undeclaredKey`. */
 export function effectsIfKeyed(effects: readonly OutboundCall[]): number {
   return new Set(effects.map((call) => call.undeclaredKey ?? call)).size;
 }
 
-/** The noun of a call that sets the terms of a subscription, such as the price of an item. */
+/** The `noun` for a call that changes the terms of a subscription, such as the price of an item. */
 export const NEW_TERMS = "subscription change";
 
 const OF_MONEY = new Set(["charge", "refund", "capture", "transfer", "subscription", "subscription item", NEW_TERMS]);
@@ -259,22 +272,27 @@ export function hasOpenRepeats(site: CallSite, facts: DependencyFacts | undefine
   return mayBeSafe(site) || (site.noun === "mail" && facts?.isRepeatOpen === true);
 }
 
-/** Without failpoints, these phases are before and after the main call. */
+/**
+ * The names of the phases before and after the operation's main call. Used to place faults if the service has no
+ * failpoints.
+ */
 export const CALL_PHASES = { before: "intent-recorded", after: "downstream-called" } as const;
 
 export type CallPosition = keyof typeof CALL_PHASES;
 
-/** The phase before or after any call. `index` is its place among the calls of its endpoint. */
+/**
+ * Names the phase before or after an outgoing call. `index` is the call's position, from 0, among the endpoint's calls.
+ */
 export function phaseOfCall(position: CallPosition, index: number): string {
   return `${position}-call-${index + 1}`;
 }
 
-/** The phase before or after the effect of one call. */
+/** Names the phase before or after a call takes effect, using the call's route and number. */
 export function phaseOfPoint(position: CallPosition, point: Route & Pick<CallPoint, "nth">): string {
   return `${position} call ${point.nth} to ${siteOf(point)}`;
 }
 
-/** The line of the target file that sets one key of a dependency. */
+/** Formats a line for the target file with one setting of a dependency. */
 export function dependencyLine(dependency: string, setting: string): string {
   return `dependencies: { ${dependency}: { ${setting} } }`;
 }
@@ -331,8 +349,8 @@ export function hostLine(host: string): string {
 }
 
 /**
- * The calls of one operation, without effects that it reversed itself, such as a charge that it refunded after an
- * error. `isUsual`: a fault-free operation makes this call too, so it is not a compensation.
+ * Removes the effects that an operation reversed, such as a charge and its refund after an error. `isUsual` returns
+ * true for calls that a fault-free operation also makes. Those do not count as reversals.
  */
 export function standingCalls(
   calls: readonly OutboundCall[],
@@ -355,7 +373,7 @@ export const CALL_RESULTS: Readonly<Record<OutboundResult, CallResult>> = {
   undeclared: "failed",
 };
 
-/** The word that reports have for the result of a call. Only a charge is `charged`. */
+/** Returns the report's label for a call's result. An executed call is labelled `charged` only if it is a charge. */
 export function resultWordOf({ noun, result, status }: OutboundCall): CallResult | "executed" {
   return status ?? (result === "executed" && noun !== "charge" ? result : CALL_RESULTS[result]);
 }

@@ -1,4 +1,7 @@
-/** What the queries under `rules` have returned. A row counts only if it is still there when all work has settled. */
+/**
+ * The results of the user-defined SQL `rules`. A returned row is a violation only if it is still returned after all
+ * work has finished.
+ */
 import { counted } from "../../core/counted.ts";
 import type { Micros } from "../target/operation.ts";
 
@@ -8,7 +11,7 @@ export type RuleRow = Readonly<Record<string, string | null>>;
 /** The rows of one rule that first appeared between the same two readings. */
 export interface RuleRows {
   readonly rule: string;
-  /** The table whose rows the column `id` names. Left out if the query reads several. */
+  /** The table that the result's `id` column refers to. Absent if the query reads several tables. */
   readonly table?: string | undefined;
   /** The start of the last reading without these rows. */
   readonly absentAt: Micros;
@@ -45,7 +48,7 @@ export interface RecordedRuleReading extends RuleReading {
 
 const ROWS_SHOWN_MAX = 5;
 
-/** Such as `2 rows: (id: 7, balance: -5), (id: 9, balance: -1)`. */
+/** Formats rows for a message, such as `2 rows: (id: 7, balance: -5), (id: 9, balance: -1)`. */
 export function rowsText(rows: readonly RuleRow[], count = rows.length): string {
   const shown = rows.slice(0, ROWS_SHOWN_MAX).map(rowText);
   const more = count > shown.length ? `, and ${count - shown.length} more` : "";
@@ -57,7 +60,7 @@ export function goneText({ rule, row, lastedMs }: GoneRow): string {
   return `the rule ${rule} returned rows that went away again and do not count, such as ${rowText(row)} ${time}`;
 }
 
-/** Does this column hold an id, as `id`, `host_id`, and `hostId` do? */
+/** Whether the name looks like an id column, such as `id`, `host_id`, or `hostId`. */
 export function isIdColumn(name: string): boolean {
   return /(^|_)(uu)?id$/i.test(name) || /[a-z]Id$/.test(name);
 }

@@ -26,7 +26,7 @@ export interface TemplateEvent {
   readonly headers: Headers;
 }
 
-/** The first attempt of an operation, which got a success. */
+/** The compact event for an operation whose first attempt succeeded. */
 export interface PlainEvent {
   readonly type: "plain";
   /** When the attempt ended. `from` is when it was sent. */

@@ -4,7 +4,7 @@
  */
 import { routeAt } from "./outbound.ts";
 
-/** A statement without a table is stored as its first two words, such as `create or`. */
+/** Matches the name of a statement without a table. Histories store only its first two words, such as `create or`. */
 const CUT_STATEMENT = /\b(write to|read of|commit of) `(?!select|update|call)([a-z]+) [^`\s]+`/g;
 
 /** `DATA` is the SMTP command that delivers a mail. */

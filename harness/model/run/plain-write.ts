@@ -1,4 +1,7 @@
-/** One write of a fault-free request, as the store proxy saw it. Advice about transactions rests on these. */
+/**
+ * One write of a fault-free request, as the store proxy recorded it. The report bases its advice about transactions on
+ * these writes.
+ */
 export interface PlainWrite {
   /** The beginning of the statement, without values. */
   readonly text: string;

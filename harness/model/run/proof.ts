@@ -16,9 +16,9 @@ export type ControlResult = (typeof CONTROL_RESULTS)[number];
 /** One row of the self-check: a table, a column, a query, or a route that one operation or group writes to. */
 export interface PlaceProof {
   readonly operation: string;
-  /** Such as `payments`, `wallets.balance`, or `POST /charges at stripe`. */
+  /** The table, column, or route, such as `payments`, `wallets.balance`, or `POST /charges at stripe`. */
   readonly name: string;
-  /** What one operation writes there, such as `1 row`. Left out for a column. */
+  /** How much one operation writes to this place, such as `1 row`. Absent for a column. */
   readonly amount?: string | undefined;
   readonly second: ControlResult;
   readonly missing: ControlResult;

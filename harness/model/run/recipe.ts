@@ -55,7 +55,7 @@ export interface Recipe extends Tried {
   readonly controls: readonly Control[];
   /** The id of the trial that shows the failure. */
   readonly trial: string;
-  /** The failure in that trial, and then one violation of each other kind there. */
+  /** The violations in `trial`: first the reproduced failure, then one example of each other kind. */
   readonly violations: readonly [BrokenInvariant, ...BrokenInvariant[]];
 }
 
@@ -63,13 +63,13 @@ export interface Recipe extends Tried {
 export interface ConfirmedTrial extends RouteTrial {
   readonly plan?: TrialPlan;
   readonly trace?: Trace;
-  /** One transaction can hold all that the service writes to tables. */
+  /** All of the service's table writes go to one database, so a single transaction could cover them. */
   readonly hasOneDatabase?: boolean;
   /** Absent for a trial with a fault, and in older histories. */
   readonly script?: TrialScript | NoScript;
 }
 
-/** A recipe, or why there is none. */
+/** The result of minimising a failure: the steps that reproduce it, or the reason why none were found. */
 export type Found = Pick<Minimised<Recipe>, "recipe" | "reason" | "tries">;
 
 export function foundFor({ experiments }: RunHistory, { invariant, violation }: BrokenInvariant): Found | undefined {
@@ -79,14 +79,14 @@ export function foundFor({ experiments }: RunHistory, { invariant, violation }: 
     .find((one) => one.key === violation.key && one.attempt === violation.attempts[0]);
 }
 
-/** Do both violations find the same thing? */
+/** Whether two violations describe the same failure, even if they involve different attempts. */
 export function isSameFailure(one: BrokenInvariant, other: BrokenInvariant): boolean {
   const nameOf = ({ invariant, violation: { kind, harm, call, header, rule } }: BrokenInvariant): string =>
     JSON.stringify([invariant, kind, harm, call?.dependency, call?.route, header, rule?.name]);
   return nameOf(one) === nameOf(other);
 }
 
-/** The steps and all steps within them. */
+/** Flattens the steps, including all nested steps. */
 export function allSteps(steps: readonly Step[]): readonly Step[] {
   return steps.flatMap((step) => {
     if (step.do === "during") return [step, ...allSteps([...step.steps, ...(step.meanwhile ?? [])])];
@@ -103,12 +103,12 @@ export function requestsIn(steps: readonly Step[]): readonly AttemptPlan[] {
   });
 }
 
-/** The key that an attempt sends, as its plan names it. */
+/** Returns the attempt's planned key, with its placeholders unresolved. Null if it sends no key. */
 export function plannedKey({ key, operation }: AttemptPlan): string | null {
   return key === undefined ? `\${uuid:${operation}}` : key;
 }
 
-/** Fields that make an attempt differ from a plain one. */
+/** The fields of a planned attempt that change its request from the default. */
 export const VARIANT_FIELDS = ["payload", "withQuery", "forged", "credential", "signedMsAgo", "large"] as const;
 
 /** Whether the attempt is planned to fail by itself, without a step that injects a fault. */

@@ -1,12 +1,10 @@
-/**
- * When a replica counts as recovered after the faults of a scenario. The runner and the judge follow the same rules.
- */
+/** Defines when a replica has recovered from the faults of a scenario. The runner and the judge share these rules. */
 
 import { meantStatus } from "../target/inner-error.ts";
 import type { Micros, Outcome } from "../target/operation.ts";
 import { RECOVERY_MS } from "./tolerances.ts";
 
-/** The fresh operations that one replica got after the last fault of a scenario. */
+/** A health check that sends new operations to one replica after the last fault of a scenario. */
 export interface RecoveryCheck {
   readonly replica: number;
   /** Ids of the attempts, in order. */
@@ -30,7 +28,10 @@ export function recoversWithinMs(patienceMs: number | undefined): number {
   return Math.max(RECOVERY_MS, patienceMs ?? 0);
 }
 
-/** The failures that neither the time to reconnect nor a dead connection explains. `failed` is in order. */
+/**
+ * Returns the failed requests that cannot be blamed on the time to reconnect or on a dead pooled connection. `failed`
+ * must be sorted by time.
+ */
 export function lateFailures<Failed extends Probe>(
   failed: readonly Failed[],
   deadConnections: number,
@@ -38,7 +39,7 @@ export function lateFailures<Failed extends Probe>(
 ): readonly Failed[] {
   const deadline = (failed[0]?.invokedAt ?? 0) + withinMs * 1000;
   return failed.filter(({ invokedAt, outcome }, index) => {
-    // A cut connection fails at once, so it explains no timeout.
+    // A dead connection fails immediately, so it cannot be the cause of a timeout.
     const isTimeout = outcome.kind === "indeterminate" && outcome.reason === "timeout";
     return invokedAt >= deadline && (isTimeout || index >= deadConnections);
   });

@@ -31,16 +31,23 @@ export const ACCEPTED = "accepted requests";
 /** One thing that can be counted or read for an object, such as its rows in a table or the value of a column. */
 export interface RelatedMeasure {
   readonly source: "table" | "query" | "total" | "call" | "read" | "response";
-  /** `count`: rows, items, or calls. `step`: what was added to a row that objects share. `value`: a column of its own rows. */
+  /**
+   * - `count`: a number of rows, items, or calls.
+   * - `step`: the amount added to a row that several objects share.
+   * - `value`: a column of the object's own rows.
+   */
   readonly kind: "count" | "step" | "value";
-  /** A table, a route, or a list of a response. A `value` belongs to the `count` of this name. */
+  /**
+   * The measured table, route, or list in a response. For a `value`, this is also the name of the `count` measure of
+   * the same rows.
+   */
   readonly place: string;
   readonly column?: string;
   readonly traits: readonly RelatedTrait[];
 }
 
 export type RelatedTrait =
-  /** A row holds the id of a message, or has its type in the primary key. */
+  /** A row contains a message id, or its primary key contains the message type. */
   | "message-id"
   /** In addition to the message id, a row holds data about the object, such as its customer or an amount. */
   | "substance"
@@ -67,32 +74,35 @@ export type RelatedTrait =
   | "optional"
   | "money";
 
-/** The key of a measure in `measures` and `values`. With the trait `by-row` or `shared`, the key has a suffix. */
+/**
+ * Builds the key of a measure in `measures` and `values`. Measures with the trait `by-row` or `shared` add a suffix to
+ * this key.
+ */
 export function measureName({ source, place, column }: Omit<RelatedMeasure, "traits">): string {
   if (column === undefined) return place;
   return source === "read" ? `${column || "the value"} of ${place}` : `${place}.${column}`;
 }
 
 export type TrialKind =
-  /** The members come in the declared order, one at a time. Some or all may be left out. */
+  /** A baseline: sends the group's messages one at a time in the declared order. It may omit some or all of them. */
   | "clean"
-  /** One event, with a type that no receiver knows. */
+  /** Sends one event with a type that no receiver knows. */
   | "unknown-type"
-  /** A scheduled run for which nothing is due. */
+  /** Starts a scheduled job while no work is due. */
   | "idle"
   | "order"
   | "repeat"
   | "at-once"
   | "interleaving"
   | "timing"
-  /** Events of Stripe come while their operation's request is in flight. */
+  /** Delivers Stripe events while the request that caused them is still in flight. */
   | "early"
-  /** An event of the setup comes last. */
+  /** Delivers an event from the setup after all other messages. */
   | "late-setup"
   | "equal-times"
   /** The last request has a key that was used for another payload, route, or user. */
   | "variation"
-  /** A clean sequence with one fault. Afterwards the sender delivered again whatever was not acknowledged. */
+  /** A baseline sequence with one injected fault. Afterwards, all unacknowledged messages are redelivered. */
   | "fault";
 
 export interface RelatedTrial {
@@ -114,11 +124,11 @@ export interface RelatedTrial {
     /** The route of a call that came right before the fault, or would have come right after it. */
     readonly besideCall?: string;
   };
-  /** The members in the order in which they were first sent, with their planned repeats. */
+  /** The names of the messages in the order in which they were first sent, including planned duplicates. */
   readonly sent: readonly string[];
-  /** Such as `return-page and payment-succeeded at once`. */
+  /** A description of the trial, such as `return-page and payment-succeeded at once`. */
   readonly words: string;
-  /** The members that were never accepted, each with its last response. */
+  /** The last response to each message that the service never accepted, by message name. */
   readonly refused: Readonly<Record<string, string>>;
   /** A real sender would keep retrying one of the `refused` messages. */
   readonly isUnfinished: boolean;
@@ -136,13 +146,16 @@ export interface RelatedGroup {
    * order.
    */
   readonly members: readonly string[];
-  /** Only for an operation and Stripe's messages after it: the pairs of members that announce one fact. */
+  /**
+   * The pairs of messages that report the same fact. Set only for a group of one operation and the Stripe messages that
+   * follow it.
+   */
   readonly sameFacts?: readonly (readonly [earlier: string, later: string])[];
-  /** Only for a race: how many members may be accepted, if the file says so. */
+  /** For a race: how many of the competing requests may succeed, if the target file sets a limit. */
   readonly winners?: number;
-  /** Only for `once`: the repeat of a success gets a 4xx. */
+  /** Only for a `once` group: the service responds with a 4xx when a successful request is repeated. */
   readonly refusesRepeats?: true;
-  /** After a fault, the last try came when `work.comesBackMs` had passed. */
+  /** After a fault, the run waited for `work.comesBackMs` before its last retry. */
   readonly hasWaited?: true;
   /**
    * Every `setup` returned the same values, and no request sent the marker. So only new rows can show that an object is
@@ -165,13 +178,13 @@ export interface RelatedGroup {
   readonly ignoredFields: readonly string[] | null;
   /** The fields of that response that the target file declares as state. */
   readonly countedFields?: readonly string[];
-  /** What was not watched or not sent, in sentences. */
+  /** Sentences that describe what the run did not watch or did not send. */
   readonly omitted: readonly string[];
   /** The writes that the watch may have missed, as in `TableReading`. */
   readonly gaps?: WatchGaps;
-  /** Why the trials cannot show a pass, in sentences. */
+  /** The reasons why these trials cannot pass, as sentences. */
   readonly obstacles: readonly string[];
-  /** Work after the responses had stopped. */
+  /** The service's background work had stopped. */
   readonly isQuiet: boolean;
   /** Background work was observed, and no `work.comesBackMs` limits how late it may retry an acknowledged message. */
   readonly hasBackgroundWork?: boolean;
@@ -179,11 +192,13 @@ export interface RelatedGroup {
   readonly hasRandomTrials?: true;
 }
 
-/** A group as the history file has it. stored-route.ts converts the routes of journeys from and to this form. */
+/**
+ * A group in the format of the history file. stored-route.ts converts the routes of journeys to and from this format.
+ */
 export interface StoredGroup extends RelatedGroup {
   /** Present only for a route of a journey. */
   readonly restored?: RouteFacts;
-  /** Makes the compiler refuse a route that was not converted. */
+  /** Causes a type error if a `RouteGroup` is stored without conversion. */
   readonly facts?: never;
 }
 
@@ -206,7 +221,7 @@ export function isScheduledPair({ kind, members }: { kind: GroupKind; members: r
   return kind === "scheduled" && members.length > 1;
 }
 
-/** The members that were accepted. */
+/** The names of the trial's requests that the service accepted. */
 export function winnersOf({ sent, refused }: RelatedTrial): readonly string[] {
   return [...new Set(sent)].filter((one) => !(one in refused));
 }

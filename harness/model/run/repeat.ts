@@ -19,6 +19,6 @@ export interface Reason {
 export interface Repeat {
   readonly remedy: Remedy;
   readonly reason: string;
-  /** These operations of earlier tries are retried first, whatever the remedy. */
+  /** The operations from earlier tries that the repeat retries before it starts. This applies to every `remedy`. */
   readonly operations: readonly string[];
 }

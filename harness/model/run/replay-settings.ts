@@ -1,7 +1,7 @@
 /**
- * The replay settings hold what a run must be given again so that the seed leads to the same plans: its target, its
- * size, and its timeout. The run records them, and `idemproof replay` reads them from the report. They hold no secrets
- * of callers. The user gives those again.
+ * The settings that a replay needs to get the same plans from the seed: the target, the size, and the timeout. The run
+ * stores them in its report, where `idemproof replay` reads them. Credentials are not stored, so the user must pass
+ * them again.
  */
 
 import { createHash } from "node:crypto";
@@ -38,17 +38,20 @@ const source = z.discriminatedUnion("kind", [
     keyHeader: z.string().optional(),
     /** Names of the caller's headers. Their values are secrets. */
     headers: z.array(z.string()),
-    /** Options that are left out above because their value holds a secret. */
+    /** The options that were not stored, because their values contain a secret. */
     withheld: z.array(z.enum(["url", "body"])),
   }),
 ]);
 
-/** Reports of earlier releases must still be read. So a field that is added here must be optional. */
+/** Any new field must be optional, so that reports of earlier releases stay readable. */
 export const replaySettingsSchema = z.strictObject({
   source,
-  /** Hash of the target's description. Plans are made from it, so another description leads to other plans. */
+  /** A hash of the target's description. It detects changes, which would give different plans for the same seed. */
   digest: z.string(),
-  /** What `digest` covers: the description as written. Missing in the first release, which hashed its defaults too. */
+  /**
+   * `written` means that `digest` excludes default values. Absent in reports of the first release, whose digest
+   * includes them.
+   */
   digestCovers: z.literal("written").optional(),
   size: z.strictObject({
     seed: z.int(),
@@ -59,7 +62,7 @@ export const replaySettingsSchema = z.strictObject({
     ...loadLimitsSchema.shape,
   }),
   timeoutMs: z.int(),
-  /** The measurement from which the run took the sizes and the timeout that no flag had set. */
+  /** The measured speed of the service. It determined the sizes and the timeout, unless options set them. */
   speed: speedSchema.optional(),
   sizing: sizingSchema.optional(),
   /** The command that replays a violation of the run, without the violation's id at its end. */
@@ -76,16 +79,16 @@ export function hasDefaultContract(settings: ReplaySettings | null | undefined):
 }
 
 /**
- * Hash of a target's description as its author wrote it, so that a later release may add keys with defaults.
- * The target's name, the callers' secrets, the sandbox, the known failures, and the addresses of a running target do not matter. Order
- * does: plans go through callers, operations, and fields in the order of the file.
+ * Hashes a target's description without default values, so that a later release can add settings. Ignores the target's
+ * name, user secrets, the sandbox, known failures, and the URLs of a running service. Key order counts, because plans
+ * visit users, operations, and fields in file order.
  */
 export function digestOf({ file, written }: DescribedTarget): string {
   const places = { urls: amountOf(written["urls"]), http2: amountOf(written["http2"]) };
   return hashOf({ ...written, name: "", known: undefined, ...places }, file);
 }
 
-/** Whether a target is described as it was when its run was planned. */
+/** Whether the target's description is unchanged since the recorded run. */
 export function isDescribedAsIn({ digest, digestCovers }: ReplaySettings, target: DescribedTarget): boolean {
   if (digestCovers === undefined) return digest === digestWithDefaults(target);
   return digest === digestOf(target) || digest === digestOf(withoutLevels(target));

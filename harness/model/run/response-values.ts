@@ -1,4 +1,4 @@
-/** The values of a response by their place, for a body of any length and format. */
+/** Extracts and compares the values in a response body of any length and format. */
 
 import { isDeeperThan } from "../../core/depth.ts";
 import { isContainer, parseJsonWithIds, stepsOf, valueAt } from "../../core/json.ts";
@@ -6,15 +6,18 @@ import { leavesOf } from "../../core/leaves.ts";
 import { type Body, sameBody } from "../target/operation.ts";
 import { isVolatileField, type ResponseFields } from "./trace-ids.ts";
 
-/** Deeper JSON is read as a text. */
+/** JSON that is nested more deeply is treated as plain text. */
 const DEPTH_MAX = 64;
 
-/** The whole body or its outline. Undefined: only its beginning is known. */
+/** Returns the whole body, or the stored outline of a truncated body. Undefined if only its beginning is known. */
 export function wholeText({ text, digest, outline }: Body): string | undefined {
   return digest === undefined ? text : outline;
 }
 
-/** JSON has its values at pointers. In other text, such as XML, the words with a digit are numbered. */
+/**
+ * Lists the values of a JSON body by pointer. For other text, such as XML, lists the words that contain a digit, as
+ * `word 1`, `word 2`, and so on.
+ */
 export function valuesIn(body: Body, volatile?: readonly string[]): ResponseFields {
   const document = documentIn(body);
   if (document === undefined) {
@@ -25,7 +28,7 @@ export function valuesIn(body: Body, volatile?: readonly string[]): ResponseFiel
   return new Map(leaves.map(({ pointer, value }) => [pointer, String(value)]));
 }
 
-/** The body with nothing in its volatile fields, for a comparison. */
+/** Removes the `volatile` fields, which may differ between responses, so that bodies can be compared. */
 export function steadyBody(body: Body, volatile: readonly string[] = []): Body {
   const document = volatile.length > 0 ? documentIn(body) : undefined;
   if (document === undefined) return body;

@@ -17,7 +17,7 @@ import {
   RETRY_MS,
 } from "./tolerances.ts";
 
-/** `Retry-After` as RFC 9110 section 10.2.3 gives it: seconds, or a date. */
+/** Returns how long to wait before a retry. `Retry-After` holds seconds or a date (RFC 9110 section 10.2.3). */
 export function retryAfterMs(outcome: Outcome, mostMs = RETRY_AFTER_MAX_MS): number {
   const header = outcome.kind === "responded" ? outcome.headers["retry-after"] : undefined;
   if (header === undefined) return RETRY_MS;
@@ -25,14 +25,17 @@ export function retryAfterMs(outcome: Outcome, mostMs = RETRY_AFTER_MAX_MS): num
   return Math.min(Number.isFinite(ms) ? Math.max(ms, RETRY_MS) : RETRY_MS, mostMs);
 }
 
-/** The oldest of the three forms of a date, `Sun Nov  6 08:49:37 1994`, has no time zone and means UTC (RFC 9110 section 5.6.7). */
+/**
+ * Parses an HTTP date. The oldest format, `Sun Nov 6 08:49:37 1994`, has no time zone and means UTC (RFC 9110 section
+ * 5.6.7).
+ */
 function timeOf(date: string): number {
   return Date.parse(/ \d{4}$/.test(date) ? `${date} GMT` : date);
 }
 
 /**
- * How long a key may stay unresolved. A handler that takes longer than a lease (`slowMs`; null if the target cannot be
- * asked to be slow) keeps its key by renewing the lease.
+ * How long a key may stay without a final response. A slow handler can renew its lease, so the longer of `leaseMs` and
+ * `slowMs` counts. `slowMs` is null if the handler cannot be slowed down.
  */
 export function resolvesWithinMs(leaseMs: number, slowMs: number | null): number {
   return Math.max(leaseMs, slowMs ?? 0) + RESOLVE_MARGIN_MS;
@@ -43,7 +46,7 @@ export function endsInTime(lastsMs: number): boolean {
   return lastsMs <= CLAIM_MS_MAX + LEASE_MARGIN_MS;
 }
 
-/** A scenario does not wait for a longer lease. */
+/** The longest lease whose expiry a scenario waits for. */
 export const LEASE_MS_MAX = 10_000;
 
 export function hasLongLease({ leaseMs }: Contract): boolean {
@@ -78,7 +81,7 @@ export function isFinal(contract: Contract, outcome: Outcome): boolean {
   return isResponse && !isToldToWait(contract, outcome) && !isThrottled(outcome);
 }
 
-/** A client sent too much (RFC 6585 section 4), or the service limits its load (RFC 9110 section 15.6.4). */
+/** The statuses for a rate limit (RFC 6585 section 4) and for an overloaded service (RFC 9110 section 15.6.4). */
 const THROTTLING: readonly number[] = [429, 503];
 
 /** Whether the response is a 429 or a 503 with `Retry-After`, which tells the client to retry later. */

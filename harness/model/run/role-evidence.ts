@@ -14,7 +14,10 @@ export interface RoleEvidence {
   readonly transient: readonly string[];
   /** The tables that a request refills after they are emptied, without any other change in its result. */
   readonly caches: readonly string[];
-  /** The expiring Redis keys that count even a refused, anonymous request. Earlier releases did not record them. */
+  /**
+   * The expiring Redis keys that act as rate limiters: they count even a refused, anonymous request. Absent in older
+   * histories.
+   */
   readonly rateLimiters?: readonly string[];
   /** What is known about each numeric column that the test writes, by `table.column`. */
   readonly numbers: Readonly<Record<string, NumberEvidence>>;

@@ -11,7 +11,7 @@ export interface RouteChoice {
   readonly isSurvey?: true;
   /** The selected scenarios. If omitted, all trials run, but no contract checks. */
   readonly scenarios?: ScenarioChoice;
-  /** For `fuzz`: generated sequences replace the listed trials. */
+  /** Set by `fuzz`, which runs generated sequences instead of the standard trials. */
   readonly fuzz?: JourneyFuzz;
   /** For `again`: the failures of earlier runs replace the listed trials. */
   readonly again?: SavedFailures;
@@ -51,7 +51,7 @@ export interface JourneyFuzz {
   readonly leastMs: number;
 }
 
-/** `--only` and `--except`, by the ids of scenarios. */
+/** The scenario ids that the user passed to `--only` and `--except`. */
 export interface ScenarioChoice {
   readonly only?: readonly string[] | undefined;
   readonly except?: readonly string[] | undefined;

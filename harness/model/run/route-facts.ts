@@ -1,4 +1,4 @@
-/** What the history holds about one route of a journey, and about the end of each of its trials. */
+/** The data that the history stores about one route of a journey, and about the result of each of its trials. */
 
 import type { Source } from "../../core/source-line.ts";
 import type { RepeatEffect, RouteAnswer } from "../target/journeys.ts";
@@ -11,8 +11,11 @@ import type { StateChange, Varying } from "./state-changes.ts";
 import type { TrialIdentity } from "./trial-identity.ts";
 
 /**
- * Why a request must take effect once: it has a key in a `header` or in a `field`, it is an `event`, the `owner` says so,
- * or its repeat sends the same key to a `provider`.
+ * Why a request must take effect only once:
+ * - `header`, `field`: it has an idempotency key there.
+ * - `event`: it delivers an event.
+ * - `owner`: the user says so in the target file.
+ * - `provider`: a duplicate sends the same key to a provider.
  */
 export type OnceBy = "header" | "field" | "event" | "owner" | "provider";
 
@@ -77,7 +80,10 @@ export interface RouteFacts {
   readonly unreached?: readonly string[];
   /** The routes of an in-process test suite that got no trial. Stored only with the journey's first route. */
   readonly suiteGaps?: readonly RouteGap[];
-  /** The routes of a suite with a request that did not replay, for the snapshot. Only the first route of the suite has them. */
+  /**
+   * The routes with a test-suite request that could not be replayed, for the snapshot file. Stored only with the
+   * suite's first route.
+   */
   readonly notReplayed?: readonly RouteGap[];
   /** The routes in the snapshot or the target file that can no longer be tested. Stored only with the journey's first route. */
   readonly lostRoutes?: readonly RouteGap[];
@@ -110,7 +116,7 @@ export interface RouteFacts {
   readonly mayRace?: boolean;
   /** The journey's snapshot file, if any, and the tables that it lists as logs. Earlier releases wrote no `logs`. */
   readonly snapshot?: { readonly name: string; readonly logs?: readonly string[] };
-  /** The target file says `tables.undecided: warn`. */
+  /** Open questions only produce warnings, because the target file sets `tables.undecided: warn`. */
   readonly acceptsQuestions?: true;
   /** The tables that the journey writes, and that none of its statements reads. */
   readonly unread: readonly string[];
@@ -133,8 +139,8 @@ export function repeatOf({ repeat }: Pick<RouteFacts, "repeat">): RouteFacts["re
 }
 
 /**
- * How a client understands a response.
- * `unknown` covers a server error, "still in progress", an ambiguous page, and no response.
+ * How a client interprets a response. `unknown` covers a server error, "still in progress", an ambiguous page, and a
+ * missing response.
  */
 export type Reading = "success" | "refusal" | "unknown";
 
@@ -205,7 +211,7 @@ export interface TrialEnd {
   readonly beforeRepeat?: readonly StateChange[];
   /** The trial let leases and locks expire while their owner was paused. */
   readonly hasExpired?: true;
-  /** The dependency routes that the paused owner of a lease had yet to call. */
+  /** The dependency routes that a request had not yet called when it was paused while holding a lease. */
   readonly callsAfterPause?: readonly string[];
   /**
    * The routes of the calls that a mock deduplicated by an idempotency key which the target file does not declare.
@@ -222,17 +228,20 @@ export interface TrialEnd {
    */
   readonly unknownCall?: { readonly site: string; readonly line: string; readonly parameter?: string };
   /**
-   * Set if the provider declined the call. `changes`: the state before any retry.
-   * `isTold`: a response with a success status reports the failure.
+   * Set if the provider declined the call. `changes` is the state before any retry. `isTold` is true if a response with
+   * a success status reports the failure.
    */
   readonly decline?: { readonly changes: readonly StateChange[]; readonly isTold: boolean };
-  /** Set if the background job gave up. `isTold`: the response to the client's retry reports the failure. */
+  /**
+   * Set if the background job stopped retrying. `isTold` is true if the response to the client's retry reports the
+   * failure.
+   */
   readonly deadJob?: { readonly isTold: boolean };
   /** A retry repeated a provider call that was still in flight, without first asking for its status. */
   readonly hasBlindCall?: true;
   /** Copied from `HandlerFault.isStrict`: the target file promises a specific behaviour after this fault. */
   readonly isStrict?: true;
-  /** The paused owner of a lease got an injected error after the request that took over had finished. */
+  /** A paused request lost its lease to another request, and got an injected error after that request had finished. */
   readonly hasLateFault?: true;
   /** Copied from the plan: the request sequences whose baselines the trial may match. */
   readonly expects?: readonly (readonly string[])[];
@@ -256,11 +265,11 @@ export interface TrialEnd {
   readonly frequency?: { readonly failed: number; readonly tries: number };
   /** The later request of the recorded test that repaired the wrong state. */
   readonly healedBy?: string;
-  /** A poll that reads what the trial wrote, and that comes too seldom to wait for. */
+  /** A periodic query of the service that reads the trial's data, but runs too rarely for the trial to wait for it. */
   readonly slowPoll?: string;
   /** The table that holds the trial's unfinished work, which a recovery task may still complete. */
   readonly storedIn?: string;
-  /** The same trial was right when all its requests went to one replica. */
+  /** The failure needs two replicas: the same trial passed when all its requests went to one. */
   readonly needsTwoReplicas?: true;
   /** How often the race occurred when the requests were sent simultaneously without a breakpoint. */
   readonly withoutHolding?: { readonly failed: number; readonly tries: number };
@@ -277,7 +286,10 @@ export interface TrialReview {
   readonly wrong: readonly string[];
   /** Whether an effect happened too often, which waiting is unlikely to repair. */
   readonly hasSurplus: boolean;
-  /** Whether an inserted row has an unexpected value, which may only depend on the process that wrote it. */
+  /**
+   * Whether an inserted row has an unexpected value. The cause might be harmless: each process may write a different
+   * value.
+   */
   readonly hasOtherValue: boolean;
   /** Whether the only failures are extra calls to dependencies, which no wait can undo. */
   readonly isFinal: boolean;

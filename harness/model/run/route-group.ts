@@ -27,7 +27,7 @@ export function hasRoutes({ related = [] }: Pick<History, "related">): boolean {
   return related.some(isRouteGroup);
 }
 
-/** The fields of `history` that change when `replacement` takes the place of `route`. */
+/** Returns the history's `related` groups with `route` replaced by `replacement`. */
 export function replacingRoute(history: History, route: RouteGroup, replacement: RouteGroup): Pick<History, "related"> {
   return { related: (history.related ?? []).map((one) => (one === route ? replacement : one)) };
 }

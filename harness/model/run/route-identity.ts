@@ -1,15 +1,21 @@
-/** Which requests a service takes for the same operation. An experiment measures that for each route. */
+/** Describes which requests the service treats as the same operation. An experiment measures this for each route. */
 import type { StateChange } from "./state-changes.ts";
 import { senseOfColumn } from "./usual-names.ts";
 
 export interface RouteIdentity {
-  /** The parts whose change makes the request run again, such as "user" or "`nonce`". */
+  /**
+   * The request parts that identify the operation, such as "user" or "`nonce`". If one changes, the service executes
+   * the request again.
+   */
   readonly parts: string[];
-  /** The parts for which the experiment found no other valid value, or had no tries left. */
+  /** The request parts that were not tested, because the experiment found no other valid value or ran out of tries. */
   readonly unknown: string[];
-  /** The fields whose change gets a success without an effect, although no idempotency key says "the same". */
+  /**
+   * The fields that the service ignores when it detects duplicates: a request with another value succeeds without an
+   * effect, although no idempotency key marks it as a duplicate.
+   */
   readonly ignored?: string[];
-  /** What a request gets that has the header of its idempotency key twice. */
+  /** How the service responds to a request that has two idempotency key headers. */
   readonly headerTwice?: string;
 }
 
@@ -21,13 +27,16 @@ export const FORMS = {
   redelivery: "as a new delivery",
 } as const;
 
-/** The form of the copied request that a trial sends, if it has one of `FORMS`. */
+/** Returns which of the request variants in `FORMS` the trial sends, if any. */
 export function formIn({ sent }: { readonly sent: readonly string[] }): keyof typeof FORMS | undefined {
   const forms = Object.keys(FORMS) as (keyof typeof FORMS)[];
   return forms.find((form) => sent.some((member) => member.endsWith(FORMS[form])));
 }
 
-/** The columns over which two operations may conflict, such as `wallets.balance`. Times and versions are left out. */
+/**
+ * Lists the updated columns on which two operations may conflict, such as `wallets.balance`. Excludes timestamps and
+ * versions.
+ */
 export function updatedColumns(changes: readonly StateChange[]): readonly string[] {
   return changes.flatMap(({ place, was = {}, expires }) =>
     Object.keys(was).flatMap((column) =>

@@ -1,4 +1,4 @@
-/** The questions that `journeys/play/` may ask the judge during a run. */
+/** The part of the judge that `journeys/play/` may call during a run. */
 
 import type { TrialReview } from "./route-facts.ts";
 import type { RouteGroup, RouteTrial } from "./route-group.ts";

@@ -3,7 +3,7 @@ import { isLargeCell } from "./large-cells.ts";
 import { firstOf, hashOf, type Leaf, leavesOf, type Rows } from "./layered-rows.ts";
 import type { Row } from "./store-state.ts";
 
-/** The rows of one page are searched as one text. */
+/** The number of rows that are joined into one searchable string, called a page. */
 const PAGE_ROWS = 256;
 const BLOCK_CHARACTERS = 8;
 /** The filter needs a text of this length. A shorter one may span two blocks without covering either. */

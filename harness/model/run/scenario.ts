@@ -23,18 +23,18 @@ import type { StatementPlace } from "./statement-fault.ts";
 import type { GroupSearch, TrialPlan } from "./trial-plan.ts";
 import type { Work } from "./work.ts";
 
-/** The only scenario of a bench. The bench runs it itself; `--only` does not know it. */
+/** The id of a benchmark's only scenario. The benchmark runs it directly, so `--only` cannot select it. */
 export const BENCH_SCENARIO = "bench";
-/** The only scenario in each history of a load. */
+/** The id of the only scenario in the history of a load test. */
 export const LOAD_SCENARIO = "load";
 
 export interface Scenario {
-  /** The same as the file's name. */
+  /** Must equal the name of the scenario's file. */
   readonly id: string;
   readonly title: string;
   /** What the target is expected to do, in one sentence. */
   readonly requirement: string;
-  /** If none of these invariants found anything to check, the scenario is inconclusive. */
+  /** The invariants that this scenario is meant to test. It is inconclusive if none of them finds anything to check. */
   readonly exercises: readonly InvariantId[];
   /** The scenario runs concurrently with others, because it needs few resources and does not affect them. */
   readonly isBackground?: boolean;
@@ -67,7 +67,7 @@ export interface Scenario {
   readonly needs?: readonly Need[];
   /** Only for `fuzz`: the generated sequences that the plan is made of. */
   readonly batch?: Batch;
-  /** Called only if all needs are met. */
+  /** Builds the steps. Called only if all preconditions in `needs` are met. */
   plan(context: PlanContext): Plan;
 }
 
@@ -91,7 +91,10 @@ export interface PlanContext extends LoadLimits {
   readonly random: Random;
   /** True for a quick run of all scenarios, which injects only the core set of faults. */
   readonly isCoreOnly: boolean;
-  /** The target accepts a second request with a marker that it already has. Some targets keep markers unique. */
+  /**
+   * The service accepts a second request with the same marker (the value of `${operation}`). Some services require
+   * markers to be unique.
+   */
   readonly repeatsReference: boolean;
   /** The target was seen to block a concurrent duplicate, instead of telling it to retry later. */
   readonly holdsDuplicates?: boolean;
@@ -101,7 +104,7 @@ export interface PlanContext extends LoadLimits {
   readonly samples: number;
   /** Sizes of bursts, ascending. */
   readonly bursts: readonly [number, ...number[]];
-  /** Barriers that can release a burst at this target, the simplest one first. */
+  /** The ways to release concurrent requests together that work with this service, simplest first. */
   readonly barriers: readonly [Barrier, ...Barrier[]];
   readonly replicas: number;
   /** Idemproof can freeze the target's processes and resume them. */
@@ -111,7 +114,7 @@ export interface PlanContext extends LoadLimits {
   readonly canSkewClock: boolean;
   /** The target file describes another version of the target. */
   readonly canRedeploy: boolean;
-  /** The target uses the environment's database. */
+  /** The service uses the database that Idemproof provides. */
   readonly hasDatabase: boolean;
   /** The target uses a SQLite file instead, which can be made to refuse writes. */
   readonly hasSqlite?: boolean;
@@ -128,19 +131,19 @@ export interface PlanContext extends LoadLimits {
   readonly canFailOver: boolean;
   /** The key store is Redis, and it also holds all effects. */
   readonly isRedisDatabase?: boolean;
-  /** The target uses the environment's processor. */
+  /** The service calls Idemproof's mock payment processor. */
   readonly hasProcessor: boolean;
-  /** The target file names dependencies, whether or not the first requests called one. */
+  /** The target file lists dependencies. True even if the sample requests called none of them. */
   readonly hasDependencies?: boolean;
   /** Whether faults can be injected on each link. */
   readonly links: Readonly<Record<LinkName, LinkState>>;
   /** Phases are derived from observed statements, so a missing phase really does not exist in the target. */
   readonly seesStatements: boolean;
-  /** A write that cannot be matched to its request, in words. It may hide a phase. */
+  /** Describes a write that could not be attributed to its request. A phase may have gone undetected because of it. */
   readonly unrecognisedWrite?: string | undefined;
   /** How many interleavings to run, or why none can be run. */
   readonly interleavings: InterleavingLimits | Skip;
-  /** `work.comesBackMs` of the target file. */
+  /** The setting `work.comesBackMs`: how long an interrupted background job may take to be retried. */
   readonly comesBackMs?: number | undefined;
   readonly callers: readonly [string, ...string[]];
   /** How many further credentials each caller has. Callers without any are left out. */
@@ -152,15 +155,21 @@ export interface PlanContext extends LoadLimits {
 }
 
 /**
- * `absent`: the target has no such link. `lacking`: what the environment would need to inject faults on it, in words.
- * `skip`: why no fault can be injected on it.
+ * Whether faults can be injected on a network link:
+ * - `there`: they can.
+ * - `absent`: the service has no such link.
+ * - `lacking`: describes what the environment would need.
+ * - `skip`: explains why no fault can be injected.
  */
 export type LinkState = "there" | "absent" | { readonly lacking: string } | Skip;
 
-/** What a plan may know of one of the target's operations. */
+/** The facts about one of the target's operations that scenarios use to build their plans. */
 export interface Endpoint {
   readonly name: string;
-  /** JSON pointers of the fields that must be fingerprinted and that have another valid value. */
+  /**
+   * JSON pointers of the fields that the service must compare to detect a changed payload. Lists only fields with a
+   * second valid value.
+   */
   readonly fields: readonly string[];
   /** The `fields` that have look-alike values: similar to the default value, but different. */
   readonly variations: readonly FieldVariations[];
@@ -175,7 +184,7 @@ export interface Endpoint {
   readonly hasList?: boolean;
   /** How the messages of a delivery arrive. Null for a client's request. */
   readonly delivery: "webhook" | "queue" | null;
-  /** Only for a delivery: the other endpoints that may get its events. */
+  /** Only for a message delivery: the other endpoints that may receive the same events. */
   readonly subscribers?: readonly Subscriber[];
   readonly hasBody: boolean;
   /** Each operation acts on a resource of its own, which `setup` makes. */
@@ -192,7 +201,7 @@ export interface Endpoint {
   readonly isSigned: boolean;
   /** The target file names a request with a large response. */
   readonly hasLarge: boolean;
-  /** Phases at which faults can be placed, in order. */
+  /** The steps of the handler at which faults can be injected, in order. */
   readonly phases: readonly string[];
   /** The statements of a fault-free request at which the store proxy can inject a fault, in order. */
   readonly statements?: readonly StatementPlace[] | undefined;
@@ -202,17 +211,17 @@ export interface Endpoint {
   readonly calls?: readonly CallSite[];
   /** All calls of the operation in order, including reads and calls after the response. Absent if there are none. */
   readonly callPoints?: readonly CallPoint[];
-  /** The route that stands for the call to the processor. */
+  /** The dependency route that counts as this operation's call to the payment processor. */
   readonly usualCall?: string;
   /** The background work after the response. Absent if there is none, or if no scenario has needed it yet. */
   readonly work?: Work | undefined;
   /** The calls that a request must undo when it fails by design. Absent if the target file has no such request. */
   readonly compensation?: Compensation;
-  /** With this payload, a second operation on one resource makes a call of its own. */
+  /** A payload with which a second operation on the same resource makes its own outgoing call. */
   readonly secondOperation?: Payload;
 }
 
-/** The fault is healed after the steps, even if one of them throws. */
+/** Runs `steps` with a fault injected. The fault is healed afterwards, even if a step throws. */
 interface During {
   readonly do: "during";
   readonly fault: FaultStep;
@@ -222,7 +231,7 @@ interface During {
    * complete.
    */
   readonly mayMiss?: true;
-  /** These steps begin when the fault has fired or missed, and do not delay its end. */
+  /** Concurrent steps that start once the fault has fired or has missed its trigger. Healing does not wait for them. */
   readonly meanwhile?: readonly Step[];
   /** Skips the fault and its steps unless this operation has succeeded. */
   readonly afterSuccessOf?: string;
@@ -233,7 +242,7 @@ interface During {
  * correctly execute it again.
  */
 export type Step =
-  /** One attempt after another. `only` is explained at `while-fired`. */
+  /** Sends the attempts one after another. See `while-fired` for the meaning of `only`. */
   | { readonly do: "send"; readonly attempts: readonly AttemptPlan[]; readonly only?: "begun" | "unanswered" }
   /**
    * Releases all attempts in one tick. If none overlap, the burst is repeated with new operations, unless one of its
@@ -254,10 +263,16 @@ export type Step =
        */
       readonly meetsHolders?: true;
     }
-  /** Starts all attempts at once and continues. `join` waits for them. `final`: the clients retry, as in `persist`. */
+  /**
+   * Starts all attempts concurrently without waiting. A later `join` waits for them. With `until: "final"`, the clients
+   * retry as in `persist`.
+   */
   | { readonly do: "start"; readonly attempts: readonly AttemptPlan[]; readonly until?: "final" }
   | { readonly do: "join" }
-  /** Runs the lanes at the same time, and waits for all. `join` and `until-fired` see every lane. */
+  /**
+   * Runs several lists of steps (`lanes`) concurrently, and waits for all. `join` and `until-fired` apply across all
+   * lanes.
+   */
   | { readonly do: "together"; readonly lanes: readonly (readonly Step[])[] }
   /** Runs the interleavings of the statements of two requests, those with the fewest switches first. */
   | { readonly do: "interleavings"; readonly cases: readonly InterleavingPair[]; readonly limits: InterleavingLimits }
@@ -275,10 +290,12 @@ export type Step =
       /** Runs only this group, with its baselines and the given trials. */
       readonly only?: { readonly group: string; readonly trials: readonly TrialPlan[] };
       readonly search?: GroupSearch;
-      /** Only for journeys. Default: all routes. */
+      /** Only for journeys: selects the routes to test. Default: all routes. */
       readonly chosen?: RouteChoice;
     }
-  /** Clients that retry until they have a final response and obey Retry-After, all at the same time. */
+  /**
+   * Runs one client per attempt, concurrently. Each retries until it gets a final response, and obeys `Retry-After`.
+   */
   | { readonly do: "persist"; readonly attempts: readonly AttemptPlan[]; readonly only?: "begun" | "unanswered" }
   | During
   /**
@@ -296,14 +313,14 @@ export type Step =
   | { readonly do: "while-fired"; readonly injections: readonly During[]; readonly inTime?: readonly Step[] }
   /** With `sinceFault`, the wait is measured from the last fault injection, so it includes the steps since then. */
   | { readonly do: "wait"; readonly ms: number; readonly sinceFault?: true }
-  /** Waits until every fault around this step has fired. A fault that never fires ends the wait after a time limit. */
+  /** Waits until the faults of all enclosing `during` steps have fired, or until a timeout. */
   | { readonly do: "until-fired" }
   /**
    * Waits until the last operation's background work has finished, or has been idle for `quietMs`. With `untilBack`,
    * first allows time for its job to be retried.
    */
   | { readonly do: "settle"; readonly quietMs: number; readonly untilBack?: true }
-  /** Reads the ground truth now. */
+  /** Takes a snapshot of the service's effects and key records. */
   | { readonly do: "observe" };
 
 /** Two requests whose statements run in every interleaving. */
@@ -319,15 +336,15 @@ export interface InterleavingPair {
 }
 
 /**
- * An attempt as planned. The plan chooses the names, and the runner makes them unique to the run. In `key`,
- * `${uuid:NAME}` becomes the UUID of that name, and `${unique}` a text that is unique to the run.
+ * A planned attempt. The plan chooses the names, and the runner makes them unique to the run. In `key`, the runner
+ * replaces `${uuid:NAME}` with a UUID derived from NAME, and `${unique}` with a text that is unique to the run.
  */
 export interface AttemptPlan {
   /** The operation that this is an attempt of. */
   readonly operation: string;
   readonly endpoint: string;
   readonly caller: string;
-  /** Default: a UUID made from the operation's name. Null: the request has no key. */
+  /** The idempotency key, or null to send none. Default: a UUID derived from the operation's name. */
   readonly key?: string | null;
   /** The operation whose marker this attempt sends. Default: `operation`. */
   readonly reference?: string;
@@ -337,7 +354,7 @@ export interface AttemptPlan {
   readonly withQuery?: boolean;
   /** The attempt's key belongs to an operation on another resource. */
   readonly onOtherResource?: true;
-  /** Default: replicas take turns. */
+  /** The replica that receives the request. Default: round robin. */
   readonly replica?: number;
   readonly condition?: Condition;
   /** What is wrong with the key. The target may refuse it, and must do so if `contract.key.malformed` is set. */
@@ -352,15 +369,15 @@ export interface AttemptPlan {
   readonly signedMsAgo?: number;
   /** Sends the request that gives a large response. */
   readonly large?: boolean;
-  /** The client hangs up this many milliseconds after its request was released. */
+  /** The client closes its connection this many milliseconds after sending the request. */
   readonly abortAfterMs?: number;
-  /** `abortAfterMs` counts from the moment when the fault at this operation fires. */
+  /** Starts the `abortAfterMs` timer only when this operation's fault fires. */
   readonly waitsUntilFired?: boolean;
   /**
    * Skips the attempt if its operation has succeeded, unless a fault has targeted the operation since then. In a
    * scenario with a fault, `plan/stopping-clients.ts` sets the default.
    */
   readonly stopsAtSuccess?: boolean;
-  /** The request goes through the link on which faults of the client's network are injected. */
+  /** Sends the request through the proxy that injects network faults between the client and the service. */
   readonly throughLink?: boolean;
 }

@@ -1,4 +1,7 @@
-/** The scorecard has a row for each route and a column for each situation. A cell gets a tick only from trials. */
+/**
+ * The scorecard has a row for each route, and a column for each situation, such as a retry or a crash. A cell can pass
+ * only if trials tested it.
+ */
 
 /** The columns, in their order, each with its heading and its meaning. */
 export const SITUATIONS = {
@@ -42,14 +45,14 @@ export interface ScoreCell {
   readonly partners?: string[] | undefined;
 }
 
-/** Why a route lacks trials in a situation. A cell with neither a trial nor a gap is undecided. */
+/** Explains why a scorecard cell lacks trials. A cell with neither a trial nor such an explanation is undecided. */
 export interface CellGap {
   readonly situation: SituationId;
   /**
-   * - `impossible`: the situation cannot occur. It counts only if the cell has no trial.
-   * - `partial`: a part was left out. The other trials still earn the tick, which gets a footnote.
-   * - `limit`: the cell gets no tick, for a reason that the user has chosen or can accept.
-   * - `undecided`: harm may be hidden, so the run cannot pass.
+   * - `impossible`: the situation cannot occur. Applies only if the cell has no trial.
+   * - `partial`: some trials were skipped. The cell can still pass, with a footnote.
+   * - `limit`: the cell does not pass, for a reason that the user has chosen or can accept.
+   * - `undecided`: the missing trials could hide a defect, so the run cannot pass.
    */
   readonly kind: "impossible" | "partial" | "limit" | "undecided";
   readonly reason: string;
@@ -57,7 +60,7 @@ export interface CellGap {
   readonly trial?: string;
 }
 
-/** One cell for each situation, with the worst state among the rows of one route. */
+/** Merges the scorecard rows of one route. Each situation gets one cell, with the worst state among the rows. */
 export function joinedCells(cells: readonly ScoreCell[]): ScoreCell[] {
   return SITUATION_IDS.flatMap((situation) => {
     const same = cells.filter((one) => one.situation === situation);

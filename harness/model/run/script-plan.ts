@@ -1,12 +1,17 @@
 /** The requests of a script that reproduces a failure without Idemproof. They hold no secret, and no id of the run. */
 
-/** `{{name}}` stands for a value that the script knows only when it runs. `{{}}` stands for two opening braces. */
+/**
+ * A request template. The script replaces `{{name}}` with a value at run time. `{{}}` is the escape for a literal `{{`.
+ */
 export interface ScriptRequest {
   readonly method: string;
   readonly path: string;
   readonly headers: Readonly<Record<string, string>>;
   readonly body?: string;
-  /** For each value that later requests need: its field in the response, as `responseFields` names it. */
+  /**
+   * The values to save for later requests. Maps each placeholder name to a response field, as `responseFields` names
+   * it.
+   */
   readonly saves?: Readonly<Record<string, string>>;
   /** How to make `{{signature}}`: an HMAC of `prefix` and the body. */
   readonly hmac?: { readonly hash: string; readonly prefix: string; readonly encoding: "hex" | "base64" };
@@ -15,26 +20,29 @@ export interface ScriptRequest {
 export interface ScriptRequests {
   /** The environment variables with the secrets. */
   readonly secrets: readonly string[];
-  /** Recorded keys and ids of the client. Each round varies them. */
+  /** The recorded idempotency keys and client-generated ids. The script changes them in each round. */
   readonly keys: Readonly<Record<string, string>>;
-  /** Recorded names that may have to be unique. Each round varies them, unless the service refuses that. */
+  /**
+   * The recorded names that may have to be unique. The script changes them in each round, unless the service rejects
+   * the changed names.
+   */
   readonly names: Readonly<Record<string, string>>;
   readonly setup: readonly ScriptRequest[];
   readonly requests: readonly ScriptRequest[];
-  /** Indices into `requests`. Those of one step are sent at once. */
+  /** Each step lists the indices of the `requests` that it sends concurrently. */
   readonly steps: readonly (readonly number[])[];
   readonly reads: readonly ScriptRequest[];
 }
 
-/** What the history stores with a failed trial that has no injected fault. */
+/** The data for a reproduction script. The history stores it with a failed trial that has no injected fault. */
 export interface TrialScript extends ScriptRequests {
-  /** The name of each of `requests` in its trial. */
+  /** For each entry of `requests`: its name in the trial. */
   readonly members: readonly string[];
-  /** The tables behind each of `reads`. Empty if its statements were not observed. */
+  /** For each entry of `reads`: the tables that it queries. Empty if its statements were not observed. */
   readonly readTables: readonly (readonly string[])[];
-  /** The recorded response of the first member. */
+  /** The recorded response body of the trial's first request. */
   readonly firstBody: string;
-  /** The fields in which the recorded responses of the first and the last member differ. */
+  /** The fields that differ between the recorded responses to the trial's first and last request. */
   readonly distinctFields: readonly string[];
 }
 
@@ -54,7 +62,7 @@ export function responseFields(body: string, cookies = "", location = ""): Map<s
     else for (const [name, inner] of Object.entries(value)) add(inner, `${path}/${name}`);
   };
   try {
-    // Quotes keep every digit of a long id.
+    // Turns long numbers into strings, so that `JSON.parse` does not round ids.
     const exact = body.replace(/"(?:[^"\\]|\\.)*"|[-\d.]{16,}/g, (one) => (one.startsWith('"') ? one : `"${one}"`));
     add(JSON.parse(exact), "");
   } catch {

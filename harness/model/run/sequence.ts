@@ -2,7 +2,7 @@
 import { z } from "zod";
 import { STATEMENT_FAULTS } from "./statement-fault.ts";
 
-/** How a request differs from the plain request with its key. */
+/** The ways in which a request can differ from the default (`plain`) request with the same key. */
 export const VARIANTS = ["plain", "other-payload", "other-caller", "invalid"] as const;
 export const CALL_FAULTS = [
   "fail-before",
@@ -18,7 +18,10 @@ const ms = z.int().min(0).max(60_000);
 const request = z.strictObject({ key: z.enum(["A", "B"]), variant: z.enum(VARIANTS), replica });
 
 const fault = z.discriminatedUnion("kind", [
-  /** `die`: only the request stops, and cleans nothing up. `stall` outlasts the lease, and `slow` does not. */
+  /**
+   * `die` stops the request without any cleanup, while its process keeps running. `stall` pauses it beyond the lease,
+   * and `slow` for a shorter time.
+   */
   z.strictObject({
     kind: z.enum(["fail", "die", "die-late", "slow", "stall", "disconnect", "kill"]),
     phase: z.string(),
@@ -43,7 +46,10 @@ export const sequenceSchema = z.strictObject({
   /** The documented or the measured lease. */
   leaseMs: ms,
   steps: z.array(step).min(1),
-  /** After its final response each client sends once more. That shows a wrong replay, but can repair a lost effect. */
+  /**
+   * Each client repeats its request once after the final response. This reveals a wrong replay, but can hide a lost
+   * effect by repairing it.
+   */
   sendsAgain: z.boolean(),
   /** A client skips its remaining requests after a success. */
   stopsAtSuccess: z.literal(true).optional(),
@@ -56,10 +62,10 @@ export type SequenceFault = z.output<typeof fault>;
 
 /** Sequences that run at the same time, each with its own keys. A batch is one scenario of the history. */
 export interface Batch {
-  /** `confirm`: a sequence that has failed runs again. `replay`: the batch is not part of a search. */
+  /** Why the batch runs. `confirm` reruns a failed sequence, and `replay` runs sequences outside a search. */
   readonly purpose: "search" | "shrink" | "confirm" | "replay";
   readonly sequences: readonly Sequence[];
-  /** Steps that the search cannot generate for this target, in words. Only its first batch has them. */
+  /** Descriptions of the steps that the fuzzer cannot generate for this target. Set only in the first batch. */
   readonly leftOut?: readonly string[];
 }
 
@@ -74,17 +80,17 @@ export function faultOf(one: SequenceStep): SequenceFault | undefined {
 
 const SHARED: readonly string[] = ["kill", "restart", "kill-after", "lose-response", "refuse-write", "at-statement"];
 
-/** Would this step affect other sequences? */
+/** Whether the step would also affect concurrent sequences, as a kill does. */
 export function isShared(one: SequenceStep): boolean {
   return SHARED.includes(faultOf(one)?.kind ?? one.do);
 }
 
-/** `index`: the place of the sequence in its batch. */
+/** Names the operation of a request. `index` is the position of its sequence in the batch. */
 export function operationName(index: number, { key, variant }: Omit<SequenceRequest, "replica">): string {
   return `sequence-${index + 1}-${key}${variant === "plain" ? "" : `-${variant}`}`;
 }
 
-/** The reverse of `operationName`. Null for the operations of a recovery check. */
+/** Extracts the sequence index from a name that `operationName` built. Null for the operations of a recovery check. */
 export function sequenceIndexOf(operation: string): number | null {
   const number = /\/sequence-(\d+)-/.exec(operation)?.[1];
   return number === undefined ? null : Number(number) - 1;

@@ -1,4 +1,7 @@
-/** `--shard i/n`: one of several processes that share a run. `idemproof merge` joins their folders. */
+/**
+ * A shard (`--shard i/n`) is one of several processes that each execute part of a run. `idemproof merge` combines their
+ * output folders.
+ */
 import { z } from "zod";
 
 export const SHARDS_MAX = 1_000;
@@ -11,10 +14,10 @@ export const shardSchema = z.strictObject({
 
 export type Shard = z.output<typeof shardSchema>;
 
-/** One start of a shard, as its history and its reports name it. */
+/** Identifies one execution of a shard in its history and reports. */
 export const shardStartSchema = z.strictObject({
   ...shardSchema.shape,
-  /** A copy of the folder has the same id. A rerun of the shard has a new one. */
+  /** Unique to this execution, which distinguishes a copied output folder from a rerun of the shard. */
   id: z.uuid(),
 });
 
@@ -27,8 +30,8 @@ export const shardMarkSchema = z.object({
   shard: shardStartSchema,
   startedAt: z.iso.datetime(),
   /**
-   * What all shards of one run have in common, by the name that an error shows, such as `--seed`.
-   * It holds no secrets, and nothing that differs between machines.
+   * The settings that must be equal in all shards of a run, by their name in error messages, such as `--seed`. Excludes
+   * secrets and machine-specific values.
    */
   settings: z.record(z.string(), z.string()),
   /** Further data for `merge`, such as the scenarios of each shard. */
@@ -37,7 +40,7 @@ export const shardMarkSchema = z.object({
 
 export type ShardMark = z.output<typeof shardMarkSchema>;
 
-/** Reads `2/4`. Null: the text is not a shard. */
+/** Parses a text such as `2/4`. Returns null if it is not a valid shard. */
 export function shardIn(text: string): Shard | null {
   const [, index, count] = /^(\d+)\/(\d+)$/.exec(text.trim()) ?? [];
   const { data } = shardSchema.safeParse({ index: Number(index), count: Number(count) });
@@ -56,7 +59,7 @@ export interface ShardDifference {
   readonly other: string;
 }
 
-/** Empty if the two shards belong to one run. */
+/** Lists the settings in which two shards differ. Empty if they belong to the same run. */
 export function differencesBetween(one: ShardMark, other: ShardMark): readonly ShardDifference[] {
   const [ones, others] = [identityOf(one), identityOf(other)];
   const names = one.command === other.command ? Object.keys({ ...ones, ...others }) : ["command"];

@@ -19,7 +19,7 @@ export function connectTimeoutOf(ms: number): string {
   return `${CONNECT_TIMEOUT} ${ms} ms`;
 }
 
-/** 429, 503, or a timeout. */
+/** Whether the outcome indicates overload: a 429, a 503, or a timeout. */
 export function isShed(outcome: Outcome): boolean {
   if (outcome.kind === "responded") return meantStatus(outcome) === 429 || meantStatus(outcome) === 503;
   return outcome.kind === "indeterminate" ? outcome.reason === "timeout" : outcome.reason.startsWith(CONNECT_TIMEOUT);

@@ -3,7 +3,7 @@
  * `other`.
  */
 
-/** The gaps that can hide the worst harm come first. */
+/** Sorted by risk: the skips that can hide the worst defects come first. */
 export const SKIP_KINDS = [
   "no-effects",
   "not-started",

@@ -1,4 +1,4 @@
-/** What a run has sent to a service that Idemproof did not start, and what it has left there. */
+/** Counts the requests that a run sent to an already running service, and lists the objects that it created there. */
 import { z } from "zod";
 
 export const spendingSchema = z.strictObject({
@@ -7,11 +7,11 @@ export const spendingSchema = z.strictObject({
    * minimise a failure.
    */
   writes: z.int(),
-  /** All other requests, such as those for the pages of a list. */
+  /** The number of requests that are not `writes`, such as those that fetch the pages of a list. */
   reads: z.int(),
   /** How many of the writes and reads a rate limit refused. */
   throttled: z.int(),
-  /** Only with `--url`: the ids of the created objects, as far as responses and the list showed them. */
+  /** Only with `--url`: the ids of the created objects that appeared in responses or in the service's list endpoint. */
   created: z.array(z.string()).optional(),
   /** Some requests got no response or a server error, so the service may have more objects than `created`. */
   mayHaveMore: z.literal(true).optional(),

@@ -138,7 +138,10 @@ function otherCells(change: StateChange, other: StateChange, varying: Varying): 
   });
 }
 
-/** Compares two timestamps that fall on the same day. An undefined side has kept the timestamp of the checkpoint. */
+/**
+ * Compares two timestamps of the same day. `sides` holds the actual and the expected change. An undefined entry means
+ * that the timestamp is unchanged since the checkpoint.
+ */
 function otherTime(change: StateChange, column: string, ...sides: (StateChange | undefined)[]): StateDifference | [] {
   const [actual, expected] = sides.map((one) => one?.times?.[column]);
   const isKept = sides.some((one) => one?.cells[column] === undefined);

@@ -6,7 +6,7 @@ export type StatementFault = (typeof STATEMENT_FAULTS)[number];
 /** The errors with which a store refuses a statement. */
 export type Refusal = Exclude<StatementFault, "reply-lost">;
 
-/** A statement or command that every plain request of an operation sends. */
+/** A statement or command that every fault-free request of an operation sends. */
 export interface StatementPlace {
   /** The database's name in the target file, such as `postgres.eu`. */
   readonly database: string;

@@ -1,4 +1,7 @@
-/** All that one store holds at one moment, as rows of tables. A checkpoint is one such state for each store of a run. */
+/**
+ * A snapshot of all data in one store, represented as tables of rows. A checkpoint has one such snapshot for each
+ * store.
+ */
 import type { ColumnType } from "./role-evidence.ts";
 
 /** Each value as text, by its column. A time is in ISO 8601 or SQL form, and is UTC unless it names its zone. */
@@ -22,7 +25,10 @@ export interface TableState {
   readonly isOwnQueue?: boolean;
 }
 
-/** `due`: a job waits for a worker, or runs. `delayed`: one may run later. The first that applies counts. */
+/**
+ * The states of a job queue, most urgent first. `due` means that a job is running or waits for a worker. `delayed`
+ * means that a job may run later.
+ */
 export const JOB_STATES = ["due", "delayed", "none"] as const;
 export type JobState = (typeof JOB_STATES)[number];
 
@@ -51,7 +57,7 @@ export interface StoreState {
   readonly counters: ReadonlyMap<string, bigint>;
   /** The most urgent state among the queued jobs. Absent if the store has no known kind of queue. */
   readonly jobs?: JobState;
-  /** Only with delayed jobs: when the first of them is due, by `Date.now()`. */
+  /** When the earliest delayed job is due, as a `Date.now()` value. Set only if there are delayed jobs. */
   readonly nextJobAtMs?: number;
   /**
    * Tells `write` that this is the current state, backdated by this much.

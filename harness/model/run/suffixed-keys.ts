@@ -1,4 +1,7 @@
-/** The keys of `keys-with-suffixes`: a family, a dash, 12 unique characters, and perhaps a suffix. */
+/**
+ * The format of the idempotency keys in the scenario `keys-with-suffixes`: one of `KEY_FAMILIES`, a dash, 12 unique
+ * characters, and an optional suffix.
+ */
 
 export const KEY_FAMILIES = ["plain-first", "suffix-first", "at-once"] as const;
 

@@ -1,4 +1,7 @@
-/** The requests of a suite of in-process tests, and what `recordings/` can do to make them valid at the real service. */
+/**
+ * Types for the requests recorded from an in-process test suite, and for the functions in `recordings/` that adapt them
+ * to the real service.
+ */
 import type { Row } from "./store-state.ts";
 
 export interface SentRequest {
@@ -9,9 +12,12 @@ export interface SentRequest {
   readonly body: string;
   /** The status that the test got. */
   readonly status: number;
-  /** What the test has and the real service lacks, such as `mocks shop.billing.charge`. */
+  /**
+   * Describes the mocks and overrides that were active in the test, but not in the real service, such as `mocks
+   * shop.billing.charge`.
+   */
   readonly replaced?: readonly string[];
-  /** By table: a session or a token for a user whom the test has logged in without a request. */
+  /** The session or token rows, by table, for a user whom the test logged in without an HTTP request. */
   readonly addedRows?: Readonly<Record<string, Row>>;
 }
 
@@ -27,13 +33,19 @@ export interface AnsweredRequest extends SentRequest {
   readonly response: TextResponse;
 }
 
-/** Knows where the ids and tokens in a list of requests come from. Each number is an index into that list. */
+/**
+ * Tracks which earlier response supplies each id and token in a list of requests. All numbers are indices into that
+ * list.
+ */
 export interface RequestLinks {
-  /** The requests that create what this request uses. */
+  /** Returns the requests that create the ids and tokens which this request uses. */
   sourcesOf(index: number): readonly number[];
-  /** The request with the ids and tokens from the responses of the real service. */
+  /** Returns the request with its recorded ids and tokens replaced by those in the real service's `responses`. */
   linked(index: number, responses: ReadonlyMap<number, TextResponse>): SentRequest;
-  /** Links the values that a fixture has made to `accepted` requests, by their names. Returns whether it found any. */
+  /**
+   * For ids and tokens that a test fixture created, finds substitutes with the same names among the `accepted`
+   * requests. Returns whether it found any.
+   */
   borrow(index: number, accepted: readonly number[], what: "ids" | "ids and token"): boolean;
 }
 
@@ -50,8 +62,9 @@ export interface SuiteLinker {
   /** False for a refusal with a status below 400, such as a GraphQL error or a redirect to the login page. */
   isSuccess(request: SentRequest, response: TextResponse): boolean;
   /**
-   * Copies of a webhook, each with a new signature. The result is undefined if the request is not signed. `texts` returns
-   * the strings with which the test may have signed `original`, and `variables` are those of the service.
+   * Returns copies of a webhook, each with a new signature, or undefined if the request is not signed. `texts` returns
+   * the candidate secrets with which the test may have signed `original`. `variables` are the service's environment
+   * variables.
    */
   signedCopies(
     request: SentRequest,

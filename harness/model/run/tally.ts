@@ -3,22 +3,25 @@
  * judge's ledger decides.
  */
 export interface Tally {
-  /** `pause`: the query, read while the holder of a key was paused. `response`: results that differ under one key. */
+  /**
+   * Where the count comes from. `pause` is the effects query, run while the request that held the key was paused.
+   * `response` counts different results for one key.
+   */
   readonly source: "query" | "total" | "table" | "call" | "pause" | "response";
-  /** Such as `orders`, `accounts.balance`, or `POST /charges at stripe`. */
+  /** The table, column, or route, such as `orders`, `accounts.balance`, or `POST /charges at stripe`. */
   readonly site: string;
   /** The minimum and maximum number of executions that fit the evidence. */
   readonly least: number;
   readonly most: number;
   /** The allowed number of executions. Set only if the source counts in a way that key retention does not affect. */
   readonly may?: number;
-  /** The ids of the attempts that show this count, if only some do. */
+  /** The ids of the attempts that prove this count. Set if only some of the operation's attempts do. */
   readonly attempts?: readonly string[];
   /** If false, a wrong count only raises a question for the user. */
   readonly isProof: boolean;
   /** This is the operation's main effect, such as its order or its charge. */
   readonly isMain: boolean;
-  /** The write is there, but it is larger or smaller than that of an equal request. */
+  /** The write happened, but its amount differs from the amount that an equal request wrote. */
   readonly isOtherAmount?: boolean;
   /** Background work makes this effect after the response, so it may still appear. */
   readonly isLate?: boolean;
@@ -27,11 +30,17 @@ export interface Tally {
     readonly what: string;
     readonly expected: string;
     readonly found: string;
-    /** For related messages: those that were sent here, and those that lead to the expected value. */
+    /**
+     * For related messages: `sent` names the messages of this trial, and `after` names the messages that give the
+     * expected value.
+     */
     readonly sent?: string;
     readonly after?: string;
   };
-  /** Only for missing calls after the response: how many came, and how many one execution makes. */
+  /**
+   * Set only if background calls are missing: the actual (`found`) and expected (`due`) number of calls for one
+   * execution.
+   */
   readonly calls?: { readonly noun: string; readonly found: number; readonly due: number };
   /** Set if the change is attributed only by time: the number of operations in the same time window. */
   readonly window?: number;

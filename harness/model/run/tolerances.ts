@@ -5,7 +5,10 @@
 
 // Faults
 
-/** A fault explains errors for this long after it is healed: queues drain and clients reconnect. */
+/**
+ * Errors are still attributed to a fault for this long after it is healed, because queues must drain and clients must
+ * reconnect.
+ */
 export const AFTERMATH_MS = 2_000;
 /** The database may still run the statements of a killed process for this long. */
 export const LAST_STATEMENTS_MS = 250;
@@ -20,10 +23,11 @@ export const UNANSWERED_SHARE_MAX = 0.05;
 export const RECOVERY_MS = 15_000;
 /** After its connections were cut, a replica has recovered when this many fresh operations succeed in a row. */
 export const RECOVERED_STREAK = 12;
-/** Each failure makes the required streak longer, up to this length. */
+/** Each failure raises the number of consecutive successes that a recovery needs, up to this limit. */
 export const RECOVERED_STREAK_MAX = 60;
 /**
- * This many failures after the time to recover prove a defect. Fewer may be cut connections that a pool rarely uses.
+ * This many failures after the recovery deadline prove a defect. Fewer may come from dead connections that a pool
+ * rarely uses.
  */
 export const LATE_FAILURES_MIN = 4;
 /** A pool may keep a cut connection for this long. Ten minutes is a long idle timeout for a pool. */
@@ -36,18 +40,30 @@ export const UNCOUNTED_CONNECTIONS = 20;
 
 // Limits of injected faults
 
-/** A freeze ends after this time plus `FREEZE_LEASES`, or when one lock has blocked others for a lease plus `RESOLVE_MARGIN_MS`. */
+/**
+ * A paused process resumes after this time plus `FREEZE_LEASES` leases. It resumes earlier if one lock has blocked
+ * other requests for a lease plus `RESOLVE_MARGIN_MS`.
+ */
 export const FREEZE_MS = 25_000;
-/** A freeze may last this many leases longer: one expires, clients retry for another, and a takeover may use a third. */
+/**
+ * The number of leases added to `FREEZE_MS`: one for the lease to expire, one for clients to retry, and one for the
+ * takeover.
+ */
 export const FREEZE_LEASES = 3;
-/** The statement of a request that must fail is refused for at most this long, because a service may retry it internally. */
+/**
+ * To make a request fail, a fault keeps refusing its statement for up to this long, because the service may retry the
+ * statement.
+ */
 export const REFUSING_MS = 1_000;
-/** At most this many internal retries are refused. A service that gives up after a few tries still fails. */
+/**
+ * A fault refuses at most this many of the service's own retries of a statement. That is enough to fail a service that
+ * retries only a few times.
+ */
 export const REFUSED_RETRIES_MAX = 5;
 
 // Slow machines
 
-/** The machine lacks CPU while this many threads for each core are ready to run. Only Linux reports that. */
+/** The machine counts as overloaded at this many runnable threads per core. Only Linux reports that number. */
 export const BUSY_THREADS_PER_CORE = 3;
 /** The machine also lacks CPU while a timer of Idemproof is this late. */
 export const BUSY_LAG_MS = 100;
@@ -56,19 +72,27 @@ export const BUSY_LAG_MS = 100;
  * request's time.
  */
 export const STALL_MS = 1_000;
-/** A busy machine explains an error only if it lacked CPU for this share of the request's time. */
+/**
+ * An error is attributed to an overloaded machine only if CPU was short for this fraction of the request's duration.
+ */
 export const BUSY_SHARE = 0.5;
 /**
  * A busy machine explains no error that came faster than this. Services rarely set a shorter pool or statement timeout.
  */
 export const OWN_TIMEOUT_MS = 500;
-/** A scenario is inconclusive if slowness has to explain more errors than this, and more than `SLOW_ERRORS_SHARE_MAX`. */
+/**
+ * A scenario is inconclusive if the errors attributed to a slow machine exceed both this count and
+ * `SLOW_ERRORS_SHARE_MAX`.
+ */
 export const SLOW_ERRORS_MAX = 10;
 /** The limit of `SLOW_ERRORS_MAX` as a share of the scenario's requests, for large scenarios. */
 export const SLOW_ERRORS_SHARE_MAX = 0.1;
-/** No target gives a provider less time than this, so a faster error is not a timeout of that call. */
+/**
+ * The shortest timeout that a service is assumed to set for a provider call. A faster error is not a timeout of that
+ * call.
+ */
 export const PROCESSOR_PATIENCE_MS = 250;
-/** A timeout proves nothing if a request with another key needed at least this long for its response. */
+/** A timeout is attributed to general slowness if a request with another key also took at least this long. */
 export const SLOW_MS = 1_000;
 /** To excuse a timeout, the slow request with another key must also take this share of the timed-out request's time. */
 export const SLOW_SHARE = 0.25;
@@ -85,11 +109,14 @@ export const SLOW_PERIOD_MS = 10_000;
  * previous one.
  */
 export const REPEATS_MAX = 3;
-/** The first repeat multiplies the timeout and the wait for a fault by this, the second by twice this, and so on. */
+/**
+ * The first repeat of a scenario multiplies the request timeout and the wait for a fault by this factor. The second
+ * uses twice this factor, and so on.
+ */
 export const REPEAT_STRETCH = 2;
-/** A repeat holds the statement of a slow request this much longer, but for at most half of the lease. */
+/** A repeated scenario pauses the statement of a slow request this much longer, but for at most half of the lease. */
 export const REPEAT_HOLD_MS = 500;
-/** No repeat begins when the repeats have taken this long, and longer than the run before them. */
+/** No new repeat starts once all repeats together have taken longer than both this time and the original run. */
 export const REPEATS_MS = 120_000;
 
 // Leases, retention, and clocks
@@ -98,7 +125,10 @@ export const REPEATS_MS = 120_000;
 export const LEASE_MARGIN_MS = 1_000;
 /** A key may stay unresolved for this long after its lease, because a takeover needs time too. */
 export const RESOLVE_MARGIN_MS = 3_000;
-/** A request needs this long to reach its key, so clients stop retrying this long before the retention ends. */
+/**
+ * The time that a request needs until the service looks up its key. Clients stop retrying this long before the key's
+ * retention ends.
+ */
 export const LOOK_UP_MS = 100;
 /** A key may outlive its retention by this much, because the service has its own clock and cleans up at intervals. */
 export const AFTER_RETENTION_MS = 250;
@@ -109,14 +139,16 @@ export const AFTER_RETENTION_MS = 250;
 export const RETENTION_END_SHARE = 0.25;
 /** The libraries of Stripe and Standard Webhooks accept a signature for five minutes. */
 export const SIGNATURE_VALID_MS = 300_000;
-/** A larger jump of the wall clock makes a failure inconclusive. Time servers correct a clock by less. */
+/**
+ * A larger jump of the wall clock makes a failure inconclusive. Normal time synchronisation makes smaller adjustments.
+ */
 export const CLOCK_SET_MS_MAX = 500;
 
 // Retries
 
 /** A client waits this long between two attempts, unless the response has `Retry-After`. */
 export const RETRY_MS = 100;
-/** A client obeys `Retry-After` up to this wait, so that a run ends. */
+/** The longest `Retry-After` wait that a client obeys. The limit ensures that the run ends. */
 export const RETRY_AFTER_MAX_MS = 5_000;
 /** A client retries for this long if no lease is documented and the target file has no `patienceMs`. */
 export const PATIENCE_MS = 30_000;
@@ -125,9 +157,11 @@ export const PATIENCE_MS = 30_000;
  * `patienceMs` overrides this limit.
  */
 export const CLAIM_MS_MAX = 600_000;
-/** A key fails permanently only after this many server errors in a row, while a new key succeeded. */
+/**
+ * A key counts as permanently failing only after this many consecutive server errors, and only if a new key succeeded.
+ */
 export const FAILED_TRIES_MIN = 4;
-/** A client starts its wait again this often if its own request used up a whole lease. */
+/** How often a client may restart its retry deadline because its own request took a whole lease. */
 export const OWN_TURNS_MAX = 3;
 /** `Retry-After` may exceed the lease by this much, because it is rounded up to seconds. */
 export const ROUNDING_SECONDS = 1;
@@ -146,15 +180,18 @@ export const MARKER_CHOICES_MAX = 3;
 export const MARKED_TEXT_CHARACTERS_MAX = 80;
 /** An effect may be written this long after its response. */
 export const EFFECT_WITHIN_MS = 3_000;
-/** A handler may write its log this long after the response of a sample. */
+/** A handler may write its log entry this long after responding to a sample request. */
 export const LOG_WITHIN_MS = 10;
-/** The ground truth is quiet when two readings this far apart are equal. */
+/** The effects count as stable when two snapshots taken this far apart are equal. */
 export const QUIET_READINGS_MS = 250;
-/** The query of a rule may take this long. */
+/** The timeout for the query of a user-defined rule. */
 export const RULE_QUERY_MS = 10_000;
 /** A worker has this long to catch up with the jobs of a run. */
 export const WORKER_BACKLOG_MS = 60_000;
-/** A handler may continue for this long after its scenario, and another process may finish the work of one that failed. */
+/**
+ * Work may continue for this long after its scenario ends: a handler may still run, or another process may finish a
+ * failed request.
+ */
 export const AFTER_SCENARIO_MICROS = 2_000_000;
 /** A call within this time after a failed call does not count as a retry. */
 export const SAME_TRY_MICROS = 200_000;
@@ -163,14 +200,16 @@ export const SAME_TRY_MICROS = 200_000;
  * as in a row that all operations share.
  */
 export const LATE_UPDATES_MAX = 2;
-/** Updates have ended when none has come for this many times their longest pause. */
+/** Background updates count as finished after an idle time of this many times the longest gap between them. */
 export const PAUSES_TO_END = 3;
 
 // What a run learns
 
 /** A row may seem this much older than the operation that wrote it, because a database's clock is known only roughly. */
 export const CLOCK_MARGIN_MS = 50;
-/** A run needs this many clean samples to know what an operation writes. One could be the exception. */
+/**
+ * The number of fault-free sample requests needed to learn what an operation writes. A single sample could be atypical.
+ */
 export const CLEAN_SAMPLES_MIN = 2;
 /** This many changes during the sample requests are attributed to the requests. A timer rarely fires that often. */
 export const STRAY_CHANGES_MIN = 4;
@@ -183,9 +222,11 @@ export const STATE_CHANGES_MAX = 3;
  * current time.
  */
 export const EXTENSION_MS_MIN = 3_600_000;
-/** A number in a cell or a key is a time only if it is this close to now. */
+/** A number in a column or a key counts as a timestamp only if it is this close to the current time. */
 export const TIMESTAMP_WITHIN_MS = 86_400_000;
-/** A shorter stored text is not taken for a part of a key, because it can match by chance. */
+/**
+ * The minimum length at which a stored text counts as part of an idempotency key. A shorter text can match by chance.
+ */
 export const KEY_PART_MIN = 8;
 /**
  * The number of keys per scenario that are sampled to find the response field with the result's id. A load test has
@@ -200,7 +241,9 @@ export const UNNAMED_ID_VALUES_MIN = 3;
 
 // Floating-point numbers
 
-/** Two sums of writes are equal if they differ by at most this share. Such sums depend on their order. */
+/**
+ * The relative tolerance for comparing sums of written amounts. Floating-point sums depend on the order of addition.
+ */
 export const SUM_TOLERANCE = 1e-6;
 /** A write is proportional to a number in the request if their scale factors differ by less than this share. */
 export const SCALE_TOLERANCE = 1e-7;
@@ -209,7 +252,7 @@ export const SCALE_TOLERANCE = 1e-7;
  * a smaller one by chance.
  */
 export const AMOUNT_MIN = 10;
-/** Two values of `totals` are equal if they differ by at most this share. */
+/** The relative tolerance for comparing two values of `totals`. */
 export const TOTAL_TOLERANCE = 1e-9;
 /** A computed total is rounded to this many digits. A double has 15, and the arithmetic adds noise. */
 export const TOTAL_DIGITS = 12;
@@ -244,19 +287,31 @@ export const SEQUENCES_MIN = 40;
 
 // Clients under test
 
-/** A timer may end this much too early. A slow machine only makes waits longer. */
+/**
+ * A client's timer may fire this much too early. A slow machine needs no extra margin, because it can only lengthen
+ * waits.
+ */
 export const EARLY_TIMER_MS = 50;
-/** After a cut connection, a shorter backoff looks the same as no backoff. */
+/** The shortest backoff that can be detected after a lost connection. A shorter wait looks like an immediate retry. */
 export const CLEAR_WAIT_MS = 100;
 /** A number in a key counts as a timestamp if it is this close to the time of the request. */
 export const KEY_AGE_MS_MAX = 3_000;
-/** A key needs this many random bits. With 30, two of 40,000 keys are probably equal. */
+/** The minimum number of random bits in a key. Even with 30 bits, 40,000 keys probably contain a collision. */
 export const RANDOM_BITS_MIN = 30;
-/** Ascending keys that differ in fewer bits are a counter or a clock. A clock in nanoseconds changes fewer during a run. */
+/**
+ * Ascending keys that differ in fewer bits than this come from a counter or a clock. Even a nanosecond clock changes
+ * fewer bits during a run.
+ */
 export const CLOCK_BITS_MAX = 52;
-/** This many random keys are in ascending order only once in 3,600,000 runs. */
+/**
+ * The number of ascending keys needed to rule out chance. This many random keys are ascending only once in 3,600,000
+ * runs.
+ */
 export const ASCENDING_KEYS_MIN = 10;
-/** A key is compared with the hashes of the numbers up to this one. A run makes fewer operations. */
+/**
+ * To detect a hashed counter, keys are compared with the hashes of all numbers up to this limit. A run has fewer
+ * operations than that.
+ */
 export const HASHED_COUNTER_MAX = 2_000;
 /** At most this many keys are searched for a pattern. More show nothing new. */
 export const JUDGED_KEYS_MAX = 2_000;
@@ -270,11 +325,14 @@ export const JUDGED_KEYS_MAX = 2_000;
 export const VERSION_STEP_MAX = 3;
 /** A number that occurs in this many trials of a group is not an id. */
 export const USUAL_TRIALS_MIN = 3;
-/** A text that takes this many values in the trials of a group, and never returns to an earlier one, holds a time. */
+/**
+ * A text counts as a timestamp if it has this many values across a group's trials and never returns to an earlier
+ * value.
+ */
 export const CLOCK_VALUES_MIN = 4;
 /** The setup of a scheduled run must make at least this many items due. */
 export const ITEMS_MIN = 2;
-/** A larger number in a column may be a time: the seconds from 1970 to 2001. */
+/** A larger number in a column may be a Unix time in seconds. This value is a date in 2001. */
 export const EPOCH_SECONDS_MIN = 1e9;
 
 // Journeys
@@ -293,7 +351,10 @@ export const QUANTITY_DIGITS_MAX = 15;
  * second write.
  */
 export const WRONG_AMOUNT_FACTOR = 1.5;
-/** No defects are planted into a history with more requests. Each one judges a scenario again, and a benchmark may have millions. */
+/**
+ * The self-check skips histories with more requests than this. It judges a scenario again for each planted defect, and
+ * a benchmark may have millions of requests.
+ */
 export const PROOF_ATTEMPTS_MAX = 100_000;
 
 // The best fitting contract
@@ -305,7 +366,10 @@ export const PROOF_ATTEMPTS_MAX = 100_000;
 export const FIT_CHECKS_MIN = 2;
 /** One broken promise of a contract weighs as much as this many kept ones. */
 export const FIT_DIFFERENCE_WEIGHT = 2;
-/** Without `key.maxLength`, no scenario expects a service to accept a longer key. */
+/** The longest key that scenarios expect a service to accept, unless the contract sets `key.maxLength`. */
 export const USUAL_KEY_CHARACTERS_MAX = 64;
-/** A history with more requests gets no best fit, because each contract judges it again. */
+/**
+ * The search for the best fitting contract skips histories with more requests than this, because it judges the history
+ * once per contract.
+ */
 export const FIT_ATTEMPTS_MAX = 100_000;

@@ -3,7 +3,7 @@ export type Toxic = {
   /** `upstream` is what the client sends. `downstream` is what it receives. */
   readonly direction: "upstream" | "downstream";
 } & (
-  | /** Bytes arrive later by `ms`, plus or minus `jitterMs`. */
+  | /** Delays the data by `ms`, plus or minus `jitterMs`. */
   { readonly toxic: "latency"; readonly ms: number; readonly jitterMs: number }
   | { readonly toxic: "bandwidth"; readonly kilobytesPerSecond: number }
   /** Cuts the bytes into pieces of `averageBytes`, plus or minus `sizeVariation`, with a pause after each. */
@@ -13,9 +13,12 @@ export type Toxic = {
       readonly sizeVariation: number;
       readonly delayMicros: number;
     }
-  /** The connection closes later by `ms`. */
+  /** Delays the closing of the connection by `ms`. */
   | { readonly toxic: "slow-close"; readonly ms: number }
-  /** No byte passes, and the connection closes after `ms`. 0: it stays open until the toxic is removed. */
+  /**
+   * Blocks all data, and closes the connection after `ms`. If `ms` is 0, the connection stays open until the toxic is
+   * removed.
+   */
   | { readonly toxic: "timeout"; readonly ms: number }
   /** The connection is reset `ms` after the first byte. */
   | { readonly toxic: "reset-peer"; readonly ms: number }

@@ -1,15 +1,15 @@
 /**
- * Tells trace ids from results by evidence, and not by name. A value that changes in each response to one operation,
- * and that names no stored effect, only identifies the attempt. Journeys, operations, and loads share this rule.
+ * Detects trace ids in responses by their behaviour, not by their field name. A trace id differs in every response to
+ * one operation, and appears in no stored effect. Journeys, operations, and load tests share this rule.
  */
 
 /** The values of one response, by JSON pointer. */
 export type ResponseFields = ReadonlyMap<string, string>;
 
 export interface TraceEvidence {
-  /** The successful responses to one operation that took effect once. Fewer than two prove nothing. */
+  /** The successful responses to one operation that took effect once. The detection needs at least two. */
   readonly responses: readonly ResponseFields[];
-  /** Whether a stored effect has this value. A stored response or a request log is no effect. */
+  /** Whether a stored effect contains this value. Stored responses and request logs do not count as effects. */
   namesEffect(value: string, field: string): boolean;
 }
 
@@ -23,7 +23,10 @@ export function traceFieldsOf({ responses, namesEffect }: TraceEvidence): readon
   });
 }
 
-/** Whether the setting `volatile` names this field, or an object that contains it. The setting outranks all evidence. */
+/**
+ * Whether the setting `volatile` lists this field, or an object that contains it. The setting overrides the automatic
+ * detection.
+ */
 export function isVolatileField(field: string, volatile: readonly string[] = []): boolean {
   return volatile.some((one) => field === one || field.startsWith(`${one}/`));
 }

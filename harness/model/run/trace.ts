@@ -1,13 +1,16 @@
-/** What a service did during one small scenario, as a history keeps it: bounded in size, and without secrets. */
+/**
+ * A trace records the statements, calls, and logs of a service during one small scenario. Its size is limited, and it
+ * has no secrets.
+ */
 
 import type { Source } from "../../core/source-line.ts";
 import type { Micros } from "../target/operation.ts";
 import type { OutboundResult, Route } from "./outbound.ts";
 
 export interface Trace {
-  /** In the order in which they left the service. */
+  /** The statements and calls, in the order in which the service sent them. */
   readonly steps: readonly TracedStep[];
-  /** There were more steps than a trace keeps. */
+  /** The trace is truncated, because it reached the maximum number of steps. */
   readonly isCut: boolean;
   /**
    * False if neither a store proxy nor the source line hook observed the replicas, so the trace lacks their statements.
@@ -19,7 +22,7 @@ export interface Trace {
   readonly unseen?: readonly string[];
   /** The statements went to SQLite, which has no `for update`. */
   readonly isOfSqlite?: true;
-  /** The service has more than one SQL database, so a transaction may be unable to hold two of its writes. */
+  /** The service has several SQL databases, so one transaction may not be able to cover two of its writes. */
   readonly hasSeveralDatabases?: true;
   readonly logs: readonly TracedLog[];
 }
@@ -47,19 +50,19 @@ interface Step extends StepSource {
 
 export interface TracedStatement extends Step {
   readonly type: "statement";
-  /** From 1, in the order of first use. */
+  /** The connection's number. Connections are numbered from 1 in the order of their first use. */
   readonly connection: number;
   /** Equal for the statements of one transaction. A statement outside of any has a number of its own. */
   readonly transaction: number;
   /** The statement without its values. */
   readonly text: string;
-  /** Equal for the statements of one run that have the same text and values. Left out: not recorded. */
+  /** A hash that is equal for statements of one run with the same text and values. Absent if it was not recorded. */
   readonly digest?: string;
   readonly kind: "read" | "write" | "begin" | "commit" | "rollback" | "none";
-  /** Tables, or keys of Redis without their values. */
+  /** The tables or Redis key patterns that the statement reads. */
   readonly reads: readonly string[];
   readonly writes: readonly string[];
-  /** Such as `INSERT 0 1`, or the error. */
+  /** The store's reply, such as `INSERT 0 1`, or its error. */
   readonly result: string;
   readonly hasFailed?: true;
   /** The statement's values include the idempotency key of a request. */
@@ -87,7 +90,10 @@ export interface TracedCall extends Step, Route {
   /** What the call creates, such as `charge`. Null if the call is a read, or is safe to repeat. */
   readonly noun: string | null;
   readonly key: string | null;
-  /** The digest of its `Idempotency-Key`, if the target file does not say that the dependency has keys. */
+  /**
+   * A digest of the call's `Idempotency-Key` header. Set if the target file does not say that the dependency honours
+   * keys.
+   */
   readonly undeclaredKey?: string;
   /** The call has an `Idempotency-Key`, but the target file says that the dependency ignores keys. */
   readonly hasIgnoredKey?: true;
@@ -96,16 +102,18 @@ export interface TracedCall extends Step, Route {
   readonly id?: string;
   /** The call's path, query, and body by field, if recorded. Secret and personal values are hashed. */
   readonly payload?: Readonly<Record<string, string>>;
-  /** Equal for calls of one run that differ only in their key. Left out: not recorded. */
+  /**
+   * A hash that is equal for calls of one run that differ only in their idempotency key. Absent if it was not recorded.
+   */
   readonly digest?: string;
-  /** What the service got, such as `200` or `connection closed`. Left out: not recorded. */
+  /** The response that the service received, such as `200` or `connection closed`. Absent if it was not recorded. */
   readonly response?: string;
   /** The fields of the response that state an outcome, such as `status`. */
   readonly says?: Readonly<Record<string, string>>;
 }
 
 export interface TracedLog {
-  /** Such as `replica 0`. */
+  /** The process that wrote the log, such as `replica 0`. */
   readonly process: string;
   readonly lines: readonly string[];
   /** The number of further lines that are only in the log file. */

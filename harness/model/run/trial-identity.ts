@@ -1,6 +1,6 @@
 /** Identifies a trial of a route in a way that is stable across runs: without ids, seeds, SQL text, or line numbers. */
 
-/** The trials of one family tend to fail for one cause. */
+/** A family groups similar trials, which tend to fail for the same cause. */
 export const TRIAL_FAMILIES = [
   "repeat",
   "late-repeat",

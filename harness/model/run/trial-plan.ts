@@ -4,7 +4,10 @@ import type { SqliteWrite } from "./controls.ts";
 import type { FaultForm } from "./fault-form.ts";
 import type { RelatedTrial, TrialKind } from "./related.ts";
 
-/** `unknown-type`: no receiver knows the type of the event. `equal-times`: all events have one timestamp. */
+/**
+ * How a trial modifies its events. `unknown-type` gives an event a type that no receiver knows. `equal-times` gives all
+ * events the same timestamp.
+ */
 export type Variant = "plain" | "unknown-type" | "equal-times";
 
 export interface TrialPlan {
@@ -18,7 +21,7 @@ export interface TrialPlan {
   readonly variant?: Variant;
   /** Names an alternative starting state or flow, such as a renewal. Only trials with the same `story` are compared. */
   readonly story?: string;
-  /** The event of the setup that is kept back, until a step delivers it. */
+  /** An event from the setup that is not delivered until a step of the trial sends it. */
   readonly withheld?: string;
   /**
    * Journeys only: how to reach the trial's starting state,
@@ -27,7 +30,10 @@ export interface TrialPlan {
   readonly start?: AfterRequest | AfterRepeats;
   /** Journeys only: for how long the client retries. Default: the target file's setting. */
   readonly patienceMs?: number;
-  /** Journeys only: send the duplicate to the second replica, even though the baseline differs there. */
+  /**
+   * Journeys only: send the duplicate to the second replica, even though that replica gives a different fault-free
+   * result.
+   */
   readonly crossesReplicas?: true;
   /** Journeys only: the trial retries the request that used up a limit, such as the last seat. */
   readonly isRetryAtLimit?: true;
@@ -40,13 +46,13 @@ export interface TrialPlan {
 }
 
 /**
- * One step of a trial. A member is a named request or event,
- * and is skipped if the tested object has none of that name. A trial that misses its pause or fault is not judged.
+ * One step of a trial. A `member` is the name of a request or event, and is skipped if the tested object has no such
+ * message. A trial that never reaches its pause or fault is not judged.
  */
 export type ObjectStep =
   /**
-   * Sends the requests simultaneously, to one replica or several:
-   * an in-process lock may hide a race, and a cache may cause one.
+   * Sends the requests simultaneously, to one replica or to several. Both cases matter: an in-process lock may hide a
+   * race, and a cache may cause one.
    */
   | {
       readonly do: "deliver";
@@ -144,7 +150,10 @@ export interface HandlerFault {
   readonly besideCall?: string;
 }
 
-/** A search of `ms` in each group of related requests. `fuzz` adds random trials, and `explore` runs only interleavings. */
+/**
+ * Searches each group of related requests for failures, for `ms` milliseconds. `fuzz` adds random trials, and `explore`
+ * runs only interleavings.
+ */
 export interface GroupSearch {
   readonly do: "fuzz" | "explore";
   readonly ms: number;
@@ -162,7 +171,7 @@ export interface RaisedAmount {
   readonly times: number;
 }
 
-/** A trial begins after this request of the journey. */
+/** A starting state for a trial: the state after the journey's request named `after`. */
 export interface AfterRequest {
   readonly after: string;
   /** The time to simulate after that request, followed by the service's cleanup of old keys. */
@@ -177,7 +186,10 @@ export interface AfterRepeats {
   readonly raised?: RaisedAmount;
   /** The number of objects to create, one for each request. `raised` then applies to the request that creates them. */
   readonly objects?: number;
-  /** The trial does not aim at a limit. If absent, the service accepts exactly one more request. */
+  /**
+   * The trial does not test a limit, such as the last seat. If absent, the starting state leaves room for exactly one
+   * more request.
+   */
   readonly hasRoom?: true;
 }
 

@@ -1,7 +1,7 @@
-/** What a violation found. An invariant can break in several ways, and several invariants can find the same thing. */
+/** The kinds of violations. One invariant can report several kinds, and several invariants can report the same kind. */
 
 export const VIOLATION_KINDS = [
-  // Effects.
+  // Extra, missing, or wrong effects.
   "extra-effect",
   "several-payloads-executed",
   "several-results",
@@ -28,7 +28,7 @@ export const VIOLATION_KINDS = [
   "changed-provider-key",
   "changed-provider-payload",
   "shared-provider-key",
-  // Refusals.
+  // Requests that were wrongly refused or wrongly accepted.
   "refused-after-success",
   "refused-despite-effect",
   "refused-after-partial-effect",
@@ -36,7 +36,7 @@ export const VIOLATION_KINDS = [
   "throttled-for-good",
   "new-key-refused",
   "not-refused",
-  // Responses.
+  // Wrong responses.
   "other-response",
   "other-status",
   "other-body",
@@ -54,7 +54,7 @@ export const VIOLATION_KINDS = [
   "unusable-retry-after",
   "forgotten-early",
   "unpromised-after-expiry",
-  // Progress.
+  // Requests and jobs that fail or never finish.
   "no-final-response",
   "endless-job",
   "endless-throttling",
@@ -68,7 +68,7 @@ export const VIOLATION_KINDS = [
   "timeout",
   "unrelated-request-failed",
   "no-recovery",
-  // Clients.
+  // Defects of a client under test.
   "no-usable-key",
   "guessable-key",
   "new-key-for-retry",

@@ -1,6 +1,9 @@
-/** The work that follows the response of an operation, such as a job: its statements, and the faults between them. */
+/**
+ * Describes the background work after an operation's response, such as a job: its statements, and the faults that can
+ * be injected between them.
+ */
 
-/** A statement of the work, or a commit of the request. */
+/** A statement of the background work, or a commit of the request itself. */
 export interface WorkStep {
   /** This step makes a change visible to other sessions. */
   readonly isPublished: boolean;
@@ -8,12 +11,15 @@ export interface WorkStep {
   readonly isPoll: boolean;
   readonly isCommit: boolean;
   readonly isRead: boolean;
-  /** A second process runs the same code. */
+  /** A second process runs the same code, so it can compete for the job. */
   readonly hasRival: boolean;
 }
 
 export interface Work {
-  /** From the response to the last statement or call, in the slower of two clean operations. */
+  /**
+   * The time from the response to the last background statement or call. It is the longer of two fault-free
+   * measurements.
+   */
   readonly delayMs: number;
   readonly steps: readonly WorkStep[];
   /** The steps at which the request itself commits a change. */

@@ -1,4 +1,7 @@
-/** What operations wrote to the tables of a database, as its change stream showed it. It holds no text of any row. */
+/**
+ * Summarises each operation's table writes, as read from the database's change stream. The summary contains no row
+ * contents.
+ */
 import type { Micros } from "../target/operation.ts";
 
 /** What one operation did to one table, or to one column of it. */
@@ -18,15 +21,21 @@ export interface Write {
   readonly net: number;
   /** The number of transactions that contributed to this write. */
   readonly commits: number;
-  /** Inserted rows that were deleted again. Left out: none. */
+  /** The number of inserted rows that were deleted again. Absent if it is zero. */
   readonly deleted?: number;
-  /** The sum of the numbers that the inserted rows copy from the request. Left out: none, or an older release. */
+  /**
+   * The sum of the numbers that the inserted rows copy from the request. Absent if they copy none, and in older
+   * histories.
+   */
   readonly amount?: number;
-  /** How many later transactions updated the inserted rows. Left out: none, or an older release. */
+  /** The number of later transactions that updated the inserted rows. Absent if it is zero, and in older histories. */
   readonly updates?: number;
   /** The rows expire, like Redis keys with a TTL. */
   readonly isTemporary?: true;
-  /** How many of the rows ended in each state, by a hash of the values on which the samples agree. Only for `rows` and `state`. */
+  /**
+   * The number of rows in each final state. A state is a hash of the columns that were equal in all sample requests.
+   * Only for the kinds `rows` and `state`.
+   */
   readonly states?: Readonly<Record<string, number>>;
 }
 
@@ -37,19 +46,19 @@ export type Trait =
    * transaction.
    */
   | "named"
-  /** A column holds the marker alone. */
+  /** A column's whole value is the operation's marker. */
   | "marker"
   /** The rows contain the idempotency key, or the whole response. */
   | "key"
   /** The same transaction also writes a row with the trait `key`. */
   | "with-key"
-  /** A number changed in proportion when the request had another amount. */
+  /** A stored number is proportional to the amount in the request. */
   | "amount"
   /** Only their commit time links the rows to the sample request. */
   | "untied"
   /** The rows have columns such as `fingerprint` or `response_body`. */
   | "key-columns"
-  /** The response names a row by its primary key. */
+  /** The response contains the primary key of one of the rows. */
   | "in-response"
   /** The rows contain the request's path, or its method and route. */
   | "request"
@@ -81,7 +90,10 @@ export interface SampleWrite extends Write {
   readonly transactions: readonly number[];
 }
 
-/** A request before the first scenario, with everything that was committed while it was the only one in flight. */
+/**
+ * A sample request, which is sent alone before the first scenario to learn what an operation writes. It lists all
+ * writes committed during that time.
+ */
 export interface Sample {
   readonly endpoint: string;
   /**
@@ -92,7 +104,7 @@ export interface Sample {
    * - `other`: a GET of the same path, which is not an operation.
    */
   readonly kind: "once" | "retried" | "again" | "varied" | "other";
-  /** The request without its names and ids (`requestShape`). */
+  /** The request's path and body without its marker, key, and ids (see `requestShape`). */
   readonly request: string;
   readonly writes: readonly SampleWrite[];
 }
@@ -115,7 +127,7 @@ export interface Untied {
 export interface TableRules {
   readonly count: readonly string[];
   readonly ignore: readonly string[];
-  /** Left out if the file has none. */
+  /** The tables and columns that only some operations write. Absent if the target file lists none. */
   readonly sometimes?: readonly string[];
   /** Tables that the queries of `effects` and `totals` read. */
   readonly queried: readonly string[];
@@ -123,7 +135,7 @@ export interface TableRules {
   readonly records: readonly string[];
 }
 
-/** All that the change streams of one environment showed, up to its last reading. */
+/** All table writes that the database change streams of one environment have reported so far. */
 export interface TableReading {
   /**
    * The writes by operation. Operations with equal writes share an entry. Null if the change stream could not be read.
@@ -144,22 +156,24 @@ export interface TableReading {
      */
     readonly traced: readonly string[];
   };
-  /** When setups and unrecorded requests ran. What they write belongs to no operation. */
+  /**
+   * The periods in which setup requests and unrecorded requests ran. Their writes are not attributed to any operation.
+   */
   readonly setups?: readonly Span[];
   /**
    * The attempts whose response has an id that matches no row, although the sample responses refer to a row of
    * `tables`.
    */
   readonly unstored?: readonly { readonly attempt: string; readonly tables: readonly string[] }[];
-  /** Writes that come after the response had stopped. */
+  /** True if the background writes had stopped at the time of this reading. */
   readonly quiet: boolean;
   /** The tables with continuing writes if `quiet` is false. If absent, writes may have continued in any table. */
   readonly busy?: readonly string[];
-  /** What was not watched, and why, in sentences. */
+  /** Sentences that say what was not watched, and why. */
   readonly omitted: readonly string[];
   /** Read this field with `gapsIn`, because older histories lack it. */
   readonly gaps?: WatchGaps;
-  /** The files whose changes are not complete, as `tables.ignore` would name them. */
+  /** The files whose changes were recorded only in part, named in the format of `tables.ignore`. */
   readonly lost?: readonly string[];
   /** Only the first environment of a run has samples. */
   readonly samples: readonly Sample[];
@@ -167,7 +181,7 @@ export interface TableReading {
 }
 
 export interface WatchGaps {
-  /** The stores of a kind that no run can watch. */
+  /** The stores that were not watched, because Idemproof does not support their kind. */
   readonly stores?: readonly string[];
   /** Some store or file was not watched, because its kind is unsupported or the watch failed. */
   readonly missesWrites?: boolean;
@@ -181,12 +195,15 @@ export interface UnreadWrite {
   readonly command: string;
 }
 
-/** `orders`, or `accounts.balance`. */
+/** Names the written table or column, such as `orders` or `accounts.balance`. */
 export function nameOfWrite({ table, column }: Pick<Write, "table" | "column">): string {
   return column === undefined ? table : `${table}.${column}`;
 }
 
-/** Does a name of `tables.count` or `tables.ignore` cover this write? The schema `public` and quotes may be left out. */
+/**
+ * Whether a list such as `tables.count` or `tables.ignore` covers this write. Quotes and the schema `public` are
+ * optional in the list.
+ */
 export function isListed(names: readonly string[], write: Pick<Write, "table" | "column">): boolean {
   const [column] = write.column?.split("/") ?? [];
   const own = [write.table, nameOfWrite(write), `${write.table}.${column}`];
@@ -195,7 +212,7 @@ export function isListed(names: readonly string[], write: Pick<Write, "table" | 
   );
 }
 
-/** In the name of files, `*` stands for any text. A folder covers all that is below it. */
+/** Whether the file pattern `name` matches. `*` matches any text, and a folder matches everything inside it. */
 function coversFiles(name: string, table: string): boolean {
   if (!isFile(name) || !isFile(table)) return false;
   const parts = name
@@ -205,7 +222,7 @@ function coversFiles(name: string, table: string): boolean {
   return new RegExp(`^${parts.map((part) => part.replace(/[^\w/:]/g, "\\$&")).join(".*")}(/|$)`).test(table);
 }
 
-/** The line for the target file, including the names that it already lists. */
+/** Formats the target file line that adds names to a `tables` list, keeping the list's current entries. */
 export function lineFor(
   list: "count" | "sometimes" | "ignore",
   rules: TableRules,
@@ -279,7 +296,7 @@ export function isRepeatedByRetries(site: Site, samples: readonly Sample[]): boo
   const timesIn = (kind: Sample["kind"]): number[] =>
     samples.flatMap((one) => {
       const { commits = 0, net = 0, deleted = 0 } = writeOf(site, one.writes) ?? {};
-      // A log may commit the lines of several requests together.
+      // Counts rows as well as commits, because a log may commit the rows of several requests together.
       return one.kind === kind ? Math.max(commits, site.kind === "rows" ? net + deleted : 0) : [];
     });
   const retried = timesIn("retried");

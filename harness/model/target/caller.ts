@@ -1,4 +1,7 @@
-/** The callers of a target: who they are, how they log in, and what must exist before their first operation. */
+/**
+ * The schema of `callers`, the users who send requests: their headers, their login, and the setup before their first
+ * operation.
+ */
 
 import { z } from "zod";
 import { field, headers, path, text } from "./schema-text.ts";

@@ -1,4 +1,7 @@
-/** An operation that is a command. Its runs are attempts, and the history has them in the shape of requests. */
+/**
+ * Supports operations that run a shell command. Each execution is an attempt, which the history stores like an HTTP
+ * request.
+ */
 import type { HttpRequest, Responded } from "./operation.ts";
 
 /** The pseudo HTTP method of a command. The command line is stored as the path. */

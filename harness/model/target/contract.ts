@@ -1,6 +1,7 @@
 /**
- * A contract is what a target promises about its keys. Publishers promise different things, so every promise is a set
- * of allowed responses. Where a publisher is silent the promise is `undocumented`: observed, never failed.
+ * A contract lists what an API promises about its idempotency keys. APIs differ, so each promise is a set of allowed
+ * responses. If an API's documentation says nothing, the promise is `undocumented`: the behaviour is recorded, but
+ * never fails a run.
  *
  * The descriptions are published: `docs/reference/contracts.md` and editors show them.
  */
@@ -34,7 +35,7 @@ export const statuses = z
   .meta({ title: "a list of statuses" });
 export const answers = z.array(response).min(1).meta({ title: "a list of responses such as [409]" });
 
-/** What becomes of a key that another caller, endpoint or query uses. */
+/** How the service treats a key that is reused by another user, on another endpoint, or with another query. */
 const treatment = z.union([
   undocumented,
   z
@@ -43,7 +44,7 @@ const treatment = z.union([
     .meta({ title: "a list with any of separate, mismatch, shared" }),
 ]);
 
-/** What becomes of a key after an error. */
+/** Whether the service stores an error response under its key, or releases the key for a retry. */
 const storage = z.union([
   undocumented,
   z
@@ -245,7 +246,10 @@ function partOf<Shape extends z.core.$ZodShape>(group: z.ZodObject<Shape, z.core
 
 export type ContractOverrides = z.output<typeof contractOverridesSchema>;
 
-/** Reports and histories keep the id of a contract, so its form never changes. */
+/**
+ * Separates the profile from its overridden settings in a contract id. Reports and histories store these ids, so the
+ * text must not change.
+ */
 const OWN_KEYS = " with its own ";
 
 /** Splits a contract id into its profile and the keys that the target file overrides (`own`). */
@@ -254,7 +258,10 @@ export function partsOfContractId(id: string): { readonly profile: string; reado
   return { profile, own: lists.flatMap((list) => list.split(", ")) };
 }
 
-/** The profile with the overrides laid over it: groups of promises are merged, single promises replaced. */
+/**
+ * Applies the overrides to a contract profile. Nested groups such as `replay` are merged, and other values are
+ * replaced.
+ */
 export function extendContract(profile: Contract, overrides: ContractOverrides): Contract {
   const { extends: _, ...rest } = overrides;
   const own = Object.keys(rest).filter((name) => rest[name as keyof typeof rest] !== undefined);
@@ -270,7 +277,10 @@ export function extendContract(profile: Contract, overrides: ContractOverrides):
   return contractSchema.parse(merged);
 }
 
-/** Names of the headers that any invariant looks at under a contract, in lower case. All others need not be kept. */
+/**
+ * The lower-case names of the response headers that invariants read under this contract. Other headers can be
+ * discarded.
+ */
 export function headersJudged({ replay: { headers, marker } }: Contract): readonly string[] {
   const named = [...headers, ...(marker === null ? [] : [marker.header]), "Retry-After"];
   return [...new Set(named.map((name) => name.toLowerCase()))];
@@ -291,7 +301,7 @@ export function matchesAny(patterns: Statuses, outcome: Responded): boolean {
   return false;
 }
 
-/** Does the response have an error code that one of the patterns names? */
+/** Whether the response matches one of the patterns that specify an error code. */
 export function matchesByCode(patterns: Statuses | string, outcome: Responded): boolean {
   if (typeof patterns === "string") return false;
   return patterns.some(
@@ -320,14 +330,14 @@ export function matches(pattern: ResponsePattern, outcome: Responded): boolean {
   return pattern.value === undefined ? found !== undefined : String(found) === pattern.value;
 }
 
-/** The code of an error inside a 200 can stand for a status. */
+/** Whether the response has this status, either directly or as an equivalent error code inside a 200, as in GraphQL. */
 function hasStatus(outcome: Responded, status: number): boolean {
   if (status === outcome.status) return !outcome.isThrottled;
   const inner = status < 400 ? null : innerErrorOf(outcome);
   return inner?.status === status && inner.code !== null;
 }
 
-/** Allowed responses as words: `400 or 409 with /code "busy"`. */
+/** Formats the allowed responses for a message, such as `400 or 409 with /code "busy"`. */
 export function patternsText(patterns: Statuses): string {
   return [...new Set(patterns.map(patternText))].join(" or ");
 }

@@ -1,20 +1,23 @@
 /**
- * Patterns that guess what the body of a response means from its English words. They apply where neither the status, a
- * header, nor an error code of the contract decides. They miss other languages and unusual wording. A target file then
- * names its error codes in `contract.inFlight.answers`.
+ * Patterns that guess the meaning of a response body from its English words. They are the fallback if the status, the
+ * headers, and the contract's error codes are not decisive. For other languages or unusual wording, the user must list
+ * error codes in `contract.inFlight.answers`.
  */
 
-/** A refusal asks its client to wait: "request in progress", "locked", `"retryable": true`. */
+/** Matches an error that tells the client to retry later: "request in progress", "locked", `"retryable": true`. */
 export const IN_PROGRESS =
   /in.?(progress|flight|process)|(already|still|currently|being|is).?(processing|running|executing|pending)|being.?(processed|handled|executed)|"(processing|pending|retry)"\s*[,}]|concurrent|outstanding.request|\bbusy|(?<![a-z])locked|key.{0,12}in.?use|(retry|try.?again).?(later|shortly)|"retry_?able":\s*true/i;
 
-/** A refusal blames the key or a duplicate, not the operation: "idempotency key reused". */
+/** Matches an error about the key or a duplicate, as opposed to the operation itself: "idempotency key reused". */
 export const ABOUT_THE_KEY = /idempot|(?<![a-z])key(?![a-z])|duplicate|conflict|mismatch|fingerprint|reuse/i;
 
-/** A conflict says that the work is done, so waiting will not help: "order already paid". */
+/** Matches a conflict that reports finished work, so that a retry is useless: "order already paid". */
 export const ALREADY_DONE = /already.?(exists|paid|captured|charged|completed|processed)/i;
 
-/** A body or a redirect refuses, whatever its status: `"ok": false`, `"error": "full"`, `?error=full`. */
+/**
+ * Matches a body or redirect that reports a failure, regardless of the status: `"ok": false`, `"error": "full"`,
+ * `?error=full`.
+ */
 export const SAYS_NO = /"(ok|success|accepted)"\s*:\s*false|"errors?"\s*:\s*("[^"]|\[\s*[^\]\s]|\{\s*")|[?&]error\b/i;
 
 /**
@@ -22,7 +25,9 @@ export const SAYS_NO = /"(ok|success|accepted)"\s*:\s*false|"errors?"\s*:\s*("[^
  */
 export const KEY_OR_REQUEST = /key|request/i;
 
-/** The JSON pointer of a field that names what an operation made: `/id`, `/order_number`, `/data/transactionId`. */
+/**
+ * Matches the JSON pointer of a field that identifies a created object: `/id`, `/order_number`, `/data/transactionId`.
+ */
 export const OF_A_RESULT =
   /[/_-](id|sid|uuid|guid|number|no|ref|reference|ID)$|[a-z](Id|ID|Sid|Uuid|Number|No|Ref|Reference)$|\/Id$/;
 

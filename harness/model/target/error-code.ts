@@ -16,7 +16,7 @@ const PLACES = [
   "/type",
 ];
 
-/** Null: the body has no code, or only a text that may differ for each request. */
+/** Returns null if the body has no error code, or only a message that may differ for each request. */
 export function errorCodeOf({ status, body }: Responded): ResponsePattern | null {
   for (const pointer of PLACES) {
     const value = fieldText(body.text, pointer);

@@ -1,4 +1,7 @@
-/** Finds the deliveries of a target file whose events a sender may deliver to another endpoint too, under the same id. */
+/**
+ * Detects fan-out among the deliveries of a target file: a sender may deliver one event, with the same id, to several
+ * endpoints.
+ */
 import { pointerTo } from "../../core/json.ts";
 import type { Headers } from "./operation.ts";
 import { hmacOf } from "./signature.ts";
@@ -17,17 +20,21 @@ export function otherSubscribers(deliveries: Readonly<Record<string, Delivery>>,
   const byDestination = new Map<string | undefined, Subscriber>();
   for (const [endpoint, other] of Object.entries(deliveries)) {
     const destination = destinationOf(other);
-    // Two types of events on one endpoint never share an id.
+    // Skips deliveries to the same endpoint, because different events there never share an id.
     if (destination === destinationOf(own) || !mayShareSender(own, other)) continue;
     const mustHandle = eventText(own) === eventText(other);
-    // The bindings of a queue decide what it gets, and the target file does not show them.
+    // Never sends an unlisted event to a queue. Its bindings decide what it receives, and the target file does not show
+    // them.
     const mayIgnore = own.queue === undefined && shareEnvelope(own, other) && !byDestination.has(destination);
     if (mustHandle || mayIgnore) byDestination.set(destination, { endpoint, mustHandle });
   }
   return [...byDestination.values()];
 }
 
-/** Headers such as `X-GitHub-Event` belong to the event. Others, such as credentials, belong to the endpoint. */
+/**
+ * Selects the headers that describe the event, such as `X-GitHub-Event`. Other headers, such as credentials, are
+ * specific to the endpoint.
+ */
 export function eventHeadersIn(headers: Headers): Headers {
   return Object.fromEntries(
     Object.entries(headers).filter(([name]) => /(event|topic|type|event-(name|key))$/i.test(name)),

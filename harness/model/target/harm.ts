@@ -3,7 +3,7 @@
  * unless the contract allows the behaviour or the target file lists it as a documented limit.
  */
 
-/** Each harm as the end of a sentence about an operation or a key, the worst first. */
+/** The description of each harm, worst first. Reports use it to end a sentence about an operation or a key. */
 export const HARMS = {
   twice: "the operation took effect more than once",
   lost: "the operation was acknowledged but its effect is missing",
@@ -17,7 +17,7 @@ export type Harm = keyof typeof HARMS;
 /** The worst harm first. */
 export const HARM_IDS = ["twice", "lost", "wrong-answer", "stuck", "fails-for-good"] as const satisfies readonly Harm[];
 
-/** The situations in which a publisher may document a harm. */
+/** The situations for which an API's documentation may admit a harm as a known limit. */
 export const SITUATIONS = [
   "concurrent",
   "after-crash",

@@ -23,8 +23,9 @@ const REFUSAL: InnerError = { status: 400, code: null };
 const THROTTLING: InnerError = { status: 429, code: "throttling" };
 
 /**
- * The codes of Apollo, Yoga, Spring, Hasura, Shopify, gRPC, and JSON-RPC (its section 5.1), without case and separators.
- * The range from -32000 is left out, because many servers use it for business errors.
+ * Maps the error codes of Apollo, Yoga, Spring, Hasura, Shopify, gRPC, and JSON-RPC (section 5.1) to HTTP statuses.
+ * Codes are matched in lower case without separators. The JSON-RPC range from -32000 is omitted, because many servers
+ * use it for business errors.
  */
 const CODES: readonly (readonly [status: number, code: RegExp])[] = [
   [500, /^(internal(server)?(error)?|servererror|unexpected(error)?|downstreamserviceerror|32603)$/],
@@ -74,7 +75,10 @@ export function innerErrorOf({ status, body, isThrottled }: Response): InnerErro
   return errors.length === 0 ? null : (errors.flatMap(meaningsOf)[0] ?? REFUSAL);
 }
 
-/** A request that failed has a list of errors and no data (GraphQL, section 7.1), or only errors as its data. */
+/**
+ * Returns the errors of a failed GraphQL request. It has failed if it has errors and no data (GraphQL, section 7.1), or
+ * if its data contains only errors.
+ */
 function graphqlErrors({ errors, data = null, extensions: _, ...others }: Json, status: number): readonly unknown[] {
   if (Object.keys(others).length > 0 || (data !== null && !isMap(data))) return [];
   const inPayloads = Object.values(data ?? {}).flatMap((one) => (one === null ? [] : [payloadErrors(one)]));
@@ -82,12 +86,15 @@ function graphqlErrors({ errors, data = null, extensions: _, ...others }: Json, 
   return [...(Array.isArray(errors) ? errors : []), ...inPayloads.flat()];
 }
 
-/** Saleor and Shopify list errors in the payload of a mutation, and Vendure returns one in its place. */
+/**
+ * Finds errors in a mutation's payload. Saleor and Shopify list them in a field, and Vendure returns an error object as
+ * the payload.
+ */
 function payloadErrors(payload: unknown): readonly unknown[] {
   if (!isMap(payload)) return [];
   const isErrors = (name: string): boolean => /(^e|E)rrors$/.test(name);
   const fields = Object.entries(payload).filter(([, value]) => value !== null);
-  // With a result beside its errors, a part of the mutation may have taken effect.
+  // Ignores the errors if the payload also has a result, because part of the mutation may have taken effect.
   const isResult = ([name, value]: readonly [string, unknown]): boolean =>
     /(^id|Id)$/.test(name) || (!isErrors(name) && typeof value === "object" && Object.keys(value ?? {}).length > 0);
   if (fields.some(isResult)) return [];

@@ -30,7 +30,7 @@ export function hasSpoiledItem({ payload }: Attempt): boolean {
   return payload.kind === "invalid" && payload.item !== undefined;
 }
 
-/** The value and everything in it, the outer values first. */
+/** Lists the value and all nested values with their JSON pointers, parents first. */
 function entriesOf(value: unknown, pointer = ""): readonly Entry[] {
   const inner = isContainer(value) ? Object.entries(value) : [];
   return [[pointer, value], ...inner.flatMap(([name, one]) => entriesOf(one, pointer + pointerTo(name)))];

@@ -1,4 +1,6 @@
-/** A job is the work that goes on after a response such as 202. `pending` in a target file says how to follow it. */
+/**
+ * A job is background work that continues after a response such as 202. `pending` in a target file says how to poll it.
+ */
 
 import { z } from "zod";
 import { fieldText } from "../../core/field.ts";
@@ -70,7 +72,7 @@ export function failedStates({ values, failed }: Pending["final"]): readonly str
   return failed ?? values.filter((state) => USUAL_FAILURES.test(state));
 }
 
-/** What a body says about its job. */
+/** Reads the state of a job from a response body. */
 export function endingIn({ final }: Pending, body: string): JobSight["ending"] {
   const state = fieldText(body, final.pointer);
   if (state === null) return "unknown";
@@ -82,7 +84,7 @@ export function hasEnded({ ending }: Pick<JobSight, "ending">): boolean {
   return ending === "done" || ending === "failed";
 }
 
-/** Where a response names its job. */
+/** Returns the response header or body field that holds the job's URL or id. */
 export function linkPlace({ follow }: Pending): { readonly header: string } | { readonly field: string } {
   const [, header] = /^header:(.*)/.exec(follow) ?? [];
   return header === undefined ? { field: follow.replace(/^body:/, "") } : { header: header.toLowerCase() };

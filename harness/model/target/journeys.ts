@@ -133,7 +133,7 @@ export type JourneyFile = z.output<typeof journey> & {
   readonly saved?: Readonly<Record<string, readonly RepeatEffect[]>>;
   /** From the snapshot file: the tables and columns that count as logs. Earlier releases did not save them. */
   readonly logs?: readonly string[];
-  /** From the snapshot of a suite: the routes that are known to have a request which does not replay. */
+  /** From the snapshot file of a test suite: the routes with a recorded request that is known to fail when replayed. */
   readonly notReplayed?: readonly string[];
 };
 
@@ -154,8 +154,9 @@ export function repeatInWords(effect: RepeatEffect): string {
 }
 
 /**
- * Whether fewer uses of a route handle a duplicate safely than before, and more run again.
- * Only counts are compared, because tests may add, drop, or reorder uses. An undefined entry was not tested.
+ * Whether a route has regressed: fewer of its requests handle a duplicate safely than before, and more execute it
+ * again. Only counts are compared, because tests may add, remove, or reorder requests. An undefined entry was not
+ * tested.
  */
 export function lostSafety(was: readonly RepeatEffect[], now: readonly (RepeatEffect | undefined)[]): boolean {
   const again = (all: typeof now): number => all.filter((one) => one === "runs-again").length;

@@ -1,4 +1,4 @@
-/** Which keys a contract does not accept. */
+/** Checks an idempotency key against the length and format that a contract allows. */
 import type { Contract } from "./contract.ts";
 
 const UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i;

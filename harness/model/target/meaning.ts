@@ -16,7 +16,7 @@ import { innerErrorOf } from "./inner-error.ts";
 import type { Responded } from "./operation.ts";
 
 export interface Meaning {
-  /** The operation is done, now or before. */
+  /** The operation succeeded, in this attempt or an earlier one. */
   readonly success: boolean;
   /** The response is the one that the contract defines for a concurrent duplicate. */
   readonly conflict: boolean;
@@ -24,7 +24,7 @@ export interface Meaning {
   readonly mismatch: boolean;
   /** The request itself is invalid. */
   readonly refused: boolean;
-  /** The caller, or all callers together, sent too much; the response says nothing about the key. */
+  /** A rate limit rejected the request, so the response says nothing about the key. */
   readonly throttled: boolean;
   /** The credentials are missing, wrong, expired, or not enough. */
   readonly unauthenticated: boolean;
@@ -80,7 +80,10 @@ export function readMeaning(contract: Contract, rules: ResponseRules, response: 
   };
 }
 
-/** Some publishers respond to a conflict or a mismatch with the status of a success; only the body tells them apart. */
+/**
+ * Whether the body has one of the contract's error codes. Some APIs report a conflict or a mismatch with a success
+ * status, so only the body reveals it.
+ */
 function namesByBody({ inFlight, mismatch, key }: Contract, response: Responded): boolean {
   return [inFlight.answers, mismatch, key.missing, key.malformed].some((patterns) => matchesByCode(patterns, response));
 }

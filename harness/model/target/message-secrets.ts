@@ -1,6 +1,6 @@
 /**
- * Finds the secrets in a request or a response: by their names, by the names around them, and by their shapes. Each value
- * is searched again, because it may be JSON, a URL, or a connection string itself.
+ * Finds the secrets in a request or a response by their field names, the enclosing field names, and their format.
+ * Values are searched recursively, because a value may itself be JSON, a URL, or a connection string.
  */
 import { isMap, parseJson } from "../../core/json.ts";
 import { secretsInPath } from "./path-secrets.ts";
@@ -40,10 +40,13 @@ interface Search {
   readonly short: ShortSecret[];
 }
 
-/** Signed tokens, and the keys of well-known providers. */
+/** Matches JWTs and the API keys of well-known providers. */
 export const SECRET_SHAPE =
   /(?<![\w-])eyJ[\w-]+\.[\w-]+\.[\w-]*|\b(?:[sr]k_(?:live|test)|whsec|gh[opsur]|github_pat|glpat|xox[abpr]|shp(?:at|ss)|sk-(?:proj|ant))[_-][\w-]{8,}|\b(?:A[KS]IA[A-Z\d]{16}|AIza[\w-]{35}|SG\.[\w-]{16,}\.[\w-]{16,})/g;
-/** The first group is the secret: the password of a URL, a token as its user, a bearer token, and the webhook of a chat. */
+/**
+ * Each pattern captures a secret in its first group: a URL's password, a token used as a URL's user name, a bearer
+ * token, or the path of a chat webhook.
+ */
 const IN_CONTEXT = [
   /:\/\/[^\s/:@"']*:([^\s/"']+)@/g,
   /:\/\/([\w-]{16,})@/g,
@@ -53,7 +56,9 @@ const IN_CONTEXT = [
 const PRIVATE_KEY = /-----BEGIN [A-Z ]*PRIVATE KEY[A-Z ]*-----((?:[^-]|-(?!----))*)(?:-----END [A-Z ]+-----)?/g;
 /** Matches `name=value` in a query, a form, or a connection string. */
 const PARAMETER = /(^|[?&;#\s])([\w%.[\]-]+)=([^&;#?\s"'<>]+)/g;
-/** A name and its value: in XML, in GraphQL or broken JSON, in a multipart form, and in a tag of a page. */
+/**
+ * Each pattern captures a field name and its value: in XML, GraphQL, invalid JSON, a multipart form, or an HTML tag.
+ */
 const NAMED_VALUES = [
   /<(?:\w+:)?([\w.-]+)(?: [^<>]*)?>(?:<!\[CDATA\[)?([^<>]+?)(?:\]\]>)?<\//g,
   /(?<![\w-])([\w-]+)["']?\s*[:=]\s*["']([^"']+)["']/g,
@@ -71,7 +76,10 @@ const COUPON = /^[A-Z]{4,}-?\d{1,4}$/;
 const RESULT_CODE = /^\d{1,5}$/;
 /** Matches a random code. Coupon and country codes are shorter, or in capital letters. */
 const RANDOM_CODE = /^(?=.*[a-z])(?=.*\d).*[a-zA-Z\d]{16}/;
-/** The parameters that OAuth sends with its `code`. A `state` may also be a region or a filter. */
+/**
+ * Matches the parameters that accompany an OAuth `code`. A short word in `state` does not count, because it may be a
+ * region or a filter.
+ */
 const BESIDE_OAUTH_CODE =
   /\b(grant_type|redirect_uri|code_verifier|session_state)\b|[?&#]state=(?![a-zA-Z]{0,11}(&|$))/;
 const LINK = /(?:https?:\/\/[^\s/"'<>]{1,255}|(?<![^\s"'(=>]))\/[^\s"'<>]*/g;
@@ -112,7 +120,7 @@ function inHeader(name: string, value: string, search: Search): readonly string[
   if (isSecretOrCardField(name)) noted(name, value, search);
   const token = value.replace(/^[a-z-]+ +/i, "");
   const basic = /^basic /i.test(value) ? Buffer.from(token, "base64").toString() : "";
-  // Some APIs take their key as the user, without a password.
+  // Falls back to the user name, because some APIs take their key as the Basic auth user with an empty password.
   return [token, ...noted("password", basic.slice(basic.indexOf(":") + 1) || basic.slice(0, -1), search)];
 }
 

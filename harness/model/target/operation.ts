@@ -13,17 +13,20 @@ export type Micros = number;
 export type Headers = Readonly<Record<string, string>>;
 
 /**
- * How a payload relates to the plain one of its operation. The judge compares fingerprints and never bodies, so this is
- * how a plan says which requests mean the same.
+ * Describes how a request body differs from its operation's default body. The judge never compares bodies. It uses
+ * fingerprints of this description to decide which requests are equivalent.
  */
 export type Payload =
-  /** `isFanOut`: one event that several endpoints get under one id, and that each of them must handle. */
+  /**
+   * The default body. `isFanOut` marks an event that several endpoints receive with the same id, and that each must
+   * handle.
+   */
   | { readonly kind: "original"; readonly isFanOut?: true; readonly row?: RowAmounts }
-  /** The same request, written in another way. */
+  /** The same request with different formatting. */
   | ({ readonly kind: "spelling" } & Spelling)
-  /** One field of `outcome` has another value. `field` is a JSON pointer. */
+  /** Changes one of the fields that the operation lists in `outcome`. `field` is a JSON pointer. */
   | { readonly kind: "changed"; readonly field: string; readonly variation?: VariationName }
-  /** Every field of `outcome` has another value. */
+  /** Changes all fields that the operation lists in `outcome`. */
   | { readonly kind: "other" }
   /**
    * The payload that the target must refuse. The target may accept two variants: the event of another endpoint
@@ -43,11 +46,11 @@ export interface RowAmounts {
   readonly first: readonly number[];
 }
 
-/** Another way to write the same request. */
+/** A different formatting of the same request, such as another field order. */
 export interface Spelling {
   /** The name in reports: `reordered`, `spaced`, or `equal-2` for the second one that the target file lists. */
   readonly name: string;
-  /** The place in the target file's list, from 0. Left out for spellings that Idemproof makes itself. */
+  /** The index in the operation's `equal` list in the target file. Absent if Idemproof generated this formatting. */
   readonly listed?: number;
 }
 
@@ -88,19 +91,19 @@ export interface Attempt {
   /** The marker: a unique text that identifies the operation's effects. Operations share one only on purpose. */
   readonly reference: string;
   readonly endpoint: string;
-  /** Null: sent without a key. */
+  /** The idempotency key, or null if the request had none. */
   readonly key: string | null;
   readonly caller: string;
-  /** The query string that makes this another request, `OTHER_RESOURCE`, or "". */
+  /** A query string that distinguishes this request from the default one. May also be `OTHER_RESOURCE` or empty. */
   readonly query: string;
   readonly replica: number;
   readonly payload: Payload;
-  /** Attempts with equal fingerprints ask for the same thing. */
+  /** Attempts with equal fingerprints have equivalent payloads. */
   readonly fingerprint: string;
   readonly condition: Condition | null;
   /** What is wrong with the key that was sent, or null. */
   readonly malformed: "empty" | "too-long" | "charset" | null;
-  /** The request has headers that only the key layer itself should set. */
+  /** The request has forged internal headers, which only the service's idempotency code should set. */
   readonly forged: boolean;
   /** The client repeats the request until it gets a final response. */
   readonly persistent: boolean;
@@ -114,7 +117,10 @@ export interface Attempt {
   readonly request: HttpRequest;
 }
 
-/** Equal for two attempts that were sent with the same path and body, apart from their own reference and key. */
+/**
+ * Returns the request's path and body without its marker and key, so that requests of different operations can be
+ * compared.
+ */
 export function requestWithoutNames({ request, reference, key }: Attempt): string {
   const text = `${request.path} ${request.body}`.replaceAll(reference, "");
   const spelling = key ? spellingsOf(key).find((one) => text.includes(one)) : undefined;
@@ -144,7 +150,7 @@ export type IndeterminateReason =
   | "aborted"
   /** The received bytes are not an HTTP response. */
   | "malformed"
-  /** The response is longer than Idemproof reads. */
+  /** The response exceeds Idemproof's size limit. */
   | "oversized"
   /** A signal ended the command. */
   | "killed"
@@ -162,7 +168,7 @@ export type Outcome =
       /** A rate limit has sent it, although its status is not 429. */
       readonly isThrottled?: true;
     }
-  /** Proved not executed, because there was no connection. */
+  /** The connection failed, so the request was certainly not executed. */
   | { readonly kind: "refused"; readonly reason: string }
   | { readonly kind: "indeterminate"; readonly reason: IndeterminateReason; readonly detail?: string };
 
@@ -172,7 +178,7 @@ export function sameBody(one: Body, other: Body): boolean {
   return one.bytes === other.bytes && one.text === other.text && one.digest === other.digest;
 }
 
-/** Equal for two payloads that mean the same request. */
+/** Returns a text that is equal for equivalent payloads. */
 export function fingerprintOf(payload: Payload, reference: string): string {
   switch (payload.kind) {
     case "original":
@@ -213,20 +219,17 @@ export function excerpt(text: string): string {
   return text.length <= EXCERPT_CHARACTERS ? text : `${text.slice(0, EXCERPT_CHARACTERS)}…`;
 }
 
-/** How much of the text before the word is shown. */
+/** The number of characters that `excerptAround` shows before the word. */
 const BEFORE_CHARACTERS = 40;
 
-/** An excerpt that contains the word, if the text does. */
+/** Shortens the text so that `word` stays visible, if the text contains it. */
 export function excerptAround(text: string, word: string): string {
   const at = text.indexOf(word);
   if (at + word.length <= EXCERPT_CHARACTERS) return excerpt(text);
   return `…${excerpt(text.slice(at - BEFORE_CHARACTERS))}`;
 }
 
-/**
- * The text with `#` for each word that has a digit. Two responses that say the same about different operations become
- * equal.
- */
+/** Replaces each word that contains a digit with `#`, so that responses which differ only in their ids become equal. */
 export function withoutIds(text: string): string {
   return text.replaceAll(/[\w-]+/g, (word) => (/\d/.test(word) ? "#" : word));
 }

@@ -1,4 +1,4 @@
-/** The parts of a path that look like a credential, by their form and by the word before them. */
+/** Finds URL path segments that look like credentials, based on their format and the preceding segment. */
 import { snakeCased } from "./secret-names.ts";
 
 /** Path words that are followed by a token and never by an object id, so even a UUID after them is a secret. */
@@ -10,7 +10,7 @@ const TAKES_DIGITS = /(^|_)(otp|totp|pin|passcode|2fa|mfa)$/;
 /** Matches a bot token: a number, a colon, and a secret. Excludes custom methods such as `/jobs/7:cancel`. */
 const BOT_TOKEN = /^bot\d+(:|%3A)[\w-]+$|^\d+(:|%3A)(?![a-z]+([A-Z][a-z]+){0,3}$)[\w-]{16,}$/;
 const UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i;
-/** Such as `ord_8Fk2`, a ULID, and an id of MongoDB. */
+/** Matches an object id, such as `ord_8Fk2`, a ULID, or a MongoDB id. */
 const OBJECT_ID = /^[a-z]{2,10}_|^0[\dA-HJKMNP-TV-Z]{25}$|^[\da-f]{24}$/;
 const FILE_NAME = /\.[a-z]{1,5}(:\d+)*$/;
 /** Matches a text that is longer than usual ids, and mixes lower case, upper case, and digits. */
@@ -29,7 +29,7 @@ export function secretsInPath(path: string): readonly PathSecret[] {
   const parts = path.replace(/^\w+:\/\/[^/]*|[?#;].*/gs, "").split("/");
   return parts.flatMap((value, index) => {
     const after = parts[index - 1] ?? "";
-    // A link may name its user first, as in `/reset/7/TOKEN`.
+    // Skips a user id between the keyword and the token, as in `/reset/7/TOKEN`.
     const word = /^\d+$|^[A-Z]\w{1,3}$/.test(after) ? (parts[index - 2] ?? "") : after;
     return index > 0 && isCredential(value, snakeCased(word)) ? { value, after } : [];
   });

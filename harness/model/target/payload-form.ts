@@ -4,7 +4,7 @@ import { parseJson, stepsOf } from "../../core/json.ts";
 /** Marks a repeated form field, because JSON keys must be unique: `extra#2` is the second field named `extra`. */
 export const REPEAT = /#(\d+)$/;
 
-/** The JSON from which `formText` writes exactly these fields. */
+/** Converts form fields to JSON. `formText` converts the result back to exactly these fields. */
 export function formJson(fields: Iterable<readonly [name: string, value: string]>): string {
   const counts = new Map<string, number>();
   const members = [...fields].map(([name, value]) => {
@@ -20,7 +20,10 @@ export function repeatsField(form: unknown): boolean {
   return new Set(names).size < names.length;
 }
 
-/** `{ "card": { "number": "42" }, "items": ["a"] }` becomes `card[number]=42&items[0]=a`. Other text stays as it is. */
+/**
+ * Encodes JSON as a form: `{ "card": { "number": "42" }, "items": ["a"] }` becomes `card[number]=42&items[0]=a`.
+ * Returns other text unchanged.
+ */
 export function formText(json: string): string {
   const document = parseJson(json);
   if (typeof document !== "object" || document === null) return json;

@@ -1,4 +1,4 @@
-/** The formats of a body, and how a value is written into each. */
+/** Fills the placeholders of a request, with the escaping that each body format needs. */
 import { hash } from "node:crypto";
 import { filledIn } from "../../core/placeholder.ts";
 

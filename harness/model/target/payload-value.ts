@@ -3,7 +3,7 @@
  * because targets often validate text.
  */
 
-/** Undefined if no other value can be made, so that the target file has to name one. */
+/** Returns undefined if no value can be generated for this type. The target file must then provide one. */
 export function otherValueOf(field: string, value: unknown): unknown {
   switch (typeof value) {
     case "number":

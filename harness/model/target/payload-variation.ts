@@ -15,7 +15,7 @@ const OF_NUMBERS = {
   fraction: (value: number) => (Number.isInteger(value) ? value + 0.4 : Number(`${value}4`)),
   sign: (value: number) => -value,
   scale: (value: number) => value * 100,
-  /** Equal to the plain value in its last 32 bits. */
+  /** Keeps the lowest 32 bits of the original value. */
   size: (value: number) => value + 2 ** 32,
 } as const;
 
@@ -30,7 +30,7 @@ const OF_TEXTS = {
   "very-long": (value: string) => padded(value, VERY_LONG_CHARACTERS),
 } as const;
 
-/** How a value differs from the plain one. */
+/** The ways in which a generated value can differ from the original. */
 export type VariationName = keyof typeof OF_NUMBERS | keyof typeof OF_TEXTS;
 
 /** The variations that really change the field's value. Empty for formatted text, such as a date or a code. */
@@ -43,7 +43,7 @@ export function variationsOf(field: string, value: unknown): readonly VariationN
   });
 }
 
-/** Undefined if values of this type have no such variation. */
+/** Applies a variation to the value. Returns undefined if it does not apply to the value's type. */
 export function variedValue(value: unknown, name: VariationName): unknown {
   if (typeof value === "number" && name in OF_NUMBERS) return OF_NUMBERS[name as keyof typeof OF_NUMBERS](value);
   if (typeof value === "string" && name in OF_TEXTS) return OF_TEXTS[name as keyof typeof OF_TEXTS](value);

@@ -1,6 +1,6 @@
 /**
- * Writes the body of a request for the payload that a plan asks for. The target file alone decides which spellings and
- * which other values an operation has.
+ * Builds the request body for a planned payload. An operation's alternative formats and values depend only on the
+ * target file.
  */
 
 import { fieldIn, isPattern, withField } from "../../core/field.ts";
@@ -22,7 +22,8 @@ type JsonObject = Readonly<Record<string, unknown>>;
 export function spellingsOf(operation: TargetOperation, contract: Contract): readonly Spelling[] {
   const own = operation.equal.map((_, listed) => ({ name: `equal-${listed + 1}`, listed }));
   const body = plainBody(operation);
-  // With an unknown fingerprint the target may refuse another spelling, but it must not execute it again.
+  // Also tests other formats if the fingerprint is undocumented. The service may then reject them, but must not execute
+  // the operation again.
   if (body === null || (contract.fingerprint !== "canonical" && contract.fingerprint !== "undocumented")) return own;
   const spaced = { name: "spaced" };
   // Does not reorder a form with repeated fields, because they form a list whose order matters.
@@ -30,12 +31,12 @@ export function spellingsOf(operation: TargetOperation, contract: Contract): rea
   return canReorder ? [{ name: "reordered" }, spaced, ...own] : [spaced, ...own];
 }
 
-/** The fields that must be fingerprinted and have another valid value. */
+/** Lists the `outcome` fields, in which a change makes a different request, that have a second valid value. */
 export function changeableFields(operation: TargetOperation): readonly string[] {
   return outcomePointers(operation).filter((field) => otherValue(operation, field) !== undefined);
 }
 
-/** The first number that must be fingerprinted, and by which factor its other value differs. */
+/** Finds the first numeric `outcome` field, and the ratio of its alternative value to its default value. */
 export function otherAmountOf(
   operation: TargetOperation,
 ): { readonly field: string; readonly factor: number } | undefined {
@@ -107,7 +108,10 @@ function bodyText(operation: TargetOperation, payload: Payload): string {
   }
 }
 
-/** Is the resource only in the path, and the marker only in the body? */
+/**
+ * Whether the values from `setup` appear only in the path, and `${operation}` only in the body. Requests to two
+ * resources can then have equal bodies.
+ */
 export function canShareText(operation: TargetOperation): boolean {
   const names = valueNamesOf(operation.setup ?? {}).map((name) => `\${${name}}`);
   const [path, body] = [operation.request.path, plainText(operation)];
@@ -132,7 +136,7 @@ function fieldsWithoutReference(operation: TargetOperation): readonly string[] {
 /** Caches the serialised body of each operation, because a benchmark sends thousands of requests per second. */
 const plainTexts = new WeakMap<TargetOperation, string>();
 
-/** The body as the target file has it. */
+/** Returns the default body from the target file as text. */
 export function plainText(operation: TargetOperation): string {
   const { body } = operation.request;
   if (body === undefined) return "";
@@ -145,7 +149,7 @@ export function plainText(operation: TargetOperation): string {
   return text;
 }
 
-/** Null: the body is not a JSON object. */
+/** Parses the default body. Returns null if it is not a JSON object. */
 function plainBody(operation: TargetOperation): JsonObject | null {
   const body = parseJson(plainText(operation));
   return typeof body === "object" && body !== null && !Array.isArray(body) ? (body as JsonObject) : null;
@@ -156,7 +160,10 @@ function listedText(operation: TargetOperation, variation: Variation | undefined
   return variedText(plainText(operation), variation);
 }
 
-/** The body that a variation in the target file describes: a text of its own, or the plain body with other fields. */
+/**
+ * Applies a variation from the target file to the default body. `raw` replaces the whole body, and other entries
+ * replace single fields.
+ */
 export function variedText(plain: string, variation: JsonObject): string {
   if (typeof variation["raw"] === "string") return variation["raw"];
   const text = plain === "" ? "{}" : plain;
@@ -192,11 +199,11 @@ function otherValue(operation: TargetOperation, field: string): unknown {
   return otherValueOf(field, fieldIn(plainText(operation), field));
 }
 
-/** The body with the key at a JSON pointer or a pattern, for contracts that have the key in the body. */
+/** Inserts the idempotency key into the body, at a JSON pointer or a pattern. */
 export function withKeyInBody(text: string, pointer: string, key: string): string {
   if (isPattern(pointer)) return withField(text, pointer, escapedFor(text, key));
   const body = parseJson(text);
   if (typeof body !== "object" || body === null) return text;
-  // A message can name its id in several places.
+  // Also fills each `${message}`, because a message can contain its id in several places.
   return withValue(text, pointer, key).replaceAll("${message}", JSON.stringify(key).slice(1, -1));
 }

@@ -11,19 +11,19 @@ import { onceForText } from "../../core/once-for.ts";
 import { withValue } from "../../core/payload-text.ts";
 
 const SALT = randomBytes(32);
-/** Shorter texts also occur by chance. They are replaced only at their pointers. */
+/** A shorter value is hashed only in its own field, because it could match other text by chance. */
 const CHARACTERS_MIN = 4;
 /** Limits the remembered values, because each response may add new ones. A target file has far fewer. */
 const REMEMBERED_MAX = 1_000;
 
-/** Values that were seen at a pointer. Logs and the ground truth may repeat them elsewhere. */
+/** Maps each redacted value to its hash, so that it is also replaced where logs or stored rows repeat it. */
 const seen = new Map<string, string>();
 
 export function forgetSeen(): void {
   seen.clear();
 }
 
-/** The text with a hash at each pointer, and in each match of a pattern. */
+/** Replaces the value at each JSON pointer, and each match of a pattern, with its hash. */
 export function withHashesAt(text: string, pointers: readonly string[]): string {
   if (pointers.length === 0) return text;
   const document = parseJson(text);
@@ -34,7 +34,7 @@ export function withHashesAt(text: string, pointers: readonly string[]): string 
   }, text);
 }
 
-/** The text with a hash for every value that was seen at a pointer. */
+/** Replaces every occurrence of a previously redacted value with its hash. */
 export function withoutSeen(text: string): string {
   if (seen.size === 0) return text;
   let clean = text;

@@ -5,7 +5,7 @@ import { headers, jsonObject, path, pointer, text } from "./schema-text.ts";
 import { type Setup, setup } from "./setup.ts";
 import { webhooksOf } from "./target-dependencies.ts";
 
-/** The keys of a group that list its members. */
+/** The settings with which a group in `related` can list its requests and messages. */
 export const GROUP_LISTS = ["same", "inOrder", "race"] as const;
 /**
  * `once` and `scheduled` are like `same`, but with one operation that is tested against its own duplicates. `journey`
@@ -80,7 +80,7 @@ interface FileWithGroups {
   readonly journeys?: Readonly<Record<string, unknown>> | undefined;
 }
 
-/** The groups of `related`, and one for each operation with `once` or `scheduled`. */
+/** Returns the groups under `related`, plus a single-member group for each operation with `once` or `scheduled`. */
 export function groupsIn({ operations, related = {} }: FileWithGroups): Readonly<Record<string, GroupFile>> {
   const isAlone = (name: string): boolean => Object.values(related).some(({ same }) => `${same}` === name);
   const own = Object.entries(operations).flatMap(([name, { once, scheduled }]) =>
@@ -99,7 +99,7 @@ export function kindOfGroup({ operations, deliveries }: FileWithGroups, { same, 
   return operations[`${same}`]?.scheduled ? "scheduled" : "once";
 }
 
-/** The groups of a file, as far as they are known before a run. */
+/** Lists the names and kinds of the groups that are known from the target file alone, before the run. */
 export function groupOutlinesOf(file: Parameters<typeof webhooksOf>[0] & FileWithGroups): readonly GroupOutline[] {
   // `journeys` is set only in the part of a run that tests them.
   if (file.journeys) return Object.keys(file.journeys).map((name) => ({ name, kind: "journey" }));
@@ -118,14 +118,14 @@ const PLURALS: Readonly<Record<GroupKind, string>> = {
   journey: "journeys",
 };
 
-/** Such as "scheduled runs (remind) and races (seat, voucher)". */
+/** Formats the groups for a message, such as "scheduled runs (remind) and races (seat, voucher)". */
 export function groupsText(outlines: readonly GroupOutline[]): string {
   const byPlural = grouped(outlines, ({ kind }) => PLURALS[kind]);
   const texts = [...byPlural].map(([plural, own]) => `${plural} (${own.map(({ name }) => name).join(", ")})`);
   return new Intl.ListFormat("en").format(texts);
 }
 
-/** The steps and the read requests of the groups. Their headers may hold secrets. */
+/** Collects the setup and read requests of all groups, so that their headers can be searched for secrets. */
 export function requestsOfGroups(related: Readonly<Record<string, GroupFile>> = {}): readonly Setup[string][] {
   return Object.values(related).flatMap(({ setup: steps = {}, read: request }) => [
     ...Object.values(steps),

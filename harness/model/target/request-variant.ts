@@ -1,10 +1,13 @@
-/** Other requests of one operation that a target file describes: without its idempotency code, or with a large response. */
+/**
+ * Builds the variants of an operation's request: `baseline` bypasses the idempotency code, and `large` gets a large
+ * response.
+ */
 import { plainText, variedText } from "./payload.ts";
 import type { TargetOperation } from "./target.ts";
 
 type Variant = NonNullable<TargetOperation["baseline"]> & NonNullable<TargetOperation["large"]>;
 
-/** The same operation with the changes of a variant in its request. */
+/** Returns a copy of the operation with the variant's path, headers, and body applied. */
 export function withRequest(
   operation: TargetOperation,
   { path, headers, body }: Partial<Variant> = {},

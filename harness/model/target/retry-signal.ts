@@ -1,14 +1,14 @@
 /**
- * Does a refusal tell its client to retry? A status such as 400 does not, even if `inFlight.answers` lists it: the same
- * status also means "insufficient funds". The client needs `Retry-After`, a status that means "wait", an error code that
- * the contract names, or a body that says so.
+ * Decides whether an error response tells the client to retry. A status such as 400 is not enough, even if
+ * `inFlight.answers` lists it, because it can also mean "insufficient funds". The response needs `Retry-After`, a
+ * status that means "wait", an error code from the contract, or a body that asks for a retry.
  */
 import { type Contract, matchesByCode, matchesPromise } from "./contract.ts";
 import { ABOUT_THE_KEY, ALREADY_DONE, IN_PROGRESS, KEY_OR_REQUEST } from "./english-words.ts";
 import { meantStatus } from "./inner-error.ts";
 import type { Responded } from "./operation.ts";
 
-/** The usual statuses for "in flight", for contracts that do not name theirs. */
+/** The common statuses for "the first request is still running". Used if the contract lists none. */
 export const USUAL_CONFLICTS: readonly number[] = [409, 423, 425, 429];
 const REQUEST_TIMEOUT = 408;
 
@@ -32,12 +32,12 @@ export function retrySignalOf(contract: Contract, refusal: Responded): RetrySign
   return namesTheKey(refusal) ? "unclear" : "final";
 }
 
-/** The response asks for a retry by itself, whatever the contract says. */
+/** Whether the status, a header, or the body asks for a retry, regardless of the contract. */
 export function saysInProgress({ status, headers, body }: Responded): boolean {
   return status === REQUEST_TIMEOUT || headers["retry-after"] !== undefined || IN_PROGRESS.test(body.text);
 }
 
-/** The body blames the key or a duplicate, not the operation. */
+/** Whether the error text is about the key or a duplicate, as opposed to the operation itself. */
 export function namesTheKey({ body }: Responded): boolean {
   return ABOUT_THE_KEY.test(body.text);
 }

@@ -30,7 +30,7 @@ export interface Column {
 export interface Slot {
   readonly path: readonly PropertyKey[];
   readonly text: string;
-  /** `value`: in JSON. `field`: in a form. `body`: the whole body as text. */
+  /** Where the text is used. `value` is a JSON value, `field` is a form field, and `body` is a whole text body. */
   readonly place: "path" | "header" | "value" | "field" | "body";
 }
 
@@ -39,7 +39,7 @@ export interface Rows {
   /** The columns, by their names as written in the target file. */
   readonly columns: ReadonlyMap<string, Column>;
   readonly slots: readonly Slot[];
-  /** For each row, the caller that sends it. Null: the first caller sends all. */
+  /** The user who sends each row. Null if the first user sends all rows. */
   readonly callers: readonly string[] | null;
   /** A hash of the rows, used to check that all shards have the same data. */
   readonly digest: string;

@@ -1,6 +1,9 @@
-/** Finds the one statement in the text of a rule. It knows only quotes and comments: the database parses the rest. */
+/**
+ * Extracts the single SQL statement of a user-defined rule. This code recognises only quotes and comments, and the
+ * database parses the rest.
+ */
 
-/** Quoted texts and comments, as PostgreSQL and SQLite read them, and as MySQL does. */
+/** Matches quoted text and comments. The first pattern is for PostgreSQL and SQLite, and the second for MySQL. */
 const SKIPPED = [
   /(--[^\n]*|\/\*[\s\S]*?\*\/)|\be'(?:\\[\s\S]|[^'\\])*'|'[^']*'|"[^"]*"|`[^`]*`|\$([a-z_]*)\$[\s\S]*?\$\2\$/gi,
   /(--\s[^\n]*|#[^\n]*|\/\*[\s\S]*?\*\/)|'(?:\\[\s\S]|[^'\\])*'|"(?:\\[\s\S]|[^"\\])*"|`[^`]*`/g,
@@ -23,7 +26,7 @@ export function statementOf(text: string): RuleStatement {
   return [standard, mysql].find(({ isQuery, isAlone }) => isQuery && isAlone) ?? standard;
 }
 
-/** The table of a query that reads only one, without its schema. */
+/** Returns the table name without its schema, if the query reads exactly one table. */
 export function onlyTableOf(text: string): string | undefined {
   const { code } = statementOf(text);
   const tables = [...code.matchAll(/\b(?:from|join)\s+(?:[\w"`]+\.)?["`]?(\w+)/gi)].map(([, table]) => table);

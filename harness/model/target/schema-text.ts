@@ -13,16 +13,16 @@ export const jsonObject = z.record(z.string(), json);
 export function text(pattern: RegExp, title: string): z.ZodString {
   return z.string().regex(pattern).meta({ title });
 }
-/** RFC 6901, without the empty pointer, which means the whole document. */
+/** A JSON pointer (RFC 6901). The empty pointer, which means the whole document, is not allowed. */
 export const pointer = text(/^(\/([^/~]|~[01])*)+$/, "a JSON pointer such as /amount");
-/** A pointer or a pattern: see field.ts. */
+/** Locates a value by a JSON pointer, or by a regular expression with one group. See field.ts. */
 export const field = z
   .string()
   .regex(/^(\/([^/~]|~[01])*)+$|^(?!\/)[\s\S]*\(/)
   .refine((one) => !isPattern(one) || isValidPattern(one))
   .meta({ title: "a JSON pointer such as /amount, or a pattern with one group such as <amount>(.*?)</amount>" });
 export const route = text(/^[A-Z]+ \/[!-~]*$/, "a method and a path such as GET /health");
-/** The SMTP preset has the one route `DATA`. */
+/** A route of a dependency. Also accepts `DATA`, the only route of the SMTP mock. */
 export const calledRoute = text(
   /^([A-Z]+ \/[!-~]*|DATA)$/,
   "a method and a path such as GET /health, or DATA for mail",

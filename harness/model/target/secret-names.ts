@@ -1,4 +1,4 @@
-/** Which names of fields, parameters, headers, and cookies show that their value is a secret. */
+/** Recognises secrets by the name of their field, parameter, header, or cookie. */
 import { onceForText } from "../../core/once-for.ts";
 
 export const PASSWORD_FIELD = /passw|passphrase|^(pwd|pass)$/i;
@@ -6,7 +6,10 @@ export const PASSWORD_FIELD = /passw|passphrase|^(pwd|pass)$/i;
 export const CSRF_NAME = /([cx]srf|authenticity|requestverification|forgery)[\w-]*token$|[cx]srf$|^_token$/i;
 export const SESSION_COOKIE = /sess|sid|auth|token|jwt|remember|[cx]srf/i;
 
-/** A plain `token` or `key` in a body is often data, such as a card token or the key of a product. */
+/**
+ * Matches the names of secret fields. A bare `token` or `key` does not match, because it is often data, such as a card
+ * token or a product key.
+ */
 const SECRET_FIELDS = [
   /secret(?!ar)|credential|mnemonic|connection_?string|seed_?phrase|^_?csrf|^(authorization|cookie)$/,
   /(api|access|auth|priv(ate)?|sign(ing|ature)?|cryption|hmac|master|licen[cs]e|subscription|session|shared|webhook)_?key/,
@@ -21,7 +24,10 @@ const OF_A_CARD = [
   /(^|_)(verif(y|ication)|security|auth(ori[sz]ation|entication|enticator)?|access|log_?in|sign_?in|sms|e?mail|pass)_?code$/,
   /(^|_)(mfa|2fa|factor|one_?time|activation|reset|pairing|challenge|unlock|device|magic|card)_?code$/,
 ];
-/** Such a field holds a secret only in a login. Elsewhere it names a coupon, a country, a booking, or an error. */
+/**
+ * Matches fields such as `code`, which are secret only in a login. Elsewhere they identify a coupon, a country, a
+ * booking, or an error.
+ */
 const CODE_OF_A_LOGIN = /(^|[.[])(code|token|ticket|confirm(ation)?_?code)\]?$/i;
 const LOGIN_PATH =
   /(^|_)(o?auth|oidc|sso|log_?in|sign_?in|session|callback|token|verif|confirm|activat|reset|recover|magic|challenge|t?otp|2fa|mfa|(two_?)?factor|passw|unlock|pair)/;
@@ -39,7 +45,7 @@ export const isSecretField = onceForText((name: string): boolean => {
   return PASSWORD_FIELD.test(name) || CSRF_NAME.test(name) || SECRET_FIELDS.some((one) => one.test(words));
 });
 
-/** A PIN, a one-time code, or a number on a card. */
+/** Whether the field holds a PIN, a one-time code, or a card's number or security code. */
 export const isCardField = onceForText((name: string): boolean => OF_A_CARD.some((one) => one.test(snakeCased(name))));
 
 export function isSecretOrCardField(name: string): boolean {
@@ -52,7 +58,7 @@ export const isTokenField = onceForText((name: string): boolean => {
   return /(token|secret)$/.test(words) && !DATA_TOKEN.test(words);
 });
 
-/** An amount, a count, or an id. It stays readable even if it is equal to a PIN. */
+/** Whether the field holds an amount, a count, or an id. Its value is not redacted, even if it equals a PIN. */
 export function isPlainNumberName(name: string): boolean {
   return PLAIN_NUMBER.test(snakeCased(name));
 }
@@ -76,7 +82,7 @@ export function isSecretHeader(name: string): boolean {
   return SECRET_HEADER.test(name) && !/idempot|^access-control-|-authenticate$|^:/i.test(name);
 }
 
-/** `user_api_key` for `user[apiKey]`. */
+/** Converts a name to snake case: `user[apiKey]` becomes `user_api_key`. */
 export const snakeCased = onceForText((name: string): string =>
   name
     .replaceAll(/(?<=[a-z])(?=[A-Z])|\W+/g, "_")

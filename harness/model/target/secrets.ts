@@ -16,7 +16,7 @@ import type { TargetFile } from "./target.ts";
 import { webhooksOf } from "./target-dependencies.ts";
 import { forgetTokens, noteTokenNews, withoutTokens } from "./tokens.ts";
 
-/** Shorter texts also occur by chance, and would be replaced everywhere. */
+/** The minimum length of a secret. A shorter one would also match and redact unrelated text. */
 export const SECRET_CHARACTERS_MIN = 4;
 /** Shorter numbers are often amounts or counts. They are hidden only where the words around them show a secret. */
 const SECRET_DIGITS_MIN = 8;
@@ -48,7 +48,7 @@ export function keepSecret(values: readonly string[]): void {
   for (const value of values) for (const part of [value, ...hostsIn(value)]) fromEnvironment.add(part);
 }
 
-/** For tests, which share a process: the secrets of one must not be redacted in the next. */
+/** Clears all known secrets. Tests share a process, and one test's secrets must not be redacted in the next. */
 export function forgetSecrets(): void {
   fromEnvironment.clear();
   ofRuns.clear();
@@ -83,7 +83,7 @@ export function keepCookie(name: string, value: string): void {
   if (value.length >= SECRET_COOKIE_MIN && /sess|sid$|auth|token|jwt|[cx]srf/i.test(name)) keepToken(value);
 }
 
-/** Does a request of an operation send this value of a `setup` as a credential? */
+/** Whether any request uses the `setup` value `name` in a credential header. */
 export function isCredential({ callers, operations, related }: TargetFile, name: string): boolean {
   return Object.values(operations)
     .flatMap((operation) => [operation, ...Object.values(operation.setup ?? {})])
@@ -95,7 +95,7 @@ export function isCredential({ callers, operations, related }: TargetFile, name:
     );
 }
 
-/** Does a header, or else a field or a column, with this name hold a credential? */
+/** Whether the name suggests a credential. If `isHeader` is false, it is the name of a field or a column. */
 export function isSecretName(name: string, isHeader: boolean): boolean {
   return isHeader ? SECRET_HEADER.test(name) && !PUBLIC_HEADER.test(name) : SECRET_COLUMN.test(name);
 }
@@ -126,8 +126,8 @@ export function environmentSecrets(): readonly string[] {
 }
 
 /**
- * All secrets, the longest first, each in every spelling in which a target may repeat it. `urls` belong to services
- * that the target file does not name. They may contain passwords.
+ * Lists all secrets of a target, longest first, in every encoding in which the service may echo them. `urls` are
+ * additional URLs outside the target file, which may contain passwords.
  */
 export function secretsOf(file: TargetFile, urls: readonly string[] = []): readonly string[] {
   const names = new Set(Object.keys(file.callers));
@@ -179,7 +179,7 @@ function valuesOf(headers: Headers | undefined, isSecret: (name: string) => bool
   return Object.entries(headers ?? {}).flatMap(([name, value]) => (isSecret(name) ? partsOf(name, value) : []));
 }
 
-/** A header's value, and the parts of it that a target may repeat alone. */
+/** Returns a header's value and the parts that the service may echo separately, such as the token after `Bearer`. */
 function partsOf(name: string, value: string): readonly string[] {
   const word = value.split(" ").at(-1) ?? "";
   const cookies = /cookie/i.test(name) ? value.split(";").map((one) => one.slice(one.indexOf("=") + 1).trim()) : [];
@@ -193,7 +193,7 @@ export function isLongEnough(text: string): boolean {
   return text.length >= (isNumber ? SECRET_DIGITS_MIN : SECRET_CHARACTERS_MIN) && !JSON_WORDS.has(text);
 }
 
-/** The text itself, as it appears in JSON with and without escaped slashes, and as it appears in a URL or a form. */
+/** Lists the encodings of a text: raw, JSON with and without escaped slashes, URL-encoded, and form-encoded. */
 function spellings(text: string): readonly string[] {
   const json = JSON.stringify(text).slice(1, -1);
   const inForm = new URLSearchParams({ "": text }).toString().slice(1);
@@ -221,8 +221,8 @@ export function redacted(whole: string, secrets: readonly string[]): string {
 }
 
 /**
- * For each list, the secrets that contain no other one. A text without these contains no secret of the list. This saves
- * time under load, where every request is checked ten times.
+ * Caches, for each list of secrets, those that contain no other secret. Searching for them is enough to show that a
+ * text is clean. This saves time in load tests, where every request is checked ten times.
  */
 const shortestOf = new WeakMap<readonly string[], readonly string[]>();
 
@@ -235,7 +235,7 @@ function holdsAny(text: string, secrets: readonly string[]): boolean {
   return shortest.some((secret) => text.includes(secret));
 }
 
-/** A number may be in JSON without quotes, so only another number can replace it there. */
+/** Returns the replacement for a secret. A number becomes nines, so that an unquoted JSON number stays valid. */
 function standIn(secret: string): string {
   return /^\d+$/.test(secret) ? "9".repeat(secret.length) : REDACTED;
 }
@@ -259,7 +259,7 @@ export function redactedHeaders(
   );
 }
 
-/** A cookie keeps its name. A hash takes the place of its value, so that equal headers stay equal. */
+/** Redacts one header. Cookies keep their names and get hashed values, so that equal headers stay equal. */
 function redactedHeader(name: string, value: string, secrets: readonly string[]): string {
   if (isShortSecret(name, value)) return REDACTED;
   const text = redacted(value, secrets);
@@ -271,7 +271,10 @@ function withoutValue(cookie: string): string {
   return cookie.replace(/^([^=;]*=)([^;[][^;]*)/, (_, name: string, value: string) => name + hashed(value));
 }
 
-/** `pointers`: where the body has personal data (`redact` in the target file). */
+/**
+ * Redacts the headers and body of a response. `pointers` locate personal data in the body (`redact` in the target
+ * file).
+ */
 export function redactedOutcome(
   outcome: Outcome,
   secrets: readonly string[],

@@ -57,7 +57,7 @@ export const setup = z
 export type SetupRequest = z.output<typeof setupRequest>;
 export type Setup = z.output<typeof setup>;
 
-/** The names of the values that the steps give, in their order. */
+/** Lists the placeholder names that the setup steps define, in order. */
 export function valueNamesOf(steps: Setup = {}): readonly string[] {
   return Object.entries(steps).flatMap(([name, { value, header, more = {} }]) => [
     ...((value ?? header) === undefined ? [] : [name]),

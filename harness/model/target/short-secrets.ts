@@ -1,6 +1,6 @@
 /**
- * PINs, one-time codes, and passwords of a few digits. An amount or an id may be equal to one, so the words before a
- * number decide whether it is hidden.
+ * Redacts short numeric secrets, such as PINs and one-time codes. An amount or an id may have the same digits, so the
+ * preceding words decide whether a number is hidden.
  */
 import { isPlainNumberName, isSecretOrCardField, snakeCased } from "./secret-names.ts";
 
@@ -10,7 +10,7 @@ export interface ShortSecret {
   readonly name: string;
 }
 
-/** Longer numbers are replaced everywhere. */
+/** Matches a secret that is redacted only in context. Longer numbers are redacted everywhere. */
 export const SHORT_NUMBER = /^\d{3,7}$/;
 /** A shorter number is hidden only next to a field name, because three digits may be an HTTP status. */
 const ECHO_DIGITS_MIN = 4;

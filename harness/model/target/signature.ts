@@ -1,4 +1,7 @@
-/** How senders sign their webhooks. Each one sends an HMAC of a text, so a named scheme is only a set of values. */
+/**
+ * Signs webhooks as their senders do. Every sender uses an HMAC, so a scheme such as `stripe` is only a set of HMAC
+ * settings.
+ */
 import { createHmac } from "node:crypto";
 import { z } from "zod";
 import { filledIn, namesIn } from "../../core/placeholder.ts";
@@ -90,7 +93,7 @@ export const signSchema = z.strictObject({
 
 export type Sign = z.output<typeof signSchema>;
 
-/** `sign` with the values of its scheme, and with the defaults. */
+/** Resolves the HMAC settings. Values in `sign` override those of its scheme, which override the defaults. */
 export function hmacOf(sign: Sign) {
   const named: Hmac = SCHEMES[sign.scheme];
   const isPrefixed = ["standard-webhooks", "svix"].includes(sign.scheme) && sign.secret.startsWith("whsec_");
@@ -108,7 +111,7 @@ export function hmacOf(sign: Sign) {
   };
 }
 
-/** The headers that prove who sent the message. `at`: when it was signed, in seconds since 1970. */
+/** Computes the signature headers of a message. `at` is the signing time, as a Unix time in seconds. */
 export function signatureOf(sign: Sign, id: string, body: string, at: number): Headers {
   const { header, value, text, headers, algorithm, encoding, secret, secretEncoding } = hmacOf(sign);
   const values = { message: id, timestamp: String(Math.floor(at)), timestampMs: String(Math.round(at * 1000)) };

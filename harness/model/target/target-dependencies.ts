@@ -4,14 +4,16 @@ import { status } from "./contract.ts";
 import { calledRoute, headers, json, jsonObject, path, pointer, route, text } from "./schema-text.ts";
 
 export const PRESET_IDS = ["stripe", "smtp", "processor"] as const;
-/** Stripe's "under 1 minute" (https://docs.stripe.com/search). */
+/**
+ * How long a change stays invisible to searches. Stripe documents "under 1 minute" (https://docs.stripe.com/search).
+ */
 export const SEARCH_LAG_MS = 60_000;
 
 /** Only the port of `forward` may be a placeholder, so that the host is known before the run starts. */
 const SHARED_PORT = /(?<=^https?:\/\/[^/?#]+:)\$\{(sharedPort\.\w+)\}(?=\/|$)/;
 const FORWARD = "a URL such as http://127.0.0.1:4010 or http://127.0.0.1:${sharedPort.mock}";
 
-/** What `init` writes as the body of a response that it does not know. */
+/** The placeholder body that `init` writes for a mock response if it does not know the real one. */
 export const GUESSED_BODY = { id: "${id}" };
 
 const reply = z.strictObject({
@@ -39,7 +41,7 @@ const keyPlace = z
   ])
   .meta({ title: "a place such as { header: Idempotency-Key }, { body: /key }, or { query: key }" });
 
-/** The events that the preset stripe makes. */
+/** The event types that the Stripe mock sends. */
 export const STRIPE_EVENTS = Object.entries({
   payment_intent: "created requires_action amount_capturable_updated succeeded payment_failed canceled",
   charge: "succeeded failed captured refunded updated",
@@ -157,7 +159,7 @@ const dependency = z.strictObject({
 
 export const dependencies = z.record(z.string(), dependency).meta({ title: "a map of dependencies" });
 
-/** The name of the port in a `forward`, such as `sharedPort.mock`. */
+/** Extracts the port placeholder from a `forward` URL, such as `sharedPort.mock`. */
 export function sharedPortIn(forward: string): string | undefined {
   return SHARED_PORT.exec(forward)?.[1];
 }
@@ -192,7 +194,10 @@ export interface DocumentedRoute {
 }
 
 type Dependencies = z.output<typeof dependencies>;
-/** `documented`: the routes of `openapi`, which are read when an environment starts. */
+/**
+ * The settings of one dependency. `documented` has the routes of its OpenAPI document, which is read when an
+ * environment starts.
+ */
 export type DependencyFile = z.output<typeof dependency> & { readonly documented?: readonly DocumentedRoute[] };
 export type Webhook = z.output<typeof webhook>;
 export type KeyPlace = z.output<typeof keyPlace>;

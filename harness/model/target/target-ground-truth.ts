@@ -23,7 +23,7 @@ const program = z.strictObject({
     ),
 });
 
-/** `bench --expired` runs this statement before it measures the cleanup. */
+/** The SQL that inserts expiring key records. `bench --expired` runs it before it measures the cleanup. */
 const fill = text(
   /^(?=[\s\S]*\$\{count\})(?=[\s\S]*\$\{prefix\})(?=[\s\S]*\$\{expiresAt\})/,
   "SQL with ${count}, ${prefix} and ${expiresAt} in it",

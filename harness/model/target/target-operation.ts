@@ -1,4 +1,7 @@
-/** `operations` in a target file: what a client sends, and its other spellings and conditions. */
+/**
+ * The schema of `operations` in a target file: each operation's request, its variants, and how to make its handler slow
+ * or failing.
+ */
 
 import { z } from "zod";
 import { answers, status, statuses } from "./contract.ts";
@@ -7,10 +10,13 @@ import { field, headers, json, jsonObject, path, text } from "./schema-text.ts";
 import { setup } from "./setup.ts";
 import { signSchema } from "./signature.ts";
 
-/** How a service refuses an invalid body, unless the target file names other statuses. */
+/** The default statuses with which a service is expected to reject an invalid body. */
 export const INVALID_STATUSES: readonly number[] = [400, 422];
 
-/** Fields that replace those of the body, or the whole body as text for spellings that YAML would not preserve. */
+/**
+ * A variant of the request body: either replacement fields, or the whole body as `raw` text for formatting that YAML
+ * would not preserve.
+ */
 export const variation = z
   .union([z.strictObject({ raw: z.string() }), jsonObject])
   .meta({ title: "a map of fields that replace those of the body, or { raw: text }" });

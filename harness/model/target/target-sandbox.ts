@@ -48,7 +48,7 @@ export const sandbox = z.union([
   }),
 ]);
 
-/** Null: the text names neither an address nor a path. */
+/** Parses an entry of `allow`. Returns null if it is neither an address nor a path. */
 export function allowedBy(entry: string): Allowed | null {
   const text = entry.trim().replace(/^(unix|file):(\/\/)?/, "");
   const address = /^(?:(\[[\da-f:.]+\]|[\w.-]+|\*)?:)?(\d{1,5})\/?$/i.exec(text);

@@ -167,7 +167,10 @@ export function migrationOf(given: Start): z.output<typeof migrate> | undefined 
   return typeof given.migrate === "string" ? { command: given.migrate } : given.migrate;
 }
 
-/** The texts of `files`. The reader of target files has replaced each `template` with its text. */
+/**
+ * Returns the contents of `start.files`. The cast is safe, because the loader has replaced each `template` with its
+ * text.
+ */
 export function templatesOf(given: Start): Readonly<Record<string, string>> {
   return (given.files ?? {}) as Record<string, string>;
 }

@@ -1,4 +1,4 @@
-/** The key `work` of a target file: what Idemproof cannot measure about jobs and their workers. */
+/** The schema of `work` in a target file: facts about background jobs and workers that Idemproof cannot measure. */
 import { z } from "zod";
 
 export const work = z.strictObject({

@@ -1,6 +1,6 @@
 /**
- * A target is an API under test. This schema describes its file, target.yaml. All targets use it, the reference and the
- * zoo too. A `title` completes the message "found …, expected …". Editors and `docs/reference/target-file.md` show the
+ * The schema of target.yaml, which describes a target: an API under test. The bundled correct and broken services use
+ * it too. A `title` completes the message "found …, expected …". Editors and `docs/reference/target-file.md` show the
  * descriptions.
  */
 
@@ -198,7 +198,7 @@ export interface Target {
   readonly namesContract?: true;
   /** The contract of `file.deliveries`. Set only in a load test that mixes deliveries with operations. */
   readonly deliveryContract?: Contract;
-  /** Only in a load: the operations with `once`, each with a contract that sends no key. */
+  /** Only in a load test: the contract of each operation with `once`. These contracts send no idempotency key. */
   readonly keylessContracts?: Readonly<Record<string, Contract>>;
   /**
    * The contract for the `setup` requests of deliveries, in a file that also has operations. Only those requests are
@@ -221,7 +221,7 @@ export interface Target {
   readonly updatesSnapshots?: true;
   /** The user accepts the routes of a suite that do not replay, with `--update-routes`. `init` never does. */
   readonly acceptsUnreplayed?: boolean;
-  /** Only for a service that was running already. */
+  /** The options for a service that Idemproof did not start. Absent for other services. */
   readonly remote?: Remote;
   /** Only with `--url`: the first repeat got the body of its first response, apart from volatile fields. */
   readonly hasEqualReplays?: boolean;
@@ -239,9 +239,9 @@ export function contractOf({ file, contract, deliveryContract, keylessContracts 
   return keylessContracts?.[endpoint] ?? contract;
 }
 
-/** A target that was read from a description. */
+/** A target together with the original settings from which it was loaded. */
 export interface DescribedTarget extends Target {
-  /** The description before defaults were filled in. */
+  /** The settings as the user wrote them, without defaults. */
   readonly written: Readonly<Record<string, unknown>>;
   /** The file also has deliveries. Appending `#deliveries` to its path selects them. */
   readonly alsoHas?: "deliveries";
@@ -249,6 +249,6 @@ export interface DescribedTarget extends Target {
   readonly hasGroups?: true;
   /** The file also has journeys. Appending `#journeys` to its path selects them. */
   readonly hasJourneys?: true;
-  /** What is probably a mistake, one line for each. */
+  /** One message for each setting that is probably a mistake. */
   readonly warnings?: readonly string[];
 }

@@ -50,7 +50,8 @@ function goesTo(request: string, route: string): boolean {
   if (method !== ownMethod || sent.length !== own.length || !prefix.every((part) => PREFIX.test(part))) return false;
   return own.every((part, index) => {
     const pair = [part, sent[index] ?? ""];
-    // `/orders/bulk` is another route than `/orders/{id}`.
+    // A word in the last segment never matches a parameter, because `/orders/bulk` and `/orders/{id}` are different
+    // routes.
     const isNamed = index === own.length - 1 && pair.some((one) => WORD.test(one));
     return part === sent[index] || (!isNamed && pair.some((one) => one.includes("{")));
   });

@@ -22,7 +22,7 @@ export interface Story {
   readonly precedesMain?: boolean;
 }
 
-/** What the first trials have shown. */
+/** What the first trials revealed about the flow. It is the input for planning the remaining trials. */
 export interface FlowShape {
   readonly request: string;
   /** The messages that the operation's own calls trigger. */

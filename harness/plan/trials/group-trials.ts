@@ -10,7 +10,7 @@ const CLICKS_MAX = 6;
 
 interface GroupShape {
   readonly kind: GroupKind;
-  /** In the declared order. */
+  /** The names of the group's requests and messages, in the order of the target file. */
   readonly members: readonly string[];
   /** The members that a sender delivers. The others are client requests. */
   readonly events: readonly string[];

@@ -5,7 +5,7 @@
 import type { HandlerFault, HandlerPoint, ObjectStep, TrialPlan } from "../../model/run/trial-plan.ts";
 import { trialInStoryOf } from "./trial-steps.ts";
 
-/** `pointsOf`: what the handler of a member did in this sequence, in order. */
+/** `pointsOf` returns the statements and calls that a message's handler made in this sequence, in order. */
 export function faultTrials(
   sequence: TrialPlan,
   pointsOf: (member: string) => readonly HandlerPoint[],

@@ -1,10 +1,16 @@
-/** Plans for groups of related messages. The runner knows their members, and makes the trials. */
+/**
+ * Builds the plan step for groups of related messages. The runner creates the actual trials, because it knows each
+ * group's messages.
+ */
 import { GROUP_SCENARIOS } from "../../model/run/related.ts";
 import type { Need, PlanContext, Scenario, Step } from "../../model/run/scenario.ts";
 import type { GroupKind } from "../../model/target/related.ts";
 import { isQuick } from "../quick-run.ts";
 
-/** The interleavings find races between statements, so a few bursts are enough. */
+/**
+ * Limits for the number of bursts per race. A few are enough, because the interleaving search finds races between
+ * statements.
+ */
 const ROUNDS = { least: 3, most: 12 };
 
 export function groupNeed(kind: GroupKind): Need {

@@ -1,4 +1,7 @@
-/** Which of Stripe's messages announce the same thing. A receiver may act on any of them, but only once. */
+/**
+ * Lists the Stripe messages that report the same fact, such as a payment. A receiver may act on any of them, but only
+ * once.
+ */
 
 export const RETURN = "the customer's return";
 

@@ -1,4 +1,7 @@
-/** The last reading of effects that come from the list of a running service. Each reading costs requests there. */
+/**
+ * Reads the final effects from the list endpoint of an already running service. Each read costs requests to that
+ * service.
+ */
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { GroundTruthReading } from "../../model/run/event.ts";
@@ -10,12 +13,12 @@ const PAUSE_MS = 1_000;
 
 interface Reader {
   readonly read: (extent: Extent) => Promise<GroundTruthReading>;
-  /** The markers of the acknowledged operations, in their order. */
+  /** The `${operation}` values of the operations that got a success response, oldest first. */
   readonly acknowledged: readonly string[];
   readonly signal: AbortSignal;
 }
 
-/** Waits until the list has all acknowledged objects, and has then stayed the same for as long as it lags. */
+/** Polls until the list shows every successfully created object, and has not grown for its measured delay (`lagMs`). */
 export async function lastListReading(list: PagedList, reader: Reader): Promise<GroundTruthReading> {
   const { read, acknowledged, signal } = reader;
   const lacks = ({ effects }: GroundTruthReading, markers = acknowledged): boolean => {

@@ -1,17 +1,23 @@
-/** Decides whether a reading has covered a whole list. Only then is a missing object lost. */
+/** Decides whether all pages of a list were read. Only then does a missing object count as lost. */
 import { hasMore, type Page } from "./page.ts";
 
-/** `silent`: the list is one page, and nothing in it suggests another. */
+/**
+ * Whether the end of a list was reached. `proven`: it was. `silent`: the list has one page, with no sign of another.
+ * `open`: more pages may exist.
+ */
 export type ListEnd = "proven" | "silent" | "open";
 
 const TOTAL = /\/(x-)?(total[_-]?(count|items|elements|results|records|size)?|count)$/i;
 const CURSOR = /^(?!\/headers\/).*(next|cursor|token|continu|marker|last.*key)/i;
-/** A list of exactly this length is probably cut off. */
+/** Common page sizes. A list with exactly such a length is probably truncated. */
 const PAGE_SIZES = [10, 15, 20, 25, 30, 40, 50, 100, 200, 250, 500, 1000, 10_000];
-/** Concurrent requests finish in any order, so only rows that lie far apart are compared. */
+/**
+ * The list's order is checked by comparing the first and the last quarter of the run's rows. Nearby rows are not
+ * compared, because concurrent requests finish in any order.
+ */
 const ORDER_PARTS = 4;
 
-/** `pages`: those of one walk from the first page, each with its new rows. */
+/** `pages` must be consecutive and start with the first page. Each must contain only rows that no earlier page had. */
 export function endOf(pages: readonly Page[]): ListEnd {
   const [first, last] = [pages[0], pages.at(-1)];
   if (first === undefined || last === undefined) return "open";
@@ -26,8 +32,8 @@ export function endOf(pages: readonly Page[]): ListEnd {
 }
 
 /**
- * Whether the list runs in the order of time, and has the newest object. A cut would then have taken one of its ends, and
- * no object between them. Both arguments are markers of operations.
+ * Whether the list is sorted by time and contains the run's newest object. Truncation could then remove only rows at
+ * one end, not in the middle. Both arguments hold `${operation}` values.
  */
 export function spansRun(listed: readonly string[], acknowledged: readonly string[]): boolean {
   const places = new Map(listed.map((marker, at) => [marker, at]));

@@ -8,7 +8,7 @@ import { hasMore, ID_NAME, nextLinkOf, type Page, pageOf } from "./page.ts";
 import { linkPager, type Pager, pagersFor } from "./pagers.ts";
 
 export interface ListSource {
-  /** For messages, such as `GET /orders`. */
+  /** The list's method and path for error messages, such as `GET /orders`. */
   readonly line: string;
   readonly base: URL;
   /** Sends the request with this path to the service, and to no other host. */
@@ -118,7 +118,8 @@ export class PageWalker {
     const nameOf = this.recogniserFor({ rows });
     const [before, after] = [rows.map(nameOf), next.rows.map(nameOf)];
     const last = after.at(-1);
-    // A page that has only gained new rows still has the first row of the earlier one.
+    // A true next page has a new last row and lacks the earlier page's first row. The same page with added rows would
+    // still contain that row.
     return last !== undefined && !before.includes(last) && !before.slice(0, 1).some((id) => after.includes(id));
   }
 

@@ -11,7 +11,7 @@ export interface Page {
   readonly rows: readonly unknown[];
   readonly document: unknown;
   readonly headers: Headers;
-  /** The values beside the rows, and the headers below `/headers`. */
+  /** The page's metadata: all body values outside the rows, and the response headers under the pointer `/headers`. */
   readonly facts: readonly Leaf[];
 }
 
@@ -21,7 +21,7 @@ export const ID_NAME = /[/_-](id|uid|uuid|guid|sid|pk)$|(Id|ID)$/;
 const ENVELOPES_MAX = 6;
 const BACKWARDS = /prev|before/i;
 
-/** Without `given`, the rows are the longest list of objects. */
+/** `given` is the JSON pointer to the rows. By default, the longest array of objects is used. */
 export function pageOf(path: string, document: unknown, headers: Headers, given?: string): Page {
   const [longest] = listsIn(document).toSorted((one, other) => other.rows.length - one.rows.length);
   const rowsAt = given ?? longest?.pointer;

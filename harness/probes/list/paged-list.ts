@@ -12,7 +12,7 @@ import { nearEnd, widened } from "./shortcuts.ts";
 
 export interface ListRows {
   readonly rows: readonly unknown[];
-  /** Why rows of this run may be missing. */
+  /** Set if the result may lack rows of this run. The text gives the reason. */
   readonly partial?: string;
 }
 
@@ -21,9 +21,12 @@ type IsWanted = (row: unknown) => boolean;
 /** How long a new object may take to appear. */
 export const LAG_MS_MAX = 15_000;
 const LOOK_EVERY_MS = 400;
-/** An object that is still missing may be on a page that the list does not announce. That search takes 20 requests. */
+/**
+ * If an object is still missing after this time, guess pagination parameters to find unlinked pages. That search takes
+ * 20 requests.
+ */
 const GUESS_AFTER_MS = 3_000;
-/** While the order is unknown, the search looks at the head again after so many pages towards the end. */
+/** While the list's sort order is unknown, the search rechecks the first page after reading this many later pages. */
 const PAGES_PER_TURN = 4;
 
 export class PagedList {
@@ -39,9 +42,9 @@ export class PagedList {
   #path: string;
   #isWidened = false;
   #old: Page | undefined;
-  /** Where new rows appear. `anywhere`: the whole list is read. */
+  /** Where new rows appear in the list. With `anywhere`, every read covers the whole list. */
   #grows: "at-head" | "at-end" | "anywhere" | "unknown" = "anywhere";
-  /** The paths of the pages on the way to the end. */
+  /** The paths of the pages visited while searching for the end of the list. */
   #trail: string[] = [];
   #towardsEnd: AsyncGenerator<Page, void> | undefined;
 
@@ -117,7 +120,7 @@ export class PagedList {
     try {
       for await (const page of walker.from(await this.#widened(await walker.page(this.#path), guesses), guesses)) {
         yield page;
-        // Rows of the same second may come in any order, so one more page is read.
+        // Stop one page after the first old row, because rows created in the same second may come in any order.
         if (hasPassedOld) return;
         hasPassedOld = this.#grows === "at-head" && this.#firstOldIn(page) >= 0;
       }

@@ -68,7 +68,7 @@ export function pagersFor({ facts, rows }: Page, idAt: string | undefined): read
   ];
 }
 
-/** The parameters that may set the size of a page. None if the path sets it. */
+/** Lists the query parameters that may set the page size. Empty if the path already has one of them. */
 export function sizeParametersFor({ path, facts, rows }: Page, next: string): readonly string[] {
   const shown = [
     ...parametersOf(next),

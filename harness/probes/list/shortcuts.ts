@@ -4,9 +4,9 @@ import { type Page, parametersOf, withParameter } from "./page.ts";
 import type { PageWalker } from "./page-walker.ts";
 import { sizeParametersFor } from "./pagers.ts";
 
-/** Most services allow this size. */
+/** The page size to request. Most services allow it. */
 const PAGE_ROWS = 100;
-/** The jump ends this many pages before the end, or fewer. */
+/** The bisection stops when it is within this many pages of the list's end. */
 const NEAR_PAGES = 3;
 const JUMP_PAGES_MAX = 1_000_000;
 
@@ -37,7 +37,7 @@ export async function nearEnd(walker: PageWalker, second: string): Promise<strin
   if (name === undefined || other !== undefined || !Number.isSafeInteger(step) || step < 1) return second;
   const pathAt = (pages: number): string => withParameter(second, name, start + pages * step);
   const firstRowAt = async (pages: number) => (await walker.pageIfAny(pathAt(pages)))?.rows.map(walker.identityOf)[0];
-  // Some services return their last page for any larger number.
+  // Learn what a page number past the end returns. Some services return their last page instead of an empty one.
   const beyond = new Set([undefined, await firstRowAt(JUMP_PAGES_MAX)]);
   let [low, high] = [0, JUMP_PAGES_MAX];
   while (high - low > NEAR_PAGES) {

@@ -1,4 +1,4 @@
-/** Recognises the amount of a request in what it writes, without a second request that has another amount. */
+/** Finds a request's amount in the rows that it writes, without needing a second request with a different amount. */
 import { grouped } from "../../core/grouped.ts";
 import { AMOUNT_MIN, SCALE_TOLERANCE } from "../../model/run/tolerances.ts";
 import { type Attempt, requestWithoutNames } from "../../model/target/operation.ts";

@@ -1,4 +1,4 @@
-/** Reads the text of a cell as what it holds: a number, a time, or a document. The name and the type of its column do not matter. */
+/** Parses a table cell as a number, a timestamp, or JSON. Only the text decides, not the column's name or type. */
 
 import { parseJson } from "../../core/json.ts";
 import { TIMESTAMP_WITHIN_MS } from "../../model/run/tolerances.ts";

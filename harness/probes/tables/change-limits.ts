@@ -1,17 +1,25 @@
-/** The changes of a database stay in memory until the run ends. A log checks these limits before it reads more. */
+/**
+ * Memory limits for database changes, which are kept until the run ends. A change log checks them before it reads more.
+ */
 import { getHeapStatistics } from "node:v8";
 
 const HEAP_BYTES = getHeapStatistics().heap_size_limit;
-/** A default run of the reference service makes a tenth of this. */
+/** The most changed rows to keep. A default run of the reference service changes a tenth as many. */
 const ROWS_MAX = 500_000;
-/** A small row needs more than 1 KiB while it is judged, and several environments share the heap. */
+/**
+ * The heap budget per changed row. Even a small row needs more than 1 KiB while it is judged, and several environments
+ * share the heap.
+ */
 const HEAP_BYTES_PER_ROW = 4_096;
 
 export const CHANGES_MAX = Math.min(ROWS_MAX, Math.floor(HEAP_BYTES / HEAP_BYTES_PER_ROW));
-/** A text can take two bytes for each character, and is held twice while it is decoded. */
+/**
+ * The limit for the total size of changed values. It is a small part of the heap, because a string can take two bytes
+ * per character and exists twice during decoding.
+ */
 export const CHANGED_BYTES_MAX = Math.floor(HEAP_BYTES / 8);
 
-/** Throws if so many changed rows, with so many bytes of values, are beyond a limit. */
+/** Throws if the number of changed rows or the size of their values exceeds a limit. */
 export function checkChanges(rows: number, bytes: number): void {
   if (rows > ROWS_MAX) {
     throw new Error(`found more than ${ROWS_MAX} changed rows. Run fewer scenarios at once, with --only or --shard`);

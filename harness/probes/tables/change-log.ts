@@ -1,22 +1,25 @@
-/** The committed changes of one database during a run, whatever store it is. */
+/** A stream of one database's committed changes during a run. The interface is the same for every kind of store. */
 import type { UnreadWrite } from "../../model/run/writes.ts";
 
 export interface ChangeLog extends AsyncDisposable {
-  /** What the log cannot show, in sentences. */
+  /** Sentences for the report that describe the changes that this log cannot show. */
   readonly omitted: readonly string[];
-  /** The tables whose changes it no longer shows, as `tables.ignore` would name them. `omitted` says why. */
+  /** The tables whose changes the log no longer shows, named as in `tables.ignore`. `omitted` gives the reason. */
   readonly lost?: readonly string[];
   readonly unread?: readonly UnreadWrite[];
   /** Returns the tables as of the last reading. */
   tables(): readonly TableShape[];
-  /** Everything that is committed by now has at most this position. */
+  /** Returns the current log position. No commit so far has a higher one. */
   position(): Promise<bigint>;
   /**
    * Call this method when a request begins or ends. A log without exact times can then tell whether a commit was before
    * or after that moment.
    */
   mark?(): void;
-  /** The commits since the last call, in order and in batches. After an error the log has a gap. */
+  /**
+   * Yields the commits since the previous call, in order and in batches. After an error, some commits are missing from
+   * the log.
+   */
   read(): AsyncIterable<readonly Commit[]>;
   /**
    * Returns the tables that were dropped since the log began, even if they were recreated. Call this method after a
@@ -59,7 +62,7 @@ export interface RowChange {
   /** Null if there was no row or its values are unknown. A deleted row may have only its primary key. */
   readonly before: Values | null;
   readonly after: Values | null;
-  /** A `truncate`: one delete of all rows, without their values. */
+  /** True for a `truncate`, which appears as a single delete without row values. */
   readonly isWhole?: true;
 }
 
@@ -103,7 +106,10 @@ export function isAddedColumn(column: string): boolean {
   return column.startsWith("(");
 }
 
-/** Distinguishes a row from the other rows of its database. A row without a primary key is known by all its values. */
+/**
+ * Builds a row's unique id within its database from its table and primary key. Without a primary key, it uses all
+ * values.
+ */
 export function identityOf({ name, primaryKey }: TableShape, values: Values): string {
   return idIn(name, (primaryKey.length > 0 ? primaryKey.map((one) => values[one]) : Object.values(values)).join("\0"));
 }
@@ -112,7 +118,7 @@ export function idIn(table: string, id: string): string {
   return `${table}\0${id}`;
 }
 
-/** A change that was tied to an operation. */
+/** A row change that has been attributed to an operation. */
 export interface OwnedChange {
   readonly change: RowChange;
   readonly commit: Commit;

@@ -1,4 +1,4 @@
-/** Finds the rows that hold a key, and the times that the service wrote into them. */
+/** Finds the rows that store an idempotency key, and the timestamps that the service wrote into them. */
 import { grouped } from "../../core/grouped.ts";
 import { FILE_TABLE } from "../../model/run/writes.ts";
 import { namesOfKey } from "../../model/target/key-forms.ts";
@@ -8,7 +8,7 @@ import { timesIn, type WrittenTime, withEarlierTimes } from "./written-times.ts"
 
 export interface ClaimRow extends StoredRow {
   readonly log: ChangeLog;
-  /** When it last changed, by `Date.now()`. */
+  /** The `Date.now()` time of the row's last change. */
   readonly writtenMs: number;
   readonly times: readonly ClaimTime[];
 }
@@ -53,7 +53,7 @@ export function claimRowsOf(databases: readonly Database[], attempt: Attempt, un
     const present = [...rows.values()].flatMap((row) => {
       const values = log.present === undefined || untilMs < Infinity ? row.values : log.present(row);
       if (values === null) return [];
-      // A time that the client sent says nothing about the claim, and must stay as it is.
+      // Skip timestamps that came from the request. They do not describe the key's lease, and must not be backdated.
       const times = timesOf({ ...row, values }, row.writtenMs, row).filter(({ text }) => !sent.includes(text));
       return { ...row, values, times };
     });
@@ -62,7 +62,7 @@ export function claimRowsOf(databases: readonly Database[], attempt: Attempt, un
   });
 }
 
-/** Makes the row look older, as if that time had passed. It rejects if the store refuses that. */
+/** Moves the row's timestamps back by `ms` to simulate elapsed time. Rejects if the store refuses the update. */
 export async function age({ log, table, values, times }: ClaimRow, ms: number): Promise<void> {
   const cells = [...grouped(times, ({ column }) => column)].map(
     ([column, own]) => [column, withEarlierTimes(values[column] ?? "", own, Math.ceil(ms / 1000))] as const,

@@ -1,4 +1,4 @@
-/** What a change did to each value of its row: it added to it, or it replaced it. */
+/** Describes how a change affected each value of a row: as an increment (`step`), or as a replacement. */
 import { isContainer } from "../../core/json.ts";
 import { EXTENSION_MS_MIN } from "../../model/run/tolerances.ts";
 import { documentOf, placeIn, stepBetween, timeOf } from "./cell-values.ts";
@@ -22,7 +22,7 @@ export function differencesOf(change: RowChange, atMs: number): readonly Differe
   return found;
 }
 
-/** Is this value the time at which it was written? */
+/** Whether the value is a timestamp close to `atMs`, the time of its write. */
 export function isNow(text: string | null, atMs: number): boolean {
   return text !== null && Math.abs((timeOf(text, atMs) ?? Infinity) - atMs) < EXTENSION_MS_MIN;
 }

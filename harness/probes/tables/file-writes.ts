@@ -1,4 +1,7 @@
-/** Which changes of files count. Files have no transactions, and a service also keeps temporary files and logs there. */
+/**
+ * Filters the file changes of a sample request. Files need their own rules, because they have no transactions and
+ * include temporary files and logs.
+ */
 import { grouped } from "../../core/grouped.ts";
 import { isFile } from "../../model/run/writes.ts";
 import { cellsOf } from "./cell-values.ts";

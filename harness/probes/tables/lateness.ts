@@ -1,4 +1,7 @@
-/** What the samples wrote after their response. The last reading waits until such writes have stopped. */
+/**
+ * Describes the writes that followed the responses of the sample requests. The final read waits until such writes have
+ * stopped.
+ */
 
 import { grouped } from "../../core/grouped.ts";
 import { LATE_UPDATES_MAX } from "../../model/run/tolerances.ts";
@@ -14,7 +17,7 @@ export interface Lateness {
   readonly causes: ReadonlyMap<string, string>;
 }
 
-/** Equal for two changes that write to the same columns. */
+/** Builds a key that groups similar changes: the table's name and the updated columns. */
 export function kindOfWork({ table, before, after }: RowChange): string {
   const columns =
     before === null ? [] : Object.keys(after ?? {}).filter((column) => after?.[column] !== before[column]);

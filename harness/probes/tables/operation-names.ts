@@ -1,19 +1,22 @@
-/** The texts by which a row can name an operation: its marker, its key, and the ids of its setup and its responses. */
+/**
+ * Tracks the values that link a row to an operation: its marker (the `${operation}` value), its key, and the ids from
+ * its setup and responses.
+ */
 import { NameIndex, type NameOwner } from "../../model/run/name-index.ts";
 import { CLOCK_MARGIN_MS } from "../../model/run/tolerances.ts";
 import type { Attempt, Outcome } from "../../model/target/operation.ts";
 
 const UUID = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/g;
-/** A hash or the bytes of a UUID, also after a prefix such as the `\x` of a binary column. */
+/** Matches a hash or a UUID in plain hex, even after a prefix such as the `\x` of a binary column. */
 const HEX = /[0-9a-f]{32,}/gi;
 /** Words need at least 12 characters, because shorter ones can match by chance. */
 const WORD = /[\w-]{12,}/g;
-/** Dates, and times as numbers. */
+/** Matches dates and numeric timestamps, which are not ids. */
 const TIME = /^(\d{4}-\d\d-\d\d|\d{1,15}$)/;
-/** Only this many characters at the start of a text are searched for names. */
+/** Only this many characters at the start of a text are searched for ids. */
 const SEARCHED_CHARACTERS = 16_384;
 
-/** The marker of any operation of any run. */
+/** Matches a marker, the unique value of `${operation}`, from any run. */
 export const ANY_MARKER = markerOf(null);
 
 function markerOf(runId: string | null): RegExp {
@@ -75,13 +78,17 @@ export class OperationNames {
     return text.match(this.#marker) ?? [];
   }
 
-  /** The marker of the only operation that has this key or id. */
+  /**
+   * Returns the marker of the operation that this key or id belongs to. Undefined if there is none, or if there are
+   * several.
+   */
   ownerOf(name: string): string | undefined {
     const { byKey, byId } = this.#index.ownersOfWord(name);
     // Prefer an accepted attempt. The rejection of another payload may name the winner's result, and may arrive first.
     const first = byKey[0] ?? byId.find(({ isRefused }) => !isRefused) ?? byId[0];
     if (first === undefined) return undefined;
-    // Operations with the same key may rightly get the same response. Its ids belong to the first of them.
+    // Operations that share a key may correctly get the same response. Attribute the ids in that response to the first
+    // operation.
     const sharedKey = byKey.length === 0 ? first.key : null;
     const agrees = ({ reference, key }: NameOwner): boolean =>
       reference === first.reference || (sharedKey !== null && key === sharedKey);

@@ -1,8 +1,8 @@
-/** Follows each row through the changes of a log. */
+/** Groups the changes of a change log by the row that they affect. */
 import { isFile } from "../../model/run/writes.ts";
 import { type Commit, identityOf, idIn, type RowChange, type Values } from "./change-log.ts";
 
-/** One row, from its first change to its last. */
+/** The history of one row, from its first change to its last. */
 export interface Life {
   /** The row's last values, or null if it was deleted. */
   last: Values | null;

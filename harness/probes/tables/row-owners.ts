@@ -8,17 +8,17 @@ import { REDIS_TABLE } from "../../model/run/writes.ts";
 import { type Commit, identityOf, idIn, type OwnedChange, type RowChange, type Values } from "./change-log.ts";
 import { idsIn, type OperationNames } from "./operation-names.ts";
 
-/** What the values of a row can name. */
+/** The values in a changed row that may link it to an operation. */
 interface Mentions {
   readonly markers: readonly string[];
   readonly ids: readonly string[];
   /** The `ids`, the rows that this row refers to, and its own identity. */
   readonly rows: readonly string[];
-  /** Markers and ids in values that an update left alone. They may be those of an earlier operation. */
+  /** The markers and ids that the row already had before an update. They may belong to an earlier operation. */
   readonly kept: readonly string[];
 }
 
-/** The operations that a change names, for each strength. */
+/** The candidate operations for a change: one list for each kind of evidence, strongest first. */
 type Votes = readonly (readonly string[])[];
 
 const mentionsOfChanges = new WeakMap<RowChange, Mentions>();
@@ -31,20 +31,26 @@ export function changesByOperation(
   names: OperationNames,
   given: ReadonlyMap<string, string | null>,
 ): ReadonlyMap<string, readonly OwnedChange[]> {
-  // One operation may insert a row that later ones use too, such as a customer. The first pass finds those rows.
+  // The first pass finds shared rows, such as a customer that one operation inserts and later ones use. The second pass
+  // ignores them as evidence.
   const shared = new Set<string>();
   const first = new RowOwners(names, given, shared).over(commits);
   return shared.size === 0 ? first : new RowOwners(names, given, shared).over(commits);
 }
 
-/** One pass over a log, in one part or in many. */
+/**
+ * Attributes changes to operations in one pass over a change log. `over` can be called repeatedly with further commits.
+ */
 export class RowOwners {
   readonly #names: OperationNames;
   readonly #shared: Set<string>;
   readonly #given: ReadonlyMap<string, string | null>;
   readonly #owners: Map<string, string>;
   readonly #mayOwn: (table: string) => boolean;
-  /** Keys that were written for no operation. If Redis loses such a key, the operation that writes it next does not own it. */
+  /**
+   * The Redis keys whose write belonged to no operation. If Redis loses such a key, the operation that recreates it
+   * does not become its owner.
+   */
   readonly #common = new Set<string>();
   #owned = new Map<string, OwnedChange[]>();
 
@@ -67,7 +73,7 @@ export class RowOwners {
   over(commits: readonly Commit[]): ReadonlyMap<string, readonly OwnedChange[]> {
     this.#owned = new Map();
     for (const commit of commits) {
-      // A cleanup deletes the rows of any operation, so a delete does not say whose transaction it is.
+      // Ignore deletes when attributing a transaction, because a cleanup can delete the rows of any operation.
       const votes = commit.changes.flatMap((change) =>
         change.kind === "delete" ? [] : [this.#votesOf(change, commit)],
       );
@@ -141,7 +147,7 @@ export class RowOwners {
         if (known !== undefined && known !== owner) this.#shared.add(row);
         isLinked ||= known === owner && !own.includes(row) && !this.#shared.has(row);
       }
-      // An update gives a row without a primary key another identity.
+      // Register a row without a primary key again after an update, because its identity consists of all its values.
       const isNew = change.kind === "insert" || table.primaryKey.length === 0;
       if (isNew && this.#mayOwn(table.name)) for (const id of own) this.#owners.set(id, owner);
     }
@@ -151,7 +157,10 @@ export class RowOwners {
   }
 }
 
-/** The only operation that the strongest votes name. A row that names two operations has no vote at that strength. */
+/**
+ * Returns the operation that the strongest available evidence points to, or undefined if rows disagree. A row that
+ * points to two operations is ignored at that strength.
+ */
 function winnerOf(votes: readonly Votes[]): string | undefined {
   for (let strength = 0; strength < (votes[0]?.length ?? 0); strength += 1) {
     let winner: string | undefined;
@@ -166,7 +175,7 @@ function winnerOf(votes: readonly Votes[]): string | undefined {
   return undefined;
 }
 
-/** A long id names its row in any column, also within JSON. */
+/** Returns the long ids in a row's primary key. They identify the row wherever they appear, even inside JSON. */
 function ownIdsOf({ table: { primaryKey } }: RowChange, values: Values): readonly string[] {
   return primaryKey.length === 1 ? primaryKey.flatMap((column) => idsIn(values[column] ?? "")) : [];
 }

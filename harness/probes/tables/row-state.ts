@@ -1,6 +1,6 @@
 /**
- * The state of a row: its values in the columns on which the rows of all samples agree. So a row that records a failure
- * differs from an order, whatever its column is called.
+ * Derives a row's "state" from the columns that have the same value in all sample requests. This distinguishes a row
+ * that records a failure from a successful order, without knowing the status column's name.
  */
 
 import { hash, randomUUID } from "node:crypto";
@@ -26,7 +26,10 @@ interface Cell {
   readonly isRestless: boolean;
 }
 
-/** `operations`: for each operation, the changes of each of its samples. */
+/**
+ * Chooses the columns that define a row's state. `operations` holds the changes, grouped by operation and then by
+ * sample request.
+ */
 export function stateColumnsIn(
   operations: readonly (readonly (readonly OwnedChange[])[])[],
   commits: readonly Commit[],
@@ -40,7 +43,8 @@ export function stateColumnsIn(
       const columns = tables.get(table) ?? new Map();
       tables.set(table, columns);
       if (isConstant(same, samples.length)) columns.set(column, "value");
-      // A column that is filled later is empty in a row whose request was interrupted, and that row still counts.
+      // Require a value only in columns that are filled from the start. An interrupted request leaves other columns
+      // empty, and its row must still count.
       else if (!columns.has(column) && same.every(({ first }) => first !== null)) columns.set(column, "presence");
     }
   }
@@ -48,7 +52,9 @@ export function stateColumnsIn(
   return tables;
 }
 
-/** Of an update only the changed values count, since the others may differ from row to row. */
+/**
+ * Lists a change's cells. For an update, only the changed values are used, because the others may differ between rows.
+ */
 function cellsIn({ change, commit }: OwnedChange, sample: number, lives: Lives): readonly Cell[] {
   const life = lives.get(change);
   if (change.after === null || life === undefined) return [];
@@ -93,7 +99,7 @@ function weakenVarying(
   }
 }
 
-/** How many rows have each state. A hash stands for the state, so that no text of a row gets into a history. */
+/** Counts the rows in each state. States are hashed, so that no row content is written to the history. */
 export function statesOf(table: TableShape, rows: readonly Values[], known: StateColumns): Record<string, number> {
   const columns = [...(known.get(table.name) ?? [])];
   const states: Record<string, number> = {};

@@ -1,4 +1,4 @@
-/** Turns the changes of the sample requests into what a history keeps of them. */
+/** Summarises the row changes of the sample requests for the history. */
 
 import { grouped } from "../../core/grouped.ts";
 import { requestShape } from "../../model/run/footprint.ts";
@@ -15,7 +15,7 @@ import { type SentSample, traitsOf } from "./traits.ts";
 export interface NotedSample extends SentSample, Pick<Sample, "kind"> {
   /** For a `varied` sample, its amount divided by the amount of the plain request. */
   readonly factor?: number;
-  /** The `setup` of its operation, as JSON. */
+  /** The `setup` of the sample's operation, as JSON. */
   readonly setup?: string;
 }
 
@@ -112,7 +112,10 @@ function isInProportion(plain: SummedWrite, varied: SummedWrite, factor: number)
   );
 }
 
-/** A sum, or the numbers in the columns of inserted rows. A number within JSON is mostly a copy of the request. */
+/**
+ * Returns the numbers that a write stores: its increment, or the numeric columns of its inserted rows. Numbers inside
+ * JSON are skipped, because they usually copy the request.
+ */
 function numbersOf({ write, changes }: SummedWrite): ReadonlyMap<string, number> {
   if (write.kind !== "rows") return new Map(write.kind === "sum" ? [["", write.net]] : []);
   return new Map(

@@ -16,7 +16,7 @@ export function strayKindsIn(untied: readonly OwnedChange[], samples: readonly S
   const ofRequests = new Set(sampled.flatMap(({ change, isLate }) => (isLate ? [] : kindOfWork(change))));
   const isInEachWindow = (kind: string): boolean =>
     samples.every((one) => one.kind !== "once" || one.changes.some(({ change }) => kindOfWork(change) === kind));
-  // A heartbeat replaces a time, or a key that expires. An effect adds a row, or adds to a number.
+  // Keep only inserts and increments, which may be effects. A heartbeat only overwrites a timestamp or an expiring key.
   const adding = untied.filter(
     ({ change, commit }) =>
       !change.table.isTemporary &&

@@ -14,11 +14,11 @@ export interface SummedWrite {
   readonly write: Write;
   /** The changes that make up this write. */
   readonly changes: readonly OwnedChange[];
-  /** For `rows`: the changes that `write.updates` counts. */
+  /** For inserted rows (kind `rows`): their updates in later transactions, which `write.updates` counts. */
   readonly later?: readonly OwnedChange[];
 }
 
-/** What the whole log shows. */
+/** Facts derived from the whole change log, which are needed to summarise the changes of one operation. */
 export interface Knowledge {
   /** The numeric columns that some update has changed. The sum of any other column follows from its rows. */
   readonly changedColumns: ReadonlySet<string>;
@@ -106,7 +106,7 @@ function sums(table: TableShape, all: readonly OwnedChange[], { changedColumns, 
   });
   return [...grouped(steps, ({ column }) => column)].map(([column, same]) => {
     const ofRows = [...grouped(same, ({ life }) => life).values()].map((some) => sumOf(some.map(({ step }) => step)));
-    // A transfer between two rows leaves the sum as it is. Then the amount that it moved counts.
+    // If the increments cancel out, as in a transfer between two rows, use the transferred amount instead.
     const net = sumOf(ofRows) || sumOf(ofRows.filter((step) => step > 0));
     const changes = same.map(({ owned }) => owned);
     return { write: { table: table.name, column, kind: "sum", net, commits: commitsOf(changes) }, changes };

@@ -22,7 +22,7 @@ import { timersOf, timerTest } from "./timers.ts";
 import { type IdPlace, idPlacesIn, type Success, unstoredIn } from "./unstored-ids.ts";
 import { type FinishedSetup, WatchedDatabase } from "./watched-database.ts";
 
-/** What the environments of a run share. */
+/** The identifiers, changed columns, and responses that all environments of a run collect together. */
 export interface SharedNames {
   readonly names: OperationNames;
   readonly changedColumns: Set<string>;
@@ -30,7 +30,7 @@ export interface SharedNames {
   readonly successes: Map<string, Map<string, Success>>;
 }
 
-/** What the samples show about the rows of all environments. */
+/** Facts learned from the sample requests. They are used to interpret the rows of every environment. */
 export interface Lessons {
   readonly lateness: Lateness;
   readonly timers: ReadonlySet<string>;
@@ -39,19 +39,19 @@ export interface Lessons {
   readonly idPlaces: readonly IdPlace[];
 }
 
-/** The changes before a load. */
+/** The database changes seen during calibration, which a load test uses as its baseline. */
 export interface TableCalibration {
   readonly samples: readonly SeenSample[];
   readonly commits: readonly Commit[];
-  /** What setups and jobs wrote. */
+  /** The changes that belong to no sample request, such as those of setups and jobs. */
   readonly strays: readonly OwnedChange[];
   readonly timers: ReadonlySet<string>;
 }
 
 export interface ReadingOptions {
-  /** May this number appear in a history? */
+  /** Whether this number is safe to write to the history, because it contains no secret. */
   isPublic(text: string): boolean;
-  /** Turns two times of `Date.now()` into times of the run. */
+  /** Converts two `Date.now()` times to a time span on the run's clock. */
   spanOf(fromMs: number, untilMs: number): Span;
 }
 
@@ -62,7 +62,7 @@ export class TableProbe {
   readonly #setups: (readonly [fromMs: number, untilMs: number])[] = [];
   /** All that was committed before this time has been collected. */
   #collectedAtMs = 0;
-  /** The time of the last write of each kind. */
+  /** The time of the latest write, keyed by `kindOfWork`. */
   readonly #lastAtMs = new Map<string, number>();
   #changes = 0;
   #bytes = 0;
@@ -72,7 +72,7 @@ export class TableProbe {
     this.#shared = shared;
   }
 
-  /** What is committed by now belongs to the setups of these operations, and is not part of their footprints. */
+  /** Records that these setups have finished. Their commits so far do not count as effects of their operations. */
   async noteSetups(setups: readonly FinishedSetup[], fromMs: number): Promise<void> {
     for (const { reference, values } of setups) {
       for (const value of Object.values(values)) this.#shared.names.noteSetup(reference, String(value));
@@ -119,7 +119,7 @@ export class TableProbe {
     return { tied: latenessOf(samples, lives, timers).kinds, stray: strayKindsIn(untied, samples) };
   }
 
-  /** Resolves to the kinds of inserts and updates since the last call (`kindOfWork`). */
+  /** Reads new commits from the change logs. Resolves to the `kindOfWork` keys of their inserts and updates. */
   async collect(): Promise<ReadonlySet<string>> {
     const written = new Set<string>();
     const fromMs = Date.now();
@@ -158,7 +158,10 @@ export class TableProbe {
       .some(([, own]) => own.some(({ change }) => wanted.has(change)));
   }
 
-  /** The tables in which the samples had left something at this time. Without samples, any commit counts. */
+  /**
+   * Lists the tables in which rows written by the sample requests still existed at `beforeMs`. Without samples, rows
+   * from any commit count.
+   */
   lastingTables(beforeMs: number): readonly string[] {
     const { samples, commits } = this.#view();
     const lives = livesIn(commits.filter(({ atMs }) => atMs < beforeMs));

@@ -7,7 +7,10 @@ import { kindOfWork } from "./lateness.ts";
 import type { Lives } from "./row-lives.ts";
 import type { SampleChange, SeenSample } from "./samples.ts";
 
-/** The kinds (`kindOfWork`) that still update the rows of samples at `untilMs`, up to which the log was read. */
+/**
+ * Returns the kinds of update (`kindOfWork`) that are still repeating on the samples' rows. `untilMs` is the time up to
+ * which the log was read.
+ */
 export function timersOf(samples: readonly SeenSample[], lives: Lives, untilMs: number): ReadonlySet<string> {
   const repeated = samples.flatMap(({ changes }) => {
     const late = changes.filter(({ change, isLate, isUntied }) => change.kind === "update" && isLate && !isUntied);

@@ -19,13 +19,16 @@ import { idsIn, type OperationNames } from "./operation-names.ts";
 export interface SentSample {
   readonly attempt: Attempt;
   readonly response: Responded;
-  /** In a load: the ids of the messages that followed its request. Left out if none did. */
+  /** In a load test, the ids of the follow-up messages of this request, such as webhooks. Absent if there were none. */
   readonly ids?: string;
 }
 
 type WithChanges = SentSample & { readonly changes: readonly OwnedChange[] };
 
-/** Only guesses use these names (`judge/footprints/guesses.ts`). */
+/**
+ * Column names that suggest an idempotency key record, and names of numbers that are not quantities. Only the
+ * heuristics in `judge/footprints/guesses.ts` depend on them.
+ */
 const KEY_COLUMN = /fingerprint|(request|payload|body|params)_?(hash|digest)|^response|recovery_?point|lease|^locked/i;
 const NO_QUANTITY =
   /(^|_)id$|[a-z]Id$|status|code|ms$|millis|duration|latency|elapsed|bytes|size|length|attempt|version|time|_at$|pid|^port|replica|token/i;
@@ -83,7 +86,10 @@ function traitsOfRow({ change, commit, isLinked }: OwnedChange, sample: WithChan
   return Object.entries(found).flatMap(([trait, isThere]) => (isThere ? [trait as Trait] : []));
 }
 
-/** A key of Redis has its id beside other words, as in `order:42`. */
+/**
+ * Returns the possible ids in a primary key. A Redis key is split, because it combines the id with other words, as in
+ * `order:42`.
+ */
 function idsOf(id: string, { name }: TableShape): readonly string[] {
   return name.startsWith(REDIS_TABLE) ? [...idsIn(id), ...id.split(/[: ]/)] : [id];
 }
@@ -148,7 +154,10 @@ export function describesRequest(texts: readonly (string | null)[], { request }:
   return hasMethod && words.some((word) => word.includes("/") && isRouteOf(path, word));
 }
 
-/** A router may leave out the prefix under which it is mounted. */
+/**
+ * Whether a path matches a route pattern. Segments are compared from the end, because a router may omit its mount
+ * prefix.
+ */
 function isRouteOf(path: string, route: string): boolean {
   const stepsIn = (text: string): string[] => text.split("/").filter(Boolean).reverse();
   const [steps, wanted] = [stepsIn(path), stepsIn(route)];
@@ -156,7 +165,10 @@ function isRouteOf(path: string, route: string): boolean {
   return fits && wanted.some((step, index) => step === steps[index]);
 }
 
-/** Different tables often have the same short ids, so a short id is evidence only in a row that also has the marker. */
+/**
+ * Whether the response contains a row's id. A short id counts only if the row also has the operation's marker, because
+ * different tables often share short ids.
+ */
 function isInResponse(id: string, { body: { text } }: Responded, hasMarker: boolean): boolean {
   if (idsIn(id).length > 0) return text.includes(id);
   return hasMarker && /^\d+$/.test(id) && new RegExp(String.raw`id"\s*:\s*"?${id}\b`, "i").test(text);

@@ -1,4 +1,7 @@
-/** Finds responses that name a row which was never committed. The samples show where a response names its row. */
+/**
+ * Finds responses that contain the id of a row that was never committed. The sample requests show which response field
+ * holds that id.
+ */
 import { grouped } from "../../core/grouped.ts";
 import type { TableReading } from "../../model/run/writes.ts";
 import { cellsOf } from "./cell-values.ts";
@@ -6,7 +9,7 @@ import type { Commit, RowChange } from "./change-log.ts";
 import { idsIn } from "./operation-names.ts";
 import type { SeenSample } from "./samples.ts";
 
-/** A place in the responses of an operation that holds the primary key of a row which the operation wrote. */
+/** A response field that holds the primary key of a row that the operation wrote. */
 export interface IdPlace {
   readonly endpoint: string;
   readonly place: string;
@@ -14,14 +17,14 @@ export interface IdPlace {
   readonly tables: readonly string[];
 }
 
-/** The first attempt of an operation that got this body. */
+/** A successful response body, with the first attempt that received it. */
 export interface Success {
   readonly attempt: string;
   readonly operation: string;
   readonly endpoint: string;
   readonly reference: string;
   readonly body: string;
-  /** When it arrived, by `Date.now()`. */
+  /** The `Date.now()` time at which the response arrived. */
   readonly atMs: number;
 }
 
@@ -39,7 +42,10 @@ export function idPlacesIn(samples: readonly SeenSample[]): readonly IdPlace[] {
   });
 }
 
-/** `owners`: the marker of each change that names an operation. */
+/**
+ * Lists the attempts whose response has an id that no committed row has. `owners` maps each attributed change to its
+ * operation's marker.
+ */
 export function unstoredIn(
   all: readonly Success[],
   places: readonly IdPlace[],
@@ -63,7 +69,7 @@ export function unstoredIn(
       ).length;
     const most = Math.max(...candidates.map(hitsIn));
     const tables = candidates.filter((name) => hitsIn(name) === most);
-    // After a rollback, a later operation can get the same id.
+    // Ignore a row that another operation committed after this response, because an id can be reused after a rollback.
     const isStored = ({ rows, reference, atMs }: (typeof told)[number]): boolean =>
       rows.some(
         ({ table, owner = reference, fromMs }) => tables.includes(table) && (owner === reference || fromMs <= atMs),

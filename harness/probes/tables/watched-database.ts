@@ -17,7 +17,9 @@ export interface Division {
   readonly untied: readonly OwnedChange[];
 }
 
-/** Positions in the log: before the request, at its last response, and a moment later. */
+/**
+ * The change log positions around a sample request: before it was sent, at its last response, and shortly after that.
+ */
 type Window = [from?: bigint, respondedAt?: bigint, until?: bigint];
 
 export class WatchedDatabase {

@@ -1,4 +1,4 @@
-/** Finds the times in the text of a cell, also within a document, and moves them without changing their form. */
+/** Finds timestamps in a table cell, including inside JSON, and shifts them without changing their format. */
 
 const DATE = /(\d{4}-\d\d-\d\d)([ T])(\d\d:\d\d:\d\d)(\.\d+)?( ?(?:Z|[+-]\d\d(?::?\d\d)?))?/;
 /** Seconds, milliseconds, microseconds, or nanoseconds since 1970. */
@@ -6,7 +6,7 @@ const EPOCH = /(?<![\w.-])(\d{10})((?:\d{3}){0,3}(?:\.\d+)?)(?![\w-])/;
 const TIME = new RegExp(`${DATE.source}|${EPOCH.source}`, "g");
 /** A number further than this from the time of the write is an id or an amount. */
 const NUMBER_WITHIN_MS = 400 * 86_400_000;
-/** A time this close to the write is the time of the write. */
+/** A timestamp this close to the write is assumed to record the time of that write. */
 const NOW_WITHIN_MS = 5_000;
 
 export interface WrittenTime {
@@ -15,7 +15,7 @@ export interface WrittenTime {
   readonly ms: number;
 }
 
-/** `writtenMs`: when the cell was written. */
+/** Finds all timestamps in a cell. `writtenMs` is the time at which the cell was written. */
 export function timesIn(cell: string, writtenMs: number): readonly WrittenTime[] {
   return [...cell.matchAll(TIME)].flatMap(([text, day, , clock, fraction = "", zone, seconds, rest = ""]) => {
     if (seconds !== undefined) {
@@ -28,7 +28,7 @@ export function timesIn(cell: string, writtenMs: number): readonly WrittenTime[]
   });
 }
 
-/** The cell with these of its times moved back by whole seconds. */
+/** Returns the cell's text with each timestamp in `times` moved back by `seconds`, a whole number. */
 export function withEarlierTimes(cell: string, times: readonly WrittenTime[], seconds: number): string {
   return cell.replace(TIME, (text, day, between, clock, fraction = "", zone = "", epoch, rest) => {
     if (!times.some((one) => one.text === text)) return text;

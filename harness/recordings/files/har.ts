@@ -38,7 +38,7 @@ export function textAt(value: unknown, pointer: string): string {
   return ["string", "number", "boolean"].includes(typeof found) ? String(found) : "";
 }
 
-/** The address of the page that gave this request its CSRF token. */
+/** If the request has a CSRF token, returns the URL of the page that supplied it, taken from `referer`. */
 function pageOf({ host, request }: Recorded, entry: unknown): string | undefined {
   const { referer: url = "" } = headersOf(pairsAt(entry, "/request/headers"));
   const hasToken = request.method !== "GET" && slotsOf(request).some(({ name }) => CSRF_NAME.test(name));
@@ -79,7 +79,7 @@ function replyOf(response: unknown, attached: Attached): Reply | undefined {
 /** Most tools save a body decompressed. Others save the raw bytes, in base64 or as one character per byte. */
 function contentOf(content: unknown, attached: Attached, encoding: string | undefined): string {
   const text = textAt(content, "/text");
-  // Playwright can keep each body in a file of its own.
+  // Playwright can save each body in a separate file, which `_file` names.
   const file = textAt(content, "/_file");
   if (text === "" && file !== "") return attached(file) ?? "";
   const isBase64 = textAt(content, "/encoding") === "base64";

@@ -15,7 +15,7 @@ const REQUEST_LINE =
 const COMMENT = /^\s*(#|\/\/)/;
 const DEFINITION = /^@([\w.-]+)\s*=\s*(.*?)\s*$/gm;
 const SCRIPT = /^([<>])\s*\{%(.*?)%\}/gms;
-/** Such as `{{login.response.body.$.token}}`. */
+/** Matches a reference to an earlier response, such as `{{login.response.body.$.token}}`. */
 const REFERENCE = /\{\{\s*(([\w-]+)\.response\.(body|headers)\.([^{}\s]+))\s*\}\}/g;
 /** JetBrains lines after the body that save the response or name a script. */
 const AFTER_THE_BODY = /^(>>?!?|<>) /;
@@ -33,7 +33,7 @@ export function httpRecording(whole: string, environment: Variables, include: In
   let variables = defaults;
   const scripted = new ScriptVariables(live);
   const requests = text.split(BETWEEN_REQUESTS).flatMap((block) => {
-    // A name that is defined twice has its latest value.
+    // A later definition of a variable overrides an earlier one.
     variables = { ...variables, ...definitionsIn(block) };
     const scripts = { before: scriptsIn(block, "<"), after: scriptsIn(block, ">") };
     const captures = { ...capturesIn(block), ...referencesTo(NAME.exec(block)?.[1], text) };
@@ -55,7 +55,8 @@ function requestIn(block: string, fill: (text: string) => string, include: Inclu
   if (start < 0 || /^\s*\w+\s+wss?:/i.test(lines[start] ?? "")) return null;
   const [, method = "GET", target, bare = ""] = REQUEST_LINE.exec(lines[start]?.trim() ?? "") ?? [];
   const rest = lines.slice(start + 1).filter((line) => !COMMENT.test(line) && !AFTER_THE_BODY.test(line));
-  // Editors also accept a JSON body without an empty line before it.
+  // The headers end at an empty line or where JSON begins, because editors accept a JSON body without an empty line
+  // before it.
   const end = [...rest, ""].findIndex((line) => /^\s*($|[[{](?!\{))/.test(line));
   const head = rest.slice(0, end).map((line) => fill(line.trim()));
   const continued = head.filter((line) => /^[?&/]/.test(line)).map((line) => line.replace(/\s+HTTP\/.*/, ""));
@@ -64,7 +65,7 @@ function requestIn(block: string, fill: (text: string) => string, include: Inclu
     return name === undefined ? [] : [[name, withBasic(value)] as const];
   });
   const url = fill(target ?? bare) + continued.join("");
-  // httpYac puts the variable `host` before a path.
+  // If the URL is only a path, httpYac prefixes it with the variable `host`.
   const base = fill("{{host}}").replace(/^\{\{host\}\}$|\/$/, "");
   const host = url.startsWith("/") ? (headers.find(([name]) => /^host$/i.test(name))?.[1] ?? base) : "";
   const written = rest.slice(end).join("\n").replaceAll(DEFINITION, "").trim();

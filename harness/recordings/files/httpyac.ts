@@ -23,7 +23,7 @@ const UNSUPPORTED: readonly (readonly [RegExp, string])[] = [
   [/^\.\.\.\w+ *$/m, "headers from a script (...name)"],
 ];
 
-/** `include`: reads an imported file. */
+/** `include` reads a file that an `@import` line names. */
 export function withoutHttpyac(text: string, include: (path: string) => string | null): string {
   const own = blocksOf(text);
   const whole = own.join("\n");
@@ -41,7 +41,7 @@ export function withoutHttpyac(text: string, include: (path: string) => string |
     );
 }
 
-/** Why the request of this block cannot be sent as httpYac sends it. */
+/** Returns an error message if the request in this block uses an unsupported httpYac feature. */
 export function httpyacProblem(block: string): string | undefined {
   const [, feature] = UNSUPPORTED.find(([pattern]) => pattern.test(block)) ?? [];
   return feature && `it uses ${feature} of httpYac, and init runs no script: write the request out`;
@@ -70,7 +70,7 @@ function withPlainScripts(block: string): string {
   return block.replaceAll(SCRIPT, (_, event = "", lines: string | undefined, line: string, at: number) => {
     const isAfter = /response|after/.test(event) || (!/request/.test(event) && REQUEST.test(block.slice(0, at)));
     const statements = statementsOf(lines ?? line).map((one) => one.replace(EXPORT, 'client.global.set("$1", $2)'));
-    // An export inside a block has no constant value.
+    // Mark exports inside a nested block as unknown, because their values are not constant.
     const inner = [...statements.join("\n").matchAll(/\bexports\.(\w+)\s*=(?!=)/g)];
     const unknown = inner.map(([, name]) => `client.global.set("${name}", undefined)`);
     return `${isAfter ? ">" : "<"} {%\n${[...statements, ...unknown].join(";\n").replaceAll("%}", "% }")}\n%}`;

@@ -9,7 +9,7 @@ import { type Fill, ScriptVariables } from "./script-variables.ts";
 import { capturesIn, namesSetBy } from "./scripts.ts";
 import { asJson, graphqlJson, secretsAmong, type Variables } from "./variables.ts";
 
-/** A request with the folders around it, the collection first. */
+/** The chain of items that leads to a request: the collection, its folders, and the request itself. */
 type Nesting = readonly unknown[];
 
 const ADDS_HEADER =
@@ -96,7 +96,7 @@ function urlOf(url: unknown): string {
 function authOf(auth: unknown, fill: Fill): { headers?: Pairs; query?: string; problem?: string } {
   const type = textAt(auth, "/type");
   const written = mapOf(auth)[type];
-  // Version 2.0 has a map, and 2.1 a list.
+  // Collection format v2.0 stores the auth settings as a map, and v2.1 as a list.
   const settings = Array.isArray(written) ? Object.fromEntries(pairsOf(written)) : written;
   const setting = (name: string): string => fill(textAt(settings, `/${name}`));
   switch (type) {
@@ -139,7 +139,10 @@ function bodyOf(body: unknown, fill: Fill): { type: string; body: string | Pairs
   }
 }
 
-/** As in `pm.request.headers.add({ key: "Idempotency-Key", value: uuid.v4() })`. A computed value becomes a variable. */
+/**
+ * Finds the headers that a script adds, as in `pm.request.headers.add({ key: "Idempotency-Key", value: uuid.v4() })`. A
+ * computed value becomes a `{{variable}}`.
+ */
 function headersAddedBy(script: string): Pairs {
   return statementsOf(script).flatMap((statement) => {
     const [, name, expression = ""] = ADDS_HEADER.exec(statement) ?? [];
@@ -150,7 +153,7 @@ function headersAddedBy(script: string): Pairs {
   });
 }
 
-/** Postman runs the script of the collection first, and then those of the folders. */
+/** Joins the scripts in the order in which Postman runs them: collection, folders, request. */
 function scriptsOf(nesting: Nesting, listen: string): string {
   return nesting.map((one) => scriptOf(one, listen)).join("\n;");
 }
@@ -160,7 +163,7 @@ function scriptOf(item: unknown, listen: string): string {
   return events.flatMap((one) => valueAt(one, "/script/exec") ?? []).join("\n");
 }
 
-/** Old exports have the headers as one text. */
+/** Reads a header list. Old Postman exports store all headers in one string. */
 function headerPairs(headers: unknown): Pairs {
   if (typeof headers !== "string") return pairsOf(headers);
   return [...headers.matchAll(/^([\w-]+):(.*)/gm)].map(([, name = "", value = ""]) => [name, value]);

@@ -1,4 +1,7 @@
-/** Reads the constants that a script gives to variables. No script is ever run, so every other value stays unknown. */
+/**
+ * Finds the constant values that a script assigns to variables. Scripts are never executed, so computed values stay
+ * unknown.
+ */
 import { parseJson, valueAt } from "../../core/json.ts";
 import { isTooDeep } from "../../detect/body-depth.ts";
 import { namesSetBy, pointerOf, SETTER } from "./scripts.ts";

@@ -20,12 +20,15 @@ export class ScriptVariables {
   readonly #computed = new Set<string>();
   readonly #live: ReadonlySet<string>;
 
-  /** `live`: the names that any script sets after a response. */
+  /** `live` names the variables that any script sets after a response. */
   constructor(live: ReadonlySet<string>) {
     this.#live = live;
   }
 
-  /** `read` gives null for a part of the file that has only scripts. */
+  /**
+   * Reads one request with `read`, and applies its scripts' variables. `read` returns null for a part of the file that
+   * has only scripts.
+   */
   request({ before, after }: Scripts, saved: Variables, read: (fill: Fill) => Recorded | null): readonly Recorded[] {
     for (const name of this.#apply(before)) this.#computed.add(name);
     const variables = { ...saved, ...Object.fromEntries(this.#constants) };
@@ -47,7 +50,7 @@ export class ScriptVariables {
     return [{ ...request, problem, ...(computed.size > 0 && { computed: [...computed] }) }];
   }
 
-  /** Returns the names of the variables that the script computes. */
+  /** Stores the constants that the script sets, and returns the names of the variables that it computes. */
   #apply(script: string): readonly string[] {
     const all = [...constantsIn(script)];
     for (const [name, value] of all) {

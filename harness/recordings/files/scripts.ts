@@ -1,4 +1,4 @@
-/** Reads which variables a script of Postman or JetBrains takes from its response. No script is ever run. */
+/** Finds the variables that a Postman or JetBrains script sets from a response. Scripts are never executed. */
 import { pointerTo } from "../../core/json.ts";
 import type { Source } from "../recorded.ts";
 
@@ -35,7 +35,7 @@ export function capturesIn(script: string): Readonly<Record<string, Source>> {
   return Object.fromEntries(captures);
 }
 
-/** `/data/0/id` for `.data[0].id`. */
+/** Converts a JavaScript property path to a JSON pointer: `.data[0].id` becomes `/data/0/id`. */
 export function pointerOf(steps: string): string {
   return [...steps.matchAll(/"([^"]*)"|'([^']*)'|([\w$-]+)/g)]
     .map(([, double, single, plain]) => pointerTo(double ?? single ?? plain ?? ""))

@@ -1,4 +1,4 @@
-/** Recognises the files that hold traffic, and reads them. No message shows their content, which may be secret. */
+/** Recognises and reads files with recorded traffic. Error messages never quote their content, which may be secret. */
 
 import { readFileSync, realpathSync, statSync } from "node:fs";
 import { dirname, join, resolve, sep } from "node:path";
@@ -33,7 +33,7 @@ export function isTrafficFile(path: string): boolean {
   return BY_CONTENT.test(text) ? !/"(openapi|swagger)"\s*:\s*"\d/.test(text) : isEnvironment(parseJson(text));
 }
 
-/** The requests of all files, in their order. An environment of Postman fills the variables of the others. */
+/** Reads the requests of all files in order. A Postman environment file supplies the variables for the collections. */
 export function readTraffic(paths: readonly string[]): Recording {
   const files = paths.map((path) => ({ path, ...contentOf(path) }));
   const environments = files.map(({ value }) => value).filter(isEnvironment);
@@ -93,7 +93,7 @@ function jsonFile(path: string, value: unknown, environments: readonly unknown[]
       "usage",
       `${path}: found JSON with more than ${COLLECTION_DEPTH_MAX} levels, expected ${EXPECTED}`,
     );
-  // Postman's API wraps a collection.
+  // Postman's API returns a collection inside a `collection` field.
   const collection = valueAt(value, "/collection") ?? value;
   if (Array.isArray(valueAt(collection, "/item"))) return postmanRecording(collection, environments);
   const found = Array.isArray(valueAt(value, "/requests"))

@@ -1,4 +1,7 @@
-/** Fills in the `{{name}}` of Postman and of `.http` files. A name that only a response can fill stays as it is. */
+/**
+ * Expands `{{name}}` variables in Postman collections and `.http` files. A variable whose value comes from a response
+ * stays unexpanded.
+ */
 
 import { randomInt, randomUUID } from "node:crypto";
 import { parseJson } from "../../core/json.ts";
@@ -13,7 +16,7 @@ export const VARIABLE = /\{\{([^{}]+)\}\}/g;
 const DEPTH_MAX = 5;
 const TEXT_CHARACTERS_MAX = 1_000_000;
 
-/** `live`: the names that scripts set. */
+/** `live` names the variables that scripts set. They stay unexpanded. */
 export function filled(text: string, variables: Variables, live: ReadonlySet<string>, depth = 0): string {
   let room = TEXT_CHARACTERS_MAX;
   return text.replaceAll(VARIABLE, (_, written: string) => {
@@ -35,7 +38,7 @@ export function asJson(body: string): string {
   return parseJson(quoted) === undefined ? body : quoted;
 }
 
-/** The variables stay text, so that their numbers keep all digits. */
+/** Builds a GraphQL request body. The variables are inserted as text, so that large numbers keep all their digits. */
 export function graphqlJson(query: string, variables: string): string {
   const json = asJson(variables);
   return `{"query":${JSON.stringify(query)}${parseJson(json) === undefined ? "" : `,"variables":${json}`}}`;

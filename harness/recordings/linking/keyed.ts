@@ -1,4 +1,4 @@
-/** What shows that a recorded request is an operation: a key, or an amount. */
+/** Detects the signs that a recorded request is worth testing as an operation: an idempotency key, or an amount. */
 import { isRequestId } from "../../detect/key-place.ts";
 import { isLogin } from "../routes.ts";
 import { type Slot, slotsOf } from "./slots.ts";

@@ -40,7 +40,7 @@ export interface Known {
   readonly guesses: ReadonlyMap<string, Link>;
 }
 
-/** One way to send a request. */
+/** Options that select a variant of a recorded request. Variants are tried until the service accepts one. */
 export interface Way {
   /**
    * The request is part of a journey. It is sent once to each fresh database by a client that keeps cookies, so it

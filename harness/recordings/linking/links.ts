@@ -1,4 +1,7 @@
-/** Finds the earlier response that a value of a request comes from: by a script, by the value, or by its name. */
+/**
+ * Links a value in a request to the earlier response that it came from. The evidence is a script, an equal value, or a
+ * matching name.
+ */
 
 import { fieldIn } from "../../core/field.ts";
 import { stepsOf } from "../../core/json.ts";
@@ -22,10 +25,10 @@ const ID_WORD = /^(ids?|uuid|guid|pk|number|no|ref|reference|code|slug|token|key
 const ROLE = /^(from|to|source|target|destination|sender|recipient|receiver|payer|payee|owner|debit|credit|parent)$/;
 const WRAPPER = /^(data|result|item|payload|response|body|content)$/;
 const TOKEN = /token|jwt|^access$|api.?key|^authorization$|^session/i;
-/** A shorter value may be equal to another by chance. */
+/** The minimum length at which a value counts as unique. Shorter values may be equal by chance. */
 const UNIQUE_CHARACTERS_MIN = 8;
 
-/** The latest response from which a script takes this variable. */
+/** Links a variable to the latest response from which a script sets it. */
 export function linkByScript(variable: string, steps: readonly Step[]): Link | undefined {
   const step = steps.findLast(({ recorded, reply }) => {
     const source = recorded.captures?.[variable];
@@ -175,7 +178,8 @@ function fitOf({ kind, name }: Slot, { step, offer }: Offered): number | null {
   const isVague = nouns.every((word) => ROLE.test(word)) || (isReference && nouns.some((word) => ROLE.test(word)));
   if (isVague || (isReference && nouns.some(isLasting) && theirs.some(isLasting)))
     return (theirs.some(isLasting) ? 4 : 6) + penalty + Number(theirs.includes("user"));
-  // An action such as `/pay/7` does not name what it acts on.
+  // An action path such as `/pay/7` does not say what kind of object the id belongs to, so an id from any write is a
+  // weak match.
   const isAction = kind === "path" && !isId(name) && !name.endsWith("s");
   return isAction && isWrite(step.request) ? 8 + penalty : null;
 }

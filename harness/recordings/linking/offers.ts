@@ -1,4 +1,7 @@
-/** The values of a response that a later request may use, each with the place where a step of `setup` finds it. */
+/**
+ * Lists the values in a response that a later request may use ("offers"), each with the location from which a `setup`
+ * step can read it.
+ */
 import { fieldText } from "../../core/field.ts";
 import { leavesIn } from "../../detect/sample.ts";
 import { cookiesIn } from "../../runner/sending/cookies.ts";
@@ -46,7 +49,7 @@ export function valueIn({ headers, body }: Reply, { header, value }: Source): st
   return header === "location" ? (/([^/?#]+)\/?([?#]|$)/.exec(text)?.[1] ?? text) : text;
 }
 
-/** The hidden fields of a form, such as a CSRF token. */
+/** Finds the hidden form fields in an HTML page, such as a CSRF token. */
 function inPage(page: string): readonly Omit<Offer, "value">[] {
   return [...page.matchAll(TAG)].flatMap(([tag]) => {
     const [named, name = ""] = /\bname=["']([^"']+)["']/.exec(tag) ?? [];

@@ -1,4 +1,7 @@
-/** Sends linked requests to the service that `init` started, and to no other address. It follows no redirect. */
+/**
+ * Sends recorded requests with their linked values filled in. Sends only to the service that `init` started, and
+ * follows no redirects.
+ */
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { lossInWords } from "../../burst/send-once.ts";

@@ -26,7 +26,10 @@ import { type Slot, slotName, slotsOf } from "./slots.ts";
 
 /** A secret that is safe to replace anywhere. A short text or a plain word could also be part of other values. */
 const DISTINCT = /^(?![a-z]{0,15}$)(?!https?:\/\/[^@?]*$)(?!.*\{\{).{8,}$/s;
-/** Where a secret that is not distinct can be replaced: in JSON, in a URL, and in a connection string. */
+/**
+ * Matches a whole value inside JSON, a URL, or a connection string. A secret that does not match `DISTINCT` is replaced
+ * only there.
+ */
 const INNER_VALUE = /(?<=": ?")[^"]+(?=")|(?<=[:=])[^\s:=@&;"]+(?=[@&;"]|$)/g;
 /** A numeric argument in the text of a GraphQL query. */
 const NAMED_NUMBER = /(?<=\b(\w+): ?)\d+\b/g;
@@ -44,7 +47,7 @@ export class Secrets {
   readonly #passwords: ReadonlySet<string>;
   /** The values that are secret only under one name, each as `name value`. */
   readonly #named: ReadonlySet<string>;
-  /** The tokens that responses have given. */
+  /** The tokens that the service issued in the recorded responses. */
   readonly #issued: ReadonlySet<string>;
   readonly #moved = new Map<string, Moved>();
   /** The secrets for which the service refused the test value and accepted the recorded one. */
@@ -118,7 +121,7 @@ export class Secrets {
     keepSecret([...this.#needed]);
   }
 
-  /** The variables that a part of the file uses. */
+  /** The environment variables for secrets that `written`, a part of the target file, refers to. */
   movedIn(written: unknown): readonly Moved[] {
     const text = JSON.stringify(written);
     return [...this.#moved.values()].filter(({ name }) => text.includes(`\${env:${name}}`));
@@ -131,7 +134,10 @@ export function isSecretSlot({ kind, name }: Slot): boolean {
   return kind !== "path" && (isCardField(name) || (kind === "query" ? isSecretParameter : isSecretField)(name));
 }
 
-/** Short numbers, the `code` of a login, and tokens in the path. */
+/**
+ * The values that are secret only under a certain name, as `name value`: short numbers, the `code` of a login, and
+ * tokens in the path.
+ */
 function namedSecretsIn(request: Sample): readonly string[] {
   const { long, short } = allSecretsIn({ ...request, url: request.path });
   const codes = slotsOf(request).filter(({ name, value }) => isCodeField(name) && long.includes(value));

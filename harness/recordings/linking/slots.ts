@@ -1,4 +1,7 @@
-/** The places of a request that hold one value each: in its path, its query, its headers, and its body. */
+/**
+ * Reads and replaces the individual values ("slots") of a request: path segments, query parameters, headers, and body
+ * fields.
+ */
 
 import { unescape as percentDecoded } from "node:querystring";
 import { parseJson } from "../../core/json.ts";
@@ -53,7 +56,10 @@ export function withSlots(request: Sample, change: Change): Sample {
   };
 }
 
-/** `wallet id` for `/data/wallet/id`, and `product_ids` for `/product_ids/0`. */
+/**
+ * Derives a slot's name from its JSON pointer: `wallet id` for `/data/wallet/id`, and `product_ids` for
+ * `/product_ids/0`.
+ */
 export function slotName(pointer: string): string {
   const names = pointer
     .replace(REPEAT, "")

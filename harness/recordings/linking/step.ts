@@ -1,4 +1,7 @@
-/** A recorded request that worked at the service that `init` started, and the values that it took from earlier ones. */
+/**
+ * A `Step` is a recorded request that `init` replayed successfully. A `Link` is a value that a request takes from an
+ * earlier step's response.
+ */
 import type { Sample } from "../../detect/sample.ts";
 import type { Recorded, Reply, Source } from "../recorded.ts";
 import type { Offer } from "./offers.ts";
@@ -9,7 +12,10 @@ export interface Link {
   readonly name: string;
 }
 
-/** A request without secrets, with `${name}` for each of its links. */
+/**
+ * A recorded request with its secrets replaced, and with a `${name}` placeholder for each value from an earlier
+ * response.
+ */
 export interface Linked {
   readonly recorded: Recorded;
   readonly request: Sample;
@@ -30,7 +36,7 @@ export interface Step extends Linked {
   readonly names: Names;
 }
 
-/** The names of the values and steps of one file. */
+/** Generates unique names for the values and setup steps of one file. */
 export class Names {
   readonly #taken = new Set(["key", "operation", "number", "row", "job", "message", "body"]);
 

@@ -1,4 +1,4 @@
-/** The values of a request that a service may accept only once, and other values for them. */
+/** Finds the request values that a service may accept only once, and generates replacements for them. */
 import { randomInt, randomUUID } from "node:crypto";
 import { grouped } from "../../core/grouped.ts";
 import { leavesIn, type Sample } from "../../detect/sample.ts";
@@ -13,7 +13,7 @@ export type Texts = ReadonlyMap<string, string>;
 export const UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i;
 const UNIQUE_NAME = /mail|name|phone|mobile|login|user|sku|title|label|nonce/i;
 const SHORT = /^\d{1,6}$/;
-/** A currency, a constant, a date, an amount, or a placeholder. */
+/** Matches values that are never replaced: a currency, a constant, a date, an amount, or a placeholder. */
 const FIXED = /^[A-Z_]+$|^\d{4}-\d\d-\d\d|^[\d.]{0,6}$|\$\{/;
 
 export function uniqueValuesOf(request: Sample): readonly string[] {
@@ -21,7 +21,7 @@ export function uniqueValuesOf(request: Sample): readonly string[] {
   return valuesIn(textFieldsOf(request).filter(isLikely));
 }
 
-/** The texts of each field, whatever its name. The entries of a list stay together. */
+/** Groups the text values of the body by field name. The entries of a list form one group. */
 export function textsByField(request: Sample): readonly (readonly string[])[] {
   return [...grouped(textFieldsOf(request), ({ name }) => name).values()].map(valuesIn);
 }
@@ -40,7 +40,7 @@ export function shortIdsOf(request: Sample): readonly string[] {
   return ids.map(({ value }) => value);
 }
 
-/** New values of the same form. */
+/** Maps each value to a new random value with the same format. */
 export function variantsOf(values: readonly string[]): Texts {
   return new Map(values.map((value) => [value, variantOf(value)]));
 }

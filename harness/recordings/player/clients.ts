@@ -1,8 +1,8 @@
-/** Tells the browsers of a recording apart by their cookies, such as a buyer and a seller in two windows. */
+/** Uses cookies to distinguish the clients in a recording, such as a buyer and a seller in two browser windows. */
 import { cookiesIn } from "../../runner/sending/cookies.ts";
 import type { Recorded } from "../recorded.ts";
 
-/** The number of the client of each request, from 1. A file that shows no cookies has one client. */
+/** Returns a client number for each request, starting at 1. A recording without cookies has a single client. */
 export function clientsOf(requests: readonly Recorded[]): readonly number[] {
   if (requests.every(({ cookies }) => cookies.size === 0)) return requests.map(() => 1);
   const jars: Map<string, string>[] = [];

@@ -26,7 +26,7 @@ const INSTANT = String.raw`\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?=(?:\.\d+)?(Z|[+-]\d\
 const DAY = String.raw`20\d\d([-/]|%2F)\d\d\2\d\d|\d\d?([-./]|%2F)\d\d?\3(?:20\d\d)`;
 const DATE = new RegExp(String.raw`(?<![\w.-])(?:${INSTANT}|(?:${DAY})(?!\d)|[12]\d{9}(?:\d{3})?(?![\w-]))`, "g");
 
-/** `change` gets each text that may be a date, and the zone that follows it. */
+/** Replaces each possible date in the request with the result of `change`, which also gets the date's time zone. */
 export function withDates(request: SetupRequest, change: (date: string, zone?: string) => string): SetupRequest {
   // Skips versions, because many APIs name their versions by dates.
   const isVersion = (before: string): boolean => /version\W{1,6}$/i.test(before);

@@ -28,9 +28,9 @@ export interface LinkedJourney {
   readonly steps: readonly SavedStep[];
   /** The write requests that failed, and so did not become steps. */
   readonly failed: readonly { readonly line: string; readonly why: string }[];
-  /** The routes that got only refusals in the recording itself. */
+  /** The routes for which every request had already failed in the recording. */
   readonly refused: readonly string[];
-  /** The secrets for which the service accepts no other value. */
+  /** The environment variables for recorded secrets that the service requires unchanged. */
   readonly variables: ReturnType<Secrets["movedIn"]>;
 }
 
@@ -96,7 +96,10 @@ class Linker implements Known {
     this.#unsent = new Map(requests.flatMap(({ request }) => slotsOf(request)).map((slot) => [idOf(slot), slot]));
   }
 
-  /** Resolves to why the request did not work, or to null. */
+  /**
+   * Sends variants of the request, and keeps the first that works. Resolves to null on success, or else to the reason
+   * for the failure.
+   */
   async add(recorded: Recorded, client: number, mayWait: boolean): Promise<string | null> {
     for (const slot of slotsOf(recorded.request)) this.#unsent.delete(idOf(slot));
     const ways: Way[] = [{ isJourney: true }];
@@ -155,7 +158,8 @@ class Linker implements Known {
     const live = offersIn(reply);
     const known = recorded.reply ? decodedOffers(recorded.reply) : [];
     const wanted = [...this.#unsent.values()].filter(({ value }) => !known.some((one) => one.value === value));
-    // A value that is the same in a fresh database needs no link.
+    // Keep only the page values that differ from the recording. A value that is the same with a fresh database needs no
+    // link.
     const more = (recorded.reply ? pageOffers(recorded.reply, wanted) : []).flatMap((offer) => {
       const value = String(takenFrom(reply, offer.source) ?? offer.value);
       return value === offer.value ? [] : { offer, now: { ...offer, value } };
@@ -181,7 +185,10 @@ function decodedOffers(reply: Reply): readonly Offer[] {
   );
 }
 
-/** A fresh database may give 201 where the recording had 200, so only a redirect must be equal. */
+/**
+ * Builds the saved step. It expects the recorded status only for a redirect, because a fresh database may give 201
+ * where the recording had 200.
+ */
 function stepOf(
   { request, recorded: { reply, uploads = [], isMultipart, atMs = Date.now() } }: Linking,
   client: number,

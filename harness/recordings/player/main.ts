@@ -1,4 +1,7 @@
-/** The process that plays the `file` of a journey against `$IDEMPROOF_URL`. It ends with 1 if a request fails. */
+/**
+ * The entry point of the process that replays a journey's `file` against `$IDEMPROOF_URL`. It exits with code 1 if a
+ * request fails.
+ */
 import { Failure } from "../../core/fail.ts";
 import { SAVED_JOURNEY } from "../../model/target/journeys.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";

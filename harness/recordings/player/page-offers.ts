@@ -1,9 +1,12 @@
-/** Finds the ids and tokens that a page or a redirect holds anywhere: in a link, a form's action, an option, or a script. */
+/**
+ * Finds ids and tokens anywhere in an HTML page or a redirect URL, such as in a link, a form action, an `<option>`, or
+ * a script.
+ */
 import { type Offer, valueIn } from "../linking/offers.ts";
 import type { Slot } from "../linking/slots.ts";
 import type { Reply } from "../recorded.ts";
 
-/** One word and its punctuation, such as `orders/` or `value="`. */
+/** Matches the word and punctuation right before a value, such as `orders/` or `value="`. */
 const BEFORE = /(?:(?<![\w-])[a-z_-]{1,24})?[^\w-]{1,5}$/i;
 const BEFORE_CHARACTERS_MAX = 40;
 /** A value is located by its position only among this many matches. */

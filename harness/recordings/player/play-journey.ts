@@ -1,4 +1,7 @@
-/** Plays a saved journey. Each response must be of the recorded kind, or later trials would test only refusals. */
+/**
+ * Replays a saved journey, and checks each response against the recorded status. Otherwise later trials might test only
+ * requests that the service refuses.
+ */
 import { Failure } from "../../core/fail.ts";
 import { shownResponse } from "../../detect/client.ts";
 import type { SavedStep } from "../../model/target/journeys.ts";

@@ -5,7 +5,7 @@ import { hmacOf, SCHEMES, type Scheme, type Sign, signatureOf } from "../../mode
 
 export type Variables = Readonly<Record<string, string | undefined>>;
 
-/** The name of a variable that may hold the secret. */
+/** Matches the names of environment variables that may hold a signing secret. */
 export const SIGNING_VARIABLE =
   /\b(?=[A-Z\d_]*(?:HOOK|SIGN|HMAC|ENDPOINT|CALLBACK|SHARED|SHOPIFY))[A-Z\d_]*(?:SECRET|KEY)[A-Z\d_]*\b/g;
 const SIGNATURE_HEADER = /signature(?!.*(time|method|version|alg))|hmac/;

@@ -1,4 +1,4 @@
-/** Sends the steps of a journey to one address, with the cookies of each client. It follows no redirect. */
+/** Sends the steps of a journey to one URL, with a separate cookie jar for each client. Does not follow redirects. */
 import { randomUUID } from "node:crypto";
 import { unescape as percentDecoded } from "node:querystring";
 import { setTimeout as sleep } from "node:timers/promises";

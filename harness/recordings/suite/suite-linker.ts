@@ -1,4 +1,6 @@
-/** Gives the requests of a suite the ids, tokens, and signatures that the real service expects. */
+/**
+ * Adapts the requests recorded from a test suite to the real service, by replacing their ids, tokens, and signatures.
+ */
 import type { SuiteLinker } from "../../model/run/suite-requests.ts";
 import { hasWorked } from "../linking/player.ts";
 import { freshSignature, isSigned, signaturesFor } from "../player/signatures.ts";

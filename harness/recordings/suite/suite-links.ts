@@ -1,6 +1,7 @@
 /**
- * Finds where the values in the requests of a suite come from. Many tests get the same ids, because each begins with an
- * empty store. So a value belongs to the latest response that had it, and not to the first.
+ * Links the values in a test suite's requests to the responses that they came from. Many tests get the same ids,
+ * because each starts with an empty database. So a value is linked to the latest response that had it, and not to the
+ * first.
  */
 import { grouped } from "../../core/grouped.ts";
 import type { AnsweredRequest, RequestLinks, SentRequest, TextResponse } from "../../model/run/suite-requests.ts";
@@ -11,11 +12,13 @@ import { type Link, Names, type Step } from "../linking/step.ts";
 import { isWrite, lineOf } from "../routes.ts";
 import { sampleOf, sentSlotsOf, withSentSlots } from "./sent-slots.ts";
 
-/** The search for the origin of a value goes back over this many responses that have the value. */
+/** Only this many of the latest responses with a value are considered as its source. */
 const ORIGINS_MAX = 20;
-/** A value that a client chooses as the name of an object, such as an email address or the code of a voucher. */
+/** Matches a value that a client may choose to identify an object, such as an email address or a voucher code. */
 const CHOSEN_NAME = /^(?![\d.]+$)\S{3,}$/;
-/** A word with one digit, such as `oauth2`, is a part of the route. */
+/**
+ * Matches values that look like ids. A word with a single digit, such as `oauth2`, counts as part of the route instead.
+ */
 const LOOKS_LIKE_ID = /^\d+$|^(?=(.*\d){2})[\w-]+$|^[a-z]+[_-]\d$/i;
 const NO_TOKEN = ["authorization", "Bearer none"] as const;
 
@@ -64,7 +67,8 @@ export class SuiteLinks implements RequestLinks {
       this.#requests[index] = { ...request, headers: [...request.headers, NO_TOKEN] };
     const originOf = (slot: Slot): Link | undefined => {
       if (slot.kind === "header") return /^authorization$|(auth|access).token/.test(slot.name) ? token : undefined;
-      // A field such as `roles` or `author` may hold an id too. `linksByName` then needs a route with that name.
+      // Skip the value unless it or its field name looks like an id. For a field such as `roles` or `author`,
+      // `linksByName` needs a route with that name.
       if (!LOOKS_LIKE_ID.test(slot.value) && (slot.kind === "path" || !isId(slot.name))) return undefined;
       return linksByName(slot, steps).find((one) => ![...links.values()].includes(one));
     };

@@ -24,11 +24,11 @@ interface Exchange {
 }
 
 export interface Twice extends Exchange {
-  /** The same request in the other recording. */
+  /** The corresponding request and response in the second recording of the test. */
   readonly other: Exchange;
   readonly key: string | undefined;
   readonly atMs: number;
-  /** Did the stores have this text before the request? */
+  /** Whether the service's data stores already contained this text before the request. */
   wasStored(text: string): boolean;
 }
 
@@ -45,7 +45,7 @@ const SHORT = /^-?[\d.]{1,6}$/;
 const OF_A_USER = /mail|user|login|customer|account|tenant|member|owner|phone|nonce/i;
 const NOW_MS = 600_000;
 
-/** `secrets`: the texts with which the test may have signed. */
+/** `secrets` lists the keys that the test may have used to sign its requests. */
 export function scriptOf(all: readonly Twice[], secrets: readonly string[]): readonly ScriptStep[] {
   const writer = new ScriptWriter(all);
   for (const one of all) writer.add(one, secrets);
@@ -132,7 +132,7 @@ class ScriptWriter {
         this.#take(inner),
         ...this.#differing(ours[1], theirs[1], one),
       ];
-    // A token that the test has signed by itself cannot be changed.
+    // Keep a JWT that the test signed itself, because any change would break its signature.
     if (/^eyJ.*\..*\./.test(value)) return [value];
     const [words, others] = [value.split(WORD), other.split(WORD)];
     return words.map((word, at) => {
@@ -160,14 +160,18 @@ class ScriptWriter {
     return taken;
   }
 
-  /** A response that only repeats what a request has sent is not the source of that value. */
+  /**
+   * Collects the response values that later requests may use. Skips values that a request has already sent, because the
+   * response only echoes them.
+   */
   #noteOffers({ request, response, other }: Twice): void {
     const step = this.#steps.length;
     const [reply, otherReply] = [replyOf(response), replyOf(other.response)];
     const later = this.#slots.slice(step + 1).flat();
     const whole = offersIn(reply);
     const wanted = later.filter(({ value }) => !whole.some((one) => one.value === value));
-    // JSON is searched as a page too, because a field may hold a link with the value.
+    // The `>` prefix makes `pageOffers` search JSON as text too, because a field may hold a URL that contains the
+    // value.
     const offers = [...whole, ...pageOffers({ ...reply, body: `>${reply.body}` }, wanted)].filter(
       ({ value }) => !this.#sent.has(value),
     );

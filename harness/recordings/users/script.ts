@@ -5,7 +5,7 @@ import { takenFrom } from "../player/step-sender.ts";
 import type { Reply, Source } from "../recorded.ts";
 import type { Signer } from "./signer.ts";
 
-/** A value of an earlier response. */
+/** A value that is taken from the response to an earlier step. */
 export interface Taken {
   readonly step: number;
   readonly source: Source;
@@ -36,9 +36,12 @@ export interface ScriptStep {
   /** Set only if the test compressed the body. */
   readonly compress?: ((content: Uint8Array) => Uint8Array) | undefined;
   readonly signer: Signer | undefined;
-  /** What later requests need from its response. */
+  /** The values that later requests take from this step's response. */
   readonly takes: Taken[];
-  /** The values that both recordings sent here first, and that may have to be new for each user. */
+  /**
+   * The values that first appear in this step and are equal in both recordings. They may still have to be unique for
+   * each user.
+   */
   readonly constants: readonly Chosen[];
 }
 

@@ -5,7 +5,7 @@
 import type { Headers } from "../../model/target/operation.ts";
 import { SCHEMES, type Sign, signatureOf } from "../../model/target/signature.ts";
 
-/** Returns the headers that change. */
+/** Signs a request, and returns the headers to replace. */
 export type Signer = (headers: Headers, body: string) => Headers;
 
 const SIGNATURE = /signature|hmac|-sig$/;

@@ -42,7 +42,7 @@ export function isSameRequest({ attempt: one }: Recorded, { attempt: other }: Re
   return fields.every((field) => one[field] === other[field]) && one.payload.kind === other.payload.kind;
 }
 
-/** In this scenario, any retry may have another credential than the first request. */
+/** The id of the scenario in which a retry may use a different credential than the first request. */
 export const CREDENTIAL_SCENARIO = "other-credential";
 
 export function hasOtherCredential({ attempt: one }: Recorded, { attempt: other }: Recorded): boolean {

@@ -29,15 +29,21 @@ export interface Controls {
    * again.
    */
   knowsKeysOnOneReplica(endpoint: string): boolean;
-  /** How the key of this request differs from every key that succeeded at its endpoint. Undefined: it does not. */
+  /**
+   * Tells how this request's key differs from all keys that succeeded at its endpoint. Returns undefined if the key is
+   * ordinary.
+   */
   oddityOf(request: Recorded): KeyOddity | undefined;
   /** Whether the service also treated a new key as used when no similar key existed. */
   confusesUnlikeKeys(): boolean;
-  /** Did a request with an ordinary key and without a concurrent duplicate get an unexplained server error too? */
+  /** Whether an unexplained server error also hit a request that had an ordinary key and no concurrent duplicate. */
   failsAlone(): boolean;
-  /** Did a retry after a success add an effect without any fault? Then a fault is not needed to explain one. */
+  /**
+   * Whether a retry after a success added an effect without any fault. If so, duplicate effects cannot be blamed on a
+   * fault.
+   */
   repeatsWithoutFault(): boolean;
-  /** Did a job run twice for a request without a retry or a fault? Then a fault is not needed to explain a second run. */
+  /** Whether a job ran twice without any retry or fault. If so, repeated jobs cannot be blamed on a fault. */
   repeatsJobsWithoutFault(): boolean;
   /** Was a retry of a success refused although no other request had used its key? */
   refusesPlainRetries(): boolean;

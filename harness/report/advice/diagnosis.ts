@@ -21,7 +21,7 @@ import { fittedToStatements } from "./without-sql.ts";
 
 export interface Diagnosis extends Evidence {
   readonly repair: Repair | null;
-  /** The service's own statements are known. */
+  /** True if the run recorded the service's database statements. */
   readonly hasStatements?: boolean;
   readonly trigger: Trigger;
   readonly faults: readonly FaultWindow[];
@@ -39,7 +39,7 @@ export interface Diagnosis extends Evidence {
   readonly gap?: string | undefined;
 }
 
-/** With a `recipe`, only a repair that fits it is chosen. */
+/** Diagnoses one violation. If a minimised failure (`recipe`) is given, the chosen repair must fit its conditions. */
 export type Diagnose = (history: History | undefined, broken: BrokenInvariant, recipe?: Recipe) => Diagnosis;
 
 const NONE: Diagnosis = { repair: null, facts: [], attempts: [], trigger: "plain", faults: [], ingredients: [] };
@@ -126,7 +126,7 @@ function provenRepair(incident: Incident): Pick<Diagnosis, keyof Evidence | "rep
   return null;
 }
 
-/** The two attempts whose statements the report shows. */
+/** Returns the two attempts of the violation's interleaving. The report shows their statements. */
 function interleaved({ history, violation, attempts }: Incident): readonly Recorded[] {
   const order = orderOf(history, violation);
   return attempts.filter(({ attempt }) => order?.attempts.includes(attempt.id));

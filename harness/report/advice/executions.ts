@@ -1,4 +1,4 @@
-/** Which attempts made the effects of a duplicated operation, as far as the responses and the counts prove it. */
+/** Finds the attempts that executed a duplicated operation, from their responses and the effect counts. */
 import { grouped } from "../../core/grouped.ts";
 import { endpointOf, hasResponse, isMarkedReplay } from "../../judge/evidence/responses/responses.ts";
 import type { Recorded } from "../../model/run/history.ts";
@@ -19,8 +19,9 @@ export function freshSuccesses({ successes, history }: Incident): readonly Recor
 const ID = /\d|.[A-Z]/;
 
 /**
- * Returns one success for each different response. The list is empty unless the responses differ only in ids and do not
- * outnumber the effects. `{"duplicate":true}`, or a timestamp in every response, does not prove an execution.
+ * Returns the attempts whose responses prove separate executions: one for each distinct successful response. The list
+ * is empty unless the responses differ only in ids and do not outnumber the effects. `{"duplicate":true}`, or a
+ * timestamp in every response, does not prove an execution.
  */
 export function executions(incident: Incident): readonly Recorded[] {
   if (incident.violation.kind === "several-results") return incident.witnesses;
@@ -31,7 +32,9 @@ export function executions(incident: Incident): readonly Recorded[] {
   return isAlike && found.length > 1 && found.length <= (incident.effects?.length ?? 0) ? found : [];
 }
 
-/** The effect may be written after the response, so that a worker can duplicate it without any retry. */
+/**
+ * Whether the effect may be written after the response. A background worker could then duplicate it without any retry.
+ */
 export function mayFinishLater(incident: Incident): boolean {
   const { history, first, successes } = incident;
   const { pending, isCommitLate } = endpointOf(history, first);
@@ -50,8 +53,8 @@ function firstWave(incident: Incident): readonly Recorded[] {
 }
 
 /**
- * Returns a success and a later retry, if such a retry added an effect. If all responses are equal, an even later retry
- * may have added it.
+ * Detects a retry that added an effect after a success, and returns both attempts. If all responses are equal, the
+ * effect may come from a later retry than the returned one.
  */
 export function repeatedAfterSuccess(incident: Incident): Pair | null {
   const wave = firstWave(incident);
@@ -66,7 +69,7 @@ export function repeatedAfterSuccess(incident: Incident): Pair | null {
   return retry === undefined ? null : [original, retry];
 }
 
-/** Two successes that were in flight together, if concurrent attempts account for the effects. */
+/** Returns two successful attempts that overlapped in time, if a race explains the duplicate effects. */
 export function raced(incident: Incident): Pair | null {
   const named = executions(incident);
   const wave = firstWave(incident).filter((one) => !hasUnknownOutcome(one));
@@ -77,7 +80,10 @@ export function raced(incident: Incident): Pair | null {
   return second === undefined ? null : [first, second];
 }
 
-/** An attempt with an unknown outcome, and the only retry that can have made the other effect. */
+/**
+ * Detects a duplicate after a failure. Returns the attempt with the unknown outcome, and the only retry that can have
+ * caused the second effect.
+ */
 export function repeatedAfterFailure(incident: Incident): Pair | null {
   const wave = firstWave(incident);
   const failed = wave.find(hasUnknownOutcome);

@@ -1,9 +1,12 @@
-/** Which injected faults belong to some attempts, and what kind of trigger each is. */
+/**
+ * Finds the injected faults that may have affected given attempts, and classifies each as a crash, stall, data loss, or
+ * error.
+ */
 import { type FaultName, natureOf } from "../../model/run/fault-nature.ts";
 import type { FaultWindow, History, Recorded } from "../../model/run/history.ts";
 import type { Trigger } from "../failures/trigger.ts";
 
-/** Every other fault is an `error`. */
+/** Maps each fault to its kind of trigger. Faults that are not listed count as `error`. */
 const TRIGGER_OF: Readonly<Record<string, Trigger>> = {
   "kill-replica": "crash",
   "stop-replica": "crash",
@@ -29,7 +32,7 @@ export function triggerOfFault({ fault }: FaultWindow): Trigger {
   return TRIGGER_OF[fault] ?? "error";
 }
 
-/** Faults during one of the attempts, and those between them that can destroy state. */
+/** Returns the faults that were active during an attempt, plus the crashes and data losses between the attempts. */
 export function faultsAround(history: History, attempts: readonly Recorded[]): readonly FaultWindow[] {
   return [...history.faults, ...history.otherFaults].filter((fault) => {
     const isOwn = history.faults.includes(fault) && attempts.some((one) => one.attempt.operation === fault.operation);

@@ -6,7 +6,7 @@ import type { Diagnosis } from "./diagnosis.ts";
 
 export interface Finding extends Diagnosis {
   readonly invariant: string;
-  /** A violation of this invariant fails the run. */
+  /** True if the invariant is mandatory, so that the violation fails the run. */
   readonly isMust: boolean;
   readonly scenario: string;
   readonly violation: Violation;

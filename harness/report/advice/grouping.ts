@@ -1,8 +1,8 @@
 /**
- * Groups violations into causes. One defect can break several invariants in several scenarios, and two defects can do
- * the same harm. So violations have the same cause if one recipe covers them, or if they need the same repair in the same
- * code. A violation without a repair joins a cause that explains it and whose recipe agrees with it, or becomes a cause
- * of its own.
+ * Groups violations by root cause. One defect can break several invariants in several scenarios, and two defects can do
+ * the same harm. So violations share a cause if one minimised failure (recipe) covers them, or if they need the same
+ * repair in the same code. A violation without a repair joins a cause that explains it and has compatible conditions.
+ * Otherwise it becomes a separate cause.
  */
 
 import { grouped } from "../../core/grouped.ts";
@@ -20,7 +20,7 @@ export interface Cause {
   readonly members: readonly Finding[];
 }
 
-/** Invariants that one slow or blocked part of a service breaks for many keys at once. */
+/** The availability invariants. A single slow or blocked component can break them for many keys at once. */
 const AVAILABILITY = [
   "duplicates-cause-no-server-error",
   "unrelated-keys-are-unaffected",
@@ -31,10 +31,13 @@ const AVAILABILITY = [
 
 const OTHER_PAYLOAD = ["no-replay-across-mismatch", "every-outcome-field-is-fingerprinted"];
 
-/** Each of these interrupts a request, so one defect usually shows under all of them. */
+/** The triggers that interrupt a request. One defect usually appears under all three. */
 const INTERRUPTIONS: readonly Trigger[] = ["error", "crash", "stall"];
 
-/** Sorts harm before broken promises, and the most common trigger first. */
+/**
+ * Groups the findings into causes. Causes that harm clients come before contract violations, and common triggers before
+ * rare ones.
+ */
 export function causesOf(findings: readonly Finding[]): readonly Cause[] {
   const ofRules = findings.filter(({ violation }) => violation.rule !== undefined);
   const others = findings.filter(({ violation }) => violation.rule === undefined);
@@ -105,7 +108,10 @@ function underRecipes(clusters: readonly Cause[]): Cause[] {
   return clusters.map(({ lead, members }) => ({ lead: firstWith(leadFor(lead)), members }));
 }
 
-/** The worst violation of a key represents it. The others are its symptoms, so their repairs are ignored. */
+/**
+ * Groups violations by idempotency key, with the worst as `lead`. The others count as its symptoms, so their repairs
+ * are ignored.
+ */
 function byKey(findings: readonly Finding[]): Cause[] {
   const keyOf = ({ scenario, violation }: Finding): string => `${scenario} ${violation.key ?? violation.attempts[0]}`;
   const clusters = [...grouped(findings.toSorted(byHarm), keyOf).values()];
@@ -127,7 +133,7 @@ function yieldingToRivals(clusters: readonly Cause[]): Cause[] {
   });
 }
 
-/** A defect explains other failures only in the operations in which it was seen. */
+/** Whether the defect of the first cause also explains `other`. The defect must have been seen in the same handler. */
 function explains({ lead, members }: Cause, other: Cause): boolean {
   const reaches = ({ explains = [] }: Repair): boolean =>
     explains.some((next) => next === other.lead.repair || reaches(next));
@@ -145,7 +151,7 @@ function accountsFor({ lead, members }: Cause, other: Finding): boolean {
   if (other.mayBeChance && hasSameSymptom(lead, other)) return true;
   if (!agreesWith(lead, other)) return false;
   const { harm } = other.violation;
-  // Requests that both win a race break promises about their responses too.
+  // A race that executes twice also explains contract violations in the responses of that handler.
   const isRace = lead.violation.harm === "twice" && lead.trigger === "concurrent" && other.trigger === "concurrent";
   if (isRace && harm === undefined && lead.handler === other.handler) return true;
   const areUnavailable = AVAILABILITY.includes(lead.invariant) && AVAILABILITY.includes(other.invariant);
@@ -157,17 +163,17 @@ function accountsFor({ lead, members }: Cause, other: Finding): boolean {
       )
     );
   if (harm !== lead.violation.harm && !areUnavailable) return false;
-  // The same wrong response has one cause, whatever led to the retry.
+  // Equal wrong responses share one cause, regardless of what triggered the retry.
   if (harm === "wrong-answer" && withoutIds(lead.violation.actual) === withoutIds(other.violation.actual)) return true;
-  // What fails for a plain retry fails under every other trigger too.
+  // A defect that a plain retry reveals also explains failures under any other trigger.
   if (lead.trigger === "plain" || members.some(({ trigger }) => trigger === other.trigger)) return true;
   if (lead.trigger === "concurrent") return other.trigger === "stall" || other.trigger === "other-request";
   return INTERRUPTIONS.includes(lead.trigger) && INTERRUPTIONS.includes(other.trigger);
 }
 
 /**
- * Prefers what was minimised. Then an interleaving, because it is reproducible and shows what raced. The one with the fewest switches is the
- * easiest to read.
+ * Sorts the best example of a cause first. Prefers minimised failures, and then interleavings, which are reproducible
+ * and show the race. Fewer context switches are easier to read.
  */
 function byTrigger(one: Finding, other: Finding): number {
   return (
@@ -209,7 +215,10 @@ function isOfRefusedRetry({ invariant, ingredients }: Finding): boolean {
   return invariant === "original-survives-rejection" && !ingredients.includes("other-request");
 }
 
-/** 0: harm. 1: a broken promise. 2: a recommendation. A cause never hides a violation that is more serious. */
+/**
+ * Ranks severity: 0 for harm, 1 for a contract violation, 2 for a recommendation. A cause never absorbs a more severe
+ * violation.
+ */
 function weightOf({ isMust, violation }: Finding): number {
   return isMust ? Number(violation.harm === undefined) : 2;
 }

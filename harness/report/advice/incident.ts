@@ -1,4 +1,4 @@
-/** A violation with everything that the history recorded about its key. Repairs are chosen from this alone. */
+/** A violation, with everything that the history recorded about its key. It is the only input for choosing a repair. */
 
 import { grouped } from "../../core/grouped.ts";
 import { mainWritesOf } from "../../judge/evidence/calls/calls-of.ts";
@@ -30,13 +30,13 @@ export interface Incident {
   readonly successes: readonly Recorded[];
   /** Injected faults that can have reached these attempts. */
   readonly faults: readonly FaultWindow[];
-  /** The effects of the witnesses. Null: unknown. */
+  /** The effects of the attempts in `witnesses`, or null if they are unknown. */
   readonly effects: readonly Effect[] | null;
-  /** Calls that asked the provider to charge. */
+  /** The service's charge calls to the payment provider. */
   readonly calls: readonly OutboundCall[];
 }
 
-/** Null: the violation names no attempt of its scenario. */
+/** Builds the incident for a violation. Returns null if the violation refers to no attempt of its scenario. */
 export type IncidentReader = (invariant: string, violation: Violation, recipe: Recipe | null) => Incident | null;
 
 /** Indexes a scenario once, for all of its violations. */
@@ -81,7 +81,10 @@ function mainRepeats({ effects, footprints }: History, operation: string): reado
   return sum === undefined ? null : Array<Effect>(sum.least).fill({ operation, columns: {} });
 }
 
-/** The repairs for provider keys apply to a dependency only where the keys of one operation differ. */
+/**
+ * Returns the violation's calls if the dependency supports idempotency keys and one operation sent different keys.
+ * Repairs for provider keys apply only then.
+ */
 function keyedCallsOf(history: History, violation: Violation): readonly OutboundCall[] {
   const finding = findingOf(history, violation);
   return finding?.honoursKeys && ["twice", "changed-key"].includes(finding.kind) ? finding.calls : [];
@@ -91,7 +94,7 @@ export function subjectOf({ attempt: { key, operation } }: Recorded): string {
   return key === null ? `operation ${operation}` : `key ${key}`;
 }
 
-/** Each attempt once, in order of invocation. */
+/** Removes duplicate attempts, and sorts the rest by start time. */
 export function inOrder(attempts: readonly (Recorded | undefined)[]): readonly Recorded[] {
   return [...new Set(attempts)].filter((one) => one !== undefined).sort((one, two) => one.invokedAt - two.invokedAt);
 }

@@ -1,11 +1,11 @@
-/** Which operations of a target share their code, as far as their statements show it. */
+/** Infers from their database statements which operations of a service share code. */
 import type { RunFacts } from "../../model/run/event.ts";
 import type { History } from "../../model/run/history.ts";
 import type { Violation } from "../../model/run/invariant.ts";
 
 /**
- * The first operation that writes its key with one of the same statements. All operations count as one if the
- * statements of any are unknown.
+ * Identifies an operation's idempotency code by the name of the first operation that writes its key with the same
+ * statement. If the statements of any operation are unknown, all operations get the same value.
  */
 export function keyLayerOf({ endpoints }: RunFacts, operation: string): string {
   if (Object.values(endpoints).some(({ writes = [] }) => writes.length === 0)) return "";
@@ -20,7 +20,10 @@ export function groupOf({ related }: History, { markers = [] }: Violation): stri
   return related?.find(({ trials }) => trials.some(({ reference }) => markers.includes(reference)))?.name;
 }
 
-/** The first operation with the same writes. It is the operation itself if they are unknown. */
+/**
+ * Identifies an operation's handler by the name of the first operation with the same writes. Returns `operation` if its
+ * writes are unknown.
+ */
 export function handlerOf({ endpoints }: RunFacts, operation: string): string {
   const writesOf = (name: string): string => (endpoints[name]?.writes ?? []).map(({ text }) => text).join("\n");
   const own = writesOf(operation);

@@ -1,4 +1,4 @@
-/** Reads from the trace of a trial what its requests did with their key. */
+/** Analyses the traced statements of a trial to find how its requests read and wrote the idempotency key. */
 import { isSuccess } from "../../judge/evidence/responses/responses.ts";
 import type { Recorded } from "../../model/run/history.ts";
 import type { PlainWrite } from "../../model/run/plain-write.ts";
@@ -54,7 +54,7 @@ export function tracesNoKey(incident: Incident): boolean {
   return steps.some(isLasting) && !steps.some(({ step }) => step.hasKey);
 }
 
-/** The last write of the key, if `failed` made it after its error. */
+/** Returns the last statement with which the `failed` attempt stored its key after an error, if any. */
 export function keptAfterError(incident: Incident, failed: Recorded): string | undefined {
   const steps = statementsBy(incident, [failed]);
   const error = steps.findIndex(({ step }) => step.hasFailed || step.kind === "rollback");
@@ -82,7 +82,10 @@ export function blindGuardOf(incident: Incident, first: Recorded, again: Recorde
   return undefined;
 }
 
-/** The write with which `failed` stored its result, if `retry` then found the key and met no error. */
+/**
+ * Returns the statement with which `failed` stored its result. Applies only if `retry` then read the key and had no
+ * error of its own.
+ */
 export function storedForRetry(incident: Incident, failed: Recorded, retry: Recorded): string | undefined {
   const steps = statementsBy(incident, [retry]);
   const hasFound = steps.some(({ step }) => step.hasKey && step.kind === "read" && rowsOf(step) !== 0);
@@ -90,7 +93,9 @@ export function storedForRetry(incident: Incident, failed: Recorded, retry: Reco
   return statementsBy(incident, [failed]).findLast((one) => one.step.hasKey && isLasting(one))?.step.text;
 }
 
-/** A write with the key that `failed` made after its effect, and that stayed when the effect was rolled back. */
+/**
+ * Finds a key write that `failed` made after its effect, and that stayed committed although the effect was rolled back.
+ */
 export function storedTooEarly(incident: Incident, failed: Recorded): string | undefined {
   const steps = statementsBy(incident, [failed]);
   const isEffect = effectTest(incident);
@@ -99,7 +104,7 @@ export function storedTooEarly(incident: Incident, failed: Recorded): string | u
   return steps.slice(undone).find((one) => one.step.hasKey && isLasting(one) && !isRemoval(one))?.step.text;
 }
 
-/** A write with which `refused` changed the table of the key. */
+/** Returns the statement with which the `refused` attempt changed the idempotency key table, if any. */
 export function keyChangeBy(incident: Incident, refused: Recorded): string | undefined {
   const record = writesOf(incident).find(({ hasKey }) => hasKey);
   const table = record && tableOf(record)?.split(".").at(-1);
@@ -122,7 +127,10 @@ export function uniqueViolationOf(
   return { text, hasKey: writesOf(incident).some((one) => one.hasKey && text.startsWith(one.text)) };
 }
 
-/** A write, other than a claim of the key, that `loser` had committed when a unique constraint refused it. */
+/**
+ * Returns a write that `loser` had already committed before its unique violation. Ignores the write that claims the
+ * key.
+ */
 export function committedByLoser(incident: Incident, loser: Recorded): string | undefined {
   const traced = statementsBy(incident, [loser]);
   const refusal = traced.findLastIndex(({ step }) => UNIQUE_VIOLATION.test(step.result));
@@ -151,7 +159,7 @@ function committedInOrder({ history, violation }: Incident, loser: Recorded): re
   return steps.filter(({ result }, index) => !/^error| 0$/.test(result) && endAfter(index)?.text.startsWith("commit"));
 }
 
-/** Says whether a statement is one with which a fault-free request writes its effect. */
+/** Returns a predicate that matches the statements with which a fault-free request writes its effect. */
 export function effectTest(incident: Incident): (deed: Statement) => boolean {
   const effects = writesOf(incident).filter(({ isEffect }) => isEffect);
   return (deed) => effects.some((one) => isLike(deed, one));

@@ -47,7 +47,7 @@ function unrepeated(finding: Finding): Finding {
   return { ...finding, isUnrepeated: true, ...(finding.repair?.recipe && { repair: null, facts: [] }) };
 }
 
-/** The same harm at the same place, whatever led to it. */
+/** Whether two findings show the same failure in the same handler, regardless of the trigger. */
 export function hasSameSymptom(one: Finding, other: Finding): boolean {
   return one.handler === other.handler && isSameFailure(one, other);
 }
@@ -62,7 +62,8 @@ export function covers(one: Finding, other: Finding): boolean {
   if (JSON.stringify(recipe.steps) === JSON.stringify(other.experiment?.recipe.steps)) return true;
   // The members of a group have different handlers, so similar failures may be different defects.
   if (trialIn(recipe.steps) !== undefined) return false;
-  // A service that executes a retry again executes another payload too.
+  // Treats both failures as alike: a service that executes a retry again also executes a reused key with a different
+  // payload.
   const isAlike = ({ invariant, violation }: BrokenInvariant): boolean =>
     invariant === other.invariant && violation.kind === "extra-effect" && other.violation.harm === "twice";
   if (!recipe.violations.some((broken) => isSameFailure(broken, other) || isAlike(broken))) return false;
@@ -76,7 +77,10 @@ export function covers(one: Finding, other: Finding): boolean {
   return !isParticular || (one.scenario === other.scenario && one.trigger === other.trigger && !other.experiment);
 }
 
-/** Could the recipe of `one` be that of `other` too? If not, `other` needs an experiment of its own. */
+/**
+ * Whether the minimised failure (recipe) of `one` could also explain `other`. If not, `other` must be minimised
+ * separately.
+ */
 export function agreesWith(one: Finding, other: Finding): boolean {
   const recipe = one.experiment?.recipe;
   if (recipe === undefined) return true;
@@ -85,7 +89,7 @@ export function agreesWith(one: Finding, other: Finding): boolean {
   const needsInjection =
     one.ingredients.includes("fault") && !one.faults.some(({ fault }) => natureOf(fault)?.occursByItself);
   if (needsInjection && !other.ingredients.includes("fault")) return false;
-  // A lost row says nothing about a lost call.
+  // Lost or duplicate effects must be in the same place. For example, a lost row does not explain a lost call.
   const { harm, call } = other.violation;
   if (harm !== "lost" && harm !== "twice") return true;
   return recipe.violations.some(

@@ -13,7 +13,7 @@ export function staysInOneDatabase(incident: Incident): boolean {
   const writes = writesOf(incident);
   const tables = writes.map((one) => tableOf(one)?.split(".").at(-1));
   const isSeen = (site: string): boolean => site.split(/[./]/).some((name) => tables.includes(name));
-  // A write that no fault-free request was seen to make may lie in any of the databases.
+  // If a write was never seen in a fault-free request, its database is unknown.
   const hasUnseenWrite = writes.length === 0 || !wrongSitesOf(incident).every(isSeen);
   if (hasUnseenWrite && incident.history.trace?.hasSeveralDatabases) return false;
   const wrong = wrongSitesOf(incident).flatMap((site) => site.split(/[./]/));
@@ -42,7 +42,8 @@ export function missesRetry(incident: Incident): boolean {
   const twinOf = ({ step }: Statement) => again.find((one) => one.step.text === step.text);
   const firstUse = before.find(({ step }) => step.hasKey && step.reads.length + step.writes.length > 0);
   if (firstUse && isEmpty(firstUse) !== isEmpty(twinOf(firstUse) ?? firstUse)) return false;
-  // A retry that has not found its key may add to the row that the first request has made.
+  // A retry that missed its key may update the row that the first request inserted. So compare tables instead of
+  // statement texts.
   const hasMissedKey = firstUse !== undefined && isEmpty(firstUse);
   const isRepeated = (one: Statement): boolean =>
     again.some(

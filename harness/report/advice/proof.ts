@@ -10,7 +10,7 @@ import { executions, freshSuccesses } from "./executions.ts";
 import { triggerOfFault } from "./faults.ts";
 import { type Incident, inOrder } from "./incident.ts";
 
-/** More attempts prove nothing more, and take longer to read. */
+/** The most attempts to show as evidence. More would only lengthen the report. */
 const ATTEMPTS_MAX = 3;
 
 export function provingAttempts(incident: Incident): readonly Recorded[] {
@@ -36,7 +36,10 @@ export function possibleExecutions(incident: Incident): readonly Recorded[] {
   return able.length > 1 ? able : inOrder([...able, ...witnesses.slice(0, 2)]);
 }
 
-/** Returns the rarest trigger that occurred, because the violation may need all of them. */
+/**
+ * Returns what triggered the violation. Of several triggers it chooses the rarest, because the violation may need all
+ * of them.
+ */
 export function triggerOf(incident: Incident, shown: readonly Recorded[], faults: readonly FaultWindow[]): Trigger {
   const ofFault = TRIGGERS.findLast((trigger) => faults.some((fault) => triggerOfFault(fault) === trigger));
   if (ofFault !== undefined) return ofFault;
@@ -47,7 +50,7 @@ export function triggerOf(incident: Incident, shown: readonly Recorded[], faults
   if (attempt.condition === "fails" || (outcome.kind === "indeterminate" && outcome.reason === "aborted"))
     return "error";
   if (shown.some(hasTimedOut)) return "stall";
-  // A fault that reached none of these attempts may have left something behind.
+  // Also blames an earlier fault that hit none of these attempts, because it may have left bad state.
   const earlier = incident.history.faults.findLast(({ from }) => from <= incident.last.completedAt);
   if (earlier !== undefined && incident.history.interleavings.length === 0) return triggerOfFault(earlier);
   if (shown.some((one) => !isSameRequest(first, one) || hasOtherCredential(first, one))) return "other-request";

@@ -8,11 +8,11 @@ import type { Incident } from "./incident.ts";
 import type { KeyStatement } from "./statements.ts";
 
 export interface Repair {
-  /** Published in report.json, and declared by the targets of the zoo. */
+  /** The id in report.json. The deliberately broken services in targets/zoo also use it to declare their repair. */
   readonly id: string;
-  /** What to do. It says nothing about the present code that the facts do not prove. */
+  /** The advice in one line. It must not claim anything about the service's code that the evidence does not prove. */
   readonly title: string;
-  /** An example, with the names of a typical service. SQL is shown only if the service's own statements are unknown. */
+  /** Example code with generic names. The report shows example SQL only if the service's own statements are unknown. */
   readonly code: string;
   readonly text: string;
   /** The statement of the service to quote in the facts. */
@@ -27,9 +27,9 @@ export interface Repair {
   readonly recipe?: RecipeNeeds;
   /** A check from preconditions.ts. If the facts come from the scenario, it must also hold in the minimised trial. */
   readonly precondition?: (incident: Incident) => boolean;
-  /** This defect also produces the facts of these repairs, so their violations join its cause. */
+  /** Other repairs whose symptoms this defect also produces. Their violations are grouped under this repair's cause. */
   readonly explains?: readonly Repair[];
-  /** Null: the history lacks one of the facts. */
+  /** Finds the facts that justify this repair. Returns null if the history lacks any of them. */
   evidence(incident: Incident): Evidence | null;
 }
 
@@ -42,6 +42,9 @@ export interface Evidence {
   readonly text?: string;
   /** Replaces the repair's title, if that assumes something that this service lacks. */
   readonly title?: string;
-  /** These facts also fit this more specific repair. If the run proves that repair, the violation joins its cause. */
+  /**
+   * A more specific repair that also fits these facts. If the run proves that repair elsewhere, the violation is
+   * grouped under it.
+   */
   readonly rival?: Repair;
 }

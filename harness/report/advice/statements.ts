@@ -1,4 +1,7 @@
-/** The service's own statements, so that advice can name them and does not propose them again. */
+/**
+ * Looks up the service's recorded statements, so that advice can quote them and does not suggest what the service
+ * already does.
+ */
 import { shortStatement } from "../../core/short-statement.ts";
 import { endpointOf } from "../../judge/evidence/responses/responses.ts";
 import type { PlainWrite } from "../../model/run/plain-write.ts";
@@ -8,7 +11,7 @@ import { takesLock } from "../trace/timeline.ts";
 import type { Incident } from "./incident.ts";
 import { talliesOf } from "./tallies.ts";
 
-/** Which statement with the key a repair is about. */
+/** Selects which of the statements that contain the idempotency key a repair quotes. */
 export type KeyStatement = "first-use" | "first-write" | "last-write";
 
 const WRITE = /^(?:insert(?: ignore)? into|replace into|update|delete from)\s+([\w.$]+)/;
@@ -24,7 +27,10 @@ const FACTS: Readonly<Record<KeyStatement, string>> = {
   "last-write": "The last write to the key’s record is",
 };
 
-/** The writes of a fault-free request. Without an `effects` query, the change stream says which is the effect. */
+/**
+ * Returns the writes of a fault-free request. If the target file has no `effects` query, the database's change stream
+ * decides which write is the effect.
+ */
 export function writesOf({ history, last }: Incident): readonly PlainWrite[] {
   const tallies = talliesOf(history, last);
   const main = history.effects.known ? [] : tallies.flatMap(({ isMain, site }) => (isMain ? site.split(".") : []));
@@ -41,7 +47,9 @@ export function isMessage({ text }: PlainWrite): boolean {
   return text.startsWith("select pg_logical_emit_message");
 }
 
-/** Null for a Redis command, and for a statement that can write several tables. */
+/**
+ * Returns the table that a statement writes, or null for a Redis command or a statement that can write several tables.
+ */
 export function tableOf({ text }: { readonly text: string }): string | null {
   return WRITE.exec(text)?.[1] ?? null;
 }
@@ -87,7 +95,7 @@ function keyStatementOf(incident: Incident, which: KeyStatement): string | undef
 export function repeatedWriteOf({ history, last }: Incident): string | undefined {
   const tallies = talliesOf(history, last);
   const sites = tallies.flatMap(({ site, isProof, least }) => (isProof && least > 1 ? site : []));
-  // A site is a table whose rows count, or a column, perhaps with a path within JSON.
+  // Whether the statement writes `site`: a table whose rows are counted, or a column with an optional JSON path.
   const writesTo = ({ text, writes }: TracedStatement, site: string): boolean => {
     const names = site.replace(/\/.*/, "").split(".");
     const name = names.at(-1) ?? "";

@@ -1,4 +1,4 @@
-/** What the watched tables show of one operation. */
+/** Returns how often the attempt's operation wrote each watched table or column. */
 import type { History, Recorded } from "../../model/run/history.ts";
 import type { Tally } from "../../model/run/tally.ts";
 

@@ -18,7 +18,7 @@ export function keyCommitOf(incident: Incident): KeyCommit {
   const writes = writesOf(incident);
   const effect = writes.find(({ isEffect }) => isEffect);
   if (effect === undefined) return { when: "unknown" };
-  // A record is often completed by its row id, without the key among the values.
+  // Counts any write to the key's table, because services often complete the record by row id, without the key.
   const keyTables = writes.filter(({ hasKey, isEffect }) => hasKey && !isEffect).map(tableOf);
   const isOfKey = (one: PlainWrite): boolean =>
     one.hasKey || (tableOf(one) !== null && keyTables.includes(tableOf(one)));
@@ -26,7 +26,7 @@ export function keyCommitOf(incident: Incident): KeyCommit {
   const mayWriteAnywhere = (one: PlainWrite): boolean =>
     tableOf(one) === null && !isMessage(one) && !ROW_LOCK.test(one.text);
   if (beside.some((one) => isOfKey(one) || mayWriteAnywhere(one))) return { when: "maybe-together" };
-  // A request log may have the key too. It comes last, so the first table with the key is the likelier record.
+  // Takes the first table with the key as the key's record. A request log may contain the key too, but is written last.
   const key = writes.findLast((one) => isOfKey(one) && tableOf(one) === keyTables[0]) ?? writes.findLast(isOfKey);
   if (key === undefined) return { when: "unknown" };
   const when = key.commit < effect.commit ? "before" : "after";
@@ -37,8 +37,8 @@ export function keyCommitOf(incident: Incident): KeyCommit {
 }
 
 /**
- * A write that a request commits before its effect, and that the operation has more often than its effect.
- * So it stayed when a request failed, lost a race, or was refused.
+ * Finds a write that commits before the effect and occurred more often than the effect. A request that failed, lost a
+ * race, or was refused left it behind.
  */
 export function writtenTooEarly(incident: Incident): PlainWrite | undefined {
   const tallies = talliesOf(incident.history, incident.last);

@@ -105,7 +105,8 @@ function findingsOf(judgement: Judgement, histories: ReadonlyMap<string, History
   const diagnose = diagnoser(judgement);
   const sorted = judgement.invariants.map((one) => ({ ...one, violations: inTurns(one.violations, histories) }));
   const keyOf = ({ scenario, violation }: Found): string => `${scenario} ${violation.key ?? violation.attempts[0]}`;
-  // A key is diagnosed under every invariant that it breaks, or a symptom could be mistaken for a defect.
+  // Selects the keys to diagnose. Each is diagnosed under every invariant that it breaks, so that a symptom is not
+  // mistaken for a separate defect.
   const keys = new Set(
     sorted.flatMap(({ violations }) => violations.filter(({ turn }) => turn < KEYS_DIAGNOSED_MAX)).map(keyOf),
   );
@@ -136,8 +137,8 @@ function findingsOf(judgement: Judgement, histories: ReadonlyMap<string, History
 }
 
 /**
- * Takes the first violation of each operation in each scenario, then the second of each. Where a violation happens is
- * more useful than how often.
+ * Orders violations round-robin over scenarios and operations, because where a violation happens matters more than how
+ * often.
  */
 function inTurns(
   violations: readonly Found[],
@@ -163,7 +164,7 @@ function inTurns(
   return inTurn.sort((one, other) => one.turn - other.turn);
 }
 
-/** Documented harms that were seen, each limit once. */
+/** Lists the documented limitations of the service that caused harm in this run, each with a count. */
 export function reportedLimits({ scenarios }: Judgement): readonly ReportedLimit[] {
   const seen = new Map<string, ReportedLimit>();
   for (const { history, findings } of scenarios) {

@@ -1,4 +1,4 @@
-/** A planned fault as a clause, such as "it gets an error after the commit". */
+/** Describes a planned fault in a short clause, such as "it gets an error after the commit". */
 import type { FaultStep, ProcessorBehaviour } from "../../model/run/fault.ts";
 import { statementClause } from "../../model/run/fault-name.ts";
 import { isPhaseOfWork } from "../../model/run/work.ts";
@@ -17,7 +17,9 @@ const CALL_WORDS: Readonly<Record<ProcessorBehaviour["do"], string>> = {
   late: "responds late",
 };
 
-/** `struck`: the statement that the fault hit in a trial. It replaces the number of the step. */
+/**
+ * `struck` is the statement that the fault hit in a trial. If given, the clause quotes it instead of the step number.
+ */
 export function faultClause(fault: FaultStep, struck?: string, worker = "the worker"): string {
   const what = whatOf(fault, worker);
   const phase = fault.at?.phase;

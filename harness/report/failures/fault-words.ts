@@ -32,7 +32,7 @@ export function workerIn({ run }: History): string {
   return hasNoWorker ? "the process" : "the worker";
 }
 
-/** `before-commit` becomes `before the commit`. Other phases are named after a step that was reached. */
+/** Formats a phase id for readers: `before-commit` becomes `before the commit`. Other ids become `at the step "…"`. */
 function phaseWords(phase: string): string {
   const [, when, step] = /^(before|after)-(.+)$/.exec(phase) ?? [];
   if (step === undefined) return `at the step "${phase.replaceAll("-", " ")}"`;

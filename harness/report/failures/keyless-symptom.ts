@@ -1,4 +1,4 @@
-/** Reads from the record of a failed trial what its clients saw. */
+/** Classifies what the clients saw in a failed trial of an action without an idempotency key. */
 import { isValidationError } from "../../judge/evidence/responses/responses.ts";
 import { type RelatedEntry, relatedEntriesOf } from "../../judge/ledger/related-entries.ts";
 import type { History, Recorded } from "../../model/run/history.ts";

@@ -11,7 +11,7 @@ const SYMPTOMS = [
   "repeated",
   /** There are extra effects without a fault, although at most one request was accepted and the others were refused. */
   "refusal-took-effect",
-  /** A duplicate was told that the work is done while the first request was in flight, and that one then failed. */
+  /** A duplicate got a "done" response while the first request was in flight, and the first request then failed. */
   "done-too-early",
   /** After a fault, a request or a run was accepted, and an effect is missing. */
   "unfinished",

@@ -6,7 +6,7 @@
  */
 export type Likeness = "case" | "suffix" | "end";
 
-/** Keys that share a prefix of this length collide in a column or an index that is too short. */
+/** Keys longer than this can collide when a column or an index truncates them. */
 const LONG = 32;
 
 /** Returns null if the keys are equal, or not similar. */

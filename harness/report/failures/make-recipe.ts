@@ -27,12 +27,12 @@ export function recipeFor(recipe: Recipe, trial: History, failure: ReportedViola
   });
   const labels = trial.operations.flatMap(({ operation }) => {
     const name = operation.slice(operation.indexOf("/") + 1).replace(/~\d+$/, "");
-    // An interleaving numbers its operations.
+    // Also tries the name without the numeric suffix that an interleaving adds.
     const letter = letters.get(name) ?? letters.get(name.replace(/-\d+$/, ""));
     return letter === undefined ? [] : [[operation, letter] as const];
   });
   const needed = neededIngredients(recipe);
-  // A request for which the plan names no replica goes to the next one.
+  // The failure may still need a second replica, because requests without a planned replica are sent round-robin.
   const mayNeedReplica =
     !ingredientsOf(steps).includes("second-replica") &&
     new Set(trial.attempts.map(({ attempt }) => attempt.replica)).size > 1 &&

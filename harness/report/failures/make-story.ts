@@ -19,7 +19,7 @@ import { callsOf, chargesOf, effectsOf } from "./story-effects.ts";
 /** The maximum number of causes that get a story. Further ones are only listed. */
 const STORIES_MAX = 12;
 
-/** One story for each cause, in the order of the report. */
+/** Builds one story (the requests and effects that show a violation) for each cause, in report order. */
 export function storiesOf({ history }: Judgement, { causes = [], invariants }: Report): readonly Story[] {
   const violations = new Map(invariants.flatMap((one) => one.violations).map((one) => [one.id, one]));
   const leads = causes.length > 0 ? causes.map((cause) => cause.violation) : firstOfEach(invariants);
@@ -30,7 +30,7 @@ export function storiesOf({ history }: Judgement, { causes = [], invariants }: R
   });
 }
 
-/** Reports without causes list violations by invariant. */
+/** Returns the id of each invariant's first violation. This is the fallback for reports without causes. */
 function firstOfEach(invariants: Report["invariants"]): readonly string[] {
   return invariants.flatMap(({ violations: [first] }) => (first === undefined ? [] : [first.id]));
 }

@@ -1,4 +1,4 @@
-/** The result of minimising a cause, as labelled lines for every format. */
+/** Describes a minimised failure as labelled lines, which all report formats share. */
 import type { ReportedRecipe } from "../report.ts";
 import type { ToldCause } from "../reporters/failures/told-causes.ts";
 
@@ -26,7 +26,7 @@ export function recipeLines({ recipe, notMinimised, operations = [], lead }: Tol
 }
 
 function needsLines({ ingredients, failure, isOfJob, failsOnOneToo }: ReportedRecipe): readonly Line[] {
-  // A request that is held, or whose client has left, may still run when its retry comes.
+  // A fault can cause overlap too: a delayed or disconnected request may still be running when its retry arrives.
   const mayOverlap =
     ingredients.includes("overlap") || (ingredients.includes("fault") && failure.trigger !== "store-loss");
   const onOneReplica = failsOnOneToo

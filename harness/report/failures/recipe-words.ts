@@ -8,7 +8,7 @@ import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import { hasSharedText } from "../../model/target/operation.ts";
 import { faultClause } from "./fault-clause.ts";
 
-/** More operations than this are only counted. */
+/** The most operations to name in one step. For more, the text gives only their number. */
 const NAMED_MAX = 4;
 const STEPS_MAX = 16;
 const KEY_CHARACTERS = 40;
@@ -28,7 +28,7 @@ export interface Wording {
   readonly hasOverlap: boolean;
   /** What to call the process that works after a response. */
   readonly worker?: string;
-  /** What the only fault of the recipe hit. */
+  /** The statement or call that the fault hit. Set only if the recipe has exactly one fault. */
   readonly struck?: string | undefined;
 }
 
@@ -71,11 +71,11 @@ function trialWords(
 }
 
 class Words {
-  /** The words of the steps that retry. */
+  /** The phrases that were generated for retry steps. */
   readonly retries = new Set<string>();
   readonly #wording: Wording;
   readonly #sent: AttemptPlan[] = [];
-  /** What happens to the next attempt of an operation. */
+  /** For each operation, the descriptions of the faults that will hit its next attempt. */
   readonly #clauses = new Map<string, string[]>();
   #isLastFaulted = false;
 
@@ -103,7 +103,7 @@ class Words {
       case "persist": {
         const isRetry = step.attempts.every((one) => this.#hasSent(one));
         const requests = this.#several(step.attempts, "");
-        // Only a request with a fault is likely to need its retries.
+        // Adds "retry if needed" only after a request with a fault, because others rarely need a retry.
         if (!isRetry)
           return [
             `send ${requests}${step.attempts.length > 1 ? " at once" : ""}`,
@@ -199,7 +199,7 @@ class Words {
     return words.join(" ");
   }
 
-  /** How a new operation differs from the earlier ones. */
+  /** Describes how a new operation's key, user, and endpoint differ from those of earlier operations. */
   #identity(attempt: AttemptPlan): string[] {
     const key = plannedKey(attempt);
     const owner = this.#sent.find((one) => plannedKey(one) === key);

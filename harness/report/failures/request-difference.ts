@@ -7,7 +7,7 @@ export interface ChangedField {
   readonly to: string;
 }
 
-/** The fields at the top of two JSON bodies that differ. Null: the bodies are not JSON objects. */
+/** Returns the top-level fields that differ between two JSON bodies, or null if a body is not a JSON object. */
 export function changedFields(
   one: Pick<HttpRequest, "body">,
   other: Pick<HttpRequest, "body">,
@@ -37,7 +37,7 @@ export function addedHeaders(one: HttpRequest, other: HttpRequest): readonly str
   return Object.keys(other.headers).filter((name) => !(name in one.headers) && !isPlain(name));
 }
 
-/** Two numbers that are equal as 64-bit floats, or as whole numbers. */
+/** Whether the old and new values become equal when parsed as 64-bit floats or rounded to integers. */
 export function isRounded({ from, to }: ChangedField): boolean {
   return (
     /^-?[\d.]+$/.test(from) &&

@@ -1,10 +1,10 @@
-/** What an operation creates, in the user's own word, taken from the path of its request. */
+/** Derives the name of the resource that an operation creates from its request path. */
 
 const WORD = /^[a-z][a-z_-]{1,23}$/i;
 /** Parts of a path that name no resource. */
 const OTHER = /^(api|rest|v\d+|create|new|submit)$/i;
 
-/** `POST /v1/orders` creates an `order`. `operation` if the path does not tell. */
+/** Returns `order` for `/v1/orders`, or `operation` if the path names no resource. */
 export function resourceNameOf(path: string): string {
   const parts = (path.split(/[?#]/)[0] ?? "").split("/");
   const word = parts.findLast((part) => WORD.test(part) && !OTHER.test(part));
@@ -13,8 +13,8 @@ export function resourceNameOf(path: string): string {
 }
 
 /**
- * A row of `gift_cards` is a `gift card` on the route `POST /gift-cards`. Undefined if the route does not use the name
- * of the table, because a name such as `ba_jwks` makes no noun.
+ * Returns the noun for one row of a table, such as `gift card` for `gift_cards` on `POST /gift-cards`. Returns
+ * undefined if the route lacks the table's name, because a name such as `ba_jwks` is not a readable noun.
  */
 export function rowNameOf(table: string, route: string): string | undefined {
   const noun = nounOf(table.replace(/^\w+\./, ""));

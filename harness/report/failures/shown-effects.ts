@@ -1,4 +1,7 @@
-/** The effects of a marker as a report shows them: the rows of the query, or one for each execution of the main write. */
+/**
+ * Lists an operation's effects for the report: the rows of the `effects` query, or else one entry per execution of the
+ * main write.
+ */
 import type { Effect } from "../../model/run/event.ts";
 import type { History } from "../../model/run/history.ts";
 

@@ -1,4 +1,4 @@
-/** The part of a story that is about one route of a dependency. */
+/** Collects the calls to one route of a dependency, for the description (story) of a violation. */
 import { findingOf } from "../../judge/ledger/call-findings.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
 import type { ReportedViolation } from "../report.ts";

@@ -1,4 +1,4 @@
-/** The stored effects of one operation, and which response names which effect. */
+/** Lists the stored effects of one operation, and links each to the response that contains its id. */
 import { bodyFields, fieldText } from "../../model/client/request-fields.ts";
 import type { Effect } from "../../model/run/event.ts";
 import type { Recorded } from "../../model/run/history.ts";
@@ -49,10 +49,16 @@ function columnThatDiffers(rows: readonly Readonly<Record<string, string>>[]): s
   return names.find((name) => new Set(rows.map((row) => row[name])).size === rows.length) ?? null;
 }
 
-/** A shorter value may be in a response by chance, as an amount or a count. */
+/**
+ * The minimum length at which a value alone identifies an effect. A shorter value may match an amount or a count by
+ * chance.
+ */
 const DISTINCT_CHARACTERS = 8;
 
-/** The first request whose response has the value. A short value must also be in a field with the column's name. */
+/**
+ * Returns the id of the first request whose response contains `value`. A short value counts only in a field named like
+ * `column`.
+ */
 export function namedBy(value: string | null, requests: readonly Recorded[], column = "id"): string | null {
   if (value === null || value === "") return null;
   const plain = (name: string): string => name.replace(/[\W_]/g, "").toLowerCase();

@@ -6,29 +6,31 @@ export type { InvariantId } from "../../model/run/invariant.ts";
 export interface Story {
   /** The id of the violation that this story shows. */
   readonly violation: string;
-  /** What one request creates, in the words of its path: `order` for `POST /orders`. */
+  /** The name of the resource that a request creates, such as `order` for `POST /orders`. */
   readonly thing: string;
-  /** The table of the effects, if its name is not that of `thing`: an order may write to `credits`. */
+  /**
+   * The table that holds the effects, if it is not named after `thing`. For example, an order may write to `credits`.
+   */
   readonly otherTable?: string;
-  /** The target receives webhooks or messages. */
+  /** True if the service under test receives webhooks or queue messages. */
   readonly isMessage: boolean;
   /** The fewest requests that prove the violation, in order of invocation. */
   readonly requests: readonly StoryRequest[];
-  /** The second request came with another credential of the same caller. */
+  /** True if the second request used a different credential of the same user. */
   readonly hasOtherCredential: boolean;
   /** The number of further requests with the same key. */
   readonly more: number;
-  /** The effects of this operation in the database. Null: they are not known. */
+  /** The operation's effects in the database, or null if they are unknown. */
   readonly effects: readonly StoryEffect[] | null;
   /** The total number of effects. The list `effects` may be truncated. */
   readonly effectCount: number;
-  /** The charges at the mock processor. Null: the operation has none there. */
+  /** The operation's charges at the mock payment processor, or null if it has none. */
   readonly charges: readonly StoryEffect[] | null;
-  /** Calls of the mock processor, in the order of their arrival. Null: there were none, or they are not known. */
+  /** The calls to the mock payment processor, in order of arrival. Null if there were none or they are unknown. */
   readonly calls: readonly StoryCall[] | null;
-  /** For a violation about a dependency. Then `charges` and `calls` are those of this route. */
+  /** The dependency route that the violation is about, if any. `charges` and `calls` then cover only this route. */
   readonly route?: StoryRoute;
-  /** States of the key's record at the end of the run. Null: not known. */
+  /** The states of the idempotency key's record at the end of the run, or null if they are unknown. */
   readonly records: readonly string[] | null;
 }
 
@@ -36,7 +38,7 @@ export interface StoryRoute {
   readonly finding: string;
   readonly dependency: string;
   readonly route: string;
-  /** What a call makes, such as `charge` or `mail`. */
+  /** The noun for the effect of one call, such as `charge` or `mail`. */
   readonly noun: string;
   readonly effects: number;
   readonly allowed: number;
@@ -45,7 +47,7 @@ export interface StoryRoute {
 export interface StoryCall {
   readonly kind: "charge" | "query";
   readonly key: string | null;
-  /** Such as `charged` or `failed`. */
+  /** The call's outcome, such as `charged` or `failed`. */
   readonly result: string;
 }
 
@@ -61,7 +63,7 @@ export interface StoryRequest {
   readonly path: string;
   readonly headers: Headers;
   readonly body: string;
-  /** Equal for requests that ask for the same thing. */
+  /** Identifies the payload. Equivalent requests have the same fingerprint. */
   readonly fingerprint: string;
   /** The target must refuse this request's payload. */
   readonly isInvalid: boolean;
@@ -74,9 +76,9 @@ export interface StoryRequest {
 }
 
 export interface StoryResponse {
-  /** Null: there was no response. */
+  /** The HTTP status, or null if there was no response. */
   readonly status: number | null;
-  /** Such as `no response: aborted`. */
+  /** The outcome as text, such as `no response: aborted`. */
   readonly words: string;
   /** Set only if there was no response. */
   readonly failure?: Exclude<Outcome, { kind: "responded" }>;
@@ -88,7 +90,7 @@ export interface StoryResponse {
 }
 
 export interface StoryEffect {
-  /** Such as `order 418`. */
+  /** The effect's display name, such as `order 418`. */
   readonly name: string;
   /** The id of the request whose response refers to this effect. Null if no request of the story does. */
   readonly request: string | null;

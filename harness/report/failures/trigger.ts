@@ -1,7 +1,7 @@
 /** The conditions that trigger a defect. */
 import type { KeylessKind } from "../../model/run/related.ts";
 
-/** The most common one first. */
+/** The triggers, from the most common to the rarest. */
 export const TRIGGERS = [
   "plain",
   "concurrent",

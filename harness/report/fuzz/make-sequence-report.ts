@@ -1,4 +1,4 @@
-/** Adds the size of a search to its report, and the sequence to each violation. */
+/** Adds `fuzz` results to a report: the size of the search, and the generated sequence behind each violation. */
 import type { Judgement } from "../../judge/judge.ts";
 import { searchedIn, sequencesBehind, sequencesIn, sequencesText } from "../../judge/search.ts";
 import type { Report, ReportedViolation } from "../report.ts";

@@ -1,4 +1,4 @@
-/** The parts of a report that only `fuzz` has, and their lines. */
+/** Defines and formats the report fields that only the `fuzz` command produces. */
 import { z } from "zod";
 import { counted } from "../../core/counted.ts";
 import { sequenceSchema } from "../../model/run/sequence.ts";
@@ -16,7 +16,7 @@ export const reportedSearch = z.strictObject({
   /** The number of generated sequences, excluding those that ran during shrinking. */
   sequences: z.int(),
   steps: z.int(),
-  /** Faults that fired at a phase, and restarts. */
+  /** The number of faults that fired at a specific phase of a request, plus replica restarts. */
   faults: z.int(),
   leftOut: z.array(z.string()),
 });

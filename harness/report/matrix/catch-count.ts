@@ -8,15 +8,18 @@ export interface SeededResult extends ZooResult {
 export interface CatchCount {
   readonly seeds: readonly number[];
   readonly targets: readonly TargetCount[];
-  /** Left out if every target ran. */
+  /** The targets that could not run on this machine. Absent if all ran. */
   readonly notRun?: readonly NotRun[];
-  /** Null: the reference did not run. */
+  /** The results of the correct reference service, or null if it did not run. */
   readonly reference: ReferenceCount | null;
 }
 
 export interface TargetCount {
   readonly id: string;
-  /** The number of seeds with which the target violated every declared invariant, and otherwise only possible ones. */
+  /**
+   * The number of seeds with which the target violated all its `declared` invariants, and no others except the
+   * `possible` ones.
+   */
   readonly caught: number;
   readonly runs: number;
   readonly declared: readonly string[];
@@ -40,7 +43,7 @@ export interface InvariantCount {
   readonly seeds: readonly number[];
 }
 
-/** `results`: one for each seed, all of the same target. */
+/** Counts how often one broken target was caught. `results` has one entry per seed. */
 export function targetCount(
   { id, declared }: Pick<ZooResult, "id" | "declared">,
   results: readonly SeededResult[],
@@ -69,7 +72,7 @@ export function referenceCount(results: readonly SeededResult[]): ReferenceCount
   };
 }
 
-/** Idemproof can be trusted if it was right about every target with every seed. */
+/** Whether, with every seed, each broken target was caught with the right repair and the reference service passed. */
 export function isAlwaysRight({ targets, reference }: Pick<CatchCount, "targets" | "reference">): boolean {
   return (
     targets.every(({ caught, runs, wrongRepairs }) => caught === runs && wrongRepairs === undefined) &&

@@ -10,7 +10,7 @@ export interface ZooResult {
   /** The other invariants that the target is allowed to violate. */
   readonly possible: readonly string[];
   readonly violated: readonly string[];
-  /** The id of the repair that the target declares. */
+  /** The id of the repair that the report is expected to advise for this target. */
   readonly repair?: string | undefined;
   /** The ids of the repairs that the report advises, in its order. */
   readonly advised?: readonly string[];
@@ -25,18 +25,18 @@ export interface NotRun {
 }
 
 export interface KillMatrix {
-  /** Left out if every target ran. */
+  /** The targets that could not run on this machine. Absent if all ran. */
   readonly notRun?: readonly NotRun[];
   readonly targets: readonly {
     readonly id: string;
     readonly verdict: Result;
-    /** Every declared invariant was violated, and otherwise only possible ones. */
+    /** True if the target violated all its `declared` invariants, and no others except the `possible` ones. */
     readonly caught: boolean;
     readonly declared: readonly string[];
     readonly violated: readonly string[];
     readonly missed: readonly string[];
     readonly undeclared: readonly string[];
-    /** Left out if the declared repair was advised. */
+    /** Describes the wrong advice. Absent if the report advised the expected repair. */
     readonly wrongRepair?: string;
   }[];
   readonly reference: {
@@ -82,7 +82,9 @@ export function wrongRepairOf({ repair, advised = [] }: ZooResult): string | nul
     : `expected the repair ${repair}, found ${advised.join(", ") || "none"}`;
 }
 
-/** Idemproof can be trusted if it caught every broken target, advised its repair, and passed the reference. */
+/**
+ * Whether Idemproof caught every broken target, advised the right repairs, and passed the correct reference service.
+ */
 export function zooVerdict({ targets, reference }: KillMatrix): boolean {
   return (
     targets.every(({ caught, wrongRepair }) => caught && wrongRepair === undefined) && reference.verdict === "pass"

@@ -54,7 +54,7 @@ function evidenceOf(found: readonly [Found, ...Found[]], { name, report }: Judge
   const drawn = listed.find(({ id }) => report.causes?.some(({ violation }) => violation === id));
   const { id, scenario, message, expected, actual } = drawn ?? listed[0] ?? unlisted;
   const seenIn: Record<string, number> = {};
-  // Two invariants can report one violation.
+  // Removes duplicates by message, because two invariants can report the same violation.
   const distinct = new Map(found.map((one) => [one.violation.message, one]));
   for (const one of distinct.values()) seenIn[one.scenario] = (seenIn[one.scenario] ?? 0) + 1;
   const repeat = `${report.command} --seed ${report.seed} --only ${scenario}`;

@@ -19,11 +19,11 @@ export interface Row {
 }
 
 export interface Column {
-  /** Unique in the matrix. The reports of the run are in the folder of this name. */
+  /** The column's unique name. It is also the name of the folder with the run's reports. */
   readonly name: string;
   readonly versions: Readonly<Record<string, string>>;
   readonly verdict: Result | "not-run";
-  /** Why the target was not run, or why its run proves less than it could. */
+  /** Why the target did not run, or why parts of its run are inconclusive. */
   readonly reasons: readonly string[];
   readonly run: ColumnRun | null;
   /** The cells by row id. Empty if the target did not run. */
@@ -37,7 +37,10 @@ export interface ColumnRun {
   readonly scenariosPlayed: number;
 }
 
-/** `limit`: the publisher documents it. `advice`: only a recommendation was not followed. */
+/**
+ * The result of one row for one target. `limit` is a harm that the service's publisher documents. `advice` is an
+ * ignored recommendation.
+ */
 export type Cell =
   | { readonly state: "held" }
   | { readonly state: "unchecked" | "inconclusive"; readonly reason: string }
@@ -56,7 +59,7 @@ export interface Evidence {
   readonly repeat: string;
 }
 
-/** Every harm has a row. A promise has one if a run says something about it. */
+/** Builds the matrix, with a row for every harm and for each invariant that at least one run checked. */
 export function matrixOf(columns: readonly Column[], invariants: readonly Invariant[], version: string): Matrix {
   const harms = HARM_IDS.map((id): Row => ({ kind: "harm", id, statement: HARMS[id] }));
   const promises = invariants

@@ -20,7 +20,7 @@ export interface Standing {
   readonly run: RunFacts | null;
   /** There is an open question about one of the operation's writes. */
   readonly isAsked: boolean;
-  /** Harm may be hidden in any trial of the run. */
+  /** True if the whole run is inconclusive, so that no trial counts as passed. */
   readonly isRunOpen: boolean;
 }
 

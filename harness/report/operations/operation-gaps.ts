@@ -1,4 +1,4 @@
-/** Why a column of an operation lacks trials, and the flag or the line of the target file that adds them. */
+/** Explains why an operation's scorecard cell has no trials, and names the flag or setting that would add them. */
 
 import { shellWord } from "../../core/shell-word.ts";
 import type { RunFacts } from "../../model/run/event.ts";

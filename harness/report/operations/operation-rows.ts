@@ -1,4 +1,4 @@
-/** The rows of the table of routes for the operations that a target file describes. */
+/** Builds the report's route table rows for the `operations` of a target file. */
 
 import { grouped } from "../../core/grouped.ts";
 import { isSuccess } from "../../judge/evidence/responses/responses.ts";
@@ -58,12 +58,12 @@ export function operationRows(judgement: Judgement, report: Report): readonly Re
 
 function limitOfPass({ summary, limits, verdict }: Report): string | undefined {
   const state = summary?.twice.state;
-  // In an inconclusive run, that state may come from another route.
+  // Ignores an `inconclusive` state if the whole run is inconclusive, because another route may have caused it.
   const isUnchecked = state === "unchecked" || (state === "inconclusive" && verdict !== "inconclusive");
   return isUnchecked ? "its effects were not checked" : limits && "apart from documented limits";
 }
 
-/** Would the run have a reason to be inconclusive even if its questions about tables were answered? */
+/** Whether the run would stay inconclusive even if the user answered all its questions about tables. */
 function concernsEachRoute({ history, reasons }: Judgement): boolean {
   const { watchedTables } = history;
   if (reasons.length === 0 || !watchedTables?.warnings.length) return reasons.length > 0;

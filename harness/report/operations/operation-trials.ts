@@ -1,4 +1,4 @@
-/** What one judged scenario shows about each operation of the target file, in each column of the scorecard. */
+/** Splits the results of one scenario by operation and by scorecard column. */
 
 import { grouped } from "../../core/grouped.ts";
 import { throttledOperations } from "../../judge/rate-limit.ts";
@@ -18,7 +18,7 @@ interface Placed {
   /** The requests really were in the situation. False for a request that the fault did not hit. */
   readonly isReached: boolean;
   readonly group?: RelatedGroup;
-  /** The member of the group that got the fault. */
+  /** The name of the group's request or message that the fault hit. */
   readonly faulted?: string | undefined;
 }
 

@@ -121,7 +121,7 @@ export function scenariosThatEarn(column: SituationId): readonly string[] {
   return EARNING[column];
 }
 
-/** Empty for a scenario that is not listed, such as a batch of `fuzz`. */
+/** Returns the scorecard columns of a scenario. Empty for an unlisted scenario, such as a `fuzz` batch. */
 export function columnsOfScenario(id: string): readonly SituationId[] {
   return SITUATION_IDS.filter((column) => EARNING[column].includes(id) || RELATED[column]?.includes(id));
 }

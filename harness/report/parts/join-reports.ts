@@ -20,13 +20,15 @@ import type { PartFolder, PartName } from "./whole.ts";
 export interface PlannedPart {
   readonly name: PartName;
   readonly folder: PartFolder;
-  /** Left out if the command ended before this part had a report. */
+  /** The part's report. Absent if the command ended before the part finished. */
   readonly report?: Report | undefined;
 }
 
 type TestedPart = PlannedPart & { readonly report: Report };
 
-/** At least one part has a report. `whyUntested` explains the others. */
+/**
+ * Merges the reports of all parts. At least one part must have a report. `whyUntested` says why the others have none.
+ */
 export function joinedReport(planned: readonly PlannedPart[], whyUntested: string): JoinedReport {
   const finished = planned.flatMap(({ report, ...part }) => (report === undefined ? [] : { ...part, report }));
   const busy = finished.filter(({ report }) => !isIdleShard(report));
@@ -147,7 +149,10 @@ type Invariant = Report["invariants"][number];
 
 const DECIDING_FIRST = ["fail", "inconclusive", "advice", "pass", "skip"];
 
-/** Each part has its own contract, so an invariant can be a `must` in one part and a recommendation in another. */
+/**
+ * Merges the results of each invariant, and keeps the worst. The level matters, because an invariant can be mandatory
+ * in one part's contract and only recommended in another's.
+ */
 function joinedInvariants(parts: readonly TestedPart[]): Invariant[] {
   const rankOf = ({ verdict, level }: Invariant): number =>
     DECIDING_FIRST.indexOf(verdict === "fail" && level !== "must" ? "advice" : verdict);

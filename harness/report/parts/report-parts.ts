@@ -43,7 +43,10 @@ export function isJourneyRun(report: Report): boolean {
   return reportsIn(report).every(({ watched }) => watched?.groupKinds?.includes("journey"));
 }
 
-/** Lists equal items once. An item that only some parts have gets their names as a prefix, such as `[deliveries] `. */
+/**
+ * Collects items from all parts of a report, without duplicates. An item that only some parts have gets their names as
+ * a prefix, such as `[deliveries] `.
+ */
 export function fromParts<Item>(
   report: Report,
   itemsOf: (part: Report) => readonly Item[],
@@ -67,7 +70,7 @@ export function idIn(folder: string, id: string): string {
   return folder === "" ? id : `${folder}/${id}`;
 }
 
-/** The folder of the part, and the id that its own report has. */
+/** Splits an id of a joined report into the part's folder and the id within that part. */
 export function splitId(id: string): readonly [folder: string, id: string] {
   const slash = id.indexOf("/");
   return [id.slice(0, Math.max(0, slash)), id.slice(slash + 1)];

@@ -1,4 +1,4 @@
-/** The parts of a report that only a shard or a merge has, and their texts. */
+/** Defines and formats the report fields for `--shard` and `merge`. */
 import { z } from "zod";
 import { type Shard, shardStartSchema, shardText } from "../../model/run/shard.ts";
 
@@ -6,11 +6,11 @@ export const mergedShards = z.strictObject({
   count: z.int(),
   /** The indexes of the shards that are missing, or that did not run to their end. */
   incomplete: z.array(z.int()),
-  /** A shard that was run again has several starts. */
+  /** One entry per execution of a shard. A shard that was rerun has several. */
   starts: z.array(
     z.strictObject({
       ...shardStartSchema.pick({ index: true, id: true }).shape,
-      /** The folder with its history. */
+      /** The folder with the history of this execution. */
       folder: z.string(),
       verdict: z.enum(["pass", "fail", "inconclusive", "skip"]),
       isComplete: z.boolean(),

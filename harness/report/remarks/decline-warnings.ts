@@ -26,7 +26,7 @@ export function declineWarnings(scenarios: readonly History[]): readonly string[
   });
 }
 
-/** `again`: how many calls to the same route followed the declined one. */
+/** Finds each operation's declined call. `again` counts the later calls to the same route. */
 function declinesIn(history: History) {
   const hasDecline = history.faults.some(({ fault }) => fault === "processor");
   return (hasDecline ? history.operations : []).flatMap(({ reference, attempts }) => {

@@ -1,4 +1,4 @@
-/** How many server errors and timeouts each explanation excused in a run. */
+/** Counts the server errors and timeouts that did not fail the run, by explanation, such as an injected fault. */
 import type { Excuse } from "../../judge/evidence/excuses/excuses.ts";
 import type { Judgement } from "../../judge/judge.ts";
 import type { Report } from "../report.ts";
@@ -28,7 +28,7 @@ const WORDS: Readonly<Record<string, string>> = {
   "shed-load": "shed under load",
 } satisfies Partial<Record<Excuse, string>>;
 
-/** One line, or none if nothing was excused. */
+/** Formats the counts of tolerated errors as one line. Returns no line if there were none. */
 export function excusedLines({ excused = [] }: Report): readonly string[] {
   const counts = excused.map(({ explanation, errors }) => `${errors} ${WORDS[explanation] ?? explanation}`);
   return counts.length === 0 ? [] : [`errors excused: ${counts.join(", ")}`];

@@ -9,7 +9,7 @@ const QUESTIONS_MAX = 5;
 
 type Topic = readonly [Warning, ...Warning[]];
 
-/** The most important question comes first, and the other warnings come last. The result may be joined again. */
+/** Merges questions and sorts them by importance, followed by the other warnings. The result can be passed in again. */
 export function withFewQuestions(warnings: readonly Warning[], watched: Report["watched"]): Warning[] {
   const { tables = [], footprints = [] } = watched ?? {};
   const isOfBackground = ({ name }: Warning): number =>
@@ -41,7 +41,9 @@ function subjectOf(question: Warning, tables: readonly string[]): string {
   return name.replace(/\/.*/s, "").replace(/\.[^.]*$/, "");
 }
 
-/** Joins the last two topics that one line can answer. Only if there are none, it joins the last two of any kind. */
+/**
+ * Merges two topics into one. Prefers the last two that the same setting can answer, and otherwise takes the last two.
+ */
 function withOneFewer(topics: readonly Topic[]): readonly Topic[] {
   const kindOf = (topic: Topic): string => (isAboutTable(topic[0]) ? "tables" : settingsOf(topic).join("\n"));
   const [alike] = [...grouped(topics, kindOf).values()].sort((one, other) => other.length - one.length);

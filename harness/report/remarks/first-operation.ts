@@ -1,4 +1,7 @@
-/** Many scenarios use only the first operation of a target file. A pass says less about the other operations. */
+/**
+ * Reports the scenarios that used only the first operation of a target file, because a pass then proves less about the
+ * others.
+ */
 import type { History, RunHistory } from "../../model/run/history.ts";
 import { keyLayerOf } from "../advice/key-layers.ts";
 import type { Report } from "../report.ts";
@@ -34,7 +37,7 @@ export function firstOperationRemarks({
   scenarios,
   fuzz,
 }: Report): readonly { kind: "coverage" | "detail"; text: string; fixes: readonly string[] }[] {
-  // `fuzz` draws its operations at random, so their order does not matter.
+  // Skips the remark for `fuzz`, which chooses operations at random.
   if (watched?.firstOperationOnly === undefined || fuzz !== undefined) return [];
   const { operation, scenarios: ids, apart } = watched.firstOperationOnly;
   const all = scenarios.filter(({ attempts }) => attempts > 0).length;

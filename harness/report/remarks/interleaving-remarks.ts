@@ -5,7 +5,7 @@ interface Explored {
   readonly gaps?: readonly string[] | undefined;
 }
 
-/** Further gaps are only in report.json. */
+/** The most coverage gaps to list in the remark. report.json has them all. */
 const GAPS_LISTED_MAX = 4;
 
 export function interleavingRemarks({
@@ -17,7 +17,7 @@ export function interleavingRemarks({
   if (gaps.length === 0) return [];
   const more = gaps.length > GAPS_LISTED_MAX ? [`and ${gaps.length - GAPS_LISTED_MAX} more in report.json`] : [];
   const listed = [...gaps.slice(0, GAPS_LISTED_MAX), ...more].join("; ");
-  // The user can do nothing about this gap, so the terminal has it only with `--verbose`.
+  // Varying statements are shown only with `--verbose`, because the user cannot close that gap.
   const kind = gaps.every((gap) => gap === VARYING_STATEMENTS) ? "detail" : "partial";
   return [{ kind, text: `not all interleavings ran: ${listed}` }];
 }

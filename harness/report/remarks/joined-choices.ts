@@ -1,9 +1,9 @@
-/** One set of answer lines for several questions. Lines that set the same list become one line. */
+/** Merges the suggested target file lines of several questions. Lines that set the same list become one line. */
 import { grouped } from "../../core/grouped.ts";
 import { listItem } from "../../model/run/writes.ts";
 import type { Warning } from "../reporters/questions.ts";
 
-/** The text before the list of a line, its items, and the text after it. */
+/** Splits a setting such as `name: [a, b]` into the text before the items, the items, and the text after them. */
 const LIST = /^(.*?: \[)(.*)(\][ }]*)$/s;
 const ITEM = /"(?:[^"\\]|\\.)*"|[^,\s]+/g;
 
@@ -17,7 +17,7 @@ export function joinedChoices(questions: readonly Warning[]): Warning["choices"]
   });
 }
 
-/** What the lines of these questions set, without the items of lists. */
+/** Returns the settings that these questions suggest, without their list items. */
 export function settingsOf(questions: readonly Warning[]): readonly string[] {
   return [...new Set(questions.flatMap(choicesOf).map(({ line }) => settingOf(line)))].sort();
 }

@@ -1,9 +1,9 @@
-/** Says which size a run chose for its target. */
+/** Describes the run size (concurrency, rounds, and timeout) that was chosen for the service. */
 import { counted } from "../../core/counted.ts";
 import type { Speed } from "../../model/run/load.ts";
 import type { ReplaySettings } from "../../model/run/replay-settings.ts";
 
-/** A smaller slowdown is within the noise of its measurement. */
+/** The slowdown factor from which the machine counts as busy. A smaller factor is measurement noise. */
 const BUSY_SLOWDOWN = 2;
 
 const CHOSEN_BY = {

@@ -1,4 +1,4 @@
-/** Collects from a judgement what the run watched, and its warnings. */
+/** Builds the report fields that list the watched tables and dependencies, and the warnings about weak evidence. */
 
 import type { Judgement } from "../../judge/judge.ts";
 import { claimQuestions } from "../../judge/ledger/claim-questions.ts";

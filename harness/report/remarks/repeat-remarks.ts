@@ -3,7 +3,7 @@ import type { Report } from "../report.ts";
 
 const DEEDS = { "run-again": "ran again alone", "retry-keys": "retried its open keys" };
 
-/** One line names all of them, and a detail gives the reason of each repeat. */
+/** Returns one remark that names all repeated scenarios, and one detail with the reason for each repeat. */
 export function repeatRemarks({ scenarios }: Report) {
   const repeated = scenarios.flatMap(({ id, repeats }) => (repeats === undefined ? [] : { id, repeats }));
   if (repeated.length === 0) return [];

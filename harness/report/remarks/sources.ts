@@ -1,9 +1,9 @@
-/** Where a run counted effects. */
+/** Lists the tables, dependencies, and queries in which a run counted effects. */
 import type { Report } from "../report.ts";
 
 type Sources = Pick<NonNullable<Report["watched"]>, "tables" | "dependencies" | "queries">;
 
-/** Reports of earlier releases have only `books`. */
+/** Falls back to `books` for older reports, which have no `watched` field. */
 export function sourcesOf({ books, watched }: Report): Sources {
   return (
     watched ?? {

@@ -19,7 +19,7 @@ export const watchedSchema = z.strictObject({
   omitted: z.array(z.string()),
   missesWrites: z.boolean().optional().describe("The service has a store or a file whose writes were not watched"),
   missedTrials: z.array(z.string()).optional().describe("The trials of journeys whose hold or fault was not reached"),
-  /** The operations are deliveries of webhooks or messages. Left out for requests of clients. */
+  /** True if the service receives webhooks or queue messages. Absent if it serves client requests. */
   isReceiver: z.literal(true).optional(),
   unrelated: z
     .array(z.string())
@@ -38,7 +38,7 @@ export const watchedSchema = z.strictObject({
     .array(z.strictObject({ harm: z.string(), topic: z.string(), fix: z.string() }))
     .optional()
     .describe("What the run saw that may be a harm, each with the line of the target file that makes it a failure"),
-  /** The first of several operations, and the scenarios that used no other. Left out if there are none. */
+  /** The scenarios that tested only the first of several operations. Absent if there are none. */
   firstOperationOnly: z
     .strictObject({
       operation: z.string(),
@@ -62,10 +62,10 @@ const singleWarningSchema = z.strictObject({
   name: z.string().optional(),
   isAboutProvider: z.literal(true).optional().describe("It asks what a provider responds, or whether it honours keys"),
   column: z.string().optional().describe("For a question about a route: the column that its repeat changes again"),
-  /** The harms that stay undecided until the target file settles the question. Left out: none. */
+  /** The harms that stay undecided until the target file answers this question, if any. */
   harms: z.array(z.enum(HARM_IDS)).readonly().optional(),
   message: z.string(),
-  /** Each line of the target file resolves the warning in one way. `when` reads like "if it is a log". */
+  /** Alternative target file lines that resolve the warning. `when` says when a line fits, such as "if it is a log". */
   choices: z.array(z.strictObject({ when: z.string(), line: z.string() })),
 });
 

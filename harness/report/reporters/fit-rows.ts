@@ -16,7 +16,7 @@ export interface FitRow {
 
 export const FIT_TITLE = "Which contract fits";
 
-/** A response may have a long body. */
+/** The length at which expected and actual values are truncated, because they may contain a long response body. */
 const VALUE_CHARACTERS_MAX = 90;
 
 const MAY_IGNORE_KEYS =

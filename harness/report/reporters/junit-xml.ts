@@ -55,7 +55,7 @@ function addResult(testCase: XMLElement, { verdict, message, reasons, text }: Ca
       add("error", reason, { message: reason || "inconclusive", type: "inconclusive" });
       break;
     case "skip":
-      // GitLab reads the text of this element, and no attribute.
+      // Puts the reason in the element's text, because GitLab ignores its attributes.
       add("skipped", reason || "skipped");
   }
 }

@@ -46,7 +46,8 @@ export function junitReport(given: Report): string {
   }
   const isExplained = summaryRows(report).some(({ state }) => state === "fail") || report.summary === undefined;
   if (resultOf(report) === "fail" ? !isExplained : resultOf(report) === "inconclusive" && report.reasons.length > 0) {
-    // An interrupted run is inconclusive, even if every scenario passed. A merge fails if a shard lost its evidence.
+    // Adds a test case for a result that no scenario explains, such as an interrupted run or a merge with a shard that
+    // lost its evidence.
     const run = {
       name: "the whole run",
       verdict: resultOf(report),
@@ -62,7 +63,7 @@ export function junitReport(given: Report): string {
   }
   const invariants: Suite = { name: "invariants", cases: [] };
   for (const { id, statement, verdict, level, reasons, violations, violationCount } of report.invariants) {
-    // A violation of a `should` is shown in the output and does not fail the build.
+    // A violated recommendation (`should`) appears in the output, but does not fail the build.
     const isAdvice = verdict === "fail" && level !== "must";
     addCase(invariants, `${report.target}.invariants`, {
       name: `${id}: ${statement}`,
@@ -73,7 +74,7 @@ export function junitReport(given: Report): string {
           : "",
       reasons: verdict === "fail" ? report.reasons : reasons,
       text: textOf(violations, causes),
-      // Judging takes no time that matters to a reader.
+      // Checking an invariant takes negligible time.
       seconds: 0,
     });
   }

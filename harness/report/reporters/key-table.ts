@@ -1,4 +1,7 @@
-/** What the keyed routes of a journey do in the situations of a contract. Routes that do the same share a row. */
+/**
+ * Builds the table of how routes with an idempotency key respond in each situation, such as a missing key. Routes with
+ * equal results share a row.
+ */
 
 import { grouped } from "../../core/grouped.ts";
 import type { ScoreCell } from "../../model/run/scorecard.ts";
@@ -8,7 +11,7 @@ import { fewNames } from "./few-names.ts";
 
 export const KEY_HEADINGS: KeyRow = ["keys", "result", "routes"];
 
-/** The situations of the brief table, in its order. */
+/** The scenarios that the brief table shows, in display order. */
 const MAIN = [
   "retry-after-answer",
   "duplicates-against-slow-handler",
@@ -21,7 +24,9 @@ const MAIN = [
   "expired-retention",
 ];
 
-/** The trials of these columns look for harm even where the check of the status cannot run. */
+/**
+ * Maps a scenario to the scorecard column whose trials still check for harm when the response status cannot be checked.
+ */
 const TRIED_IN: Readonly<Record<string, string>> = {
   "other-payload-after-completion": "payload",
   "same-key-other-caller": "user",
@@ -121,7 +126,10 @@ function withHarm(got: string, column: string | undefined, cells: readonly Score
   return hasFailed ? `${got}, but "${column?.replace("-", " ")}" fails` : got;
 }
 
-/** A bare "not checked" would contradict a cell of the scorecard that has a result. */
+/**
+ * Returns a prefix for "not checked" if the scorecard cell has a result, so that the two do not seem to contradict each
+ * other.
+ */
 function triedText(cell: ScoreCell | undefined): string {
   if (cell?.state === "pass") return "no harm, but its status was ";
   return cell?.trials.some(({ result }) => result !== "not-reached") ? "see the scorecard; its status was " : "";

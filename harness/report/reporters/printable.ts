@@ -1,7 +1,10 @@
-/** Any text of a report may come from the service. It must not break XML, move a cursor, or start a line of a CI log. */
+/**
+ * Escapes report text, which may come from the service. It must not break XML, move the terminal cursor, or inject a
+ * line into a CI log.
+ */
 import { escaped, escapedCommand } from "../../core/escaped.ts";
 
-/** People paste these fields into a shell. */
+/** The fields that hold shell commands. They are escaped differently, so that users can still paste them. */
 const COMMANDS = new Set(["curl", "repeat", "replay", "command"]);
 
 /** Escapes every control character, line breaks included. */

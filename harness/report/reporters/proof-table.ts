@@ -10,10 +10,10 @@ import type { Report } from "../report.ts";
 import { resultOf } from "./failures/known-text.ts";
 
 export interface ProofBlock {
-  /** Such as `writes of pay`. */
+  /** The block's heading, such as `writes of pay`. */
   readonly heading: string;
   readonly rows: readonly PlaceRow[];
-  /** Only places with the same excuse are counted in one row. */
+  /** If true, rows are merged only when they have the same `excuse` (the reason why a wrong write is tolerated). */
   readonly keepsExcuses?: boolean;
 }
 
@@ -77,7 +77,7 @@ export function placeText({ name, amount }: PlaceRow): string {
   return amount === undefined ? name : `${name}, ${amount}`;
 }
 
-/** One cell, if the excuse covers both columns. */
+/** Returns the cells for a duplicate and a missing write, or a single cell if both are tolerated (`excused`). */
 export function proofCells({ second, missing, excuse = "excused" }: PlaceRow): readonly ProofCell[] {
   const results = second === "excused" && missing === "excused" ? [second] : [second, missing];
   return results.map((result) => ({ result, text: result === "excused" ? excuse : WORDS[result] }));

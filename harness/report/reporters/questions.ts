@@ -1,4 +1,7 @@
-/** The open questions of a run: writes that are harm if they are effects. Every format prints each of them in full. */
+/**
+ * Formats a run's open questions, which ask the user whether a suspicious write counts as an effect. Every format
+ * prints them in full.
+ */
 import type { Report } from "../report.ts";
 
 export type Warning = NonNullable<Report["weakEvidence"]>[number];
@@ -11,7 +14,7 @@ export function questionsOf({ weakEvidence = [] }: Report): readonly Warning[] {
   return weakEvidence.filter(isQuestion);
 }
 
-/** The questions as they were before they were joined: each about one place. */
+/** Splits merged questions back into the originals, each about one table, column, or route. */
 export function singleQuestions(warnings: readonly Warning[] = []): readonly Warning[] {
   return warnings.filter(isQuestion).flatMap((one) => one.joins ?? one);
 }

@@ -19,16 +19,19 @@ const WORDS: Readonly<Record<Exclude<keyof Reconciled["counts"], "exactly-once">
   undecided: "undecided",
 };
 
-/** For a run that cannot say how often an operation took effect. */
+/** Weaker wording for a run that cannot prove how often an operation took effect. */
 const UNPROVED_WORDS = { ...WORDS, refused: "refused", "resolved-unknown": "with an unknown outcome" };
 
 /** The counts that are shown even if they are zero, provided that the run proved them. */
 const ALWAYS = ["duplicated", "lost"];
 
-/** The trials of a race or of a scheduled run have several operations or items, so "exactly once" does not fit them. */
+/**
+ * Wording for races and scheduled runs. Their trials have several operations or items, so "exactly once" does not
+ * apply.
+ */
 const OF_TRIALS = { duplicated: "with an effect too many", lost: "with a missing or wrong effect" };
 
-/** What `countsText` counts. */
+/** Returns the label for the line of `countsText`, such as "keys" or "trials". */
 export function countsLabel(report: Report, withKeys = "keys"): string {
   return isKeylessRun(report) ? "trials" : withKeys;
 }

@@ -26,7 +26,7 @@ export interface Remark {
    * - `detail`: the terminal prints it only with `--verbose`.
    */
   readonly kind: "warning" | "unwatched" | "partial" | "coverage" | "detail";
-  /** One line. */
+  /** The remark, on a single line. */
   readonly text: string;
   /** Ways to resolve the remark. Each is a line for the target file, or a flag. */
   readonly fixes?: readonly string[];
@@ -65,7 +65,7 @@ function missedRemarks({ watched, routes = [] }: Report): readonly Remark[] {
   return (watched?.missedTrials ?? []).map((words) => ({ kind, text: `not reached: ${words}` }));
 }
 
-/** The roles of writes that no check counts. */
+/** The kinds of writes that no check counts, each with the reason that the report gives. */
 const UNJUDGED = { background: "it also changes without a request", varies: "not the same for each request" };
 const UNJUDGED_NAMES_MAX = 4;
 

@@ -66,7 +66,7 @@ export function routeRows(report: Report): readonly RouteRow[] {
     // Older reports record a server error as `refused`.
     const repeat = one.repeat === "refused" && (status === 0 || status >= 500) ? "server-error" : one.repeat;
     const isUnsafe = repeat === "runs-again" || repeat === "server-error";
-    // A known failure must not hide a new one on its route.
+    // Prefers the route's new failure, so that a known one does not hide it.
     const reason = (result === "fail" && newProblemOf(route)) || one.reason;
     const isUnconfirmed = result === "inconclusive" && report.known?.result === "pass" && one.obstacles !== undefined;
     const state = isUnconfirmed || (result === "fail" && isAllKnown(report, one)) ? "known" : result;
@@ -86,7 +86,7 @@ function repeatInWords(repeat: keyof typeof REPEATS, status: number): RouteRow["
 
 export interface ShownRoutes {
   readonly rows: readonly RouteRow[];
-  /** One line instead of the rows of many routes that no journey reaches. */
+  /** A summary line that replaces the rows of unreached routes, if there are many. */
   readonly folded?: string;
 }
 

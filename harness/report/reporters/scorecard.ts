@@ -193,7 +193,7 @@ function reasonOfRow(
 ): string | undefined {
   if (reason === undefined) return undefined;
   if (state === "fail") return headlines.some((one) => one.toLowerCase() === reason.toLowerCase()) ? undefined : reason;
-  // The line below the scorecard says that no effect was checked.
+  // Adds no footnote, because the line below the scorecard already says that no effect was checked.
   if (state === "pass" && isResponsesOnly(report)) return undefined;
   if (state === "inconclusive" && cells.some((one) => one.state === "undecided" && one.reason)) return undefined;
   if (cells.flatMap((one) => footnoteOf(one) ?? []).some((one) => reason.endsWith(one))) return undefined;

@@ -5,7 +5,7 @@ import type { Scorecard, ScoreRow } from "./scorecard.ts";
 
 export const SUMMARY_LINES_MAX = 40;
 
-/** Returns the lines of the longest scorecard that fits into `room`. Rows that passed are folded first. */
+/** Drops scorecard rows until the output fits into `room` lines. Rows that passed are dropped first. */
 export function fittedLines(
   card: Scorecard,
   room: number,

@@ -1,4 +1,4 @@
-/** Where a run looked for effects. A pass says nothing about any other place. */
+/** Describes the tables, files, and dependencies in which a run looked for effects. A pass covers only those. */
 
 import { isKeylessRun } from "../parts/report-parts.ts";
 import { sourcesOf } from "../remarks/sources.ts";

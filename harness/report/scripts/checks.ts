@@ -1,4 +1,7 @@
-/** The ways in which a script sees harm. A script gets the text of those that it needs, so they may use only their arguments. */
+/**
+ * The checks with which a reproduction script detects harm. Their source is copied into the script, so they may use
+ * only their arguments.
+ */
 import type { Check, Reply, Round } from "./runtime.ts";
 
 export const severalResults: Check = ({ replies }, { fields }) => {
@@ -35,7 +38,7 @@ export const wrongStatus: Check = ({ replies }, { wrong }) =>
 export const missingHeader: Check = ({ replies }, { wrong }) => {
   const { step, status, header = "" } = wrong ?? {};
   const own = replies.filter((one) => one.step === step && one.status === status);
-  // The first success of a burst is no replay.
+  // One success in the first step may lack the header, because it is the original response and not a replay.
   const excused = step === 0 && own[0]?.ok ? 1 : 0;
   if (own.length <= excused) return undefined;
   return (
@@ -61,7 +64,8 @@ export const listedTwice: Check = ({ after: [list], values }) => {
 };
 
 export const otherRead: Check = async (round, plan, play, memory) => {
-  // How a round has changed each number and each count of items, and which states it has left.
+  // Compares the GET responses before and after a round. Returns the change in each number and item count, and the
+  // final status values.
   const changesOf = ({ before, after }: Round) => {
     const [sums, states] = [new Map<string, number>(), new Map<string, string>()];
     for (const [at, { fields }] of [...before, ...after].entries())
@@ -77,19 +81,21 @@ export const otherRead: Check = async (round, plan, play, memory) => {
     return states;
   };
   if (!round.after.every(({ ok }) => ok) || round.replies.some(({ status }) => status >= 500)) return undefined;
-  // The accepted requests must end as they do in turn. Only values on which two such control runs agree count.
+  // Compares the result with control runs that send the accepted requests sequentially. Uses only values on which two
+  // control runs agree.
   const all = round.replies.flatMap(({ ok, request }) => (ok ? (plan.isOneOperation ? 0 : request) : []));
   const accepted = all.filter((one, at) => !plan.once.includes(one) || all.indexOf(one) === at);
   const orders = plan.steps.length > 1 || new Set(all).size < 2 ? [accepted] : [accepted, accepted.toReversed()];
   const [actual, results] = [changesOf(round), [] as (string | false | undefined)[]];
   const got = (name: string) => actual.get(name) ?? "changed by 0";
-  // Only a list or a running total would show a second effect. The fields of one new object would not.
+  // Whether the field belongs to a list or a running total. Only those reveal a duplicate effect, unlike the fields of
+  // one new object.
   const addsUp = (name: string) =>
     name.includes("/*") || round.before.some(({ fields }) => fields.has(name.split(" ")[0] ?? ""));
   for (const order of orders) {
     const [earlier, control] = [memory.get(`${order}`), changesOf(await play(order.map((one) => [one])))];
     memory.set(`${order}`, control);
-    // A number that the control runs leave alone may still move in steps, as a count of pages does.
+    // Ignores numbers that the control runs did not change. They may still change occasionally, as a page count does.
     const steady = [...control].filter(([name, value]) => earlier?.get(name) === value && value !== "changed by 0");
     const [name, expected] = steady.find(([one, value]) => got(one) !== value) ?? [];
     const showsWork = steady.some(([one, value]) => addsUp(one) && value.startsWith("changed"));

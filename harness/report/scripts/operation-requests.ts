@@ -7,14 +7,17 @@ import { snakeCased } from "../../model/target/secret-names.ts";
 import { REDACTED } from "../../model/target/secrets.ts";
 import { variableOf } from "../failures/curl.ts";
 
-/** A hidden value, after the name of its field if it has one. */
+/** Matches a `[redacted]` value, with the field name before it if there is one. */
 const HIDDEN = /(?:\b(\w{1,64})(=|": ?"))?\[redacted\]/g;
 /** A larger body would make the script unreadable. */
 const BODY_CHARACTERS_MAX = 8 * 1024;
-/** A shorter key could occur in the request by chance. */
+/**
+ * The minimum length of a key that the script replaces with a fresh one. A shorter key could match other text by
+ * chance.
+ */
 const KEY_CHARACTERS_MIN = 6;
 
-/** `readsList`: the script counts its objects in the list of `--effects`. */
+/** With `readsList`, the script also reads the list endpoint of `--effects`, to count the objects that it created. */
 export function operationRequests(
   steps: readonly (readonly Recorded[])[],
   run: RunFacts,
@@ -65,7 +68,8 @@ export function operationRequests(
   const reads = readsList ? listRequests(run, requestOf(first), template) : [];
   return {
     secrets: [...secrets],
-    // A long end keeps the varied values of two runs apart.
+    // The script randomises the letters and digits at the end of each key. Replacing dashes makes that part long enough
+    // to avoid collisions between runs.
     keys: Object.fromEntries(fresh.map(([name, text]) => [name, text.replace(/[\w-]{6,12}$/, withoutDashes)])),
     names: {},
     setup: [],
@@ -75,7 +79,10 @@ export function operationRequests(
   };
 }
 
-/** The history hides each header of a caller. These are no secrets, so the user need not set a variable for them. */
+/**
+ * Supplies defaults for standard headers. The history redacts all of a caller's headers, but these are not secret and
+ * need no environment variable.
+ */
 function usualFor(headers: Attempt["request"]["headers"], caller: string): Record<string, string> {
   const usual = { accept: "application/json, */*", "accept-encoding": "identity", "user-agent": "node" };
   return Object.fromEntries(Object.entries(usual).filter(([name]) => headers[name] === `[${caller}]`));

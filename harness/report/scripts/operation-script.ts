@@ -1,4 +1,4 @@
-/** Makes the script for a failure of an operation, as at `--url`, from the requests that its history holds. */
+/** Builds the reproduction script for a failed operation, as in a `--url` run, from the requests in the history. */
 
 import { grouped } from "../../core/grouped.ts";
 import { onceFor } from "../../core/once-for.ts";
@@ -15,9 +15,9 @@ import { operationRequests } from "./operation-requests.ts";
 import type { Check, ScriptPlan } from "./runtime.ts";
 import { scriptOf } from "./script-text.ts";
 
-/** The service may belong to a provider, so a script sends few requests, and sends them slowly. */
+/** Limits that make a script send few requests, slowly, because the service may belong to a third party. */
 const BOUNDS = { atOnce: 4, steps: 5, writes: 20, pauseMs: 500 };
-/** A longer gap between two requests is a part of the scenario, such as the wait for a key to expire. */
+/** A longer gap between requests counts as a deliberate wait, such as for key expiry. Such failures get no script. */
 const GAP_MICROS_MAX = 10_000_000;
 
 const OF_STATUS: readonly (ViolationKind | undefined)[] = [
@@ -34,7 +34,7 @@ const OF_STATUS: readonly (ViolationKind | undefined)[] = [
 
 type Steps = readonly (readonly Recorded[])[];
 
-/** Takes the first of a cause's violations that plain requests can show. */
+/** Builds a script for the first of a cause's violations that can be reproduced with HTTP requests alone. */
 export function operationScript(
   violations: readonly ReportedViolation[],
   histories: ReadonlyMap<string, History>,
@@ -114,7 +114,7 @@ function checksOf(
   const step = steps.findIndex((some) => some.some((one) => one === last));
   if (last && step >= 0 && header && (kind === "missing-header" || kind === "missing-replay-marker"))
     return { fields: [], wrong: { step, status: last.outcome.status, header }, checks: [missingHeader] };
-  // A correct service accepts one request of a burst too, so a success there shows nothing.
+  // Checks the status, except for a success among concurrent requests: a correct service also accepts one of them.
   if (last && step >= 0 && OF_STATUS.includes(kind) && (steps[step]?.length === 1 || !successes.includes(last)))
     return { fields: [], wrong: { step, status: last.outcome.status }, checks: [wrongStatus] };
   const ids = [...new Set(successes.flatMap((one) => [...idsIn(one, history.contract).keys()]))];
@@ -131,7 +131,7 @@ function checksOf(
     .slice(0, 1)
     .flatMap((one) => [...bodyOf(one).keys()].filter((at) => message.includes(at)));
   const differing = [...inMessage, ...ids].filter((field) => byRequest.some((same) => varies(field, same)));
-  // Other fields may differ in the replays of a correct service too.
+  // Compares only one field, preferably the id, because others may differ even in the replays of a correct service.
   const fields = [differing.find((field) => field.endsWith("/id")) ?? differing[0] ?? []].flat();
   return { fields, checks: fields.length > 0 ? [severalResults] : [] };
 }

@@ -8,15 +8,15 @@ export interface ScriptPlan extends ScriptRequests {
   readonly pauseMs: number;
   /** How many replicas the failure needs. */
   readonly urls: number;
-  /** The requests that must take effect once, however often they succeed. */
+  /** The indexes of the requests that must take effect only once, even if they succeed several times. */
   readonly once: readonly number[];
-  /** All requests are forms of the first one, such as its retry with a new token. */
+  /** True if all requests are variants of the first one, such as a retry with a new token. */
   readonly isOneOperation?: true;
   /** The fields of a response that the checks compare. */
   readonly fields: readonly string[];
   /** The response that broke a promise: its step, its status, and the header that it lacked. */
   readonly wrong?: { readonly step: number; readonly status: number; readonly header?: string };
-  /** How to see the harm in the store. */
+  /** Instructions that the script prints for checking the harm in the database. */
   readonly query: readonly string[];
 }
 

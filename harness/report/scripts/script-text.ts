@@ -45,7 +45,7 @@ export function scriptOf(failure: string, plan: ScriptPlan, checks: readonly Che
   return { text: `${parts.join("\n\n")}\n`, secrets: [...plan.secrets], urls: plan.urls };
 }
 
-/** Gives each request a line of its own. */
+/** Formats one field of the plan as source code, with each request on its own line. */
 function entryText([name, value]: [string, unknown]): string {
   if (!Array.isArray(value) || !value[0]?.method) return `  ${name}: ${json(value)},`;
   return `  ${name}: [\n${value.map((one) => `    ${json(one)},\n`).join("")}  ],`;

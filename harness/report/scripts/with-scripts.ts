@@ -1,4 +1,4 @@
-/** Gives each cause of an operation its script. The causes of journeys have theirs already. */
+/** Adds a reproduction script to each cause that an operation found. Causes from journeys already have one. */
 import type { RunHistory } from "../../model/run/history.ts";
 import type { Report, ReportedViolation } from "../report.ts";
 import { operationScript } from "./operation-script.ts";

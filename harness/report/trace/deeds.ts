@@ -93,6 +93,7 @@ function fateOfTransaction(unit: readonly TracedStep[], last: TracedStatement | 
     return { fate: isUndone ? "undone" : "committed", end: last };
   }
   const end = unit.find((one) => one.type === "disconnect" && one.wasInTransaction);
-  // A commit may have reached the store before its connection ended.
+  // A disconnect rolls the transaction back. But if a commit was in flight, it may have reached the store, so the
+  // outcome is unknown.
   return { fate: end !== undefined && (last.kind !== "commit" || last.endedAt !== null) ? "undone" : "unknown", end };
 }

@@ -20,7 +20,7 @@ export function keyLayerIn(deeds: readonly Deed[]): (deed: Deed) => boolean {
   return ({ step }) => {
     if (step.type !== "statement") return false;
     const used = [...step.reads, ...step.writes];
-    // A lock on the key names no table.
+    // A statement without a table, such as a lock on the key, counts if it contains the key.
     return used.length === 0 ? step.hasKey === true : used.some((table) => tables.has(table));
   };
 }

@@ -70,7 +70,7 @@ function repeatedSteps(found: Case): readonly Remark[] {
   const hasItems = found.violation.action?.kind === "scheduled";
   const pairs = steps.flatMap((second, index) => {
     const earlier = steps.slice(0, index).filter((one) => isSameStep(one, second) && !isSameActor(one, second));
-    // Only equal values show that two steps are about one item.
+    // A scheduled run handles several items, so there a step is a duplicate only if its values are equal.
     const first = earlier.find((one) => hasSameValues(one, second)) ?? (hasItems ? undefined : earlier[0]);
     return first === undefined ? [] : { first, second };
   });

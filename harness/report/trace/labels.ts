@@ -10,7 +10,7 @@ import type { ReportedViolation } from "../report.ts";
 export type Letters = Readonly<Record<string, string>>;
 
 export interface Cast {
-  /** In order of invocation. */
+  /** The requests that the trace covers, by start time. */
   readonly requests: readonly Recorded[];
   /** The requests that prove the violation. */
   readonly witnesses: readonly Recorded[];
@@ -43,7 +43,7 @@ export function castOf(history: History, violation: ReportedViolation, letters?:
       (one) =>
         one.attempt.operation === named?.attempt.operation ||
         one.attempt.reference === named?.attempt.reference ||
-        // Two payloads under one key may have only one effect together.
+        // Also includes requests with another payload under the same key, because one key allows only one effect.
         (violation.harm === "twice" &&
           violation.attempts.includes(one.attempt.id) &&
           one.attempt.key === named?.attempt.key),

@@ -40,7 +40,7 @@ export function missedLookup(found: Case, second?: Deed): readonly Remark[] {
       ? !found.isOfKey(read) ||
         found.own.some((one) => one.step.at > read.step.at && isChange(one) && isSameActor(one, read))
       : read.step.at < second.step.at && isSameActor(read, second);
-  // A poll that comes too early does no harm if a later one finds the work.
+  // Whether a later identical poll found the work, so that this empty poll did no harm.
   const isMadeGood = ({ step, makers }: Statement): boolean =>
     second === undefined &&
     makers.length === 0 &&

@@ -170,7 +170,7 @@ function waitOf(entries: readonly Entry[], index: number): readonly string[] {
   return last < 0 ? [] : [`its result comes only after step ${last + 1}`];
 }
 
-/** Markers that several operations share get no letter. */
+/** Maps attempt ids and operation markers to short labels such as `A2`. Skips markers that several operations share. */
 function labelsOf({ requests, labelOf, letterOf }: Case, shown: readonly Recorded[]): Record<string, string> {
   const labelled = [...new Set([...shown, ...requests])].slice(0, LABELS_MAX);
   const markers = labelled.filter((one) =>

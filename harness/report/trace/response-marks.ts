@@ -117,7 +117,7 @@ export function wrongResponse({ witnesses, violation, history }: Case): readonly
     return success === undefined ? [] : [mark(success, () => "a success, but its effect is missing at the end")];
   }
   const isError = ({ outcome }: Recorded): boolean => outcome.kind !== "responded" || meantStatus(outcome) >= 500;
-  // Of two successes that differ, the first to arrive is the original.
+  // If all are successes, blames the one that arrived last, because the first is the original response.
   const areSuccesses = named.every((one) => isSuccess(history, one));
   const last = (areSuccesses ? named.toSorted((one, other) => one.completedAt - other.completedAt) : named).at(-1);
   const wrong = violation.kind === "server-error" || violation.kind === "timeout" ? named.findLast(isError) : last;

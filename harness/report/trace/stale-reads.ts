@@ -1,4 +1,4 @@
-/** Finds the reads on which a request or a job has acted, although another one changed their rows meanwhile. */
+/** Finds stale reads: a request or job acted on rows that a concurrent one changed after the read. */
 import type { TracedStatement } from "../../model/run/trace.ts";
 import { canSee } from "./keyless-remarks.ts";
 import { type Deed, isChange, isLasting, isLock, isSameActor, isStatement, isWrite, rowsOf } from "./timeline.ts";

@@ -67,7 +67,7 @@ export function isCall(deed: Deed): deed is Deed<TracedCall> {
 
 /** The number of rows that the statement found or changed, or null if its result does not say. */
 export function rowsOf({ result, text }: Pick<TracedStatement, "result" | "text">): number | null {
-  // Redis has no value under the key, or did not set it.
+  // These Redis replies mean that the key has no value or was not set, which counts as zero rows.
   if (result === "null" || result === "empty") return 0;
   if (result === "0" && /^(h?setnx|h?exists|sadd|sismember|h?del|unlink) /.test(text)) return 0;
   const [, tagged, counted] = /^[A-Z]+(?: \d+)? (\d+)$|^(\d+) rows/.exec(result) ?? [];

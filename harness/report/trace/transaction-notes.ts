@@ -1,4 +1,4 @@
-/** Notes on writes that are committed earlier than their place in a trace suggests. */
+/** Adds trace notes to writes that commit on another connection, outside the request's open transaction. */
 import type { TracedStatement } from "../../model/run/trace.ts";
 import type { Case } from "./case.ts";
 import { type Deed, isLasting, isSameActor, isStatement, note, type Remark } from "./timeline.ts";

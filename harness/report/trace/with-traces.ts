@@ -6,7 +6,7 @@ import type { Report, ReportedViolation } from "../report.ts";
 import type { Letters } from "./labels.ts";
 import { traceOf } from "./make-trace.ts";
 
-/** Further causes are listed without a trace. */
+/** The most causes that get a trace. The report lists the rest without one. */
 const TRACES_MAX = 12;
 
 export function withTraces(report: Report, run: RunHistory): Report {

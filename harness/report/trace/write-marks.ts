@@ -33,7 +33,8 @@ export function secondWrites(found: Case): readonly Remark[] {
   const repeated = places.flatMap(([place, all]) => {
     const second = all[clean.get(place)?.length ?? Math.max(1, dueAt(all[0]))];
     if (second === undefined) return [];
-    // Different statements can write one table, so a statement that runs too often is the better evidence.
+    // Prefers a statement that ran too often over any extra write to the table, because different statements can write
+    // one table.
     const usual = clean.get(place)?.map(textOf);
     const again = [...grouped(all, textOf)].flatMap(([text, same]) => {
       const surplus = same[Math.max(1, usual?.filter((one) => one === text).length ?? all.indexOf(second))];

@@ -66,9 +66,12 @@ export interface PlannedRun {
   readonly backends?: Partial<Backends>;
 }
 
-/** A load that watches tables and calls. It needs neither the speed nor the statements. */
+/**
+ * The calibration options for a load test. A load test needs the table writes and the dependency calls, but not the
+ * speed or the statements.
+ */
 export interface PlannedLoad {
-  /** Other shards write to its database too. */
+  /** True if other shards of the load test write to the same database. */
   readonly isShared: boolean;
   readonly backends: Partial<Backends>;
 }
@@ -79,13 +82,13 @@ export interface PlannedLoad {
 export interface Calibration extends Found, AsyncDisposable {
   /** The environments, updated with the contract that the target really follows and a suitable timeout and load. */
   readonly stages: Stages;
-  /** Left out if the speed was not measured. */
+  /** The measured speed, and the run size chosen for it. Absent if the speed was not measured. */
   readonly fit?: Fit;
-  /** Left out if no store proxy has seen the statements. */
+  /** The statements that each operation sends to its stores. Absent if no store proxy saw them. */
   readonly statements?: StatementLesson;
   /** The operations that were seen to write nothing to the database. */
   readonly withoutWrites?: readonly string[];
-  /** Redis holds all effects. */
+  /** True if the service stores all its effects in Redis. */
   readonly isRedisDatabase?: boolean;
 }
 
@@ -237,7 +240,7 @@ async function forGroups(stages: Stages, run: PlannedRun | PlannedLoad | undefin
   if (run === undefined || "isShared" in run)
     throw new Failure("usage", `${name}: found only groups of related messages, which only \`idemproof run\` tests`);
   const found = { repeatsReference: true, notes: [], foreignColumns: {}, totals: {}, bestMs: {} };
-  // A journey compares checkpoints, and needs no stream of changes.
+  // Do not watch the tables for a journey. It finds changes by comparing snapshots of the stores.
   const tables = stages[0].target.file.journeys ? null : await watchTables(stages[0], run.backends);
   return { ...found, stages, [Symbol.asyncDispose]: async () => tables?.[Symbol.asyncDispose]() };
 }

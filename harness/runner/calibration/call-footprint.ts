@@ -81,7 +81,10 @@ export function writesSoFar({ log, plans }: Dependencies): readonly SeenCall[] {
   );
 }
 
-/** The calls that most samples made, in their order. */
+/**
+ * Lists the dependency calls that the sample requests have in common, in call order. Faults can be injected at these
+ * calls.
+ */
 export function pointsOf(
   { log, plans, facts }: Dependencies,
   samples: readonly string[],

@@ -1,4 +1,4 @@
-/** Sends the fault-free operations from which a run learns the calls. */
+/** Sends fault-free sample requests, from which a run learns the service's calls to its dependencies. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { CallPlan } from "../../environment/dependencies/call-plans.ts";
 import type { Dependencies } from "../../environment/dependencies/dependencies.ts";
@@ -12,7 +12,7 @@ import type { Stage } from "../stage.ts";
 import { firstCallerOf, sendPlain } from "./plain-request.ts";
 
 const SAMPLES = 2;
-/** A call that is sent right after the response arrives within this time. */
+/** How long to wait for a dependency call that the service sends right after its response. */
 const QUIET_MS = 100;
 /**
  * How long to wait for a background job to make the first call to a dependency. The longer wait applies if no
@@ -21,7 +21,7 @@ const QUIET_MS = 100;
 const FIRST_CALL_MS = 2_000;
 const VERY_FIRST_CALL_MS = 6_000;
 
-/** The markers of the fault-free samples, by endpoint. */
+/** For each endpoint, the markers (unique `${operation}` values) of its fault-free sample requests. */
 export type CallSamples = Readonly<Record<string, readonly string[]>>;
 
 export class Sampler {
@@ -56,8 +56,8 @@ export class Sampler {
   }
 
   /**
-   * Can a resource take a second operation, as a payment takes a second partial refund? If a service repeats its first
-   * response and writes nothing, it treats both as one operation. That is allowed.
+   * Finds a payload with which one resource accepts a second operation, such as a second partial refund of a payment. A
+   * service may instead treat both as one operation: it then repeats its first response and writes nothing.
    */
   async secondOperation(endpoint: string, sites: readonly CallSite[]): Promise<Pick<CallPlan, "secondOperation">> {
     const { facts, log } = this.#dependencies;

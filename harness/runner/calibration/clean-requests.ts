@@ -1,4 +1,4 @@
-/** One request and its retry, for each operation and caller. They show whether the service works at all. */
+/** Checks that the service works without faults, by sending one request and its retry for each operation and caller. */
 import { Failure } from "../../core/fail.ts";
 import type { AttemptPlan } from "../../model/run/scenario.ts";
 import { meantStatus } from "../../model/target/inner-error.ts";

@@ -1,4 +1,7 @@
-/** A plain request whose job fails each time is a mistake, unless the target file says that it fails by design. */
+/**
+ * Handles a fault-free request whose background job always fails. This is an error, unless the target file declares
+ * that the job fails by design.
+ */
 import { Failure } from "../../core/fail.ts";
 import { covers } from "../../environment/dependencies/declared-routes.ts";
 import { compensatedLine } from "../../model/run/compensation.ts";

@@ -1,4 +1,4 @@
-/** Sends the request that `compensated` names, and checks that it fails. */
+/** Sends the request from the target file's `compensated` setting, and checks that it fails. */
 import { Failure } from "../../core/fail.ts";
 import { isFinal } from "../../model/run/retry-policy.ts";
 import type { ResponsePattern } from "../../model/target/contract.ts";
@@ -19,7 +19,7 @@ const CHARACTERS_MAX = 200;
 
 interface Failed {
   readonly reference: string;
-  /** As in `Compensation`. */
+  /** A pattern for the error response. Set only if the contract does not already treat that response as final. */
   readonly refusal?: ResponsePattern;
 }
 

@@ -5,7 +5,7 @@ import { scaled } from "../../plan/sizes.ts";
 import type { RunSize } from "../plan-context.ts";
 import { FAST_MS, SIZES } from "./sizing.ts";
 
-/** What the user has set. The measurement never changes it. */
+/** The values that the user set explicitly. They override the values derived from the measured speed. */
 export interface FixedLoad {
   readonly rounds?: number | undefined;
   readonly concurrency?: number | undefined;
@@ -13,15 +13,21 @@ export interface FixedLoad {
 }
 
 export interface FittedLoad {
-  /** Only what differs from the usual size. */
+  /** The settings that override the default size of a run. */
   readonly size: LoadLimits & Partial<Pick<RunSize, "rounds" | "samples" | "concurrency">>;
   readonly timeoutMs: number;
 }
 
-/** Services often give a lock or a pool five seconds. A large burst must stay well below that. */
+/**
+ * Limit for the time that the service needs for a large burst. It is well below five seconds, a common timeout for
+ * locks and pools.
+ */
 const CROWD_MS_MAX = 1_500;
 const CROWD_MIN = 10;
-/** Two rounds use both kinds of barrier, and two samples reach two replicas. */
+/**
+ * The minimum number of rounds and samples. Two rounds cover both ways to release a burst, and two samples reach two
+ * replicas.
+ */
 const REPEATS_MIN = 2;
 const TIMEOUT_MS_MAX = 120_000;
 

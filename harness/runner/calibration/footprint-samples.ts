@@ -1,4 +1,4 @@
-/** Sends the plain requests whose writes are the baseline for all others. */
+/** Sends fault-free sample requests. Their database writes are the baseline for all later requests. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { isThrottled, isToldToWait, retryAfterMs } from "../../model/run/retry-policy.ts";
 import type { AttemptPlan } from "../../model/run/scenario.ts";

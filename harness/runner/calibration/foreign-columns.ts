@@ -1,7 +1,7 @@
 /**
- * Finds columns of the ground truth that only share their name with a value of the response. Many ledgers number their
- * rows with an `id` that is not the order's `id`. One plain request shows this: with nothing else running, the two
- * values must be equal.
+ * Finds columns of `effects` that have the name of a response field but another meaning. For example, the `id` of a
+ * ledger row is often not the order's `id`. One fault-free request reveals such a column, because the two values
+ * differ.
  */
 
 import { parseJson } from "../../core/json.ts";
@@ -21,7 +21,10 @@ export function foreignColumns({ columns }: Effect, response: string): readonly 
   });
 }
 
-/** A note about such columns, with the line of the target file that declares them. */
+/**
+ * Tells the user that the `foreign` columns are not compared with the response, and how to declare that in the target
+ * file.
+ */
 export function foreignColumnNote(endpoint: string, foreign: readonly string[], { columns }: Effect): string {
   const own = Object.keys(columns).filter((column) => !foreign.includes(column));
   const response = own.length === 0 ? "{}" : `{ ${own.map((column) => `${column}: /${column}`).join(", ")} }`;

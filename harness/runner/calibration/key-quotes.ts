@@ -1,6 +1,6 @@
 /**
- * The IETF draft writes a key in quotes, as a string of a structured field. Many services that follow the rest of the
- * draft refuse the quotes. Then the run goes on with bare keys and says so.
+ * Detects whether the service accepts a quoted idempotency key. The IETF draft requires the quotes (a structured field
+ * string), but many services refuse them. The run then sends unquoted keys and adds a note.
  */
 
 import { isToldToWait } from "../../model/run/retry-policy.ts";
@@ -16,8 +16,8 @@ export interface KeyForm {
 }
 
 /**
- * The contract that the target really follows. It differs only if the target refuses a key in quotes and accepts it
- * without.
+ * Returns the declared contract, changed to unquoted keys if the target refuses a quoted key and accepts an unquoted
+ * one.
  */
 export async function keyFormOf(stage: Stage): Promise<KeyForm> {
   const { contract, file, keylessContracts } = stage.target;

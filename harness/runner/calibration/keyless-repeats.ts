@@ -10,7 +10,7 @@ import type { Stage } from "../stage.ts";
 import { KnownResponses } from "../trials/known-responses.ts";
 import { firstCallerOf, isSuccess, sendPlain } from "./plain-request.ts";
 
-/** Two objects show which parts of a response vary. */
+/** Two samples are needed to see which parts of a response vary. */
 const SAMPLES = 2;
 
 export interface KeylessRepeats extends Pick<Target, "keylessContracts"> {

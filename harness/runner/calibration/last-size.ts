@@ -1,4 +1,7 @@
-/** Remembers the size of the last run of a target file on this machine. Without a writable cache, each run measures. */
+/**
+ * Caches the size of each target file's last run on this machine. If the cache is not writable, each run chooses its
+ * size from the measured speed alone.
+ */
 import { createHash } from "node:crypto";
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { dirname } from "node:path";

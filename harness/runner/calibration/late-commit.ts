@@ -6,7 +6,10 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type Sighting, withUnnamedStart } from "../../environment/statements/own-statements.ts";
 import { openWritesOf } from "./plain-writes.ts";
 
-/** The commit follows at once. The limit is for a busy machine. */
+/**
+ * How long to wait for a commit after the response. The commit normally follows at once, but a busy machine can delay
+ * it.
+ */
 const LATE_COMMIT_MS = 1_000;
 const LOOK_EVERY_MS = 5;
 

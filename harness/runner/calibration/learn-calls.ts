@@ -69,7 +69,7 @@ export async function learnCallsAgain(stage: Stage): Promise<CallLesson | null> 
   return dependencies?.plans.late === null && hasLateCalls(dependencies) ? learnCalls(stage, "calls-again") : null;
 }
 
-/** Adds what the target file says about the route. */
+/** Marks a dependency route with the target file's `required`, `optional`, and `varyingAmounts` settings. */
 function marked({ target }: Stage, { total, ...site }: CallSite): CallSite {
   const { required = [], optional = [], varyingAmounts = [] } = target.file.dependencies?.[site.dependency] ?? {};
   const isAmong = (routes: readonly string[]): boolean => routes.some((route) => covers(route, site.route));

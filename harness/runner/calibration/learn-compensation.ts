@@ -14,7 +14,7 @@ import { type CallRoles, undoingsIn } from "./undoings.ts";
 
 /** The second sample shows that the request always fails. It may also show a refund that the first sample lost. */
 const SAMPLES = 2;
-/** A call that is sent right after the response or the job arrives within this time. */
+/** How long to wait for a dependency call that the service sends right after its response or background job. */
 const QUIET_MS = 300;
 
 /**

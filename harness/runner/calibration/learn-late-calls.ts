@@ -15,7 +15,7 @@ import type { Stage } from "../stage.ts";
 import type { CallSamples } from "./call-sampler.ts";
 import { isSuccess, sendPlain } from "./plain-request.ts";
 
-/** Each caller sends this many samples, so that one lost call does not hide the route. */
+/** The number of sample requests per caller. With more than one, a single lost call cannot hide a dependency route. */
 const SAMPLES = 2;
 const CALLERS_MAX = 3;
 const CROWD = 4;
@@ -23,9 +23,9 @@ const CROWD = 4;
 const BACKLOG_MS = 8_000;
 
 export interface LateLesson {
-  /** The markers of the samples whose work has ended. */
+  /** The markers (unique `${operation}` values) of the sample requests whose background work has finished. */
   readonly samples: readonly string[];
-  /** By route: how many effects each operation has. */
+  /** For each dependency route, the number of calls that one operation is expected to execute. */
   readonly due: ReadonlyMap<string, number>;
 }
 
@@ -193,7 +193,7 @@ class Rounds {
     const { owners } = this.#dependencies.log;
     if (isAlone) owners.expectAlone();
     await this.#builder.prepare(plans);
-    // The calls of a setup must not count for its operation.
+    // Wait for the calls of the setup to end, so that they are not attributed to the operation.
     if (plans.some((plan) => this.#builder.hasSetup(plan))) await this.drain();
     const sent = [];
     for (const plan of plans) sent.push(await sendPlain(this.#stage, this.#builder, plan));
@@ -201,7 +201,7 @@ class Rounds {
     return sent.filter((one) => isSuccess(this.#stage, one)).map(({ attempt }) => attempt);
   }
 
-  /** The effects of an operation after its response, by route. */
+  /** Counts the dependency calls that an operation executed after its response, by route. */
   #countsOf(reference: string, isNamed: boolean): ReadonlyMap<string, number> {
     const { log, plans } = this.#dependencies;
     const late = new Set(lateWrites(this.#dependencies).map(siteOf));

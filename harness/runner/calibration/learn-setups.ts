@@ -1,6 +1,6 @@
 /**
- * Learns how the ground truth shows operations that have a `setup`: which value identifies them, and which rows the setup
- * leaves. One plain request of each shows both.
+ * Learns how an operation with a `setup` appears in `effects` and `totals`: which value identifies its rows, and which
+ * rows the setup creates. One fault-free request per operation shows both.
  */
 
 import { Failure } from "../../core/fail.ts";
@@ -81,10 +81,13 @@ async function withDistinctValues(
   }
 }
 
-/** What may identify an operation: its marker, or the value of a step. */
+/**
+ * The values that may identify an operation's rows: its `${operation}` marker (`step` is null), and the result of each
+ * setup step.
+ */
 type Names = readonly (readonly [step: string | null, value: string | number])[];
 
-/** The first name under which the request added an effect, or changed a total. */
+/** Finds the first value in `names` for which the request added an effect row or changed a total. */
 function ruleOf(
   source: RowSource,
   names: Names,

@@ -1,6 +1,6 @@
 /**
- * Sends one request of each operation that has no failpoints, and the same request again, and remembers their statements.
- * Faults can then be placed between them.
+ * Records the store statements of a request and its retry, for each operation without failpoints. Faults can then be
+ * injected between these statements.
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
@@ -45,7 +45,9 @@ import { stillProcessingIn } from "./still-processing.ts";
 const SCENARIO = "statements";
 const REPLICA = 0;
 
-/** The statements of a takeover are learned only if the lease is at most this long. */
+/**
+ * The longest lease that calibration waits for, to learn the statements with which a retry takes over an expired key.
+ */
 const LEASE_MS_MAX = 2_000;
 const LEASE_MARGIN_MS = 100;
 /** The duration of a deliberately slow request. */
@@ -58,14 +60,14 @@ const TOLD_MS_MAX = 600;
 const TOLD_SHARE = 1.5;
 /** How long to wait for a crash: a refused statement may end the service's process a moment later. */
 const UNDOING_MS = 100;
-/** Limit for observing what the replicas send without a request. */
+/** The longest time to watch the statements that idle replicas send. */
 const IDLE_MS_MAX = 5_000;
 
 export interface StatementLesson {
   readonly byEndpoint: ReadonlyMap<string, OperationStatements>;
   /** The duration of a deliberately slow request. */
   readonly slowMs: number;
-  /** A duplicate of a request in flight gets no conflict response. */
+  /** True if a concurrent duplicate gets no conflict response while the first request is running. */
   readonly holdsDuplicates: boolean;
   /** The response to a duplicate in flight, if that response has a success status. */
   readonly stillProcessing?: ResponsePattern;
@@ -138,7 +140,10 @@ function documentedLeaseMs({ target: { contract } }: Stage): number {
   return contract.leaseMs === "undocumented" ? Infinity : contract.leaseMs;
 }
 
-/** Does the target file lack something that the store proxy can provide through statements? */
+/**
+ * Whether the operation lacks `slow`, `fails`, or `failpoints`. The store proxy can replace these by delaying or
+ * failing statements.
+ */
 export function needsStatements({ slow, fails, failpoints }: TargetOperation): boolean {
   return slow === undefined || fails === undefined || failpoints === undefined;
 }
@@ -169,7 +174,7 @@ class Lesson {
   #firstUse: readonly SeenStatement[] = [];
   #moments: Moments = new Map();
   #uses: Pick<OperationStatements, "habits" | "writes" | "effectTables" | "isCommitLate"> | null = null;
-  /** A request was held and then refused. */
+  /** True once the proxy has paused a request at a statement and then failed that statement. */
   hasHung = false;
   /** The responses to the operation's plain requests and to a replay. */
   readonly finished: Outcome[] = [];

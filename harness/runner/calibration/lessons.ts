@@ -1,4 +1,4 @@
-/** Gives every environment what the calibration has learned in one of them. Their probes and proxies act on it. */
+/** Copies the results of the calibration from one environment to the probes and proxies of all environments. */
 import { ROW_SOURCES, type RowRules } from "../sending/setup-rows.ts";
 import { allRowsOf, type Stage } from "../stage.ts";
 import type { CallLesson } from "./learn-calls.ts";

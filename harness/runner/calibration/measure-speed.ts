@@ -23,7 +23,7 @@ const WAVE_SIZE = 4;
 const ENOUGH_MS = 3_000;
 /** The CPU time of the test computation. It must span several time slices of the OS scheduler. */
 const SPIN_MS = 60;
-/** A process that has just started uses about half of its CPU time to compile and load its code. */
+/** Only this share of the measured CPU time counts. A new process uses the rest to compile and load its code. */
 const CPU_SHARE = 0.5;
 
 /** Returns the speed of the slowest operation. `bestMs` has each operation's best time from earlier plain requests. */
@@ -83,7 +83,7 @@ async function speedOf(
   return speedAt(await sampler.best(WAVES, waveSize, (ms) => isClearlyFast(speedAt(ms))));
 }
 
-/** Compares the time that a short computation takes with the CPU time that it gets. */
+/** Measures how busy the machine is: the elapsed time of a short computation, divided by its CPU time. */
 async function machineSlowdown(): Promise<number> {
   const from = performance.now();
   const before = process.cpuUsage();
@@ -95,7 +95,10 @@ async function machineSlowdown(): Promise<number> {
   }
 }
 
-/** Sends fresh operations and times them. The scenarios judge the target, so any outcome is fine here. */
+/**
+ * Sends requests with new keys and measures their duration. It ignores errors, because the scenarios check the
+ * responses later.
+ */
 class Sampler {
   readonly #stage: Stage;
   readonly #builder: AttemptBuilder;

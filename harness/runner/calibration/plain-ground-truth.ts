@@ -1,4 +1,7 @@
-/** Checks that the ground truth shows a plain request: its effect, and the record of its key. */
+/**
+ * Checks that the target file's queries find the results of a fault-free request: its row in `effects`, and its key in
+ * `records`.
+ */
 
 import { Failure } from "../../core/fail.ts";
 import type { Effect, GroundTruthReading } from "../../model/run/event.ts";
@@ -10,7 +13,7 @@ import { readUntil } from "./plain-request.ts";
 import { unreadableText } from "./unreadable.ts";
 import { webhookHint } from "./webhook-notes.ts";
 
-/** Like its effect, the record of a key may be written a moment after the response. */
+/** How long to wait for a key's record. The service may write it shortly after the response. */
 const RECORD_WITHIN_MS = 2_000;
 
 export async function checkEffect(stage: Stage, endpoint: string, reference: string): Promise<Effect | null> {

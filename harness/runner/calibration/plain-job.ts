@@ -1,4 +1,7 @@
-/** Follows the job of a plain request. If that fails, `pending` is wrong, and no verdict would be reliable. */
+/**
+ * Polls the background job of a fault-free request. If polling fails, the target file's `pending` setting is wrong, and
+ * no verdict would be reliable.
+ */
 import { Failure } from "../../core/fail.ts";
 import { hasEnded } from "../../model/target/job.ts";
 import type { Attempt, Outcome } from "../../model/target/operation.ts";

@@ -1,4 +1,7 @@
-/** Sends one request of the calibration, and waits for it to show in the ground truth. No history records it. */
+/**
+ * Sends one calibration request, and waits until the effect queries show its rows. The request is not recorded in the
+ * history.
+ */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { GroundTruthReading } from "../../model/run/event.ts";
 import { isToldToWait, retryAfterMs } from "../../model/run/retry-policy.ts";
@@ -13,7 +16,7 @@ const BETWEEN_READINGS_MS = 50;
 const BETWEEN_LIST_READINGS_MS = 500;
 /** On this turn, the read of a list also tries pages that the list's response does not announce. */
 const GUESSING_TURN = 3;
-/** On a busy machine a target may not finish even a plain request at once, and tells the client to retry. */
+/** How long to keep retrying. On a busy machine, a target may ask for a retry even of a fault-free request. */
 const RESPONSE_WITHIN_MS = 10_000;
 
 export interface Sent {
@@ -33,7 +36,7 @@ export async function sendPlain(stage: Stage, builder: AttemptBuilder, plan: Att
   return { attempt: built.attempt, place: placeOf(stage, built), outcome, tookMs: performance.now() - from };
 }
 
-/** Sends the request again while the target tells it to wait, unless `isEnough` stops that. */
+/** Retries the request while the target responds with "retry later". Stops early when `isEnough` returns true. */
 export async function sendPatiently(
   stage: Stage,
   builder: AttemptBuilder,
@@ -57,7 +60,7 @@ export function isSuccess({ target }: Stage, { attempt, outcome }: Sent): boolea
   return hasSuccessStatus(target, attempt.endpoint, outcome);
 }
 
-/** Reads the ground truth until it has the expected rows or the time is over. Returns the last reading. */
+/** Repeats the effect queries until `isThere` accepts the result or the wait times out. Returns the last result. */
 export async function readUntil(
   stage: Stage,
   isThere: (groundTruth: GroundTruthReading) => boolean,

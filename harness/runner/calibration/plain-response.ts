@@ -1,4 +1,4 @@
-/** Checks the response to a plain request, and says what to change if it is not the expected one. */
+/** Checks the response to a fault-free request. If it is not a success, the error tells the user what to change. */
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { unknownEncodingIn } from "../../burst/content-encoding.ts";
@@ -71,7 +71,7 @@ async function advice(stage: Stage, outcome: Outcome): Promise<string> {
     return "set NODE_EXTRA_CA_CERTS to the file of the certificate's authority, or of the certificate itself if it is self-signed. --curl also takes --cacert and -k";
   }
   if (stage.target.file.start === undefined) return "is the service running there?";
-  // The connections of a process close a moment before its exit is reported.
+  // Wait briefly to see whether the process crashed. Its connections close before its exit is reported.
   await sleep(END_KNOWN_MS, undefined, { signal: stage.signal });
   return stage.running.ended() ?? "the service's output is in the folder logs of the report directory";
 }

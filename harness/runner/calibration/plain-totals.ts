@@ -1,4 +1,6 @@
-/** What one plain request adds to the totals: the baseline for operations that are delivered often. */
+/**
+ * Measures what one fault-free request adds to the `totals` query. Repeated operations are compared with this baseline.
+ */
 
 import { Failure } from "../../core/fail.ts";
 import type { GroundTruthReading, PlainTotals } from "../../model/run/event.ts";
@@ -18,7 +20,7 @@ export async function plainTotals(
 ): Promise<Readonly<Record<string, PlainTotals>>> {
   const { totals } = stage.target.file;
   if (totals === undefined) return {};
-  // A total may be written a moment after the response.
+  // Wait for a total to appear, because the service may write it shortly after the response.
   await readUntil(stage, (one) => attempts.some((attempt) => columnsOf(one, attempt) !== null), EFFECT_WITHIN_MS);
   const groundTruth = await stage.groundTruth.readWhenQuiet(EFFECT_WITHIN_MS);
   if (groundTruth.failure !== null) throw new Failure("not-ready", unreadableText(stage.target, groundTruth));
@@ -43,7 +45,10 @@ function columnsOf({ totals }: GroundTruthReading, { reference }: Attempt): Plai
   return totals?.find(({ operation }) => operation === reference)?.columns ?? null;
 }
 
-/** A column that differs between equal requests, such as a running balance, says nothing about a single operation. */
+/**
+ * Keeps the columns with the same value for both requests. Other columns, such as a running balance, do not describe a
+ * single operation.
+ */
 function equalIn(one: PlainTotals["columns"], other: PlainTotals["columns"]): PlainTotals["columns"] {
   return Object.fromEntries(Object.entries(one).filter(([column, value]) => other[column] === value));
 }

@@ -1,4 +1,4 @@
-/** Reads from the statements of one fault-free request which of its writes commit together. */
+/** Groups the writes of one fault-free request by the transaction that commits them. */
 
 import { isOwn, type Sighting, type Sightings } from "../../environment/statements/own-statements.ts";
 import type { PlainWrite } from "../../model/run/plain-write.ts";
@@ -32,7 +32,8 @@ export function plainWritesOf(seen: readonly Seen[], effectTables: readonly stri
     else if (kind === "write") open.push(one);
     else if (kind === "rollback") open.length = 0;
     else if (kind === "commit" && one.isPublished && !one.isSplitCommit) {
-      // Two transactions were open at once, and the earlier commit was credited with the writes of both.
+      // A commit without writes means that two transactions overlapped. Give up, because their writes cannot be told
+      // apart.
       if (open.length === 0) return [];
       commits.push(open.splice(0));
     }

@@ -1,6 +1,6 @@
 /**
- * Sends one plain request of every operation before any scenario. If the target does not respond correctly to it, or
- * the ground truth does not show it, no later verdict would be reliable.
+ * Sends one fault-free request of each operation before any scenario. It must succeed and appear in the effect queries,
+ * or no later verdict would be reliable.
  */
 
 import { Failure, gotServerError, messageOf, withGuess } from "../../core/fail.ts";
@@ -21,26 +21,29 @@ import { plainTotals } from "./plain-totals.ts";
 import { learnSecret } from "./signing-secret.ts";
 
 const SCENARIO = "plain-request";
-/** A job may fail, but a plain request must take effect within this many tries. */
+/** How often to try a fault-free request whose background job fails. */
 const JOB_TRIES = 8;
-/** The first requests to each replica may get a server error, while it opens its connections. */
+/** How often to try a request that gets a server error. A new replica may fail while it opens its connections. */
 const COLD_TRIES = 4;
 
 /** A slow handler must take at least this share of its declared time before it responds. */
 const SLOW_SHARE = 0.5;
 
 export interface Found {
-  /** Does the target accept a second request with a used marker under another key? It does not have to. */
+  /**
+   * True if the target accepts a second request with the same `${operation}` value and a new key. It may also refuse
+   * one.
+   */
   readonly repeatsReference: boolean;
   /** Notes for the report, such as a plain request that failed while others of the same operation succeeded. */
   readonly notes: readonly string[];
-  /** By operation: columns of the effects that share only their name with a value of the response. */
+  /** For each operation, the `effects` columns that have the name of a response field but another meaning. */
   readonly foreignColumns: Readonly<Record<string, readonly string[]>>;
-  /** By operation: what one plain request adds to the totals. */
+  /** For each operation, the amounts that one fault-free request adds to the `totals` query. */
   readonly totals: Readonly<Record<string, PlainTotals>>;
-  /** By operation: the time of its fastest plain request. */
+  /** For each operation, the duration of its fastest fault-free request. */
   readonly bestMs: Readonly<Record<string, number>>;
-  /** The operations whose plain request fails by design. */
+  /** The operations whose background job always fails, as the target file declares. */
   readonly failing?: readonly string[];
 }
 
@@ -112,7 +115,7 @@ async function checkOperation(
   if (failures.length < callers.length) {
     return { ...look, notes: [...look.notes, ...failures.map(({ message }) => message)] };
   }
-  // The first request may have reached a service that was still starting.
+  // Try again, because the first request may have reached a service that was still starting.
   for (let tries = 1; look.acknowledged.length === 0; tries += 1) {
     const again = { operation: `${endpoint}-again${tries > 1 ? tries : ""}`, endpoint, caller: callers[0] ?? "" };
     look = await checkPlainRequest(stage, builder, again).catch((error: unknown) => {
@@ -147,7 +150,7 @@ export async function checkSlowness(stage: Stage, builder: AttemptBuilder, endpo
   );
 }
 
-/** Sends the first plain request again, under another key. */
+/** Checks whether the first sample request takes effect again when it is sent with a new key. */
 async function repeatsReference(
   stage: Stage,
   builder: AttemptBuilder,
@@ -162,7 +165,7 @@ async function repeatsReference(
   const plan: AttemptPlan = { operation: name, reference: `${endpoint}-${caller}`, endpoint, caller };
   const sent = await sendPatiently(stage, builder, plan);
   const { attempt, outcome } = sent;
-  // A job that fails or hangs here may do so because its marker is already used.
+  // Count a failed or stuck job as a refusal, because the reused `${operation}` value may be the cause.
   if ((await failureOfJob(stage, attempt, outcome).catch(messageOf)) !== null) return false;
   if (!isSuccess(stage, sent)) return false;
   if (file.effects === undefined) return true;
@@ -171,7 +174,7 @@ async function repeatsReference(
   return isTwice(await readUntil(stage, isTwice, EFFECT_WITHIN_MS));
 }
 
-/** What a plain request showed, apart from its success. */
+/** The observations from the fault-free requests of one operation. */
 export interface Look {
   readonly notes: readonly string[];
   readonly foreign: readonly string[];

@@ -1,4 +1,4 @@
-/** Says why a plain request may have failed, if a mock refused one of its calls. */
+/** Builds advice for a fault-free request that failed after a mock refused one of its outgoing calls. */
 import { hostLine, routeLine, siteOf, unmodelledText } from "../../model/run/outbound.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import type { Stage } from "../stage.ts";

@@ -61,7 +61,7 @@ function promisesKeys({ contract, records, deliveries }: TargetFile): boolean {
   return profile !== "neutral" || [key, inFlight, mismatch, leaseMs, retentionMs, records, deliveries].some(Boolean);
 }
 
-/** Has any operation put its key into a row, a statement, or a call? */
+/** Whether any operation put its idempotency key into a row, a statement, or an outgoing call. */
 async function usesKeys({ target, state, running }: Stage, statements?: StatementLesson): Promise<boolean> {
   for (const endpoint of Object.keys(target.file.operations)) {
     const writes = (await state.tables?.samplesOf(endpoint))?.flatMap((sample) => sample.writes) ?? [];

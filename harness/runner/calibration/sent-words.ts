@@ -1,4 +1,4 @@
-/** How a message shows a plain request that failed, and its response. */
+/** Formats a failed calibration request and its response for error messages. */
 import { lossInWords } from "../../burst/send-once.ts";
 import { type Attempt, excerpt, type Outcome } from "../../model/target/operation.ts";
 import { redacted } from "../../model/target/secrets.ts";

@@ -6,11 +6,14 @@ import type { Sign } from "../../model/target/signature.ts";
 
 const BASE64 = /^[A-Za-z0-9+/]{2,}={0,2}$/;
 
-/** Keyed by the entry of a loaded target file, which all environments of a run share. */
+/**
+ * Maps each `sign` setting to a copy with the detected secret encoding. All environments of a run share the same `sign`
+ * object.
+ */
 const readings = new WeakMap<Sign, Sign>();
 const searches = new WeakMap<Sign, Promise<void>>();
 
-/** `sign` with the secret read as the receiver reads it, if that is known. */
+/** Returns `sign` with the secret encoding that the receiver uses, or unchanged if the encoding is unknown. */
 export function signAsRead(sign: Sign): Sign {
   return readings.get(sign) ?? sign;
 }

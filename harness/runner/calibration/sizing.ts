@@ -5,7 +5,7 @@
 import type { Sizing, Speed } from "../../model/run/load.ts";
 import { SIZE_NAMES, type SizeName } from "../../model/target/size.ts";
 
-/** A target that needs at most this long for a request gets the full size. */
+/** A target that needs at most this long per request is tested with the run size `full`. */
 export const FAST_MS = 15;
 /** A request that takes longer than this is really slow. A busy machine alone does not explain such a time. */
 export const SLOW_MS = 50;
@@ -16,7 +16,7 @@ export const SIZES = {
   small: { workMsMax: Infinity, concurrency: 4, share: 0.1 },
 } as const;
 
-/** Of the requests of a run, about this share needs a new `setup`. */
+/** The approximate share of a run's requests that need a new `setup`. */
 export const FRESH_SHARE = 0.3;
 /** The share of latency that counts as work. Waiting also slows a run, because some requests are sent one at a time. */
 const WAITING_SHARE = 0.02;
@@ -52,7 +52,10 @@ function rankOf(speed: Speed, factor: number): number {
   return SIZE_NAMES.findIndex((name) => workMs <= SIZES[name].workMsMax);
 }
 
-/** Response times count only if they are long, as when requests queue for one worker, or if the CPU time is unknown. */
+/**
+ * Estimates the work per request, normally from the CPU time. Uses the response times if the CPU time is unknown, or if
+ * they are long, as when requests queue for one worker.
+ */
 function workMsOf({ latencyMs, costMs, setupMs, slowdown, cpuMs }: Speed, factor = 1): number {
   const elapsedMs = (factor * Math.max(costMs, setupMs * FRESH_SHARE, latencyMs * WAITING_SHARE)) / slowdown;
   if (cpuMs === undefined) return elapsedMs;

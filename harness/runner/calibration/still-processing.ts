@@ -1,6 +1,6 @@
 /**
- * Learns a response that has the status of a success and means "still processing". A duplicate gets it while the first
- * request is held before its effect, and no finished request or replay gets it. The words in it do not matter.
+ * Detects a 2xx response that means "still processing". A duplicate gets that response while the first request is
+ * paused before its effect, and no finished request or replay gets it. The detection uses no keywords.
  */
 import { parseJson } from "../../core/json.ts";
 import { matches, type ResponsePattern } from "../../model/target/contract.ts";

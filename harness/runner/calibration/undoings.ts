@@ -22,7 +22,7 @@ export interface CallRoles {
 const TAKES_MONEY = ["charge", "capture", "transfer"];
 const GIVES_BACK = ["refund", "reversal"];
 
-/** `writes`: the calls that took effect, in order. */
+/** Pairs each charge with the call that undoes it, if any. `writes` lists the calls that took effect, in order. */
 export function undoingsIn(writes: readonly SeenCall[], roles: CallRoles): readonly Undoing[] {
   const pairs = writes.flatMap((undo, index) => {
     const charge = chargeOf(undo, writes.slice(0, index), roles);

@@ -1,4 +1,4 @@
-/** The message for a ground truth that cannot be read, with the line of its query. */
+/** Builds the error message for a failed effect query, including the query's line in the target file. */
 
 import type { GroundTruthReading } from "../../model/run/event.ts";
 import type { Target } from "../../model/target/target.ts";

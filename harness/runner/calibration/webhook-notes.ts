@@ -1,4 +1,4 @@
-/** Says which of Stripe's events a run does not send. */
+/** Tells the user which Stripe webhook events a run does not send. */
 import type { TargetFile } from "../../model/target/target.ts";
 import { webhooksOf } from "../../model/target/target-dependencies.ts";
 import type { Stage } from "../stage.ts";

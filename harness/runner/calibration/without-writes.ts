@@ -22,7 +22,7 @@ export interface SeenOperation {
 
 export async function learnWithoutWrites(stage: Stage, lesson: StatementLesson | null): Promise<readonly string[]> {
   const { target, running, state } = stage;
-  // No proxy sees the statements of SQLite.
+  // Report no operations if writes could go unseen. For example, no proxy sees SQLite statements.
   if (state.tables === undefined || state.tables.strayWork || running.controls.sqlite) return [];
   const seen: SeenOperation[] = [];
   for (const name of Object.keys(target.file.operations)) {

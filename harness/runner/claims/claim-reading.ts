@@ -15,8 +15,8 @@ export async function rowsOf({ state }: Stage, attempt: Attempt): Promise<readon
 }
 
 /**
- * The rows as they were at the last retry, if a later fault may have freed the key: Redis may have lost it, and so may a
- * store that is not watched. Otherwise null.
+ * Returns the key's rows as they were at the last retry, if a later fault may have erased the key from Redis or from an
+ * unwatched store. Otherwise returns null.
  */
 export async function lostRowsOf(
   stage: Stage,

@@ -13,12 +13,15 @@ import { askUntilFinal, type GivenUp } from "../sending/retrying-client.ts";
 import type { Stage } from "../stage.ts";
 import { ageClaim, claimIn, lostRowsOf, rowsOf } from "./claim-reading.ts";
 
-/** How long the end of a run waits for an expiry. */
+/** How long to wait at the end of a run for the claim on a key to expire. */
 const WAIT_MS_MAX = { usual: 60_000, quick: 4_000 };
-/** The last retries of many keys come together, so each client pauses for this long. */
+/** The pause between a client's final retries. It limits the load, because many clients retry at the same time. */
 const PAUSE_MS = 500;
 
-/** Waits until all clients of the environment are done, or stops them at once. Call it before the last reading. */
+/**
+ * Waits for all retrying clients to finish, or stops them if `isAtOnce` is set. Call this function before the final
+ * read of the effects.
+ */
 export async function endClients(stage: Stage, isAtOnce: boolean): Promise<void> {
   const givenUp = await stage.background.end(isAtOnce);
   if (isAtOnce) return;
@@ -59,7 +62,7 @@ async function follow(stage: Stage, givenUp: GivenUp, changes: SerialQueue): Pro
     claim = claimIn(rows, retriedAt, stage);
   }
   const isAged = await changes.run(async () => !signal.aborted && ageClaim(stage, attempt, rows, patienceMs));
-  // A job of the service may have to free the key first.
+  // Keep retrying for a while after backdating, because a background job may have to free the key first.
   await resolves(isAged ? RESOLVE_MARGIN_MS : 0);
   record(claim, isAged ? patienceMs : undefined);
 }

@@ -7,14 +7,17 @@ import { EFFECT_COMMITTED } from "../../plan/failpoints.ts";
 import type { Moments, SeenStatement } from "../../store-proxy/moments.ts";
 import { shortName } from "../../store-proxy/statement-watch.ts";
 
-/** Empty if that commit is the request's last statement, which the phase `committed` covers. */
+/**
+ * Returns an empty map if the effect's commit is the request's last statement, because the phase `committed` already
+ * covers that point.
+ */
 export function momentOfEffectCommit(seen: readonly SeenStatement[], effectTables: readonly string[]): Moments {
   const effect = effectIn(seen, effectTables);
   const index = seen.findIndex(({ isPublished }, at) => isPublished && at >= effect);
   const name = seen[index]?.name;
   if (effect < 0 || name === undefined || index === seen.length - 1) return new Map();
   const pass = seen.slice(0, index + 1).filter((one) => one.name === name).length;
-  // As after a last statement, a failure here cuts the connection, so that the commit's response is lost.
+  // Set `isLast`, so that an injected failure cuts the connection and the service loses the response to its commit.
   const words = `after ${shortName(name)}`;
   return new Map([[EFFECT_COMMITTED, { position: "after", name, pass, isPublished: true, isLast: true, words }]]);
 }

@@ -15,7 +15,7 @@ import { momentOfEffectCommit } from "./effect-commit.ts";
 
 export interface Miss {
   readonly reason: string;
-  /** In two tries the service did its work without this step. */
+  /** True if the service twice finished its work without the step at which the fault should fire. */
   readonly isAbsent?: true;
 }
 
@@ -36,7 +36,7 @@ export class FaultChance implements Disposable {
   readonly #seen: SeenStatement[] = [];
   #first: Attempt | undefined;
   #outcome: Outcome | undefined;
-  /** How many statements had passed when the second request was sent. Zero if it overlapped the first. */
+  /** The number of statements in `#seen` that came before the second request. Zero if the two requests overlapped. */
   #ofFirst: number | undefined;
 
   constructor(stage: Stage, scenario: string, at: Place, { operation, uuid }: OperationNames) {

@@ -30,7 +30,7 @@ export interface ScenarioParts {
   readonly builder: AttemptBuilder;
   readonly placedFaults: PlacedFaults;
   readonly sender: Sender;
-  /** Runs the steps under a fault. */
+  /** Runs nested plan steps, such as those during which a fault is active. */
   run(steps: readonly Step[]): Promise<void>;
 }
 
@@ -50,7 +50,7 @@ export class FaultRunner {
     this.#operations = new RecoveryOperations(parts.builder);
   }
 
-  /** Sets up all operations before the first fault. */
+  /** Runs the `setup` of all operations before the first fault is injected. */
   async prepare(steps: readonly Step[]): Promise<void> {
     const plans = attemptsIn(steps);
     await this.#parts.builder.prepare(plans);
@@ -96,7 +96,7 @@ export class FaultRunner {
     await settleAll([own, Promise.race([own, fired]).then(() => this.#parts.run(meanwhile))]);
   }
 
-  /** Resolves to whether the fault fired. */
+  /** Runs the nested steps with the fault in place. Resolves to true if the fault fired. */
   async during(
     step: Extract<Step, { do: "during" }>,
     how: Pick<PlacedFaultOptions, "isPrepared" | "mayMiss" | "onFired"> = {},
@@ -152,7 +152,7 @@ export class FaultRunner {
     stage.journal.record({ type: "fault", at: stage.now(), state: "missed", ...facts });
   }
 
-  /** Records a fault that the store proxy has caused since `from`. */
+  /** Records in the history that the store proxy disturbed `attempt` between the time `from` and now. */
   record(fault: InterleavingFault, attempt: Attempt, from: Micros): void {
     this.#count += 1;
     const { journal, now } = this.#parts.stage;

@@ -13,7 +13,10 @@ interface Parts {
   readonly locks: LockWatch;
 }
 
-/** Call it before the injection. The returned function ends the watch, and gives the connections that were cut, if any. */
+/**
+ * Call this function before injecting the fault. The returned function stops watching and gives the number of cut
+ * connections per replica, if the fault cuts any.
+ */
 export function watchFault(
   { stage, id, step, locks }: Parts,
   replica: number | null,
@@ -26,7 +29,8 @@ export function watchFault(
     ? countConnections(stage.running, link === null ? null : replica)
     : undefined;
   const limit = isFreeze(step) ? setTimeout(thaw, FREEZE_MS + FREEZE_LEASES * leaseMs).unref() : undefined;
-  // A longer freeze would only make more requests time out behind the same lock.
+  // End the freeze once its lock has blocked other sessions for longer than the lease. Continuing would only cause more
+  // timeouts.
   const onBlock = (ms: number): void => {
     if (isFreeze(step) && ms > leaseMs + RESOLVE_MARGIN_MS) thaw();
   };

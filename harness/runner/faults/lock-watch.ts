@@ -6,7 +6,10 @@ import { RECOVERY_MS } from "../../model/run/tolerances.ts";
 import type { Micros } from "../../model/target/operation.ts";
 import type { Stage } from "../stage.ts";
 
-/** InnoDB refreshes its lock tables only after 100 ms without a reader. */
+/**
+ * The polling interval. It exceeds 100 ms, because InnoDB refreshes its lock tables only after that long without a
+ * read.
+ */
 const READ_EVERY_MS = 150;
 
 export interface WatchedFault {
@@ -19,12 +22,12 @@ export interface WatchedFault {
 
 interface Watched extends WatchedFault {
   healedAt: Micros;
-  /** When each idle holder was first seen to block others. */
+  /** For each idle session that holds a lock, the time at which it was first seen to block other sessions. */
   readonly since: Map<string, Micros>;
 }
 
 interface Holder extends Pick<Block, "holder" | "waiters"> {
-  /** Changes when the session does anything. */
+  /** Identifies the session and its current idle period. The value changes whenever the session does anything. */
   readonly identity: string;
   readonly replica: number | null;
 }
@@ -41,11 +44,14 @@ export class LockWatch {
     this.#scenario = scenario;
   }
 
-  /** Call the returned function when the fault is healed. A lock that it left behind is followed into later scenarios. */
+  /**
+   * Starts watching lock waits for a fault. Call the returned function when the fault ends. Locks that remain are still
+   * watched during later scenarios.
+   */
   watch(fault: WatchedFault): () => void {
     const watched: Watched = { ...fault, healedAt: Infinity, since: new Map() };
     this.#faults.add(watched);
-    // Only the history writer can fail here, and it reports that again at the next event.
+    // Ignore errors. Only writing the history can fail here, and the next write reports that error again.
     if (!this.#isPolling) this.#poll().catch(() => undefined);
     return () => {
       watched.healedAt = this.#stage.now();
@@ -95,7 +101,8 @@ export class LockWatch {
       this.#waits ??= await running.lockWaits(signal);
       return (await this.#waits.all()).flatMap(([database, waits]) => this.#holdersIn(database, waitsForIdle(waits)));
     } catch {
-      // Another fault may have ended this session or the server. The next reading connects again.
+      // Close the connection, so that the next poll reconnects. Another fault may have ended this session or the
+      // server.
       await this.#close();
       return [];
     }

@@ -1,6 +1,6 @@
 /**
- * One planned fault during a run. It is injected at once or armed at its phase, and recorded while it is active. It is
- * always healed, no matter how the steps under it end.
+ * Manages one planned fault: injects it at once or when a request reaches its phase, and records it in the history. The
+ * fault is always undone ("healed"), even if the steps that run during it fail.
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
@@ -35,12 +35,12 @@ export interface PlacedFaultOptions extends Pick<Surroundings, "ownWrites"> {
   readonly locks: LockWatch;
   /** Called with the number of connections that the fault cut at each replica. */
   readonly onCut: (connections: readonly number[]) => void;
-  /** The fault may find nothing to act on. That does not count as a gap in coverage. */
+  /** True if the fault is allowed not to fire. A miss then does not count as a gap in coverage. */
   readonly mayMiss?: boolean;
   readonly onFired?: () => void;
   /** Set if the caller arms the fault itself. `operation` is the operation that the fault hits. */
   readonly own?: { readonly operation: string; readonly arm: Arm | undefined };
-  /** The fault's preparation is already done. */
+  /** True if the caller has already called `PlacedFault.prepare` for this fault. */
   readonly isPrepared?: boolean;
 }
 
@@ -101,7 +101,7 @@ export class PlacedFault {
     return step.at !== undefined && namesOf(step.at.operation).operation === operation;
   }
 
-  /** The fault is active, or about to be. */
+  /** True once the injection of the fault has begun. */
   get hasFired(): boolean {
     return this.#injected !== null;
   }
@@ -110,7 +110,7 @@ export class PlacedFault {
   async untilFired(): Promise<void> {
     if (this.#hasWaited && !this.hasFired) return;
     this.#hasWaited = isWorkFault(this.#options.step.fault);
-    // The client may have given up while its request was still on the way to the phase.
+    // Wait even if the client has given up, because its request may still reach the point where the fault fires.
     const timer = new AbortController();
     const { timeoutMs, running } = this.#options.stage;
     const tooLong = sleep(stretchedMs(INJECTION_MS, timeoutMs) + 2 * (running.workers?.delayMs ?? 0), undefined, {
@@ -134,7 +134,7 @@ export class PlacedFault {
    * fault.
    */
   heal(outcomes: readonly Outcome[]): Promise<boolean> {
-    // A freeze that reached its limit is healed already.
+    // Heal only once. A freeze that reached its time limit has already called this method.
     this.#healing ??= this.#heal(outcomes);
     return this.#healing;
   }
@@ -165,7 +165,7 @@ export class PlacedFault {
   }
 
   async #cure({ heal, isOver }: Injected, outcomes: readonly Outcome[]): Promise<boolean> {
-    // If the fault is already over, healing it changes the target again. That is recorded as another injection.
+    // Record the cleanup of a finished fault as another injection, because the cleanup changes the target again.
     if (isOver) this.#record("injected");
     const injection = await heal();
     const struck = injection.place ?? this.#place;
@@ -178,7 +178,10 @@ export class PlacedFault {
     return hasFired;
   }
 
-  /** The store proxy makes a request fail after its last statement by cutting its connection. */
+  /**
+   * Counts, per replica, the connection that the store proxy cut to fail a request after its last statement. Undefined
+   * if it cut none.
+   */
   #cutByProxy(): readonly number[] | undefined {
     const { stage, step, namesOf } = this.#options;
     if (
@@ -190,8 +193,8 @@ export class PlacedFault {
   }
 
   /**
-   * A fault of the client's link counts only if an attempt went through it. A fault that drops data must have dropped a
-   * response.
+   * Whether the fault affected a request. A network fault between client and service counts only if a request used that
+   * connection. If the fault drops data, a response must have been lost.
    */
   #isFelt(outcomes: readonly Outcome[]): boolean {
     const { step } = this.#options;
@@ -233,7 +236,7 @@ export class PlacedFault {
 
   async #inject(): Promise<Directive> {
     const { stage, step } = this.#options;
-    // From here on the fault may affect attempts. An attempt may fail before the injection has returned.
+    // Take the start time before injecting, because the fault can fail a request before `inject` returns.
     const from = stage.now();
     // Ignore an error of this early healing. The runner calls `heal` again after its steps, and gets the error then.
     this.#endWatch = watchFault(this.#options, this.#replica, () => void this.heal([]).catch(() => undefined));

@@ -6,11 +6,11 @@ import type { PlacedFault } from "./placed-fault.ts";
 
 export class PlacedFaults {
   readonly #now: () => Micros;
-  /** The faults that enclose the running steps. */
+  /** The faults that have begun and not yet ended. */
   readonly #begun: PlacedFault[] = [];
-  /** Requests whose connections are cut, or whose statements are refused, right now. */
+  /** The number of requests whose connections are being cut or whose statements are being refused. */
   #faultedRequests = 0;
-  /** An attempt that was sent before this time may still be lost to a fault. */
+  /** When the last fault ended. A request sent before this time may still fail because of a fault. */
   #healedAt: Micros = -Infinity;
   #begunAt: Micros = 0;
 
@@ -40,7 +40,7 @@ export class PlacedFaults {
     return isAtWork || this.#now() - this.#healedAt < AFTERMATH_MS * 1000;
   }
 
-  /** Could one of the faults have lost an attempt that was sent at this time? */
+  /** Whether a fault can explain why a request sent at `sentAt` got no response. */
   mayExplain(sentAt: Micros): boolean {
     return this.areAtWork || sentAt <= this.#healedAt;
   }
@@ -50,13 +50,13 @@ export class PlacedFaults {
     this.#begunAt = this.#now();
   }
 
-  /** Notes that the fault is healed. */
+  /** Removes a fault from the active list, and remembers when it ended. */
   end(placedFault: PlacedFault): void {
     this.#begun.splice(this.#begun.indexOf(placedFault), 1);
     this.#healedAt = this.#now();
   }
 
-  /** Marks a single request as under a fault, until the returned function is called. */
+  /** Counts one request as affected by a fault until the returned function is called. */
   injectRequest(): () => void {
     this.#faultedRequests += 1;
     return () => {

@@ -15,9 +15,9 @@ import { isAcknowledged, type Sender } from "../sending/sender.ts";
 import type { Stage } from "../stage.ts";
 import type { RecoveryOperations } from "./recovery-operations.ts";
 
-/** Requests that are sent together, so that they need several connections of a pool. */
+/** The number of probe requests sent concurrently, so that they need several connections of the service's pool. */
 const WAVE = 4;
-/** The pause after a failure. It limits the operations that a broken replica gets. */
+/** The pause after a failed probe request. It limits how many requests a broken replica gets. */
 const PAUSE_MS = 250;
 /** The check gives up if it has no result this long after the allowed recovery time. */
 const OVERTIME_MS = 45_000;
@@ -47,7 +47,10 @@ interface Probing {
   readonly together: number;
 }
 
-/** `cut`: for each replica, how many connections the scenario has cut. */
+/**
+ * Probes each replica and records whether it has recovered. `cut` holds the number of connections that the scenario cut
+ * at each replica.
+ */
 export async function checkRecovery(parts: Parts, cut: readonly number[]): Promise<void> {
   const { stage, scenario, sender } = parts;
   const { state } = stage;
@@ -98,7 +101,7 @@ async function probe(parts: Parts, before: Probing, how: "together" | "alone"): 
   const { replica, deadConnections } = before;
   const deadline = (before.sent[0]?.invokedAt ?? now()) + recoversWithinMs(target.file.patienceMs) * 1000;
   const end = Math.max(deadline, now()) + OVERTIME_MS * 1000;
-  // A smaller load has opened fewer connections.
+  // Send fewer probes in a smaller run, because the service has opened fewer connections.
   const waveSize = scaled(load, WAVE, WAVE / 2);
   const streakAfterCut = scaled(load, RECOVERED_STREAK, RECOVERED_STREAK / 2);
   const streakMin = Math.max(deadConnections > 0 ? streakAfterCut : waveSize, parts.sender.callers.size);

@@ -9,7 +9,7 @@ import { TemporaryFailure } from "../sending/caller-request.ts";
 export class RecoveryOperations {
   readonly #builder: AttemptBuilder;
   #spare: AttemptPlan | null = null;
-  /** Why no operation can be set up. */
+  /** The error of a setup that kept failing, or null while setups work. */
   failure: TemporaryFailure | null = null;
 
   constructor(builder: AttemptBuilder) {

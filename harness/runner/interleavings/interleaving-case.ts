@@ -95,7 +95,9 @@ export class InterleavingCase {
     await this.lost?.add(operation, built, this.#request(built, 0));
   }
 
-  /** `until`: no statement is held after this time, on the clock of `performance.now()`. */
+  /**
+   * Runs the next interleaving. `until` is the `performance.now()` time after which the proxy stops holding statements.
+   */
   async runNext(until: number): Promise<void> {
     const { stage } = this.#tools;
     const begunAt = performance.now();
@@ -131,7 +133,10 @@ export class InterleavingCase {
     this.coverage.add(scheduled, performance.now() - begunAt);
   }
 
-  /** Finishes the lost requests that no interleaving has used, and records how much was run. */
+  /**
+   * Retries the interrupted requests that no interleaving used, and records how many interleavings ran and how many are
+   * left.
+   */
   async finish(): Promise<void> {
     const { stage, scenario, send } = this.#tools;
     const { lost, coverage } = this;
@@ -141,7 +146,7 @@ export class InterleavingCase {
     }
     const { only, isWhole } = this.#limits;
     const reason = lost?.reason ?? coverage.warning;
-    // If the target cannot reach this start state, there is nothing to run.
+    // Report nothing as left if only one interleaving was requested, or if the target cannot reach this start state.
     const left = only !== undefined || (lost?.reason && coverage.runs === 0) ? 0 : this.#left();
     const advice = isWhole ? "--budget" : "explore";
     const belowFloor = this.#hasFloor ? coverage.belowFloor(this.#left(FLOOR_SWITCHES), advice) : null;
@@ -229,7 +234,7 @@ export class InterleavingCase {
     return this.#tools.build({ ...renamed(this.#case.pair[side], operation), replica });
   }
 
-  /** A client that retries shows whether the key resolved, and with which response. */
+  /** Retries the requests after an interleaving, to see whether the key reached a final response, and which one. */
   async #retryRequests(operation: number): Promise<void> {
     const { contract } = this.#tools.stage.target;
     const retry = await this.#tools.send(this.#build(0, operation, 1));
@@ -240,7 +245,7 @@ export class InterleavingCase {
   }
 }
 
-/** The same plan for an operation of its own, with a key of its own. */
+/** Copies a request plan with `number` added to its names, so that it becomes a separate operation with its own key. */
 function renamed(plan: AttemptPlan, number: number): AttemptPlan {
   const { operation, key, reference } = plan;
   return {

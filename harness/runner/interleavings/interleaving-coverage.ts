@@ -4,11 +4,16 @@ import { VARYING_STATEMENTS } from "../../model/run/interleaving.ts";
 import type { Catalogue } from "../../store-proxy/catalogue.ts";
 import type { Scheduled, TimedStep } from "./scheduler.ts";
 
-/** An interleaving with more statements counts as several, which bounds the work for a large application. */
+/**
+ * An interleaving counts toward the limit once per this many statements. This bounds the work for a large application.
+ */
 const STATEMENTS_PER_COUNT = 30;
-/** An interleaving that could not be controlled until it ended takes seconds, and counts as this many. */
+/** An interleaving that timed out counts this many times toward the limit, because it takes seconds. */
 const CUT_SHORT_COUNT = 4;
-/** Known interleavings reveal further ones, so the estimate of their time is generous. */
+/**
+ * Safety margins for estimating the remaining time. They are large, because running an interleaving can reveal further
+ * ones.
+ */
 const ESTIMATE = { factor: 3, extraMs: 10_000 };
 
 export class InterleavingCoverage {
@@ -49,7 +54,7 @@ export class InterleavingCoverage {
     return this.runs > 0 && !this.#hasHeld ? "no statement reached the store proxy" : null;
   }
 
-  /** The gaps that no larger budget would close. */
+  /** Describes the coverage gaps that more time would not close. */
   get gaps(): readonly string[] {
     const { notFollowed } = this.givenUp;
     return [
@@ -58,7 +63,10 @@ export class InterleavingCoverage {
     ];
   }
 
-  /** Why not every interleaving with at most one switch was run, or null. `left`: how many are known to be left. */
+  /**
+   * Explains why the required interleavings (those with at most one switch between the requests) did not all run.
+   * Returns null if they did. `left` is the number known to remain.
+   */
   belowFloor(left: number, advice: "--budget" | "explore"): string | null {
     const { cutShortOfFloor } = this.givenUp;
     if (left > 0) {

@@ -11,7 +11,7 @@ import type { Stage } from "../stage.ts";
 import { type CaseTools, InterleavingCase } from "./interleaving-case.ts";
 import type { InterleavingTools } from "./interleaving-tools.ts";
 
-/** An interleaving that began in time may end this much later. */
+/** The grace period for an interleaving that is still running at the deadline. */
 const LAST_MS = 1_000;
 /**
  * How many interleavings a case runs before the next case. Fresh keys get more than used keys, because they reveal most
@@ -48,7 +48,8 @@ export async function runInterleavings(
 export async function schedulerPartsOf(
   waits: Awaited<ReturnType<Stage["running"]["lockWaits"]>>,
 ): Promise<Pick<CaseTools, "catalogueOf" | "blockersOf">> {
-  // Without a catalogue no interleavings are merged, which costs time and hides nothing.
+  // Continue if the database catalogue cannot be read. Equivalent interleavings are then not merged, which is slower
+  // but misses no race.
   const catalogues = await waits.catalogues().catch(() => null);
   const catalogueOf = (database: string) =>
     catalogues === null ? UNKNOWN_CATALOGUE : (catalogues.get(database) ?? EMPTY_CATALOGUE);
@@ -70,7 +71,7 @@ async function advance(
   const stockMs = all.reduce((sum, { lost, coverage }) => sum + (lost?.count ?? 0) * coverage.meanMs, 0);
   const canLose = ({ lost, lacksLostRequests }: InterleavingCase): boolean =>
     lacksLostRequests && (lost?.leadMs ?? 0) + 2 * stockMs < leftMs;
-  // Lost requests are used as soon as their leases end, before their records can expire.
+  // Prefer a case with an interrupted request whose lease has ended, so that it runs before the key's record expires.
   const due = open.find(({ lost }) => lost !== null && lost.count > 0 && lost.readyInMs === 0);
   // Create lost requests early, so that other cases can run while the leases expire.
   const [next] = open

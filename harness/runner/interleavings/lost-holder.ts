@@ -1,6 +1,6 @@
 /**
- * Creates a claim without a holder: the request commits its claim, and then each of its connections is cut at the next
- * statement. So the request cannot release its claim, as if its process had died.
+ * Simulates a process that dies after it has claimed an idempotency key. Once the claim is committed, each connection
+ * of the request is cut at its next statement, so the request cannot release the key.
  */
 import { type HeldSession, mentions, rowsIn, type Step } from "../../store-proxy/held-session.ts";
 import type { Request } from "./scheduled-request.ts";
@@ -10,8 +10,10 @@ const GIVE_UP_MS = 3_000;
 const LOOK_EVERY_MS = 5;
 
 /**
- * `lost`: a connection was cut. `finished`: nothing was left to do after the claim's commit. `unseen`: no commit was
- * recognised as that of a claim.
+ * The result of `loseHolder`:
+ * - `lost`: a connection was cut after the key was claimed.
+ * - `finished`: the request sent no statement after it committed the claim.
+ * - `unseen`: no commit of a claim was recognised.
  */
 export type Loss = "lost" | "finished" | "unseen";
 

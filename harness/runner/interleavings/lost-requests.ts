@@ -1,6 +1,6 @@
 /**
- * A stock of operations whose first request was lost after its claim. It is filled in advance, so that leases end
- * meanwhile.
+ * A queue of operations whose first request was interrupted after it claimed its key. The queue is filled in advance,
+ * so that the leases expire while other work runs.
  */
 import { assumedLeaseMs } from "../../model/run/retry-policy.ts";
 import type { BuiltAttempt } from "../sending/attempt-builder.ts";
@@ -9,7 +9,7 @@ import { loseHolder } from "./lost-holder.ts";
 import type { Request } from "./scheduled-request.ts";
 
 const LEASE_MARGIN_MS = 100;
-/** How long it takes to lose a request and to run its interleaving, at least. */
+/** The minimum time needed to interrupt a request and run its interleaving, excluding the wait for its lease. */
 const WORK_MS = 300;
 
 export class LostRequests {
@@ -28,12 +28,12 @@ export class LostRequests {
     return this.#stock.length;
   }
 
-  /** The time until the first lease ends. */
+  /** The time until the lease of the oldest queued operation expires. */
   get readyInMs(): number {
     return Math.max(0, (this.#stock[0]?.readyAt ?? 0) - performance.now());
   }
 
-  /** The least time from losing a request to the end of its interleaving. */
+  /** The minimum time from interrupting a request to the end of its interleaving, including the wait for its lease. */
   get leadMs(): number {
     return this.#leaseMs + WORK_MS;
   }

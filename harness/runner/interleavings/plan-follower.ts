@@ -1,13 +1,19 @@
-/** Makes the planned moves of an interleaving. It tolerates a few statements more or less, which a cache can cause. */
+/**
+ * Chooses statements ("moves") in the order that an interleaving plans. It tolerates a few extra or missing statements,
+ * which a cache can cause.
+ */
 import { type MoveId, moveWithId, sideOf } from "../../store-proxy/move.ts";
 import type { HeldMove, ScheduledRequest } from "./scheduled-request.ts";
 
 /** The plan is abandoned after more than this many missing moves, because the requests have taken another path. */
 const MISSES_MAX = 4;
-/** A statement that is not among this many next moves counts as unplanned. */
+/** How far ahead to search the plan for a statement. A statement that is not found counts as unplanned. */
 const LOOK_AHEAD = 8;
 
-/** `roughly`: the last move was made, but not all before it. */
+/**
+ * How closely the requests followed the plan. `roughly` means that the last planned statement ran, but some earlier
+ * ones differed.
+ */
 export type Followed = "exactly" | "roughly" | "not";
 
 export class PlanFollower {

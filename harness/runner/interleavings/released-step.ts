@@ -1,4 +1,7 @@
-/** A step that the store is executing. It either ends, or waits for a lock that only another move can release. */
+/**
+ * A statement that the proxy has released to the store. It either finishes, or waits for a lock until another statement
+ * is released.
+ */
 
 import { sessionsOf } from "../../environment/databases/lock-waits.ts";
 import type { StepResult } from "../../store-proxy/held-session.ts";
@@ -6,10 +9,11 @@ import type { StoreProxy } from "../../store-proxy/store-proxy.ts";
 import type { HeldMove } from "./scheduled-request.ts";
 
 /**
- * The database is asked about locks after this time: soon if a wait is likely, and otherwise later, as a precaution.
+ * How long to wait before asking the database whether a statement is blocked. The wait is shorter if a lock conflict is
+ * likely.
  */
 const PAUSE_MS = { likely: 1, unlikely: 25, max: 50 };
-/** A store that cannot report lock waits responds within this time, unless the statement waits for a lock. */
+/** If a store cannot report lock waits, a statement that takes longer than this is assumed to wait for a lock. */
 const UNTOLD_MS = 200;
 
 export interface LockOptions {
@@ -66,7 +70,7 @@ export class ReleasedStep {
    * wait for `pid`.
    */
   async #isBlocked(pid: number, database: string, behind: readonly number[]): Promise<boolean> {
-    // The database ends a deadlock by itself.
+    // Do not count a deadlock as blocked, because the database resolves it itself.
     if (behind.includes(pid) || this.result !== null) return false;
     for (const blocker of await this.#options.blockersOf(pid, database)) {
       if (sessionsOf(this.#storeProxies, database, [blocker]).some(({ session }) => session.isPaused)) return true;

@@ -1,10 +1,10 @@
-/** What the scheduler has learned about a pair of requests. It saves the waits that earlier interleavings did not need. */
+/** Remembers how a pair of requests behaved in earlier interleavings, so that the scheduler can skip needless waits. */
 
 /** After a move has been seen this often, the scheduler assumes that it knows what follows the move. */
 const SIGHTINGS = 2;
 /**
- * How long the scheduler waits for further statements: after an unknown response, and after one that statements can
- * follow.
+ * How long to wait for further statements after a store response. `unknown` applies to a statement that has rarely been
+ * seen, and `several` to one that several statements can follow.
  */
 const WAIT_MS = { unknown: 8, several: 3 };
 
@@ -19,7 +19,10 @@ export class RequestHabits {
   readonly #sightings = new Map<string, number>();
   readonly #several = new Set<string>();
 
-  /** How long to wait for statements that come in parallel, or after the HTTP response. `cause`: the name of a move. */
+  /**
+   * Returns how long to wait after the statement named `cause`. Further statements may come in parallel, or after the
+   * HTTP response.
+   */
   waitMsAfter(cause: string): number {
     const sightings = (this.#sightings.get(cause) ?? 0) + 1;
     this.#sightings.set(cause, sightings);
@@ -27,7 +30,10 @@ export class RequestHabits {
     return this.#several.has(cause) ? WAIT_MS.several : 0;
   }
 
-  /** The response to this move made the request do more than one thing. */
+  /**
+   * Records that the request sent several statements, or a statement and its HTTP response, after the statement named
+   * `cause`.
+   */
   noteSeveralAfter(cause: string): void {
     this.#several.add(cause);
   }

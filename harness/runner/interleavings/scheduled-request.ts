@@ -1,4 +1,7 @@
-/** One of the two requests of an interleaving: its held steps, and what caused each of them. */
+/**
+ * Tracks one of the two requests of an interleaving: the statements that the proxy holds for it, and the store response
+ * that triggered each.
+ */
 
 import type { Side } from "../../model/run/interleaving.ts";
 import { accessOf, asOneName } from "../../store-proxy/access.ts";
@@ -23,17 +26,17 @@ export interface HeldMove extends Move {
 export interface RequestOptions {
   readonly catalogueOf: (database: string) => Catalogue;
   readonly habits: RequestHabits;
-  /** No statement is held after this time, on the clock of `performance.now()`. */
+  /** The `performance.now()` time after which the proxy stops holding statements. */
   readonly until: number;
   /** How long to wait for a statement. Set for commands, which need time to start. Default: `AWAY_MS`. */
   readonly awayMs?: number;
 }
 
-/** A request that sends nothing for this long is busy with other work. */
+/** How long to wait for a request's next statement before assuming that the request is busy with other work. */
 const AWAY_MS = 1_500;
-/** Limit for a statement that is expected, such as one whose connection is still being opened. */
+/** How long to wait for an expected statement, such as one whose connection is still being opened. */
 const DUE_MS = 250;
-/** Time for a request to react to a response while it holds other statements. */
+/** How long to wait for a request to react to a store response while other statements of that request are pending. */
 const REACTION_MS = 3;
 
 export class ScheduledRequest implements Disposable {
@@ -57,7 +60,7 @@ export class ScheduledRequest implements Disposable {
   #isIdle = false;
   readonly #madeMoves: () => number;
 
-  /** `madeMoves`: how many moves both requests have made. */
+  /** `madeMoves` returns the number of statements released so far for both requests. */
   constructor(side: Side, proxy: StoreProxy, options: RequestOptions, madeMoves: () => number) {
     this.side = side;
     this.proxy = proxy;
@@ -81,7 +84,10 @@ export class ScheduledRequest implements Disposable {
     this.wake();
   }
 
-  /** Passes on the response of the store. Returns false if the proxy holds a further part of the same command. */
+  /**
+   * Forwards the store's response to the service. Returns false if the proxy still holds another part of the same
+   * command.
+   */
   deliver({ step: { session }, name, arrival }: HeldMove, hasOnlyLocked: boolean): boolean {
     // Register the statements that have already arrived, because this response did not cause them.
     void this.ready;

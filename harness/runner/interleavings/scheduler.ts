@@ -13,13 +13,14 @@ import { type Followed, PlanFollower } from "./plan-follower.ts";
 import { type LockOptions, ReleasedStep } from "./released-step.ts";
 import { type HeldMove, type Request, type RequestOptions, ScheduledRequest } from "./scheduled-request.ts";
 
-/** Limit that stops two requests that never end. */
+/** The most statements to release in one interleaving, in case the requests never end. */
 const STEPS_MAX = 10_000;
 const IDLE_MS = 2;
 
 /**
- * `sides` is how earlier releases stored an interleaving: the side that continued wherever both could. They did not
- * split batches, and released parallel statements as they arrived.
+ * The order in which to release statements. `sides` is the format in files from older versions: it names the request
+ * that continued wherever both could. With that format, batches are not split, and parallel statements are released in
+ * arrival order.
  */
 export type Schedule = { readonly moves: readonly MoveId[] } | { readonly sides: readonly Side[] };
 
@@ -29,7 +30,7 @@ export interface TimedStep extends FinishedStep, Pick<Step, "publishes" | "whole
   readonly hasWaited: boolean;
   /** How long the step had been held when its request ended without it. Zero if the request waited for the step. */
   readonly leftAfterMs: number;
-  /** When the store had responded. */
+  /** The time of the store's response. */
   readonly at: Micros;
   /** The time from the step's arrival at the proxy until the store's response. */
   readonly heldMs: number;
@@ -40,17 +41,21 @@ export interface Scheduled {
   readonly moves: readonly MadeMove[];
   /** The steps, in the order in which they ended. */
   readonly steps: readonly TimedStep[];
-  /** How many moves were made while the plan lasted. */
+  /** The number of statements released by following the plan. The scheduler chose the later ones itself. */
   readonly planned: number;
   readonly followed: Followed;
-  /** The time ran out while both requests had statements left, and they continued by themselves. */
+  /**
+   * True if the time ran out while both requests had statements left. Those statements ran in an uncontrolled order.
+   */
   readonly isCutShort: boolean;
   /** False if at least one request finished without the scheduler's control. */
   readonly isHeldToEnd: boolean;
 }
 
 export interface SchedulerOptions extends RequestOptions, LockOptions {
-  /** Can this move run before the other moves of its request without hiding a race? */
+  /**
+   * Whether this statement can be released before the other pending statements of its request without hiding a race.
+   */
   readonly isHarmless: (move: Move) => boolean;
   readonly now: () => Micros;
   readonly signal: AbortSignal;
@@ -89,12 +94,12 @@ class Scheduler {
   readonly #plannedSides: readonly Side[] | null;
   readonly #options: SchedulerOptions;
   readonly #steps: TimedStep[] = [];
-  /** How often both requests could continue. */
+  /** The number of times that both requests had a statement ready. It is the index into `#plannedSides`. */
   #choices = 0;
   readonly #blocked = new Set<ReleasedStep>();
   /** Requests that got a response of a store, and may not have reacted yet. */
   readonly #unsettled = new Set<ScheduledRequest>();
-  /** Did the last step end a transaction or fail, so that another statement may have got its lock? */
+  /** True if the last statement ended a transaction or failed. A blocked statement may then have got its lock. */
   #mayHaveWoken = false;
 
   constructor(
@@ -153,7 +158,7 @@ class Scheduler {
   }
 
   async #make(move: HeldMove, polling: Side | null): Promise<void> {
-    // The session may have ended while the scheduler waited.
+    // Skip a statement that is no longer held. Its session may have ended while the scheduler waited.
     if (move.step.session.held !== move.step) return;
     if (this.#isChoice(polling)) this.#choices += 1;
     const made: Made = { ...move, polling, woken: [] };

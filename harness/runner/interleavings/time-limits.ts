@@ -1,6 +1,6 @@
 /**
- * Did a request of an interleaving time out because the store proxy held it? Then its error says nothing about the
- * service.
+ * Detects a request that timed out because the store proxy held its statements. Such an error is not the service's
+ * fault.
  */
 import type { TimedStep } from "./scheduler.ts";
 
@@ -13,7 +13,10 @@ const TIME_LIMITS = /^error (55P03|57014|25P03|25P04|57P05|40P01|1205|1213|1969|
  * The shortest common client-side timeout for a transaction. Such a timeout sends no message that the proxy could see.
  */
 const TRANSACTION_MS = 1_000;
-/** If a request ends sooner than this after it has sent a statement, it did not wait for that statement. */
+/**
+ * A request that ends while a statement is held counts as timed out only if it waited at least this long for the
+ * statement.
+ */
 const STATEMENT_MS = 100;
 
 type Made = Pick<TimedStep, "statement" | "result" | "heldMs" | "leftAfterMs">;

@@ -14,7 +14,7 @@ const RESERVE = { factor: 1.5, requests: 300 };
  */
 const PAGES = { least: 400, perObject: 0.5 };
 
-/** `planned`: the requests in the plans of the scenarios. */
+/** Computes the request limits. `planned` is the number of requests in the scenarios' plans. */
 export function boundOf({ objectsMax, list }: Remote, planned: number): Bound {
   const writes = objectsMax ?? 100 * Math.ceil((RESERVE.factor * planned + RESERVE.requests) / 100);
   return { writes, reads: list === undefined ? 0 : PAGES.least + Math.ceil(PAGES.perObject * writes) };

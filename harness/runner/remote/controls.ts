@@ -1,4 +1,7 @@
-/** Plain requests with new keys, which show how a rate limit treats a request that nothing else could refuse. */
+/**
+ * Sends control requests: valid requests with new keys. Only a rate limit should refuse them, so they show how the
+ * limit behaves.
+ */
 import { burst } from "../../burst/burst.ts";
 import { AttemptBuilder, type BuiltAttempt } from "../sending/attempt-builder.ts";
 import type { StageParts } from "../stage-parts.ts";
@@ -12,7 +15,7 @@ export class Controls {
     this.#meter = meter;
   }
 
-  /** Requests of the same operation and user as this write. Equal names get the same key. */
+  /** Builds one request per name, with the endpoint and user of the given write. Equal names get the same key. */
   async build(stage: StageParts, { attempt: { endpoint, caller } }: Write, names: readonly string[]) {
     this.#count += 1;
     const builder = new AttemptBuilder(stage, `rate-limit-${this.#count}`);
@@ -21,7 +24,10 @@ export class Controls {
     return plans.map((plan) => builder.build(plan));
   }
 
-  /** Waits for the meter, and sends them together. `isAlone`: no other request is sent shortly before or meanwhile. */
+  /**
+   * Waits until the rate limit allows the requests, and sends them together. With `isAlone`, no other request is sent
+   * shortly before or with them.
+   */
   async send(stage: StageParts, built: readonly BuiltAttempt[], isAlone = false): Promise<readonly Write[]> {
     const attempts = built.map(({ attempt }) => attempt);
     const writes = await this.#meter.admit(attempts, stage.signal, isAlone);

@@ -30,7 +30,10 @@ interface Listed {
   idAt?: string;
   /** The ids of the listed rows that this run created. */
   readonly ids: Set<string>;
-  /** The requests of a load or a bench, which do not pass the meter. Left out unless the rows lack a marker. */
+  /**
+   * The requests of a load test or benchmark, which `Meter` does not record. Set only if the listed rows contain no
+   * `${operation}` value.
+   */
   traffic?: Write[];
 }
 

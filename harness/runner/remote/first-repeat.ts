@@ -1,4 +1,7 @@
-/** What one clean repeat shows about the replays of a service at `--url`: its way to say "already done", and its trace ids. */
+/**
+ * Learns from one fault-free retry how a service at `--url` responds to retries: how it reports "already done", and
+ * which fields are trace ids.
+ */
 import { parseJson } from "../../core/json.ts";
 import { leavesOf } from "../../core/leaves.ts";
 import { sameSteadyBody, valuesIn } from "../../model/run/response-values.ts";
@@ -22,15 +25,16 @@ import { isServed } from "./limit-refusals.ts";
 
 export interface FirstRequests {
   readonly plain: Sent;
-  /** The plain request again, after its response. */
+  /** A retry of `plain`, sent after `plain` got its response. */
   readonly repeat: Sent;
-  /** A success with another key. */
+  /** A successful request with a different key. */
   readonly other: Sent;
 }
 
 /**
- * `neutral` promises no status for a replay, so a 409 after a success means "already done". It must come for a second key
- * too, and must not ask the client to wait. `repeatLater` repeats that key after a pause.
+ * Learns whether a 409 to a retry of a successful request means "already done". Applies only to the `neutral` contract,
+ * which promises no status for retries. A second key must also get a 409 that does not ask the client to wait.
+ * `repeatLater` retries that second key after a pause.
  */
 export async function withAlreadyDone(
   target: Target,
@@ -51,7 +55,10 @@ function finalConflict({ outcome }: Sent): Responded | undefined {
   return outcome.kind === "responded" && outcome.status === 409 && !saysInProgress(outcome) ? outcome : undefined;
 }
 
-/** Its error code, and then its fixed texts, the longest first. Other conflicts must not count as a success. */
+/**
+ * Lists patterns that identify this 409, so that other conflicts do not count as a success. The error code comes first,
+ * then the fixed texts of the body, longest first.
+ */
 function patternsOf(refusal: Responded): readonly ResponsePattern[] {
   const texts = leavesOf(parseJson(refusal.body.text)).flatMap(({ pointer, value }) =>
     typeof value === "string" && /^\D{1,120}$/.test(value) ? { status: refusal.status, pointer, value } : [],
@@ -60,12 +67,14 @@ function patternsOf(refusal: Responded): readonly ResponsePattern[] {
 }
 
 /**
- * Makes the trace ids volatile. `row`: that of the other request in the list. Without it, nothing shows what a value
- * names. So a value that is called like the id of an object still counts, and a promise of equal bytes stays whole.
+ * Adds trace id fields to `volatile`, the fields that may differ in a replay. `row` is the list row of the `other`
+ * request, and shows which ids are stored. Without a row, fields named like object ids are still compared, and so are
+ * all fields if the contract promises identical bytes.
  */
 export function withTraceIds(target: Target, { plain, repeat, other }: FirstRequests, row: unknown): Lesson {
   const { volatile = [], body } = target.contract.replay;
-  // A service that executes each request changes all its ids.
+  // Find the ids that the retry kept. If all ids changed, the service executed the retry again, so they are not trace
+  // ids.
   const staying = idPointers(plain, other).filter((pointer) => idIn(plain, pointer) === idIn(repeat, pointer));
   const stored = leavesOf(row).map(({ value }) => String(value));
   const isStored = (value: string): boolean =>
@@ -88,7 +97,10 @@ export function withTraceIds(target: Target, { plain, repeat, other }: FirstRequ
   };
 }
 
-/** A flag such as `replayed`, or an amount that a replay gets wrong, is the same in two first responses. */
+/**
+ * Whether the field differs in every response. This excludes a flag such as `replayed` and an amount that a replay gets
+ * wrong, because those are equal in the two first responses.
+ */
 function isNewEachTime(field: string, all: readonly Sent[]): boolean {
   return new Set(bodiesOf(all).map((body) => valuesIn(body).get(field))).size === all.length;
 }

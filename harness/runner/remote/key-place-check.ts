@@ -1,4 +1,7 @@
-/** Stops a run early if the service takes two requests with different keys for one. No scenario could then test a key. */
+/**
+ * Stops a run early if the service treats two requests with different keys as the same operation. No scenario could
+ * then test a key.
+ */
 import { randomUUID } from "node:crypto";
 import { Failure } from "../../core/fail.ts";
 import { leavesOf } from "../../core/leaves.ts";
@@ -12,13 +15,13 @@ import type { Send } from "./learn-list.ts";
 import { bodyOf, withField } from "./request-fields.ts";
 
 const UUID = /[\da-f]{8}(-?[\da-f]{4}){3}-?[\da-f]{12}/i;
-/** Each costs a request. */
+/** The most body fields to try as the real key. Each try costs a request. */
 const CANDIDATES_MAX = 3;
 
 export const FIXED_VALUE_ADVICE =
   "If a value of the request is its key, write ${key} in its place. If a value must be unique, such as a reference, write ${operation}. If the request uses up an object, such as a quote, create one for each request with `setup` in a target file";
 
-/** Throws a `not-ready` failure with the advice. */
+/** Throws a `not-ready` failure with advice if requests with different keys get the same object. */
 export async function checkKeyPlace(stage: Stage, send: Send, { plain, repeat, other }: FirstRequests): Promise<void> {
   const { target } = stage;
   const [first, again] = [valuesOf(plain), valuesOf(repeat)];
@@ -32,7 +35,8 @@ export async function checkKeyPlace(stage: Stage, send: Send, { plain, repeat, o
   const hasOwnId = steady.some(([field, value]) => ID_NAME.test(field) && !words.has(value));
   if (!hasOwnId || !isReplay(other) || headOf(target, other) !== headOf(target, repeat)) return;
   const found = `${target.file.name}: two requests with different keys got the same object`;
-  // If the repeat differs from the first response, the service may have executed each of the three.
+  // Only an identical response to the retry proves a replay. Otherwise the service may have executed all three
+  // requests.
   const isExact = steady.length === first.size;
   for (const [place, changed] of candidatesIn(target).slice(0, CANDIDATES_MAX)) {
     const sent = await send(changed, `key-in-${place}`);
@@ -46,7 +50,8 @@ export async function checkKeyPlace(stage: Stage, send: Send, { plain, repeat, o
         `${found}, and another UUID in ${place} got a new one. If that is the key, write \${key} in place of that UUID`,
       );
   }
-  // A list shows what each request has done, and its marker makes the bodies differ.
+  // Do not stop a run with `--effects`. Its list shows each request's effect, and its `${operation}` value makes each
+  // body unique.
   if (isExact && target.remote?.list === undefined) throw new Failure("not-ready", `${found}. ${FIXED_VALUE_ADVICE}`);
 }
 
@@ -54,13 +59,16 @@ function valuesOf({ outcome }: Sent): ReadonlyMap<string, string> {
   return outcome.kind === "responded" ? valuesIn(outcome.body) : new Map();
 }
 
-/** What tells a replay from a new operation beside the body. */
+/** Joins the status and the headers that can distinguish a replay from a new operation. */
 function headOf({ contract }: Target, { outcome }: Sent): string {
   const names = ["location", contract.replay.marker?.header.toLowerCase() ?? ""];
   return outcome.kind === "responded" ? [outcome.status, ...names.map((name) => outcome.headers[name])].join() : "";
 }
 
-/** The target with a new UUID in one field of its body. A random one names no object of anybody. */
+/**
+ * Returns a copy of the target for each body field with a UUID, with that UUID replaced. A random UUID cannot refer to
+ * an existing object.
+ */
 function candidatesIn(target: Target): readonly (readonly [place: string, changed: Target])[] {
   return leavesOf(bodyOf(target))
     .filter(({ value }) => UUID.test(String(value)))

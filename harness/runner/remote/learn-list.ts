@@ -1,7 +1,7 @@
 /**
- * Turns `--effects` into the effects of a target. It finds the row of a plain request by the id in its response, and
- * then a field of the request that carries a marker into the row. The marker tells the objects of this run from equal
- * ones of other clients, and shows a duplicate that no response names.
+ * Learns how to read effects from the list endpoint of `--effects`. It finds a request's row by the id in its response.
+ * Then it looks for a request field that copies a unique marker into the row. The marker separates this run's objects
+ * from those of other clients, and reveals duplicates whose id is in no response.
  */
 
 import { randomInt } from "node:crypto";
@@ -34,7 +34,7 @@ export interface Lesson {
   readonly notes: readonly string[];
 }
 
-/** Sends the request of this target as the operation with this name. */
+/** Sends the request that `target` describes. `operation` names the operation, and so determines its key. */
 export type Send = (target: Target, operation: string) => Promise<Sent>;
 
 interface Setting {
@@ -181,7 +181,7 @@ function withEffects(
   const meter = meterOf(given);
   const listed = meter && listedOf(meter);
   if (listed && id) listed.idAt = id.inResponse;
-  // The judge cannot compare a number that has more digits than JSON keeps.
+  // Do not compare numeric ids with 16 or more digits, because JSON parsing can round them.
   const isComparable = !/^\d{16,}$/.test(textOf(valueAt(list.firstRow, idAt)));
   const [, inBody] = (isComparable && /^\/body(\/.*)/.exec(id?.inResponse ?? "")) || [];
   followList(effects, list, (rows) => {

@@ -92,7 +92,7 @@ async function withOutcome(stage: Stage, send: Send, plain: Sent): Promise<Targe
   let accepted = stage.target;
   for (const field of outcomeCandidates(stage.target)) {
     const { pointer, value } = field;
-    // A run also changes all fields at once, so each is tried together with those before it.
+    // Change this field together with the fields accepted so far, because a scenario later changes them all at once.
     const changed = withField(accepted, field);
     const sent = await send(changed, pointer);
     if (!isSuccess(stage, sent)) continue;

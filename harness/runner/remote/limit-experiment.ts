@@ -1,7 +1,7 @@
 /**
- * Finds out whether a refusal other than 429 comes from a rate limit: a request with a new key gets the same refusal in a
- * crowd, and succeeds when it is sent again after a pause. The refused attempt itself waits for the result, so that a
- * refusal which is about its key or its payload reaches the judge unchanged.
+ * Tests whether an error other than 429 comes from a rate limit. It does if a request with a new key gets the same
+ * error in a burst, and succeeds after a pause. The original request is not retried before the result is known, so an
+ * error about its key or payload is judged unchanged.
  */
 import { retryAfterMs } from "../../model/run/retry-policy.ts";
 import type { Outcome } from "../../model/target/operation.ts";
@@ -11,11 +11,20 @@ import type { Controls } from "./controls.ts";
 import { isLikelyLimit, isServed, kindOf, maySignalLimit, namesLimit } from "./limit-refusals.ts";
 import { hasRival, type Meter, type Write } from "./meter.ts";
 
-/** The controls of one experiment. `share`: of the writes that the cap has left. */
+/**
+ * Limits for the number of control requests (valid requests with new keys) in one experiment. `share` is a fraction of
+ * the writes that the run may still send.
+ */
 const CONTROLS = { least: 2, most: 100, share: 1 / 6 };
-/** The window of a limit may end just before the controls arrive, so a kind of refusal gets a second experiment. */
+/**
+ * The most experiments per kind of error. The first can miss a rate limit whose window resets right before the test
+ * requests arrive.
+ */
 const TRIES = 2;
-/** Together they outlast a limit of one minute. An unlikely limit gets only the first two. */
+/**
+ * The pauses before retrying a refused test request. Their sum exceeds a one-minute rate window. Only the first two are
+ * used if a rate limit is unlikely.
+ */
 const PAUSES_MS = [1_000, 3_000, 12_000, 45_000];
 const RETRY_AFTER_MS_MAX = 65_000;
 const SECOND_MS = 1_000;
@@ -29,7 +38,7 @@ interface Trial {
 export class LimitExperiment {
   readonly #meter: Meter;
   readonly #controls: Controls;
-  /** By the kind of refusal. */
+  /** The latest experiment for each kind of error response, keyed by `kindOf`. */
   readonly #trials = new Map<string, Trial>();
 
   constructor(meter: Meter, controls: Controls) {
@@ -37,7 +46,10 @@ export class LimitExperiment {
     this.#controls = controls;
   }
 
-  /** Starts the experiment at once, while the limit is still reached. False: this response needs none. */
+  /**
+   * Starts an experiment at once, while the rate limit still applies. Returns false if this response needs no
+   * experiment.
+   */
   begin(stage: StageParts, write: Write): boolean {
     const { outcome } = write;
     if (outcome === undefined || !maySignalLimit(outcome)) return false;
@@ -48,18 +60,21 @@ export class LimitExperiment {
       trial.isOver = true;
     });
     const trial: Trial = { tries: tries + 1, done, isOver: false };
-    // The caller of `ended` gets the error.
+    // Avoid an unhandled rejection. The caller of `ended` gets the error.
     done.catch(() => undefined);
     this.#trials.set(kindOf(outcome), trial);
     return true;
   }
 
-  /** Afterwards, the ticket of the write says whether a rate limit has refused it. */
+  /**
+   * Waits for the experiment on this write's error. Afterwards, `ticket.isRefused` tells whether a rate limit caused
+   * the error.
+   */
   async ended({ outcome }: Write): Promise<void> {
     await this.#trials.get(kindOf(outcome))?.done;
   }
 
-  /** Its experiment has not reached its end, such as at the cap. */
+  /** Whether the experiment on this error is unfinished, for example because the run reached `--max-objects`. */
   isUndecided(outcome: Outcome): boolean {
     return this.#trials.get(kindOf(outcome))?.isOver === false;
   }
@@ -89,7 +104,10 @@ export class LimitExperiment {
     }
   }
 
-  /** Sends growing bursts, until they are as many requests as came in the second before the refusal. */
+  /**
+   * Sends growing bursts with new keys, and returns a request that gets the same error as `like`. Stops after about as
+   * many requests as were sent in the second before that error.
+   */
   async #refusedControl(stage: StageParts, like: Write): Promise<BuiltAttempt | undefined> {
     const { writes, writesLeft } = this.#meter;
     const recent = writes.filter(({ ticket }) => ticket.sentAt > like.ticket.sentAt - SECOND_MS).length;

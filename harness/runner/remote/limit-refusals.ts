@@ -9,7 +9,7 @@ const SUSPECT_STATUSES = [400, 403, 418, 420, 503, 509, 529];
 const LIMIT_WORDS = /throttl|rate.?(limit|exceeded)|too.?many.?(requests|calls)|slow.?down|request.?limit/i;
 
 export class LimitRefusals {
-  /** The status of each kind of refusal. */
+  /** Maps each known rate limit response (see `kindOf`) to its HTTP status. */
   readonly #known = new Map<string, number>();
 
   get statuses(): number[] {
@@ -26,23 +26,26 @@ export class LimitRefusals {
   }
 }
 
-/** Whether the refusal is worth an experiment. */
+/** Whether the status or body of this response could come from a rate limit. */
 export function maySignalLimit(outcome: Outcome | undefined): boolean {
   return SUSPECT_STATUSES.includes(statusOf(outcome)) || namesLimit(outcome);
 }
 
-/** Most responses with 400 mean an invalid request, so they get a cheaper experiment. */
+/**
+ * Like `maySignalLimit`, but excludes a 400 that mentions no limit. A 400 usually means an invalid request, so it gets
+ * a cheaper test.
+ */
 export function isLikelyLimit(outcome: Outcome | undefined): boolean {
   return namesLimit(outcome) || (maySignalLimit(outcome) && statusOf(outcome) !== 400);
 }
 
 export function namesLimit(outcome: Outcome | undefined): boolean {
   if (outcome?.kind !== "responded" || statusOf(outcome) < 400) return false;
-  // Every response may have a field such as `throttleStatus`, so the names of fields do not count.
+  // Remove JSON field names before matching, because any response may have a field such as `throttleStatus`.
   return LIMIT_WORDS.test(outcome.body.text.replaceAll(/"[\w-]+"\s*:/g, ""));
 }
 
-/** The status and the body, without what differs between two equal refusals, such as ids and times. */
+/** Builds a key that groups equal error responses: the status and the words of the body, without ids and times. */
 export function kindOf(outcome: Outcome | undefined): string {
   const words = outcome?.kind === "responded" ? outcome.body.text.split(/[^\w-]+/) : [];
   return [
@@ -51,7 +54,7 @@ export function kindOf(outcome: Outcome | undefined): string {
   ].join(" ");
 }
 
-/** 0: there was no response. */
+/** Returns 0 if there was no response. */
 export function statusOf(outcome: Outcome | undefined): number {
   return outcome?.kind === "responded" ? meantStatus(outcome) : 0;
 }

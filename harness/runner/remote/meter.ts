@@ -43,7 +43,10 @@ export class Spent extends Failure {
   }
 }
 
-/** Without `Retry-After`, a pause is as long as the request has waited so far, within these limits. */
+/**
+ * Limits for the pause after a 429 without `Retry-After`. Within them, the pause equals the time that the request has
+ * waited so far.
+ */
 const PAUSE_MS = { least: 1_000, most: 16_000 };
 /** The longest total wait after a 429. It lets a per-minute rate limit reset twice. */
 const PATIENCE_MS = 130_000;
@@ -127,7 +130,7 @@ export class Meter {
       );
   }
 
-  /** The rate limit has refused this request. Only the first refusal of a request says something about the rate. */
+  /** Counts a request that the rate limit refused. Only the first refusal of a request lowers the sending rate. */
   noteThrottled(ticket: Ticket, isFirst: boolean): void {
     this.#throttled.add(ticket);
     if (isFirst) this.pace.slowDown(ticket);

@@ -1,4 +1,4 @@
-/** Sends attempts through the meter of a service that Idemproof did not start. */
+/** Sends requests to a service that Idemproof did not start. `Meter` limits their rate and their total number. */
 
 import type { Completion } from "../../burst/burst.ts";
 import type { Attempt, Outcome } from "../../model/target/operation.ts";

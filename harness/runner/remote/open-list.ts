@@ -49,7 +49,7 @@ export function listHeaders({ target }: Stage): Record<string, string> {
   return Object.fromEntries(Object.entries(headers).filter(([name]) => !/^content-/i.test(name)));
 }
 
-/** Turns the errors of the list into failures that the user can correct. */
+/** Runs `work`, and turns its errors into `not-ready` failures that name the `effects` setting to correct. */
 export async function onList<Value>({ target, signal, secrets }: Stage, work: () => Promise<Value>): Promise<Value> {
   try {
     return await work();

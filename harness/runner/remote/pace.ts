@@ -21,14 +21,16 @@ const LOOK_EVERY_MS = 10;
  * from then.
  */
 const ARRIVAL_MS = 400;
-/** A race needs two requests. A lower limit makes the window longer instead. */
+/** The smallest burst, because a race needs two requests. To lower the rate further, the time window grows instead. */
 const BURST_MIN = 2;
 const WINDOW_MS_MAX = 8_000;
 /** A limit that allows no burst, as nginx by default, also needs a gap between requests. It applies up to this rate. */
 const SPACED = { requests: 4, gapMs: 250 };
 /** After a 429, the rate drops to this share of what the service has served. */
 const SLOWER = 0.7;
-/** After so many requests without a 429, the rate grows by a tenth. One stray 429 must not slow a whole run. */
+/**
+ * After this many requests without a 429, the rate grows by a tenth, so that a single 429 does not slow the whole run.
+ */
 const FASTER_AFTER = 40;
 /**
  * Until the service has served `PROVED_RATE` requests in a second, at most `requests` from the last `ms` may be in

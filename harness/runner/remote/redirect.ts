@@ -1,4 +1,7 @@
-/** The redirect that the request of `--url` gets. It is never followed to another host, which would get the credentials. */
+/**
+ * Handles a redirect in response to the `--url` request. It never follows one to another host, which would receive the
+ * credentials.
+ */
 import { redacted } from "../../model/target/secrets.ts";
 import type { Target } from "../../model/target/target.ts";
 import type { Sent } from "../calibration/plain-request.ts";
@@ -6,10 +9,13 @@ import type { Stage } from "../stage.ts";
 import { statusOf } from "./limit-refusals.ts";
 import { MARKER, operationOf, withOperation } from "./request-fields.ts";
 
-/** After the others, curl sends no body. */
+/** The redirect statuses that keep the request body. After any other redirect, curl drops the body. */
 const REPEAT_THE_REQUEST = [307, 308];
 
-/** With `-L`: the target with the path that the redirect names. Undefined: there is none to follow. */
+/**
+ * Returns the target with the redirect's path, if curl's `-L` was given. Returns undefined if there is no redirect to
+ * follow.
+ */
 export function redirectedTarget({ target }: Stage, sent: Sent): Target | undefined {
   const to = locationOf(sent);
   const isRepeated = REPEAT_THE_REQUEST.includes(statusOf(sent.outcome));
@@ -19,7 +25,7 @@ export function redirectedTarget({ target }: Stage, sent: Sent): Target | undefi
   return withOperation(target, { request: { ...operationOf(target).request, path } });
 }
 
-/** Undefined: the response is no redirect. */
+/** Tells the user what to do about a redirect. Returns undefined for any other response. */
 export function redirectAdvice({ secrets }: Stage, sent: Sent): string | undefined {
   const [to, status] = [locationOf(sent), statusOf(sent.outcome)];
   if (!to) return undefined;

@@ -12,7 +12,7 @@ import { isSecretName } from "../../model/target/secrets.ts";
 import type { Target, TargetOperation } from "../../model/target/target.ts";
 import { ID_NAME } from "../../probes/list/page.ts";
 
-/** The name of the only operation. */
+/** The name of the single operation of a `--url` run. */
 export const ENDPOINT = "request";
 export const MARKER = "${operation}";
 export const AMOUNT = /amount|price|total|cents|money/i;

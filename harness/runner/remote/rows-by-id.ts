@@ -15,7 +15,7 @@ import { hasRival, type Write } from "./meter.ts";
 
 export interface Likeness {
   readonly id: { readonly inResponse: string; readonly inRow: string };
-  /** The fields in which a row repeats the request. */
+  /** The fields of a list row whose values were copied from the request. */
   readonly echoed: readonly Leaf[];
   /** The amount that only this run sends, and its pointer in a row. */
   readonly tag?: Leaf;
@@ -27,7 +27,7 @@ type Owned = { operation: string | undefined };
 
 /** How far the run's unique amount is below the user's amount. A run also sends amounts close to its unique one. */
 export const TAG_DISTANCE = { least: 5, most: 95 };
-/** Other scenarios may put so many rows between a row and its duplicate. */
+/** The number of rows that concurrent scenarios may create between a row and its duplicate. */
 const NEAR_ROWS = 12;
 
 /**
@@ -79,7 +79,7 @@ function giveToNeighbours(
     return first ? { operation, at, spare: later.length, hasRaced: hasRival(first, later) } : [];
   });
   for (const twin of twins) {
-    // Of two neighbours, the earlier one is the original.
+    // Subtract 0.5, so that the earlier of two equally near rows is chosen as the original.
     const place = rows.indexOf(twin) - 0.5;
     const distanceOf = ({ at, hasRaced }: (typeof named)[number]) => Math.abs(place - at) + (hasRaced ? 0 : NEAR_ROWS);
     const [nearest] = named.filter(({ spare }) => spare > 0).sort((one, other) => distanceOf(one) - distanceOf(other));
@@ -88,7 +88,7 @@ function giveToNeighbours(
   }
 }
 
-/** The fields of a row that have a value of the request. */
+/** Finds the fields of a row that have the same name and value as a field of the request. */
 export function echoedIn(row: unknown, request: unknown, idAt: string): readonly Leaf[] {
   const sent = new Set(leavesOf(request).map(({ pointer, value }) => `${pointer.split("/").at(-1)} ${value}`));
   return leavesOf(row).filter(

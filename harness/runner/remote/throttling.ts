@@ -14,7 +14,10 @@ import { LimitExperiment } from "./limit-experiment.ts";
 import { kindOf, statusOf } from "./limit-refusals.ts";
 import { hasRival, type Meter, type Write } from "./meter.ts";
 
-/** A key has a stored 429 if it is refused so often in a row while a new key right after it is served. */
+/**
+ * The service is assumed to store a 429 as a key's response if that key is refused this many times in a row, while a
+ * new key succeeds right after each refusal.
+ */
 const CONTROLS = 2;
 /** Control requests begin at this try, because earlier refusals are normal for a rate limit. */
 const CONTROL_FROM_TRY = 3;
@@ -22,7 +25,7 @@ const CONTROL_FROM_TRY = 3;
 class Throttling {
   readonly #meter: Meter;
   #experiment: Promise<void> | undefined;
-  /** The words of the 429 that a duplicate in flight gets. */
+  /** Identifies (see `kindOf`) the 429 response that the service sends to concurrent duplicates, if it does so. */
   #conflict: string | undefined;
   #storesRefusals = false;
   readonly #controls: Controls;
@@ -42,7 +45,7 @@ class Throttling {
     };
   }
 
-  /** Waits for the requests that are being sent again now. Resolves to whether there were any. */
+  /** Waits for the throttled requests that are being retried. Resolves to true if there were any. */
   async settled(): Promise<boolean> {
     return (await Promise.allSettled(this.#waits)).length > 0;
   }

@@ -1,4 +1,7 @@
-/** Spends `--max-objects` on the scenarios that find most, and fits a run to `--rate-limit`. */
+/**
+ * Fits a run to `--max-objects` and `--rate-limit`. The scenarios that find the most defects get the allowed objects
+ * first.
+ */
 
 import { requestsIn } from "../../model/run/recipe.ts";
 import type { Plan, Scenario, Step } from "../../model/run/scenario.ts";
@@ -11,7 +14,9 @@ import { meterOf } from "./meter.ts";
 /** A run does not pass if `--max-objects` is too low for this scenario. */
 export const RACE = "duplicates-at-once";
 
-/** One scenario for each column of the scorecard, and then those that cost least for what they find. */
+/**
+ * The scenarios to run first: one for each column of the scorecard, then those that find the most defects per request.
+ */
 const FIRST = [
   RACE,
   "retry-after-answer",
@@ -42,7 +47,7 @@ const SIZES = [
   { objects: 0, concurrency: 2, rounds: 3, samples: 1, share: 0.05 },
 ];
 
-/** What the flags change in the size of a run. */
+/** Returns the size settings that `--max-objects` and `--rate-limit` override. */
 export function sizeWithin({ objectsMax = -1, rate }: Remote, usual: RunSize, fixed: FixedLoad): FittedLoad["size"] {
   const small = SIZES.find(({ objects }) => objects <= objectsMax);
   const wanted = fixed.concurrency ?? small?.concurrency ?? usual.concurrency;
@@ -57,12 +62,15 @@ export function sizeWithin({ objectsMax = -1, rate }: Remote, usual: RunSize, fi
   };
 }
 
-/** Lower ranks get the objects first. */
+/** Ranks a scenario for a run with `--max-objects`. Lower ranks run first, before the limit is reached. */
 export function spendingRankOf({ id }: Scenario): number {
   return FIRST.includes(id) ? FIRST.indexOf(id) : FIRST.length;
 }
 
-/** As much of the plan as the cap and the rate limit allow. `isAlone`: no other scenario needs a share of the cap. */
+/**
+ * Shortens or skips a plan to fit `--max-objects` and `--rate-limit`. With `isAlone`, this scenario may use all
+ * remaining objects.
+ */
 export function withinAllowance(target: Target, { id }: Scenario, plan: Plan, isAlone: boolean): Plan {
   const meter = meterOf(target);
   if (meter === undefined || !Array.isArray(plan)) return plan;

@@ -13,7 +13,10 @@ export interface PlacedRule {
   readonly url: string;
 }
 
-/** `databases`: the URLs of the environment by their names. Throws a `usage` failure for a rule without a database. */
+/**
+ * Pairs each rule's query with a database URL. `databases` maps the environment's database names to URLs. Throws a
+ * `usage` failure if a rule has no database.
+ */
 export function placedRules(target: Target, databases: Readonly<Record<string, string>>): readonly PlacedRule[] {
   return Object.entries(target.file.rules ?? {}).flatMap(([name, rule]) => {
     const { sql, on } = typeof rule === "string" ? { sql: rule, on: undefined } : rule;

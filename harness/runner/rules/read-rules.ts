@@ -1,11 +1,11 @@
-/** Runs the queries of the rules once. They cannot write, and their database ends them at the time limit. */
+/** Runs the SQL queries in the target file's `rules` once. Each query is read-only and has a database timeout. */
 import { messageOf } from "../../core/fail.ts";
 import { grouped } from "../../core/grouped.ts";
 import type { Row } from "../../probes/reading.ts";
 import { sqlAt } from "../../stores/list.ts";
 import type { PlacedRule } from "./placed-rules.ts";
 
-/** A timer may fire a little early. */
+/** Tolerance for recognising a query timeout, because a timer may fire slightly early. */
 const TIMER_MS = 5;
 
 export type RuleResult = { readonly rule: PlacedRule } & (
@@ -21,13 +21,16 @@ export interface RuleReader {
   readonly signal: AbortSignal;
 }
 
-/** Rejects only when aborted. */
+/** Returns each rule's rows or error. The promise rejects only if the signal is aborted. */
 export async function readRules(rules: readonly PlacedRule[], reader: RuleReader): Promise<readonly RuleResult[]> {
   const byUrl = [...grouped(rules, ({ url }) => url)];
   return (await Promise.all(byUrl.map(([url, same]) => readAt(url, same, reader)))).flat();
 }
 
-/** The rules share one session. If that fails, each gets its own, so that a broken rule hides no other. */
+/**
+ * Runs all queries in one database session. After an error, runs each query separately, so that a broken rule does not
+ * hide the results of the others.
+ */
 async function readAt(url: string, rules: readonly PlacedRule[], reader: RuleReader): Promise<readonly RuleResult[]> {
   const { limitMs, signal } = reader;
   const { query, timeLimit } = sqlAt(url, reader);

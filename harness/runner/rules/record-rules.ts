@@ -8,7 +8,10 @@ export async function recordRulesAfter({ state, journal, name, now, signal }: St
   if (reading) journal.record({ type: "rules", at: now(), stage: name, scenario, reading });
 }
 
-/** Call it when the clients, the jobs, and the writes of the environment have ended. */
+/**
+ * Records the final results of the rules. Call this function after all clients, jobs, and writes of the environment
+ * have ended.
+ */
 export async function recordSettledRules(stage: Stage): Promise<void> {
   const { state, journal, name, now, signal } = stage;
   const reading = await state.rules?.settled(quietMsOf(stage), signal);

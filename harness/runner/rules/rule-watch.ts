@@ -20,7 +20,7 @@ import { type Sighting, Sightings, spanOf, textOfRow } from "./sightings.ts";
 
 /** How many of the rows that appear between two reads are recorded. The others are only counted. */
 const ROWS_RECORDED_MAX = 20;
-/** A database that a fault has restarted gets this long to accept a session. */
+/** How long to retry a failing query. A database that a fault restarted needs time to accept connections. */
 const FAILING_MS = 2_000;
 
 /**
@@ -47,7 +47,7 @@ export class RuleWatch {
   readonly #queue = new SerialQueue();
   /** A query has timed out. Further reads during the run are skipped, because each would time out too. */
   #isSlow = false;
-  /** The rules that the last reading could not read. What is known of their rows is out of date. */
+  /** The rules whose latest query failed. Their stored rows are out of date. */
   #unread: readonly PlacedRule[] = [];
 
   /** `limitMs` is the timeout of one query. */
@@ -105,7 +105,10 @@ export class RuleWatch {
     return { failure: this.#textOf(failed) ?? changing, standing, gone };
   }
 
-  /** Reads until the rows that were there at `since` are gone, or have stopped going away. */
+  /**
+   * Repeats the queries until the violating rows seen by the time `since` are gone, or until no row has disappeared for
+   * `quietMs`.
+   */
   async #outwait(quietMs: number, since: number, signal: AbortSignal): Promise<Waited> {
     const count = (): number => this.#unreported(since).length;
     const limit = performance.now() + quietMs + WORKER_BACKLOG_MS;

@@ -1,4 +1,4 @@
-/** Follows the rows of one rule from reading to reading: since when each is there, and whether it was reported. */
+/** Tracks the rows that one rule's query returns over time: when each row appeared, and whether it was reported. */
 import { grouped } from "../../core/grouped.ts";
 import { isIdColumn } from "../../model/run/owner-rules.ts";
 import type { Micros } from "../../model/target/operation.ts";

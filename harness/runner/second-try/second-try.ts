@@ -40,7 +40,8 @@ export async function withSecondTry<Value>(
     const titles = LIST.format(suspects.map(({ title }) => title));
     options.progress.step(`the service has failed: trying it again without ${titles}`);
     if ((await failureWith(null, target, options)) !== null) {
-      // The failure is the service's own. If its first requests did work, the scenarios judge it.
+      // The service also fails without Idemproof's proxies and table watching. If its first requests succeeded,
+      // continue the run and let the scenarios judge the failure.
       if (isWatching) return work(skipCheck);
       throw await withBlocks(error, target);
     }
@@ -76,7 +77,7 @@ function cannotBear({ file }: Target, { title, line, loss }: Suspect, cause: Fai
     `To switch it off, add \`${line}\` to the target file. A run then ${loss}.`,
     `The failure was: ${cause.message}`,
   ];
-  // The requests of the target file are not at fault.
+  // Clear `refusal` and `isOfSetup`, because the requests in the target file did not cause this failure.
   return new Failure("not-ready", lines.join("\n"), { cause, refusal: undefined, isOfSetup: false });
 }
 

@@ -1,4 +1,7 @@
-/** Starts the service once more, with at most one of Idemproof's parts, and sends it clean requests. */
+/**
+ * Starts the service again and sends it fault-free requests. At most one of table watching, the store proxy, and
+ * Toxiproxy is enabled.
+ */
 import { devNull } from "node:os";
 import { join } from "node:path";
 import type { Failure } from "../../core/fail.ts";

@@ -1,4 +1,4 @@
-/** Turns a planned attempt into one that can be sent: its names become unique to the run, and its request is written. */
+/** Builds the HTTP request for a planned attempt, with a key and an `${operation}` value that are unique to the run. */
 
 import type { AttemptPlan } from "../../model/run/scenario.ts";
 import { type Contract, fittedKey } from "../../model/target/contract.ts";
@@ -37,7 +37,9 @@ export interface BuiltAttempt {
   readonly token: "present" | "new" | null;
   /** The attempt is sent after its operation's job has ended. */
   readonly isAfterJob: boolean;
-  /** Signs a message with the present time. Left out without `sign`. */
+  /**
+   * Returns the signature headers for a message, using the current time. Absent if the operation has no `sign` setting.
+   */
   readonly sign?: (id: string, body: string) => Headers;
 }
 
@@ -53,7 +55,7 @@ export function signedNow(built: BuiltAttempt): BuiltAttempt {
   return { ...built, request: signed(request), attempt: { ...attempt, request: signed(attempt.request) } };
 }
 
-/** The parts of a stage that attempts are built from. */
+/** The fields of `Stage` that `AttemptBuilder` needs. */
 export type BuilderStage = Pick<Stage, "runId" | "target" | "secrets"> & {
   readonly running: Pick<Stage["running"], "urls">;
   readonly keys: Pick<Stage["keys"], "add">;
@@ -72,9 +74,12 @@ export class AttemptBuilder {
   readonly #stage: BuilderStage;
   readonly #scenario: string;
   readonly #headers: AttemptHeaders;
-  /** The try number of each operation whose burst had to be repeated. Each try has new names. */
+  /**
+   * The current try number of each operation whose burst was repeated. Each try gets a new key and `${operation}`
+   * value.
+   */
   readonly #tries = new Map<string, number>();
-  /** The try number of all other operations. It grows when the whole scenario is repeated. */
+  /** The try number of operations that are not in `#tries`. It increases when the whole scenario is repeated. */
   #firstTry = 1;
   #sent = new SentNames();
   /** The phases of each operation at which a fault may fire. */
@@ -92,7 +97,7 @@ export class AttemptBuilder {
     this.#headers = new AttemptHeaders(stage.target, stage.secrets, stage.sessions);
   }
 
-  /** Runs the `setup` of these operations, unless it has run. Call it before `build`, outside of faults. */
+  /** Runs the `setup` of each operation once. Call this method before `build`, while no fault is active. */
   prepare(plans: readonly AttemptPlan[]): Promise<void> {
     const wanted = plans
       .filter((plan) => this.hasSetup(plan))
@@ -203,7 +208,7 @@ export class AttemptBuilder {
     });
   }
 
-  /** The same request as a retry at the next replica, from a client that waits for its response. */
+  /** Copies an attempt as a retry. The retry goes to the next replica, and its client does not disconnect early. */
   again(built: BuiltAttempt): BuiltAttempt {
     const attempt = { ...built.attempt, id: this.nextId(), replica: this.#nextReplica(), persistent: true };
     return { ...built, attempt, abortAfterMs: null, waitsUntilFired: false, isThroughLink: false };
@@ -216,14 +221,13 @@ export class AttemptBuilder {
     this.#phases.set(operation, [...new Set(this.#phases.get(operation)).add(phase)]);
   }
 
-  /** The id of the next attempt. */
   nextId(): string {
     if (this.#given !== undefined) return this.#given.nextId();
     this.#attempts += 1;
     return `${this.#scenario}#${this.#attempts}`;
   }
 
-  /** The names of a planned operation in its current try. */
+  /** Returns the name, `${operation}` value, and key that a planned operation has in its current try. */
   namesOf(operation: string): OperationNames {
     if (this.#given !== undefined) return this.#given.names;
     const names = namesFor(this.#stage.runId, this.#scenario, operation, this.#tryOf(operation));
@@ -231,19 +235,19 @@ export class AttemptBuilder {
     return uuid === names.uuid ? names : { ...names, uuid };
   }
 
-  /** Was none of these operations sent yet? */
+  /** True if no request has been built yet for any of these operations. */
   isFresh(plans: readonly AttemptPlan[]): boolean {
     return plans.every(({ operation }) => !this.#sent.has(operation));
   }
 
-  /** Gives these operations new names, so that a repeated burst is a new race. */
+  /** Gives these operations new keys and `${operation}` values, so that a repeated burst starts a new race. */
   renew(plans: readonly AttemptPlan[]): void {
     for (const name of new Set(plans.map(({ operation }) => operation))) {
       this.#tries.set(name, this.#tryOf(name) + 1);
     }
   }
 
-  /** Gives every operation new names, because the scenario is run again. */
+  /** Gives every operation a new key and `${operation}` value before the scenario runs again. */
   startAnew(): void {
     this.#firstTry = Math.max(this.#firstTry, ...this.#tries.values()) + 1;
     this.#tries.clear();
@@ -288,7 +292,10 @@ export class AttemptBuilder {
   }
 }
 
-/** Spaces around the value of a header are not part of it (RFC 9110 section 5.5). */
+/**
+ * Trims a key that is sent in a header, because surrounding spaces are not part of a header value (RFC 9110 section
+ * 5.5).
+ */
 function recordedKey(key: string | null, placement: Contract["key"]["placement"]): string | null {
   return key !== null && "header" in placement ? key.trim() : key;
 }

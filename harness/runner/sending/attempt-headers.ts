@@ -1,6 +1,6 @@
 /**
- * The headers of attempts, as they are sent and as they are recorded. Most attempts differ only in their key, so everything
- * else is worked out once: a bench sends thousands of requests a second.
+ * Builds the headers of each attempt, in one form to send and one to record. Most attempts differ only in their key, so
+ * the other headers are cached: a benchmark sends thousands of requests per second.
  */
 
 import { filledIn, namesIn } from "../../core/placeholder.ts";
@@ -29,20 +29,20 @@ export interface HeaderFacts {
 }
 
 interface Sessions {
-  /** Grows when the headers of a caller change. */
+  /** A counter that increases whenever a caller's headers change. */
   readonly version: number;
   headersOf(caller: string, credential?: number): Headers;
 }
 
-/** Headers that lack only the value of the key. */
+/** Cached headers, with a placeholder for the idempotency key. */
 interface Template extends SentAndRecorded {
   /** The name of the key's header. Null if the key is not in a header, or if another header replaces it. */
   readonly keyHeader: string | null;
-  /** The record does not show the key, because the header belongs to the caller. */
+  /** True if the key's header is also one of the caller's headers, whose values the history hides. */
   readonly isKeyHidden: boolean;
 }
 
-/** Stands for the key in a template. No header can contain this character. */
+/** The placeholder for the idempotency key in cached headers. No real header can contain this character. */
 const KEY = "\0";
 
 export class AttemptHeaders {
@@ -50,7 +50,7 @@ export class AttemptHeaders {
   readonly #secrets: readonly string[];
   readonly #sessions: Sessions;
   readonly #templates = new Map<string, Template>();
-  /** The version of the sessions for which the templates were made. */
+  /** The value of `Sessions.version` when the cached templates were built. */
   #version = 0;
 
   constructor(target: Target, secrets: readonly string[], sessions: Sessions) {
@@ -124,7 +124,7 @@ function withPlaceholders(headers: Headers = {}): Headers {
   return Object.fromEntries(Object.entries(headers).filter(([, value]) => namesIn(value).length > 0));
 }
 
-/** The endpoint whose request the attempt carries. */
+/** The endpoint whose event this attempt sends. An invalid payload may use the event of another endpoint. */
 function eventOf({ endpoint, payload }: AttemptPlan): string {
   return payload?.kind === "invalid" ? (payload.eventOf ?? endpoint) : endpoint;
 }
@@ -143,7 +143,7 @@ export function quoted(key: string): string {
   return `"${key.trim().replace(/["\\]/g, "\\$&")}"`;
 }
 
-/** The target file's `${phases}` becomes the phases, separated by spaces. */
+/** Replaces `${phases}` in the header values with the space-separated phase names. */
 function withPhases(headers: Headers | undefined, phases: readonly string[]): Headers {
   const filled = Object.entries(lowerCased(headers)).map(([name, value]) => [
     name,
@@ -152,7 +152,10 @@ function withPhases(headers: Headers | undefined, phases: readonly string[]): He
   return Object.fromEntries(filled);
 }
 
-/** `values` come from responses, so characters that could end a header are percent-encoded. */
+/**
+ * Lower-cases header names and fills placeholders with `values`. These come from responses, so characters that could
+ * end a header are percent-encoded.
+ */
 export function lowerCased(headers: Headers | undefined, values: Values = {}): Headers {
   const texts = Object.fromEntries(
     Object.entries(values).map(([name, value]) => [name, String(value).replace(/[^ -~]+/g, encodeURIComponent)]),

@@ -1,4 +1,6 @@
-/** The steps of a scenario that send attempts. They decide which attempts are due, and when one is sent again. */
+/**
+ * Executes the scenario steps that send requests. It decides which planned requests to send, and when to retry them.
+ */
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Flight, receiptOf } from "../../burst/receipt.ts";
@@ -19,7 +21,7 @@ import { conditionAtStore, type Landed } from "./message-record.ts";
 import type { RetryingClient } from "./retrying-client.ts";
 import type { Sender } from "./sender.ts";
 
-/** How often a burst that did not overlap is repeated before it counts as unable to overlap. */
+/** How often to send a burst whose requests do not overlap, before recording that no race was possible. */
 const BURST_TRIES = 5;
 /** Limit for the retries of a request that fails on dead connections in the service's pool. */
 const APPROACHES_MAX = 10;
@@ -85,7 +87,9 @@ export class AttemptSteps {
     return meterOf(this.#stage.target)?.pace.burstMax ?? Infinity;
   }
 
-  /** A burst proves something only if its requests overlapped. If they did not, it runs again under fresh names. */
+  /**
+   * Sends requests concurrently. If they did not overlap, they tested no race, so the burst is repeated with new keys.
+   */
   async #burst(step: Extract<Step, { do: "burst" }>): Promise<void> {
     const { barrier, mayMiss, meetsHolders } = step;
     const plans = this.#chosen(step);
@@ -173,8 +177,8 @@ export class AttemptSteps {
   }
 
   /**
-   * Sends the attempt, and sends it again if it failed before it reached the phase of its fault. A pool may still hold
-   * connections that an earlier fault has cut, or that fault may have ended the replica.
+   * Sends the request, and retries if it failed before it reached the point of its planned fault. An earlier fault can
+   * cause that, by leaving dead connections in a pool or by crashing the replica.
    */
   async #approach(plan: AttemptPlan): Promise<void> {
     for (let tries = 1; ; tries += 1) {
@@ -189,14 +193,14 @@ export class AttemptSteps {
   }
 
   async #awaitRestart(): Promise<void> {
-    // The end of a process is noticed a moment after its connections close.
+    // Wait briefly first, because a process's exit is noticed only after its connections close.
     await sleep(RETRY_MS);
     await this.#stage.running.supervision?.settled();
   }
 
   #persist(plan: AttemptPlan): Promise<void> {
     const { operation } = this.#builder.namesOf(plan.operation);
-    // Another request of the operation may get the success while this client waits.
+    // Check before each retry whether to stop, because another request of the operation may have succeeded meanwhile.
     const build = () => (this.#hasStopped(plan) ? null : this.#builder.build(plan, true));
     return this.#ask({ operation, endpoint: plan.endpoint }, build);
   }

@@ -1,4 +1,4 @@
-/** Tells the mocks of dependencies which request is in flight, so that they can tie calls to it. */
+/** Tells the dependency mocks which request is in flight, so that they can attribute outgoing calls to it. */
 import type { Landing } from "../../environment/dependencies/owners.ts";
 import { textWithIds } from "../../model/run/name-index.ts";
 import { isFinal } from "../../model/run/retry-policy.ts";
@@ -8,7 +8,7 @@ import type { Outcome } from "../../model/target/operation.ts";
 import type { Stage } from "../stage.ts";
 import type { BuiltAttempt } from "./attempt-builder.ts";
 
-/** Call it before the attempt is sent, and the returned function when it has ended. */
+/** Call this function before sending the request. Call the returned function when the request has ended. */
 export function expectCalls(
   { running, target }: Pick<Stage, "running" | "target">,
   { attempt, request, isMessage }: BuiltAttempt,
@@ -18,7 +18,10 @@ export function expectCalls(
   return land && ((outcome) => land(landingOf(target.contract, outcome)));
 }
 
-/** Call it before a delivery is sent, so that a receiver that fetches its object finds it. */
+/**
+ * Registers a webhook's object with the mocks, so that the service can fetch it. Call this function before sending the
+ * webhook.
+ */
 export function announceObject(
   { running, target }: Pick<Stage, "running" | "target">,
   endpoint: string,

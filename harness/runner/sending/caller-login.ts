@@ -1,4 +1,4 @@
-/** The token of one caller in one environment, and its renewal. */
+/** Logs one user in to one environment, and renews the user's token. */
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { Failure } from "../../core/fail.ts";
@@ -10,7 +10,7 @@ import { asLogin } from "../../model/target/tokens.ts";
 import { type AskOptions, ask, requestOf, responseValue } from "./caller-request.ts";
 import { cookieHeaderOf, cookiesIn } from "./cookies.ts";
 
-/** A token is renewed after this share of its life. A request may be in flight for the rest of it. */
+/** A token is renewed after this share of its lifetime, so that requests in flight can finish before it expires. */
 const RENEW_AFTER = 0.5;
 const RENEW_MS_MIN = 100;
 /** The largest delay that `setTimeout` accepts. */
@@ -32,7 +32,7 @@ export class CallerLogin {
   #timer: NodeJS.Timeout | undefined;
   /** The header with the current token. */
   headers: Headers = {};
-  /** The target gives the same token at every login. */
+  /** True if the target returns the same token at every login. */
   isConstant = false;
 
   constructor(caller: string, login: Login, options: AskOptions, onToken: () => void) {
@@ -42,18 +42,21 @@ export class CallerLogin {
     this.#onToken = onToken;
   }
 
-  /** Throws a `Failure` that says what the login got. */
+  /** Logs in for the first time. If that fails, throws a `Failure` that shows the response. */
   async open(): Promise<void> {
     await asLogin(() => this.#logIn(this.#options.url));
     this.isConstant = !(await this.change());
   }
 
-  /** Do these headers have the current token? */
+  /** Whether `headers` contain the current token. */
   isIn(headers: Headers): boolean {
     return Object.entries(this.headers).every(([name, value]) => headers[name] === value);
   }
 
-  /** Resolves to whether the login worked. Under a fault it may not, and the history then shows a 401. */
+  /**
+   * Logs in again, and resolves to true on success. An injected fault may make the login fail; the history then shows a
+   * 401.
+   */
   renew(url = this.#options.url): Promise<boolean> {
     const renewal =
       this.#renewals.get(url?.href) ??
@@ -67,7 +70,7 @@ export class CallerLogin {
     return renewal;
   }
 
-  /** Gets a token that differs from the current one. Resolves to whether the target gave one. */
+  /** Logs in repeatedly until the token changes. Resolves to false if it stays the same. */
   async change(): Promise<boolean> {
     const before = this.headers;
     for (let tries = 1; !this.isConstant && tries <= CHANGE_TRIES; tries += 1) {
@@ -85,7 +88,7 @@ export class CallerLogin {
     const options = {
       ...this.#options,
       url: other === null ? replica : new URL("/", other),
-      // A login form redirects when it succeeds.
+      // Accept a redirect for a cookie login, because a login form redirects on success.
       ...(cookie !== undefined && { accepts: ({ status }: Responded) => status >= 200 && status < 400 }),
     };
     return ask(this.#place, requestOf({ ...request, path }, {}, {}), options);

@@ -13,7 +13,7 @@ import { redacted } from "../../model/target/secrets.ts";
 import type { SetupRequest } from "../../model/target/setup.ts";
 import { lowerCased } from "./attempt-headers.ts";
 
-/** A service that has just started, or whose connections were cut, may fail at first. */
+/** How often to try a request. A service may fail briefly after its start, or after its connections were cut. */
 const TRIES = 4;
 /** How many times a request waits for a rate limit and is sent again. */
 const THROTTLED_TRIES = 30;
@@ -24,7 +24,7 @@ export interface AskOptions {
   readonly secrets: readonly string[];
   readonly timeoutMs: number;
   readonly signal: AbortSignal;
-  /** How often a request that fails is sent. */
+  /** The maximum number of tries for a failing request. */
   readonly tries?: number;
   /** Called before each wait after a 429. Throw from it to stop the retries. */
   readonly onThrottled?: (response: Responded) => void;
@@ -32,7 +32,7 @@ export interface AskOptions {
   readonly accepts?: (response: Responded) => boolean;
 }
 
-/** The request may succeed later. */
+/** The failure of a request that may succeed if it is retried later. */
 export class TemporaryFailure extends Failure {}
 
 /** Prefixes the failure of a login or a setup step with `sentence`. Returns any other error unchanged. */
@@ -42,7 +42,9 @@ export function setupFailure(cause: unknown, sentence: string): unknown {
   return new Kind(cause.code, `${sentence}. ${cause.message}`, { cause, service: cause.service, isOfSetup: true });
 }
 
-/** The request's own headers replace those of `others`. */
+/**
+ * Builds a login or setup request, with `values` in its placeholders. Its own headers override the headers in `others`.
+ */
 export function requestOf(request: SetupRequest, others: Headers, values: Values): HttpRequest {
   const { method, path, headers, body = "", form } = request;
   const content = form ?? body;
@@ -60,8 +62,8 @@ export function requestOf(request: SetupRequest, others: Headers, values: Values
 }
 
 /**
- * Resolves to an accepted response. Otherwise throws a `not-ready` failure that begins with `place`, the request's key in the
- * target file.
+ * Sends a request, with retries, and resolves to a successful response. Otherwise throws a `not-ready` failure whose
+ * message begins with `place`, the request's location in the target file.
  */
 export async function ask(
   place: string,
@@ -97,7 +99,10 @@ function isOk(response: Responded): boolean {
   return status >= 200 && status < 300;
 }
 
-/** A form responds with 302 or 303 when it has done its work. Other redirects ask for the request at another address. */
+/**
+ * True for a 2xx, and for a 302 or 303, with which a form reports success. Other redirects ask the client to resend the
+ * request elsewhere.
+ */
 export function isDone(response: Responded): boolean {
   return isOk(response) || response.status === 302 || response.status === 303;
 }

@@ -35,7 +35,7 @@ export class CallerSessions {
   readonly #logins = new Map<string, CallerLogin>();
   readonly #values = new Map<string, Values>();
   readonly #cookies = new Map<string, Cookies>();
-  /** Grows with each new token. */
+  /** A counter that increases with each new token, so that cached headers can be rebuilt. */
   version = 0;
   readonly setups: OperationSetups;
   /** Undefined if no dependency sends webhooks. */
@@ -57,7 +57,10 @@ export class CallerSessions {
     });
   }
 
-  /** Throws a `Failure` that says which request failed and what it got. */
+  /**
+   * Runs the login and the `setup` of each caller. On error, throws a `Failure` that shows the failed request and its
+   * response.
+   */
   async open(): Promise<void> {
     const { target, running } = this.#options;
     const callers = Object.entries(target.file.callers);
@@ -80,13 +83,13 @@ export class CallerSessions {
     }
   }
 
-  /** Sends the steps as this caller. Resolves to their values. */
+  /** Sends the setup requests as this caller. Resolves to the values extracted from their responses. */
   setUp(caller: string, steps: Setup, how: SetupCall, given: Values = {}): Promise<Values> {
     const { events, follower } = this;
     const jar = new Map<string, string>();
     const reference = given["operation"]?.toString();
     const names = this.#options.running?.dependencies?.log.owners.names;
-    // A later call, such as a refund, may have only the id of the payment.
+    // Link the payment's ids to the operation, because a later call, such as a refund, may contain only those ids.
     const onPaid = (ids: string): void => void (reference && names?.noteIds({ reference, key: null }, ids));
     // Keep the cookies only if a return page after a payment may need them.
     if ((events ?? follower) !== undefined && reference !== undefined) this.#cookies.set(reference, jar);
@@ -125,7 +128,7 @@ export class CallerSessions {
     for (const url of urls.slice(1, storeProxies.length)) await own.renew(url);
   }
 
-  /** What the logins leave untested. */
+  /** Report notes about callers whose token never changes, so that a retry with a new token cannot be tested. */
   get notes(): readonly string[] {
     return [...this.#logins].flatMap(([caller, { isConstant }]) =>
       isConstant
@@ -165,7 +168,7 @@ export class CallerSessions {
     return own;
   }
 
-  /** What `${name}` stands for in this caller's requests. */
+  /** The values from this caller's `setup`, which fill `${name}` placeholders in the caller's requests. */
   valuesOf(caller: string): Values {
     return this.#values.get(caller) ?? {};
   }
@@ -184,7 +187,9 @@ export class CallerSessions {
     return login !== undefined && (!login.isIn(refused.headers) || login.renew(url));
   }
 
-  /** Sends one request of the caller, and after a 401 again with a new token. By default it keeps to the rate limit. */
+  /**
+   * Sends one request as the caller, and retries with a new token after a 401. By default, it respects the rate limit.
+   */
   async send(
     caller: string,
     url: URL,

@@ -21,7 +21,10 @@ export function cookiesSentIn(headers: Headers): Cookies {
   return new Map([...all].filter(([name]) => !ATTRIBUTE.test(name)));
 }
 
-/** Later cookies replace earlier ones of their name. The text is empty if none is left. */
+/**
+ * Builds a `cookie` header value. A later cookie replaces an earlier one with the same name. Returns an empty string if
+ * no cookie remains.
+ */
 export function cookieHeaderOf(...all: readonly Cookies[]): string {
   const pairs = [...new Map(all.flatMap((cookies) => [...cookies]))].filter(([, value]) => value !== "");
   for (const [name, value] of pairs) keepCookie(name, value);

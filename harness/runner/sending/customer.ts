@@ -5,7 +5,7 @@ import type { OpenPayment } from "../../environment/dependencies/news-feed.ts";
 import type { Headers, HttpRequest, Outcome } from "../../model/target/operation.ts";
 import { type Cookies, cookiesIn, cookiesSentIn, withCookies } from "./cookies.ts";
 
-/** What the browser did before it left for the payment. */
+/** The cookies and the last request of the simulated browser before it went to the payment page. */
 export interface Visit {
   /** The cookies from the operation's setup: `sessions.cookiesOf(marker)`. */
   readonly cookies: Cookies;

@@ -1,4 +1,4 @@
-/** Finds the job in a response, and asks the target for its state. */
+/** Finds the status URL of a background job in a response, and polls that URL. */
 import { joinPath } from "../../burst/connection.ts";
 import { urlOf } from "../../burst/replica-url.ts";
 import { lossInWords } from "../../burst/send-once.ts";
@@ -12,12 +12,12 @@ import { redacted } from "../../model/target/secrets.ts";
 import type { StageParts } from "../stage-parts.ts";
 import { lowerCased } from "./attempt-headers.ts";
 
-/** A job that has ended may redirect to its result. */
+/** The most redirects to follow. The status URL of a finished job may redirect to its result. */
 const REDIRECTS_MAX = 3;
 /** The limit is large, because a job's status response may include its whole result. */
 const RESPONSE_BYTES_MAX = 4 * 1024 * 1024;
 
-/** The parts of a stage that are needed to follow a job. */
+/** The fields of `Stage` that are needed to poll a job. */
 export type JobStage = Pick<StageParts, "running" | "target" | "secrets" | "timeoutMs" | "signal"> & {
   readonly sessions: Pick<StageParts["sessions"], "send" | "headersOf" | "valuesOf"> & {
     readonly setups: Pick<StageParts["setups"], "valuesOf">;
@@ -62,7 +62,10 @@ function jobNamedIn(pending: Pending, { headers, body }: Responded): string | nu
   return isPattern(place.field) ? text?.replaceAll("&amp;", "&") : text;
 }
 
-/** Drops the host. Services often name their public one, and the caller's credentials must go only to the target. */
+/**
+ * Reduces a link to its path and query. The link often has the service's public host, but credentials must go only to
+ * the target.
+ */
 function pathOf(link: string, from: string): string | null {
   const base = `http://target.invalid${from}`;
   if (!URL.canParse(link, base)) return null;
@@ -107,6 +110,7 @@ export function sightOf({ secrets, target, timeoutMs }: JobStage, pending: Pendi
   const ending = endingIn(pending, body.text);
   if (status === 404 || status === 410) return { ending: "gone", got };
   if (status < 400) return { ending: ending === "unknown" && status === 202 ? "open" : ending, got };
-  // Most errors are about the GET itself, not the job, even with `"status": "error"` in their body.
+  // Only these error statuses can report a failed job. Other errors concern the poll itself, even with `"status":
+  // "error"` in the body.
   return { ending: ending === "failed" && [400, 402, 409, 422].includes(status) ? ending : "unknown", got };
 }

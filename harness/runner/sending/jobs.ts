@@ -1,6 +1,6 @@
 /**
- * The jobs that one environment has accepted. They are polled after the last scenario: requests for their state would
- * use up faults that fire once, and would mix their statements into interleavings.
+ * Tracks the background jobs that the service accepted in one environment. They are polled after the last scenario,
+ * because earlier polls would trigger one-time faults and add statements to interleavings.
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
@@ -14,12 +14,12 @@ import type { StageParts } from "../stage-parts.ts";
 import { type JobLink, type JobStage, linkIn, lookAt, sightOf } from "./job-link.ts";
 
 const LOOKS_AT_ONCE = 4;
-/** The pause between two rounds grows with the number of jobs, so that the worker keeps most of the machine. */
+/** The pause between polling rounds, per unfinished job. It leaves most of the CPU to the worker. */
 const PAUSE_MS_EACH = 10;
 const PAUSE_MS_MAX = 2_000;
-/** A queue may remove a job a moment after its end. */
+/** An extra wait after a job has ended, because the queue may remove the job slightly later. */
 const TIDY_UP_MS = 250;
-/** Limit for the wait for jobs that no response named. */
+/** The longest wait for jobs that cannot be polled, because no response contained their id. */
 export const UNNAMED_MS_MAX = 30_000;
 
 export interface Followed extends JobLink {
@@ -44,7 +44,10 @@ export class Jobs {
     this.#jobs.set(nameOf(attempt), jobs);
   }
 
-  /** Waits for the jobs of the attempt's operation, but only while a retry is safely within the retention. */
+  /**
+   * Waits for the jobs of the attempt's operation. The wait ends after half of the key's retention, so that a retry
+   * still finds the key.
+   */
   async untilEnded(stage: StageParts, attempt: Attempt): Promise<void> {
     const jobs = this.#jobs.get(nameOf(attempt)) ?? [];
     const [first] = jobs;
@@ -67,7 +70,8 @@ export class Jobs {
       const job = { path: path && redacted(path, secrets), attempts, askedUntil: now(), ...sight };
       journal.record({ type: "job", at: now(), scenario: attempt.scenario, job });
     }
-    // A request whose response was lost, or a duplicate, may have started a job that no response named.
+    // Also wait for unknown jobs. A duplicate, or a request whose response was lost, may have started a job that no
+    // response mentions.
     const leftMs = this.#busyUntil - performance.now();
     if (groundTruth.exists && leftMs > 0) await sleep(leftMs, undefined, { signal });
   }
@@ -102,15 +106,15 @@ export function jobIn(stage: JobStage, attempt: Attempt, outcome: Outcome): Foll
   const isReplay = matchesAny(contract.replay.statuses, outcome);
   if (!isAccepted && !isReplay && !hasEnded(shown)) return null;
   const link = linkIn(stage, pending, attempt, outcome);
-  // The link in the response of a finished operation may lead to its result.
+  // Ignore the link in the response of a finished operation. It may lead to the result instead of the job's status.
   const path = isAccepted || !hasEnded(shown) ? link.path : null;
   const sight: JobSight = hasEnded(shown) ? shown : { ...shown, ending: "unknown" };
   return { ...link, path, sight, attempts: [attempt.id], acceptedAt: performance.now() };
 }
 
 /**
- * Polls until all jobs have ended, or until no job has ended for its `withinMs`. A worker with a long queue is slow,
- * not stuck.
+ * Polls until all jobs have ended, or until `withinMs` passes without any job ending. Each finished job restarts that
+ * timeout, because the worker may have a long queue.
  */
 export async function follow(stage: StageParts, jobs: readonly Followed[], until = Infinity): Promise<void> {
   let open = jobs.filter(({ path, sight }) => path !== null && !hasEnded(sight));
@@ -126,7 +130,7 @@ export async function follow(stage: StageParts, jobs: readonly Followed[], until
   }
 }
 
-/** Resolves to the longest wait that a response asked for. */
+/** Polls each job once. Resolves to the longest `Retry-After` of the responses, in milliseconds. */
 async function lookAtAll(stage: StageParts, jobs: readonly Followed[], round: number): Promise<number> {
   const queue = jobs.values();
   let longestMs = 0;

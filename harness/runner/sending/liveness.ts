@@ -4,8 +4,8 @@ import type { Micros, Outcome } from "../../model/target/operation.ts";
 import type { Stage } from "../stage.ts";
 
 /**
- * After this many attempts in a row without a response, `ready` is checked. A timeout weighs more, because it takes
- * longer.
+ * After this many consecutive requests without a response, the service's `ready` endpoint is checked. A timeout counts
+ * as `TIMEOUT_WEIGHT` requests, because it takes longer.
  */
 const SUSPECT_WEIGHT = 60;
 const TIMEOUT_WEIGHT = 20;
@@ -24,7 +24,7 @@ export class Liveness {
   #chances = CHANCES;
   #checkedAt: Micros = -Infinity;
   #lastSentAt: Micros = -Infinity;
-  /** Why the target counts as lost, or null. */
+  /** The error message if the target has stopped responding, and otherwise null. */
   loss: string | null = null;
 
   constructor(stage: Stage) {

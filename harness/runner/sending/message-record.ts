@@ -14,12 +14,12 @@ import type { BuiltAttempt } from "./attempt-builder.ts";
 import { brokerOf } from "./send-attempt.ts";
 
 /**
- * A message that fails at once can come back a thousand times in a second. After this many deliveries, only its end is
- * recorded.
+ * The most deliveries to record per message, because a failing message can be redelivered a thousand times per second.
+ * After that, only a delivery with a final outcome is recorded.
  */
 const RECORDED_MAX = 20;
 
-/** An attempt as it ended, and the replica that it reached. */
+/** The result of an attempt, with the replica that received it. */
 export interface Landed extends Completion {
   readonly replica: number;
 }
@@ -36,14 +36,14 @@ export class MessageRecord {
   #first: { readonly at: Micros; readonly replica: number } | null = null;
   #deliveries = 0;
 
-  /** `nextId` names the deliveries after the first one. */
+  /** `nextId` creates the attempt id for each redelivery. */
   constructor(stage: RecordStage, built: BuiltAttempt, nextId: () => string) {
     this.#stage = stage;
     this.#built = built;
     this.#nextId = nextId;
   }
 
-  /** How the message is sent. */
+  /** The option that makes `burst` publish this message to the broker instead of sending an HTTP request. */
   get way(): Pick<BurstRequest, "open"> {
     // Let the broker route a poison message. It must arrive first, and later messages could overtake it while it is
     // forwarded to a chosen replica.
@@ -51,7 +51,7 @@ export class MessageRecord {
     return { open: (options) => this.open(options, replica) };
   }
 
-  /** Without a `replica`, the broker chooses one. */
+  /** Prepares to publish the message to `replica`. If `replica` is null, the broker chooses the consumer. */
   open(options: ExchangeOptions, replica: number | null): Exchange {
     return brokerOf(this.#stage.running).exchange(this.#built.request, replica, options, this.#onSeen);
   }
@@ -108,8 +108,8 @@ export class MessageRecord {
 }
 
 /**
- * The condition that the store proxy must create through the attempt's statements, because the target is not asked to
- * create it.
+ * Returns the attempt's condition (`slow` or `fails`) if the store proxy must simulate it. Returns null if the target
+ * file has the service do that itself.
  */
 export function conditionAtStore(
   { file }: Stage["target"],

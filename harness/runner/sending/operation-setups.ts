@@ -1,4 +1,7 @@
-/** Makes what each operation acts on, such as the payment that it captures. One instance serves one environment. */
+/**
+ * Runs each operation's `setup`, which creates the data that the operation needs, such as a payment to capture. Each
+ * environment has one instance.
+ */
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { settleAll } from "../../core/settle-all.ts";
@@ -11,12 +14,12 @@ import type { SetupCall } from "./setup-steps.ts";
 
 /** How many setups of one `prepare` call run at once. The number is low, so that setups do not overload the service. */
 const PARALLEL = 2;
-/** After a fault, a service may need this long to replace its connections. */
+/** How long to retry a failing setup. After a fault, a service may need this long to replace its connections. */
 const RECOVERS_WITHIN_MS = 20_000;
 const BETWEEN_TRIES_MS = 100;
 
 export interface WantedSetup {
-  /** The marker of the operation. */
+  /** The operation's marker, which is its unique `${operation}` value. */
   readonly reference: string;
   readonly endpoint: string;
   readonly caller: string;
@@ -31,11 +34,11 @@ interface Options {
   readonly setUp: (caller: string, steps: Setup, how: SetupCall, given: Values) => Promise<Values>;
   readonly urls: readonly (URL | undefined)[];
   readonly signal: AbortSignal;
-  /** The calls of a setup to dependencies are not effects of its operation. */
+  /** Used to mark a setup's dependency calls, so that they do not count as effects of the operation. */
   readonly owners?: Owners | undefined;
 }
 
-/** `fromMs`: when the setups began, by `Date.now()`. */
+/** Receives a batch of finished setups. `fromMs` is the `Date.now()` time at which the batch began. */
 type Listener = (finished: readonly FinishedSetup[], fromMs: number) => void | Promise<void>;
 
 export class OperationSetups {
@@ -64,7 +67,10 @@ export class OperationSetups {
     return this.#finished.get(reference)?.values;
   }
 
-  /** The listener runs after setups have ended. Their operations wait for it. */
+  /**
+   * Registers a listener that runs after each batch of setups. `prepare` waits for it, so it ends before the operations
+   * are sent.
+   */
   onFinished(listener: Listener): void {
     this.#listeners.push(listener);
   }
@@ -81,7 +87,10 @@ export class OperationSetups {
     await Promise.all(wanted.map(({ reference }) => this.#batches.get(reference)));
   }
 
-  /** A step that failed may have taken effect, such as a deposit. So each try starts at the first step. */
+  /**
+   * Runs one setup, with retries. Each retry starts from the first step, because a failed step, such as a deposit, may
+   * have taken effect.
+   */
   async run(
     { reference, endpoint, caller }: WantedSetup,
     steps: Setup,

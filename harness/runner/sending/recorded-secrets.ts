@@ -1,4 +1,7 @@
-/** No target file names the secrets of a journey, so they are taken from its messages before anything is written. */
+/**
+ * Finds secrets in a journey's requests and responses, so that they are redacted before anything is written. The target
+ * file does not list them.
+ */
 import { allSecretsIn, type HttpMessage } from "../../model/target/message-secrets.ts";
 import type { Outcome } from "../../model/target/operation.ts";
 import { keepShortSecret, keepToken } from "../../model/target/secrets.ts";

@@ -10,8 +10,8 @@ const REPEATING = [307, 308];
 const REDIRECTS = [301, 302, 303, ...REPEATING];
 
 /**
- * The outcome is the last response, with the last `location` and all cookies that were set on the way. `senderFor` chooses
- * how a later request is sent, since its cookies may no longer be the caller's.
+ * Wraps `send` to follow redirects. The result is the last response, with the last `location` and all cookies set on
+ * the way. `senderFor` chooses the send function for each later request, whose cookies may no longer be the caller's.
  */
 export function following(send: typeof sendOnce, senderFor: (headers: Headers) => typeof sendOnce): typeof sendOnce {
   return async (url, first, options) => {
@@ -49,7 +49,7 @@ function getOf(path: string, { headers: { "content-type": _, ...headers } }: Htt
 function withEarlier(outcome: Outcome, earlier: Headers): Outcome {
   if (outcome.kind !== "responded") return outcome;
   const cookies = [earlier, outcome.headers].flatMap((headers) => headers["set-cookie"] ?? []).join(", ");
-  // A redirect without a location of its own must not be followed to the earlier one.
+  // Do not copy the earlier `location` into a redirect, or a redirect without its own location would be followed there.
   const location = REDIRECTS.includes(outcome.status) ? undefined : earlier["location"];
   const headers = { ...(location && { location }), ...outcome.headers, ...(cookies && { "set-cookie": cookies }) };
   return { ...outcome, headers };

@@ -6,7 +6,10 @@ import type { Stage } from "../stage.ts";
 import type { AttemptBuilder } from "./attempt-builder.ts";
 import { attemptsIn } from "./planned-attempts.ts";
 
-/** Adds the values from the operation's `setup`, without constants that another operation has too. */
+/**
+ * Collects a request's identifying values, including the results of its `setup`. Skips a result that another
+ * operation's setup also returned.
+ */
 export function withIds({ setups }: Stage, { key, reference, endpoint }: Sender): Sender {
   const own = Object.entries(setups.valuesOf(reference) ?? {});
   const other =

@@ -12,7 +12,7 @@ import type { Contract } from "../../model/target/contract.ts";
 import type { Attempt, Micros, Outcome } from "../../model/target/operation.ts";
 
 export interface Tried {
-  /** Left out in a load. */
+  /** Absent in a load test. */
   readonly attempt?: Attempt;
   readonly outcome: Outcome;
   readonly completedAt: Micros;
@@ -24,7 +24,7 @@ export interface RetryingClient {
   readonly contract: Contract;
   /** How long the handler takes when it is slow, or null. */
   readonly slowMs: number | null;
-  /** `patienceMs` of the target file. */
+  /** The target file's `patienceMs`: how long to retry if the lease is undocumented. */
   readonly patienceMs: number | undefined;
   /** The client gives up after this time, even if a lease may still run. */
   readonly limitMs?: number;
@@ -36,7 +36,7 @@ export interface RetryingClient {
   readonly send: () => Promise<Tried | null>;
 }
 
-/** A client without a final response, and its last attempt. */
+/** A client that stopped retrying without a final response, with its last attempt. */
 export interface GivenUp {
   readonly client: RetryingClient;
   readonly attempt: Attempt;
@@ -53,7 +53,8 @@ export async function askUntilFinal(client: RetryingClient): Promise<(Tried & { 
     contract.leaseMs === "undocumented"
       ? (client.patienceMs ?? PATIENCE_MS)
       : resolvesWithinMs(contract.leaseMs, slowMs);
-  // The judge counts from the first response, so the last attempt must begin after the whole time.
+  // Add one retry interval, so that the last attempt begins after the full waiting time. The judge measures that time
+  // from the first response.
   const retryMicros = (Math.min(retryMs, client.limitMs ?? Infinity) + RETRY_MS) * 1000;
   let giveUpAt = Infinity;
   let ownTurns = 0;
@@ -75,14 +76,20 @@ export async function askUntilFinal(client: RetryingClient): Promise<(Tried & { 
 
 /** How long a scenario waits for a key whose lease is long or not documented. */
 const SCENARIO_WAITS_MS = 3_000;
-/** After a longer `Retry-After`, the scenario gives the first retry this much time. */
+/**
+ * If `Retry-After` exceeds the scenario's usual wait, the scenario waits for the first retry and allows it this much
+ * time.
+ */
 const FIRST_RETRY_MS = 300;
 /** How long a client retries at most, unless the target file gives `patienceMs`. */
 const LIMIT_MS = { usual: 120_000, quick: 6_000 };
 /** A background client pauses for this share of its elapsed time, so that it hardly affects later scenarios. */
 const PAUSE_SHARE = 1 / 3;
 
-/** Clients that keep retrying while other scenarios run. Each has a fixed time, however long the rest of the run takes. */
+/**
+ * Manages clients that keep retrying while other scenarios run. Each client has a fixed time limit, independent of the
+ * run's duration.
+ */
 export class BackgroundClients {
   /** The clients that are still retrying, by operation. */
   readonly #asking = new Map<string, Promise<void>>();
@@ -101,7 +108,10 @@ export class BackgroundClients {
     this.#firstResponseMs = stretchedMs(SCENARIO_WAITS_MS, timeoutMs);
   }
 
-  /** Waits until the client is done. `changes` apply only to this wait. */
+  /**
+   * Retries until the client gets a final response or gives up. `changes` override the client's settings for this call
+   * only.
+   */
   async ask(operation: string, client: RetryingClient, changes: Partial<RetryingClient> = {}): Promise<void> {
     const beganAt = client.now();
     const last = await askUntilFinal({ ...client, ...changes });
@@ -109,7 +119,10 @@ export class BackgroundClients {
     else this.#givenUp.set(operation, { client, attempt: last.attempt, beganAt, retriedAt: last.invokedAt });
   }
 
-  /** Waits for the client for a moment. If it has no final response by then, it continues in the background. */
+  /**
+   * Starts the client's retries and waits briefly. If there is no final response by then, the retries continue in the
+   * background.
+   */
   async waitFor(operation: string, client: RetryingClient): Promise<void> {
     if (this.#asking.has(operation)) return;
     const signal = AbortSignal.any([client.signal, this.#stop.signal]);

@@ -50,7 +50,7 @@ export function brokerOf({ broker }: Stage["running"]): NonNullable<Stage["runni
   return broker;
 }
 
-/** How a burst runs a command. */
+/** Returns the option that makes `burst` run a shell command instead of sending an HTTP request. */
 export function commandWay(
   { commands }: Stage["running"],
   { path }: HttpRequest,

@@ -35,11 +35,14 @@ export class Sender {
   readonly responded = new Set<string>();
   /** Operations whose final response is a success. */
   readonly succeeded = new Set<string>();
-  /** The operations without a final response, each with its last attempt that was not made to fail. */
+  /**
+   * Maps each operation without a final response to its latest attempt. Attempts with the condition `fails` are not
+   * stored.
+   */
   readonly open = new Map<string, BuiltAttempt>();
-  /** When each operation was attempted first. */
+  /** The time of each operation's first attempt. */
   readonly begunAt = new Map<string, Micros>();
-  /** The endpoints that were used, each with one of its callers. */
+  /** Maps each endpoint used so far to the caller of its latest request. */
   readonly callers = new Map<string, string>();
   readonly #liveness: Liveness;
   readonly #slots: Slots | null;
@@ -53,13 +56,13 @@ export class Sender {
     this.#slots = limit === undefined ? null : new Slots(limit);
   }
 
-  /** Learns which operations an earlier try of the scenario has left open. */
+  /** Copies the unfinished operations and the start times from the sender of the scenario's previous try. */
   takeOver({ open, begunAt }: Sender): void {
     for (const [operation, built] of open) this.open.set(operation, built);
     for (const [operation, at] of begunAt) this.begunAt.set(operation, at);
   }
 
-  /** Sends attempts together and records how each of them ended, as it ends. */
+  /** Sends attempts concurrently, and records each outcome as soon as it is known. */
   async send(planned: readonly BuiltAttempt[], barrier: Barrier): Promise<readonly (Landed & Tried)[]> {
     // Ignore the slots during a fault. It may hold earlier requests until these have ended, which would deadlock.
     const slots = this.#placedFaults.areAtWork ? null : this.#slots;
@@ -135,7 +138,7 @@ export class Sender {
         }
         if (attempt !== undefined) this.#note(attempt, outcome, lacksToken(built[index], outcome));
         if (built[index]?.isThroughLink) this.throughLink.push(outcome);
-        // How a command ends says nothing about the replicas.
+        // Skip the liveness check for a shell command, because its result does not show whether the replicas respond.
         if (attempt !== undefined && isCommand(attempt.request)) return;
         if (outcome.kind === "responded") this.#liveness.noteResponse();
         else if (!this.#placedFaults.mayExplain(from)) this.#liveness.noteSilence(outcome, from);
@@ -187,7 +190,10 @@ function lacksToken(built: BuiltAttempt | undefined, outcome: Outcome): boolean 
   return Boolean(built?.token) && refusesToken(outcome);
 }
 
-/** Unlike `isAcknowledged`, this reads the body, and counts the statuses of a replay. */
+/**
+ * Whether the response means success. Unlike `isAcknowledged`, this also checks the body and accepts the contract's
+ * statuses for a replay.
+ */
 export function isSuccess(target: Stage["target"], { endpoint }: Attempt, outcome: Outcome): boolean {
   const rules = target.file.operations[endpoint];
   if (rules === undefined || outcome.kind !== "responded") return false;

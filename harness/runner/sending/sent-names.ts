@@ -1,6 +1,6 @@
 /**
- * Names that were sent. Under load, thousands are added each second and none is looked up, so indexing waits until a
- * lookup.
+ * A set of sent keys or operation names that is indexed only on lookup. A load test adds thousands per second and looks
+ * none up.
  */
 export class SentNames {
   readonly #known = new Set<string>();

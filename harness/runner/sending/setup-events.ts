@@ -10,7 +10,10 @@ import { lowerCased } from "./attempt-headers.ts";
 import { isDone } from "./caller-request.ts";
 import { paidAfter, returnRequest, type Visit } from "./customer.ts";
 
-/** A receiver may call Stripe, which makes further events. This limit ends a loop. */
+/**
+ * The most webhook events to deliver in a row. This ends a loop in which the handler calls Stripe and so causes further
+ * events.
+ */
 export const EVENTS_MAX = 60;
 /**
  * The pauses before redeliveries. Stripe retries for days; these are long enough for a short lease on an event to
@@ -30,7 +33,10 @@ export class SetupEvents {
     this.#feed = feed;
   }
 
-  /** `onPaid` gets the ids of the payments and subscriptions that the customer has made. */
+  /**
+   * Wraps `send`, so that the customer pays and Stripe's events are delivered after the request. `onPaid` gets the ids
+   * of the new payments and subscriptions.
+   */
   after(
     send: typeof sendOnce,
     browser: () => Pick<Visit, "cookies" | "callerHeaders">,
@@ -63,7 +69,7 @@ export class SetupEvents {
     };
   }
 
-  /** Refused events are delivered again. */
+  /** Delivers the queued events in order, and then retries those that the service refused. */
   async #deliver(news: News[], url: URL, options: SendOptions): Promise<void> {
     const refused = new Map<string, StripeEvent>();
     const send = async (event: StripeEvent): Promise<void> => {

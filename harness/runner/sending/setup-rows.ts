@@ -1,6 +1,6 @@
 /**
- * Ties rows of `effects` and `totals` to operations by the values of their `setup`, and removes what the setup itself
- * wrote. The judge then sees only markers, and only what the operations did.
+ * Matches rows of `effects` and `totals` to operations by the values that their `setup` returned, and removes what the
+ * setup wrote. The judge then sees only each operation's own changes, under its `${operation}` value.
  */
 import { grouped } from "../../core/grouped.ts";
 import type { Effect } from "../../model/run/event.ts";
@@ -9,7 +9,7 @@ import type { FinishedSetup } from "./operation-setups.ts";
 export const ROW_SOURCES = ["effects", "totals"] as const;
 export type RowSource = (typeof ROW_SOURCES)[number];
 
-/** How one source shows the operations of one endpoint. */
+/** Describes how to find the rows of one endpoint's operations in `effects` or `totals`. */
 export interface RowRule {
   /** The setup step whose value is in the column `operation`, or null if that column has the marker. */
   readonly step: string | null;
@@ -22,7 +22,7 @@ export type RowRules = ReadonlyMap<string, Readonly<Record<RowSource, RowRule>>>
 
 export class SetupRows {
   readonly #setups: { readonly finished: Iterable<FinishedSetup> };
-  /** By marker: the rows of an operation before its first attempt. */
+  /** The rows that each operation had before its first attempt, keyed by its `${operation}` value. */
   readonly #before = { effects: new Map<string, readonly Effect[]>(), totals: new Map<string, readonly Effect[]>() };
   /** If an endpoint has no rule, any setup value that is unique to an operation identifies it. */
   rules: RowRules = new Map();
@@ -31,7 +31,7 @@ export class SetupRows {
     this.#setups = setups;
   }
 
-  /** `rows` were read after these setups, and before their operations. */
+  /** Stores the rows that each setup created. Read `rows` after the setups and before their operations. */
   noteBefore(source: RowSource, rows: readonly Effect[], setups: readonly FinishedSetup[]): void {
     const byValue = grouped(rows, ({ operation }) => operation);
     for (const setup of setups) {
@@ -40,7 +40,10 @@ export class SetupRows {
     }
   }
 
-  /** Throws if a row could belong to several operations. */
+  /**
+   * Labels each row with its operation, and removes what the setup wrote. Throws if a row could belong to several
+   * operations.
+   */
   ofOperations(source: RowSource, rows: readonly Effect[]): readonly Effect[] {
     const owners = new Map<string, Set<FinishedSetup>>();
     for (const setup of this.#setups.finished) {
@@ -97,7 +100,10 @@ function withoutRows(rows: readonly Effect[], before: readonly Effect[]): readon
   return left;
 }
 
-/** A double has 15 reliable digits. Rounding removes the noise of the subtraction. */
+/**
+ * A difference is rounded to this many significant digits to remove floating-point errors. A double has 15 reliable
+ * digits.
+ */
 const DIGITS = 12;
 
 function minus(total: Effect, before: Effect | undefined): Effect {

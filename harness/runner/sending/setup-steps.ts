@@ -17,9 +17,9 @@ import { following } from "./redirects.ts";
 
 export interface StepOptions extends AskOptions {
   readonly target: Target;
-  /** The key of the steps in the target file, for messages. */
+  /** The location of the steps in the target file, for error messages. */
   readonly place: string;
-  /** Values that exist before the first step. */
+  /** The placeholder values that are known before the first step. */
   readonly given: Values;
   readonly callerHeaders: () => Headers;
   /**
@@ -81,7 +81,7 @@ async function runCommand(command: string, place: string, options: StepOptions):
   throw new Failure("not-ready", redacted(message, secrets));
 }
 
-/** Many targets require a key for every write, also for those of `setup`. */
+/** Creates an idempotency key for a `setup` request, because many targets require one for every write. */
 function newKey(target: Target): { readonly key: string; readonly headers: Headers } {
   const contract = target.setupContract ?? target.contract;
   const { placement } = contract.key;

@@ -1,4 +1,4 @@
-/** Limits the requests in flight. Groups get their slots in the order in which they asked. */
+/** A semaphore that limits the requests in flight. Groups of requests are admitted in arrival order. */
 export class Slots {
   readonly #limit: number;
   readonly #waiting: { readonly count: number; readonly begin: () => void }[] = [];
@@ -8,7 +8,7 @@ export class Slots {
     this.#limit = limit;
   }
 
-  /** A group that is larger than the limit runs alone. */
+  /** Runs `work` when `count` slots are free. If `count` exceeds the limit, `work` runs alone. */
   async use<Value>(count: number, work: () => Promise<Value>): Promise<Value> {
     await new Promise<void>((begin) => {
       this.#waiting.push({ count, begin });

@@ -1,4 +1,7 @@
-/** Rows that expire are caches, locks, or rate limits, unless the target file counts them. */
+/**
+ * Filters out changes to expiring rows, which are assumed to be caches, locks, or rate limits. Tables in `tables.count`
+ * are kept.
+ */
 
 import { isListed } from "../../model/run/writes.ts";
 import type { Commit, RowChange } from "../../probes/tables/change-log.ts";

@@ -15,9 +15,9 @@ const NO_STORE =
 export interface Logs {
   /** Empty if any required database has no log. Effects written to that database would otherwise look lost. */
   readonly logs: readonly ChangeLog[];
-  /** Why a database that must be watched has no log. */
+  /** For each required database without a change log, the reason why it has none. */
   readonly missing: readonly string[];
-  /** What else is not watched, in sentences. */
+  /** Returns sentences for the report that describe the other unwatched stores and tables. */
   omitted(): readonly string[];
   gaps(): WatchGaps;
 }
@@ -88,7 +88,8 @@ export async function openLogs(
   };
   const needed = [...onServers.map(keep), ...files.named.map(keep)];
   const all = await settleAll([...needed, ...[...inOthers, ...files.found].map(keep)]);
-  // Redis, or a file that the target file does not name, may be a cache. It must not stop the watching of other databases.
+  // Only required databases count as missing. Redis, or a file that the target file does not name, may be a cache, so
+  // the other databases are still watched without it.
   const missing = all.slice(0, needed.length).filter((one) => typeof one === "string");
   const logs = missing.length === 0 ? all.filter((one) => typeof one !== "string") : [];
   const reasons = all.slice(needed.length).filter((one) => typeof one === "string");

@@ -6,7 +6,7 @@ import type { TableProbe } from "../../probes/tables/table-probe.ts";
 export interface UsualTables {
   /** The tables in which an operation leaves lasting rows. */
   readonly written: readonly string[];
-  /** Is this a table of an operation's effect? */
+  /** Whether the table stores the effect of an operation. */
   isEffect(table: string): boolean;
 }
 

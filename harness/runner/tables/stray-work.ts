@@ -6,17 +6,17 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { untilQuiet } from "../../environment/until-quiet.ts";
 import type { TableProbe } from "../../probes/tables/table-probe.ts";
 
-/** Job libraries poll every two seconds or more often. */
+/** How long to wait for a worker to pick up a job. Job libraries poll at least every two seconds. */
 const POLL_MS = 2_500;
 /** Writes that continue for longer than this come from a timer, not from jobs. */
 const STOP_WITHIN_MS = 8_000;
-/** A job makes all its writes within this time. */
+/** A job counts as finished after this long without a write. */
 const JOB_MS = 150;
 const LOOK_EVERY_MS = 50;
 
 export class StrayWork {
   readonly kinds: ReadonlySet<string>;
-  /** The longest wait of a sample for its job. */
+  /** The longest observed delay between a sample request and the writes of its job. */
   #delayMs = 0;
 
   private constructor(kinds: ReadonlySet<string>) {
@@ -43,7 +43,7 @@ export class StrayWork {
     return (await work.#untilQuiet(probe, POLL_MS / 2, STOP_WITHIN_MS, signal)) ? work : null;
   }
 
-  /** Resolves when the job of a sample has written. */
+  /** Waits until the background job of a sample request has made its writes. */
   async untilDone(probe: TableProbe, signal: AbortSignal): Promise<void> {
     const from = performance.now();
     const seen = new Set<string>();

@@ -1,4 +1,4 @@
-/** What a target file says about its tables. */
+/** Collects the target file's table settings, and the tables that its queries read. */
 import type { TableRules } from "../../model/run/writes.ts";
 import type { TargetFile } from "../../model/target/target.ts";
 import { readStatement } from "../../store-proxy/statement.ts";

@@ -1,4 +1,7 @@
-/** Watches the tables of one environment. A stream that fails never ends the run: its reading says what went wrong. */
+/**
+ * Watches the tables of one environment through change streams. A failed stream never ends the run; the result reports
+ * the error instead.
+ */
 
 import { messageOf } from "../../core/fail.ts";
 import { SerialQueue } from "../../environment/serial-queue.ts";
@@ -29,7 +32,7 @@ import type { Logs } from "./open-logs.ts";
 import { checkRestarts, type UsualTables } from "./start-check.ts";
 import { StrayWork } from "./stray-work.ts";
 
-/** A handler whose client has hung up gets this long for its last statements. */
+/** The minimum wait for late writes. A handler may still be running after its client has disconnected. */
 const QUIET_MS = 250;
 /** Limits for waiting for writes after the response: the longest pause between two writes, and the total wait. */
 const QUIET_MS_MAX = 6_000;
@@ -74,7 +77,7 @@ export class TableWatch {
     );
   }
 
-  /** Records what is written while `send` runs. Resolves to false if it gives no sample. */
+  /** Records the writes made while `send` runs as a baseline sample. Resolves to false if `send` returns null. */
   async sample(send: () => Promise<NotedSample | null>): Promise<boolean> {
     await this.#use((probe) => probe.openWindow());
     const sent = await send();
@@ -85,14 +88,20 @@ export class TableWatch {
     return true;
   }
 
-  /** Resolves to true if jobs write without naming their operation. The samples must then be sent again. */
+  /**
+   * Resolves to true if background jobs write rows that identify no operation. The caller must then send the sample
+   * requests again.
+   */
   async findStrayWork(isExpected: boolean): Promise<boolean> {
     this.#strayWork = (await this.#use((probe) => StrayWork.find(probe, isExpected, this.#parts.stage.signal))) ?? null;
     if (this.#strayWork !== null) this.#parts.probe?.forgetSamples();
     return this.#strayWork !== null;
   }
 
-  /** Forgets the samples if they include the jobs of earlier requests. They must then be sent again. */
+  /**
+   * Discards the samples if they include writes from the jobs of earlier requests. Resolves to true if the caller must
+   * send the samples again.
+   */
   async forgetMixedSamples(): Promise<boolean> {
     const areMixed = includeOlderJobs((await this.readSoFar()).samples);
     if (areMixed) this.#parts.probe?.forgetSamples();
@@ -129,7 +138,7 @@ export class TableWatch {
     return value;
   }
 
-  /** What the samples of this operation have written so far. */
+  /** Returns this endpoint's sample requests, with the writes seen for each so far. */
   async samplesOf(endpoint: string): Promise<TableReading["samples"]> {
     const { first } = this.#parts;
     if (first !== null) return first.samplesOf(endpoint);
@@ -189,7 +198,8 @@ export class TableWatch {
       const leastMs = this.strayWork || (kinds.size > 0 && !stage.target.file.effects) ? EFFECT_WITHIN_MS : QUIET_MS;
       const delayMs = Math.max(late?.ms ?? 0, stage.running.workers?.delayMs ?? 0);
       const quietMs = Math.min(Math.max(leastMs, 1.5 * delayMs), QUIET_MS_MAX);
-      // A service that writes in batches may pause for longer than any sample had to wait.
+      // Allow extra time for missing writes, because a service that writes in batches may pause longer than it did for
+      // any sample.
       const patientUntil = performance.now() + (waitsForBusy && delayMs > QUIET_MS ? QUIET_MS_MAX : 0);
       const isPending = (): boolean => !!late && performance.now() < patientUntil && probe.awaitsLateWrite(late);
       do {
@@ -237,7 +247,7 @@ export class TableWatch {
     return this.#queue.run(() => this.#use(({ databases }) => Promise.all(databases.map(({ log }) => log.position()))));
   }
 
-  /** What is watched, what is not, and why a stream was lost. */
+  /** The names of the watched tables, notes about unwatched data, and the error of a failed change stream. */
   get scope(): Readonly<Record<"tables" | "omitted" | "failure", readonly string[]>> {
     const { stage, probe, found } = this.#parts;
     const instead = stage.target.file.effects ? "`effects` was used instead" : "or name the effects with `effects`";
@@ -264,7 +274,7 @@ export class TableWatch {
     return this.#parts.probe !== null;
   }
 
-  /** As `ChangeLog.lost`. */
+  /** The tables whose changes the change logs no longer show, named as in `tables.ignore`. */
   get lost(): readonly string[] {
     return this.#parts.probe?.databases.flatMap(({ log }) => log.lost ?? []) ?? [];
   }

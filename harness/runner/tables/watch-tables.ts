@@ -1,4 +1,4 @@
-/** Opens the change streams of a run, and learns what one plain request writes. */
+/** Opens the database change streams of a run, and learns what one fault-free request writes. */
 
 import { Failure } from "../../core/fail.ts";
 import { suggestion } from "../../core/nearest-name.ts";
@@ -18,7 +18,7 @@ import { rulesOf } from "./table-rules.ts";
 import { TableWatch } from "./table-watch.ts";
 
 export interface WatchedTables extends AsyncDisposable {
-  /** Watches further environments, with the samples of the first. */
+  /** Starts watching more environments. They reuse the baseline samples of the first environment. */
   add(stages: readonly Stage[]): Promise<void>;
 }
 

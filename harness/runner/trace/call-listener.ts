@@ -1,4 +1,4 @@
-/** Notes the calls at the mocks, with their payloads and with what the service got back. */
+/** Records the service's calls to the mocks for a trace, with their payloads and responses. */
 import { unescape as decoded } from "node:querystring";
 import type { CallTap, ServedCall } from "../../environment/dependencies/call-tap.ts";
 import { unpacked } from "../../environment/processor/keyed-request.ts";
@@ -10,7 +10,10 @@ import { type Hidden, outcomesIn, payloadOf, saltedHashOf } from "./call-payload
 import { type HeardSteps, VALUE_CHARACTERS_MAX } from "./heard.ts";
 
 const KEY_CHARACTERS_MAX = 300;
-/** The values of the headers `Message-ID` and `Date`, and the boundary of `Content-Type`. */
+/**
+ * Matches the parts that differ in every mail: the values of `Message-ID` and `Date`, and the boundary of
+ * `Content-Type`.
+ */
 const OF_EACH_MAIL = /^<[^<>\s]+@[^<>\s]+>$|^(\w{3}, )?\d{1,2} \w{3} \d{4} [\d:]+ .*$|boundary=.*$/gm;
 
 const NO_REPLY: Readonly<Record<Reaction & string, string>> = {

@@ -1,5 +1,5 @@
 /**
- * The payload of a call in a form that a history may keep. A secret or personal value becomes a salted hash, so that two
+ * Redacts the payload of an outgoing call for the history. Secret and personal values become salted hashes, so that two
  * calls can still be compared.
  */
 import { createHmac, randomBytes } from "node:crypto";
@@ -14,7 +14,7 @@ import { withoutUnsentSecrets } from "../../model/target/unsent-secrets.ts";
 
 export interface Hidden {
   readonly secrets: readonly string[];
-  /** `redact` in the target file. */
+  /** The fields to hide, from `redact` in the target file. */
   readonly pointers: readonly string[];
 }
 
@@ -37,7 +37,7 @@ const VALUE_CHARACTERS_MAX = 100;
  */
 const PRIVATE_NAME =
   /^(number|pan|cv[cv]2?|pin|otp|iban|ssn|pass|pwd|sig|signature|key)$|(card|account)[\W_]?(number|no)/i;
-/** The fields of a response that say how something ended. */
+/** Matches the names of response fields that report the result of a call. */
 const OUTCOME_NAME = /(status|state|result|outcome|code|found|paid|captured|exists)$/i;
 const OUTCOMES_MAX = 3;
 
@@ -73,7 +73,7 @@ function fieldsOf(body: string, contentType: string, { pointers }: Hidden): Fiel
   return bodyFields(withHashesAt(body, pointers.filter(isPattern)), contentType);
 }
 
-/** `json`: the value as JSON text. */
+/** Returns a field's name and value for the trace, with private values hashed. `json` is the value as JSON text. */
 function shownField(name: string, json: string, { secrets, pointers }: Hidden): readonly [string, string] {
   const shownName = redacted(name || "body", secrets).slice(0, NAME_CHARACTERS_MAX);
   const parts = name.replace("?", "").split("/");

@@ -14,7 +14,7 @@ export interface Heard<Step extends TracedStep = TracedStep> {
 
 /** Only this much of a step's values is kept. A request's key and marker appear near the start. */
 export const VALUE_CHARACTERS_MAX = 16 * 1024;
-/** A service that polls in a tight loop must not fill the memory. */
+/** The most steps to keep, so that a service that polls in a tight loop cannot fill the memory. */
 const HEARD_MAX = 20_000;
 
 export class HeardSteps {
@@ -24,9 +24,9 @@ export class HeardSteps {
   /** The response bodies, by request id. */
   readonly bodies = new Map<string, string>();
   isCut = false;
-  /** Steps without a result so far. */
+  /** The number of statements and calls that are still waiting for a result. */
   open = 0;
-  /** When the last step that is not a poll began or ended, on the clock of `performance.now`. */
+  /** The `performance.now` time of the service's latest activity, excluding polls. */
   activeAt = performance.now();
 
   add(heard: Heard): void {

@@ -6,7 +6,7 @@ import type { Stage } from "../stage.ts";
 import type { Sent } from "./noted-texts.ts";
 import { SentLines } from "./sent-lines.ts";
 
-/** Resolves to what the service has sent since the last call. */
+/** Resolves to the statements and outgoing calls that the service has sent since this function was last called. */
 export type NewlySent = () => Promise<readonly Sent[]>;
 
 /** Never throws, because a failure must be reported even if its source lines cannot be found. */

@@ -13,12 +13,12 @@ export interface TracedScenario {
   readonly senders: Map<string, Sender>;
 }
 
-/** A large application sends some hundred statements for one request. */
+/** The most steps in one trace. A large application sends several hundred statements for one request. */
 export const STEPS_MAX = 900;
 /** The largest distance between the steps of one job, in positions and in time. */
 const NEIGHBOURS = 3;
 const JOB_MICROS = 200_000;
-/** A text in a field such as `id` or `orderId` that is too long to occur by chance. */
+/** Matches the value of a JSON field such as `id` or `orderId`, if it is too long to occur elsewhere by chance. */
 const LONG_ID = /(?<=(?:"|_)id": ?"|Id": ?")[\w-]{16,64}(?=")/g;
 
 /**
@@ -36,7 +36,7 @@ export function keptSteps<Scenario extends TracedScenario>(
   const units = [...grouped(all, (step) => (step.type === "call" ? step : step.transaction)).values()];
   const owners = new Map<TracedStep, Scenario | undefined>();
   for (const own of grouped(units, ([{ worker, replica }]) => worker ?? replica).values()) {
-    // A poll that has found rows is worth keeping if work follows it.
+    // Keep the transactions and calls that did work. Also keep a poll that found rows, if work follows it.
     const kept = own.filter(
       (unit, index) => unit.some(isWork) || (unit.some(hasFound) && own[index + 1]?.some(isWork)),
     );
@@ -55,7 +55,7 @@ export function keptSteps<Scenario extends TracedScenario>(
   );
 }
 
-/** A transaction, or a call. */
+/** The steps of one transaction, or a single outgoing call. */
 type Unit = readonly [TracedStep, ...TracedStep[]];
 
 /** Finds the nearest steps of the process that mention a request. A job's other steps contain only the job's id. */
@@ -108,7 +108,7 @@ export function namedSteps(heard: HeardSteps, scenarios: readonly TracedScenario
     .sort((one, other) => one.at - other.at);
 }
 
-/** A worker's statement is a poll if it comes far more often than there are requests. */
+/** Marks a worker's statement as a poll if it occurs more than twice per request. */
 function withPolls(steps: readonly TracedStep[], requests: number): readonly TracedStep[] {
   const textOf = (step: TracedStep): string =>
     step.type === "statement" && step.worker !== undefined ? step.text : "";

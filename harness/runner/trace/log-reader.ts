@@ -1,4 +1,4 @@
-/** What the processes of a service write to their logs from some moment on. */
+/** Reads the log lines that the service's processes write during a period, and shortens them for a trace. */
 import { open, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
@@ -13,7 +13,9 @@ const FIRST_LINES = 12;
 const LAST_LINES = 18;
 const LINE_CHARACTERS_MAX = 300;
 
-/** A frame of a stack trace in a library or in the runtime. The service's own frames stay. */
+/**
+ * Matches a stack frame in a library or in the runtime. Such frames are removed, so that only the service's own remain.
+ */
 const FOREIGN_FRAME =
   /^\s+(at |File "|from )(.*(node_modules|node:|site-packages|\.pyx"|\/lib\/python|<frozen|\/gems\/|<anonymous>\)?$)|(java|jdk|org\.(apache|springframework))\.)/;
 
@@ -46,7 +48,7 @@ export async function followLogs(
   };
 }
 
-/** A process that has written nothing has no file yet. */
+/** Returns 0 for a missing file, because a process has no log file until it writes. */
 async function sizeOf(path: string): Promise<number> {
   return (await stat(path).catch(() => null))?.size ?? 0;
 }

@@ -18,10 +18,13 @@ interface Overheard {
   readonly scenario: TracedScenario;
 }
 
-/** By environment, and then by scenario. */
+/** The recorded steps, keyed by environment and then by scenario id. */
 const overheard = new WeakMap<Stage["state"], Map<string, Overheard>>();
 
-/** Listens until the result is disposed. A group runs alone in its environment. A journey has `TrialTraces`. */
+/**
+ * Records the service's steps for a group of related requests until the result is disposed. Nothing else runs in the
+ * environment meanwhile. Journeys use `TrialTraces` instead.
+ */
 export function overhear(stage: Stage, id: string, plan: readonly Step[]): Disposable | undefined {
   if (!plan.some((step) => step.do === "related" && step.kind !== "journey")) return undefined;
   const own = { heard: new HeardSteps(), scenario: { id, from: stage.now(), senders: new Map() } };

@@ -1,4 +1,7 @@
-/** Switches the line hook of an environment on for single plays, and keeps what it notes during each. */
+/**
+ * Turns on the line hook for single runs of a trial ("plays"), and stores its records. The hook runs inside the service
+ * and reports the source line of each statement.
+ */
 import type { LineHook } from "../../environment/lines/line-hook.ts";
 import type { LineNote } from "../../environment/lines/line-notes.ts";
 import type { Stage } from "../stage.ts";
@@ -8,7 +11,7 @@ import { SentLines } from "./sent-lines.ts";
 /** The two clocks are compared several times, because a pause between their readings distorts one comparison. */
 const CLOCK_READINGS = 5;
 
-/** By environment. */
+/** The `PlayLines` instance of each environment. */
 const all = new WeakMap<Stage["state"], PlayLines>();
 
 export class PlayLines {
@@ -34,7 +37,7 @@ export class PlayLines {
     this.#offsetMicros = Math.max(...offsets);
   }
 
-  /** The hook is on until the result is disposed. */
+  /** Records source lines for the trial with this marker, until the result is disposed. */
   during(marker: string): Disposable {
     const notes: LineNote[] = [];
     this.#notes.set(marker, notes);

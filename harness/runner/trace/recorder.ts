@@ -1,6 +1,6 @@
 /**
- * Records what a service does while a few small scenarios run one after another: its statements, its calls, and its logs.
- * The recorder only listens. It holds nothing back, and it costs nothing while no trace is being recorded.
+ * Records a service's statements, outgoing calls, and logs while a few small scenarios run in sequence. Recording never
+ * delays a statement or call, and has no cost while it is off.
  */
 
 import { join } from "node:path";
@@ -28,16 +28,16 @@ interface Recording {
   readonly heard: HeardSteps;
   readonly scenarios: (TracedScenario & { readonly log: () => Promise<readonly TracedLog[]> })[];
   readonly stop: () => void;
-  /** Ends the part of the logs that belongs to the latest scenario. */
+  /** Marks the end of the latest scenario's log output. */
   endLogs: () => Promise<void>;
 }
 
-/** By environment. */
+/** The active recording of each environment. */
 const recordings = new WeakMap<Stage["state"], Recording>();
 
 /**
- * No other scenario may run in the environment meanwhile. The recorder goes on listening until `recordTraces`.
- * `directory`: the folder of the run, which has its logs.
+ * Runs `play` and records its trace. Recording continues until `recordTraces`, and no other scenario may run in the
+ * environment meanwhile. `directory` is the run's folder, which contains the logs.
  */
 export async function traced(
   stage: Stage,
@@ -53,13 +53,17 @@ export async function traced(
   recording.scenarios.push({ id: scenario, from: stage.now(), senders: new Map(), log: logs.read });
   const afterSteps = async (): Promise<void> => {
     await untilQuiet(recording.heard);
-    // The requests of a recovery check follow, and would fill the logs of the replicas.
+    // Stop collecting the replicas' logs now, because the recovery check that follows would fill them with its
+    // requests.
     if (stage.name !== "calm") await logs.end(({ process }) => process.startsWith("replica "));
   };
   await play({ ...stage, afterSteps });
 }
 
-/** Writes the trace of each scenario into the history. Call it when their work has settled. */
+/**
+ * Writes the trace of each scenario into the history. Call this function after the scenarios' background work has
+ * ended.
+ */
 export async function recordTraces(stage: Stage): Promise<void> {
   const recording = recordings.get(stage.state);
   if (recording === undefined) return;
@@ -100,7 +104,7 @@ function startRecording(stage: Stage): Recording {
   return { heard, scenarios, stop: listen(stage, heard, scenarios), endLogs: async () => undefined };
 }
 
-/** Notes the steps of the service, and the requests of the scenarios, until the returned function is called. */
+/** Records the service's statements and calls, and the scenarios' requests, until the returned function is called. */
 export function listen(stage: Stage, heard: HeardSteps, scenarios: readonly TracedScenario[]): () => void {
   const { running, target, secrets, now, journal } = stage;
   const statements = new StatementListener(heard, now, (text) => redacted(text, secrets));
@@ -130,7 +134,7 @@ function logSourcesOf({ name, target: { file }, running }: Stage): readonly LogS
   if (file.start === undefined) return [];
   const pathOf = (log: string): string => join("logs", name === "calm" ? "" : name, `${log}.log`);
   const { beside } = file.start;
-  // The copies of a compose service share a log.
+  // All instances of a Docker Compose service write to the same log file.
   const workers = (running.workers?.all ?? []).map(({ name: process, given }) =>
     given in beside ? { process, file: pathOf(process) } : { process: given, file: pathOf(`service-${given}`) },
   );

@@ -1,4 +1,7 @@
-/** Finds the line of a statement by its text, for a service whose language gives no stack, such as Go or Java. */
+/**
+ * Finds a statement's source line by searching the code for its text. Used for languages for which Idemproof gets no
+ * stack traces, such as Go or Java.
+ */
 import { join, relative, resolve } from "node:path";
 import { onceFor } from "../../core/once-for.ts";
 import type { SourceLine } from "../../core/source-line.ts";
@@ -13,11 +16,11 @@ interface Text {
 
 const SQL = /^(select|with|insert|update|delete|merge|replace|call) /;
 const TOKEN = /\$\d+|\w+|[^\s"`]/g;
-/** Between two tokens, code may have white space, quotes, and the joints of a string that spans lines. */
+/** Matches what source code may have between two SQL tokens: white space, quotes, and string concatenation. */
 const GAP = '(?:[\\s"`+]|\\\\[nt"]|::\\w+)*';
-/** A trace shows a parameter or a literal as `?` or `$1`. */
+/** Matches a parameter or literal in source code, where the trace shows `?` or `$1`. */
 const VALUE = "(?:\\?\\d*|[$:@%]\\w+|#\\{[^}]*\\}|'[^']*'|-?[\\d.]+|true|false|null)";
-/** A trace omits long lists. The omitted part must not leave the string of its statement. */
+/** Matches a long list that the trace shortened to `…`. The match cannot extend beyond the SQL string. */
 const OMITTED = '(?:[^;"`]|"\\s*\\+\\s*"|\\\\"){0,2000}?';
 const [START, END] = ["(?<=[\"'`;]\\s{0,80}|^)", '\\s*(?:;|["\'`](?!\\s*\\+\\s*"))'];
 const COMMENT = /^[ \t]*(\/\/|--|#|\/?\*).*/gm;
@@ -28,7 +31,7 @@ const finders = onceFor(({ directory, file, texts }: Target) => {
   return lineFinder((texts?.() ?? []).map(({ path, text }) => ({ path: join(folder, path), text })));
 });
 
-/** Leaves the steps as they are if a stack has given a line to any of them. */
+/** Adds source lines found by text search. Does nothing if any step already has a line from a stack trace. */
 export function withSearchedLines(steps: readonly TracedStep[], target: Target): readonly TracedStep[] {
   if (target.file.start?.lines === false || steps.some(({ source }) => source)) return steps;
   return steps.map((step) => {
@@ -38,7 +41,7 @@ export function withSearchedLines(steps: readonly TracedStep[], target: Target):
   });
 }
 
-/** The returned function gives a line only if exactly one place has the statement. */
+/** Returns a function that finds a statement's source line. It returns undefined unless there is exactly one match. */
 export function lineFinder(texts: readonly Text[]): (statement: string) => SourceLine | undefined {
   const code = texts.map(({ path, text }) => ({ path, text: text.replace(COMMENT, "") }));
   const known = new Map<string, readonly SourceLine[]>();
@@ -53,7 +56,8 @@ export function lineFinder(texts: readonly Text[]): (statement: string) => Sourc
     return lines;
   };
   return (statement) => {
-    // With a query builder, the code has only the condition. A single comparison, such as `id = ?`, proves too little.
+    // Fall back to the `where` condition, because code with a query builder contains only that part. A single
+    // comparison, such as `id = ?`, is too common to search for.
     const [, condition = ""] = / where (.*?)(?: (?:order by|limit|for|returning) .*)?$/.exec(statement) ?? [];
     const whole = linesOf(statement);
     const lines = whole.length === 0 && / (and|or) /.test(condition) ? linesOf(condition) : whole;
@@ -62,7 +66,8 @@ export function lineFinder(texts: readonly Text[]): (statement: string) => Sourc
 }
 
 function patternOf(sql: string): RegExp {
-  // The path of a call follows a base URL. That tells it from a route of the service itself.
+  // For an outgoing call, match the path only where it is appended to a base URL. This excludes the service's own
+  // routes.
   const [, path] = /^[A-Z]+ (\/.+)/.exec(sql) ?? [];
   if (path) return new RegExp(`(?:\\+ ?"|%s)${path.replace(/\W/g, "\\$&")}"`, "g");
   const tokens = (sql.match(TOKEN) ?? []).map((one) =>

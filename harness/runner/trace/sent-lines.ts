@@ -95,7 +95,10 @@ function bare(text: string): string {
   return text.toLowerCase().replace(/[\s"'`]/g, "");
 }
 
-/** Leaves out a function of another file that only calls back, such as `transaction(work)`, and the line that calls it. */
+/**
+ * Removes the stack frame of a wrapper in another file that only runs a callback, such as `transaction(work)`, and the
+ * frame that calls the wrapper.
+ */
 function withoutDetours(source: Source): Source {
   const at = source.findIndex(
     ({ file }, index) => source[index + 1]?.file !== file && source[index + 2]?.file === file,

@@ -1,4 +1,4 @@
-/** Notes the statements of store proxies, with their connections, transactions, and results. */
+/** Records the statements that pass the store proxies, with their connections, transactions, and results. */
 
 import { shortStatement } from "../../core/short-statement.ts";
 import type { StepSource, TracedStatement } from "../../model/run/trace.ts";
@@ -18,10 +18,10 @@ const READ_CHARACTERS_MAX = 16 * 1024;
 /** Statements that change no data but are traced, because they control a transaction. */
 const SHAPES_TRANSACTION = /^(savepoint|rollback)\b|\bisolation level\b(?= [rs])/;
 
-/** The parts of a key of Redis that differ from one operation to the next. */
+/** Matches the parts of a Redis key that differ between operations. */
 const VALUE_IN_KEY = /[\w-]*\d[\w-]*|[\w-]{24,}/g;
 
-/** A long word of a command, in which the proxy has replaced the digits with `?`. It may be Base64. */
+/** Matches a long word in a Redis command, which may be Base64. The proxy has already replaced its digits with `?`. */
 const LONG_WORD = /[\w?+/=%-]{12,}/g;
 /** Distinguishes a random token from a name, which has few capitals and has digits only between words. */
 const LOOKS_RANDOM = /[a-zA-Z]\?+[a-zA-Z]|[a-zA-Z?]{24}|^(?=.*[a-z])(?:[^A-Z]*[A-Z]){5}/;
@@ -100,7 +100,7 @@ export class StatementListener {
       ...(hasFailed && { hasFailed }),
       ...(isInTransaction && { staysOpen: true }),
     };
-    // The client sent the next statement before this result.
+    // If the client sent the next statement before this result, correct that statement's transaction number.
     const [next] = connection.waiting;
     if (next !== undefined) {
       connection.transaction = isInTransaction ? heard.step.transaction : ++this.#transactions;
@@ -137,7 +137,7 @@ export function described(
   identity: string,
   redact: (text: string) => string,
 ) {
-  // The store proxy reads MySQL's `insert ignore` as a plain `insert`.
+  // Restore MySQL's `insert ignore`, which the store proxy normalises to a plain `insert`.
   const whole = /^\s*insert\s+ignore\b/i.test(identity) ? text.replace(/^insert into/, "insert ignore into") : text;
   const plain = redact(whole).slice(0, READ_CHARACTERS_MAX);
   const clean = namesKeys ? withoutTokens(plain) : plain;

@@ -52,7 +52,7 @@ export class TrialTraces implements Disposable {
   #isIdle = true;
   #marker = "";
 
-  /** `confirmed`: trials whose first play was in an earlier run. */
+  /** `confirmed` lists the trials that already ran in an earlier run, so their first execution here is traced. */
   constructor(stage: Stage, confirmed: readonly TrialPlan[] = []) {
     this.#stage = stage;
     this.#played = new Set(confirmed.map(({ words }) => words));
@@ -67,7 +67,10 @@ export class TrialTraces implements Disposable {
     this.#idleNotes = this.#hasSqlite ? PlayLines.of(stage)?.during(IDLE_TIME) : undefined;
   }
 
-  /** Call it before the first request. Returns the polls: all statements so far, and the `known` ones. */
+  /**
+   * Call this method before the first request. Returns the polling statements: those that the idle service sent, plus
+   * `known`.
+   */
   endIdleTime(known: readonly string[] = []): readonly string[] {
     for (const text of known) this.#polls.add(text);
     this.#idleNotes?.[Symbol.dispose]();
@@ -77,7 +80,7 @@ export class TrialTraces implements Disposable {
     return [...this.#polls];
   }
 
-  /** Gives each second play its plan and its trace. */
+  /** Returns the group with a plan and a trace added to each confirmation run ("second play") of a trial. */
   addedTo(group: RouteGroup): RouteGroup {
     const { state, secrets, running } = this.#stage;
     const trials = group.trials.map((trial): ConfirmedTrial => {
@@ -117,7 +120,7 @@ export class TrialTraces implements Disposable {
       const flight = this.#plays.get(this.#marker)?.flights.get(event.attemptId);
       if (flight) flight.until = event.at;
     }
-    // Other environments write to the same journal.
+    // Ignore the requests of other environments, which write to the same journal.
     if (event.type !== "invoked" || !this.#stage.state.trialPlans.has(event.attempt.reference)) return;
     const { attempt, at } = event;
     if (attempt.reference !== this.#marker) this.#begin(attempt.reference, at);

@@ -20,7 +20,7 @@ export function withLines(trace: Trace, replay: readonly Sent[], isBurst: boolea
   return { ...trace, steps: trace.steps.map((step) => withSource(step, sources.get(step))) };
 }
 
-/** The replay has sent each step as often as the trace has it. */
+/** Whether the replay sent each statement and call at least as often as the trace has it. Once is enough for a poll. */
 export function isCovered({ steps }: Trace, replay: readonly Sent[]): boolean {
   return [...grouped(steps.filter(mayHaveLine), textOf)].every(
     ([text, same]) => replay.filter((one) => isSentAs(one, text)).length >= (same.some(isPoll) ? 1 : same.length),

@@ -1,4 +1,7 @@
-/** A group of related messages, as the runner sends it. Its members may come from a target file or from a mock. */
+/**
+ * The types for a group of related messages ("members"), such as the webhooks of one order. The messages come from a
+ * target file or from a mock.
+ */
 import type { TrialPlan, Variant } from "../../model/run/trial-plan.ts";
 import type { HttpRequest, Outcome } from "../../model/target/operation.ts";
 import type { Values } from "../../model/target/payload-format.ts";
@@ -8,12 +11,15 @@ import type { KnownResponses } from "./known-responses.ts";
 export interface Group extends GroupOutline {
   /** The members, in the declared order. */
   readonly members: readonly Member[];
-  /** Makes a fresh object. Its marker and its values tie rows and calls to it. */
+  /**
+   * Creates a new object, such as an order, for one trial. Rows and calls are matched to it by its marker and the
+   * returned values.
+   */
   setUp(object: RelatedObject): Promise<Values>;
   /** False if `setUp` causes no work in the service. */
   readonly hasSetup: boolean;
   readonly read?: Read;
-  /** What no group sends, in sentences. */
+  /** Sentences for the report that describe the messages that no group tests. */
   readonly omitted?: readonly string[];
   /** How many members may succeed. Set only for a race. */
   readonly winners?: number;
@@ -42,7 +48,10 @@ export interface Member {
   readonly name: string;
   /** The member's endpoint in the history. Default: `name`. */
   readonly endpoint?: string;
-  /** Only a 2xx acknowledges a webhook or a message. A `request` may be redirected, and its 4xx is final. */
+  /**
+   * How the member is delivered. Only a 2xx acknowledges a webhook or queue message. A `request` may also be
+   * redirected, and is not retried after a 4xx.
+   */
   readonly way: "webhook" | "queue" | "request";
   /** The member is the request that begins a flow. */
   readonly isOpening?: boolean;

@@ -1,4 +1,7 @@
-/** Learns what the handler of a message does, and injects a fault there. Only that message is in flight meanwhile. */
+/**
+ * Records the writes, commits, and calls of a message handler, and injects a fault at one of them. No other message is
+ * in flight meanwhile.
+ */
 import type { FaultStep } from "../../model/run/fault.ts";
 import { siteOf } from "../../model/run/outbound.ts";
 import type { HandlerFault, HandlerPoint } from "../../model/run/trial-plan.ts";
@@ -54,11 +57,11 @@ interface Failing {
   readonly member: Member;
   readonly fault: HandlerFault;
   send(): Promise<unknown>;
-  /** Runs while the handler is held right before the fault. */
+  /** A callback that runs while the handler is paused, right before the fault is injected. */
   meanwhile?(): Promise<void>;
 }
 
-/** Resolves to whether the fault fired. */
+/** Sends the message with the fault injected into its handler. Resolves to true if the fault fired. */
 export async function underFault(tools: TrialTools, failing: Failing): Promise<boolean> {
   const { stage, faults } = tools;
   const { trial, member, send, meanwhile } = failing;
@@ -142,7 +145,10 @@ function underKillAtCall({ stage, faults }: TrialTools, { trial, member, fault, 
   return faults.around({ fault: "kill-command" }, trial.namesOf(member), send, arm);
 }
 
-/** Numbers the statements of each name. The returned function ends the watch. */
+/**
+ * Calls `decide` for each statement, with its occurrence number among statements of the same name. The returned
+ * function stops watching.
+ */
 function watchStatements({ running }: Stage, decide: Decide): () => void {
   const counts = new Map<string, number>();
   const numbered = new WeakMap<Passing, Statement>();

@@ -66,7 +66,7 @@ export class KnownResponses {
     return pattern !== undefined && !isRedirect(pattern.status) && (hasText(pattern) || isRefusal(outcome));
   }
 
-  /** A 202 says that the work is not done, unless clean requests get it too. */
+  /** Treats a 202 as "not done yet", unless fault-free requests also get a 202. */
   #isUnfinished({ status }: Responded): boolean {
     return status === 202 && this.#done.length > 0 && !this.#done.some((one) => one.status === status);
   }

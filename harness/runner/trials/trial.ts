@@ -1,4 +1,7 @@
-/** One object of a group, and the messages that are sent about it. */
+/**
+ * One trial of a group: it sends the group's messages ("members") about one object, such as an order, and tracks their
+ * responses.
+ */
 import type { RelatedTrial } from "../../model/run/related.ts";
 import { isOverlap, type TrialPlan } from "../../model/run/trial-plan.ts";
 import { meantStatus } from "../../model/target/inner-error.ts";
@@ -16,14 +19,14 @@ import type { Sender } from "../sending/sender.ts";
 import type { Stage } from "../stage.ts";
 import type { Member, Message, RelatedObject } from "./group.ts";
 
-/** What the trials get from the scenario around them. */
+/** The environment and the helpers that a scenario provides to its trials. */
 export interface TrialTools {
   readonly stage: Stage;
   readonly scenario: string;
   readonly builder: Pick<AttemptBuilder, "namesOf" | "nextId">;
   readonly sender: Pick<Sender, "send" | "checkTarget">;
   readonly faults: Pick<FaultRunner, "around">;
-  /** Starts one more environment for this work. It does nothing if the run cannot have one. */
+  /** Runs `work` in an extra environment. Does nothing if the run cannot start one. */
   inAnotherEnvironment?(signal: AbortSignal, work: (tools: TrialTools) => Promise<void>): Promise<void>;
 }
 
@@ -37,7 +40,7 @@ export class Trial implements RelatedObject {
   readonly messages: Message[] = [];
   /** How many responses had a status below 400. */
   successes = 0;
-  /** The server errors that its clients got. */
+  /** The 5xx responses to the trial's client requests. Webhooks and commands are excluded. */
   readonly errors: Extract<Outcome, { kind: "responded" }>[] = [];
   readonly #tools: TrialTools;
   readonly #names: OperationNames;
@@ -54,12 +57,12 @@ export class Trial implements RelatedObject {
     this.plan = plan;
   }
 
-  /** Each member is an operation of its own. All have the marker of the object. */
+  /** Gives each member of the group its own operation name. All members share the trial's marker. */
   namesOf({ name }: Member): OperationNames {
     return { ...this.#names, operation: `${this.#names.operation}/${name}` };
   }
 
-  /** The members that a sender or a client would send again. */
+  /** The refused messages that a real sender or client would retry. */
   get open(): readonly Member[] {
     // Resend a keyless request once after an overlap, because any refusal may only mean that the other request was in
     // progress.
@@ -76,12 +79,12 @@ export class Trial implements RelatedObject {
     return this.#accepted.size;
   }
 
-  /** A member got a server error or no response. */
+  /** True if a message is still not accepted, and its last attempt got a server error or no response. */
   get hasFailed(): boolean {
     return [...this.#refused.values()].some((outcome) => outcome.kind !== "responded" || meantStatus(outcome) >= 500);
   }
 
-  /** The request that begins its flow was refused. */
+  /** True if the service refused the request that starts the payment flow. */
   get isRefusedAtStart(): boolean {
     return [...this.#refused.keys()].some(({ isOpening }) => isOpening);
   }

@@ -1,4 +1,7 @@
-/** Sends each operation twice, alone, and learns which statements and calls follow its response. */
+/**
+ * Learns an operation's background work. It sends the operation twice while nothing else runs, and records the
+ * statements and calls after each response.
+ */
 import { untilQuiet } from "../../environment/until-quiet.ts";
 import {
   patternOf,
@@ -17,14 +20,17 @@ import type { Stage } from "../stage.ts";
 
 const IDLE_MS = 600;
 const LONG_IDLE_MS_MAX = 4_000;
-/** The jobs of earlier requests get this long to end. */
+/** The longest wait for the jobs of earlier requests to finish. */
 const BACKLOG_MS = 10_000;
 /**
  * The wait for a job's first step. Job libraries poll at least every two seconds. `work.comesBackMs` can extend the
  * wait up to `max`.
  */
 const FIRST_STEP_MS = { usual: 3_000, max: 15_000 };
-/** The longest pause within the work, as when an outbox feeds a queue that is polled too. */
+/**
+ * Background work counts as finished after a pause of this length. Shorter pauses occur when an outbox feeds a queue
+ * that is also polled.
+ */
 const PAUSE_MS = 1_200;
 /** Limit for one sample, so that a timer that was not seen during the idle time cannot keep it open. */
 const SAMPLE_MS_MAX = 10_000;
@@ -64,7 +70,8 @@ export async function learnWork(
       const delayMs = patternOf(idle, sample, sample)?.delayMs;
       if (delayMs === undefined) continue;
       isCutShort ||= delayMs + PAUSE_MS < firstStepMs(stage);
-      // A slower timer, such as the maintenance of a queue, can fall into a sample and look like its last steps.
+      // Watch the idle service for longer. A slow timer, such as queue maintenance, could otherwise be mistaken for the
+      // job's last steps.
       if (delayMs > IDLE_MS) await lookForTimers(delayMs + PAUSE_MS);
     }
     const [first, second] = samples;

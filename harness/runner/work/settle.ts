@@ -1,4 +1,4 @@
-/** Waits for the work that follows responses: within a scenario, and before the last reading. */
+/** Waits for background jobs, both within a scenario and before the final read of the effects. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { stretchedMs } from "../../model/run/load.ts";
 import { siteOf } from "../../model/run/outbound.ts";
@@ -9,7 +9,7 @@ import type { Stage } from "../stage.ts";
 const RETRY_MS = 4_000;
 /** Limit for the wait, in quiet periods, so that work that keeps failing cannot block its scenario. */
 const QUIET_TIMES_MAX = 4;
-/** The jobs of earlier scenarios get this long to end. */
+/** The longest wait for the jobs of earlier scenarios to finish. */
 const BACKLOG_MS = 15_000;
 /**
  * A pause lasts for the whole lease, up to this limit. It cannot end sooner, because another job's steps can look like
@@ -53,7 +53,9 @@ export function withTheirJobs({ running, signal }: Stage, send: () => Promise<vo
   return workers?.untilIdle(BACKLOG_MS, signal, { send, calledAt }) ?? send();
 }
 
-/** Resolves when the job has ended without coming to the step of its fault, or when `signal` is aborted. */
+/**
+ * Resolves when the job has ended without reaching the step where the fault should fire, or when `signal` is aborted.
+ */
 export async function untilPassedBy({ running }: Stage, signal: AbortSignal): Promise<void> {
   while (!running.workers?.watch.hasPassedBy && !signal.aborted) await sleep(LOOK_EVERY_MS);
 }

@@ -42,7 +42,9 @@ export class WorkLesson {
     return this.#stages.every(({ running }) => running.workers?.patterns !== null);
   }
 
-  /** Learns in this environment, unless another one has begun to. */
+  /**
+   * Learns the background work in this environment, or waits for the environment that has already begun to learn it.
+   */
   learnIn(stage: Stage): Promise<void> {
     this.#learning ??= this.#learn(stage);
     return this.#learning;
@@ -58,7 +60,7 @@ export class WorkLesson {
   }
 }
 
-/** The operations that may have a job. */
+/** Lists the operations that show a sign of a background job, such as a write after the response. */
 export async function endpointsWithSign({
   target: { file },
   running,

@@ -1,6 +1,7 @@
 /**
- * The changes of the files of one environment. Each entry of a file is a commit of its own, because files have no
- * transactions. It never throws: after an error it names all files as lost, so that the databases are still judged.
+ * A change log for the files that the service writes. Each changed entry, such as a line, is its own commit, because
+ * files have no transactions. After an error, it marks all files as untracked instead of throwing, so that the
+ * databases are still checked.
  */
 
 import { setImmediate as nextTurn } from "node:timers/promises";
@@ -12,7 +13,7 @@ import type { ChangeLog, Commit, RowChange, TableShape } from "../../probes/tabl
 import { FILE_CLOCK_MS, type FileChange, type FolderOptions, WatchedFolder } from "./watched-folder.ts";
 
 const LOOK_EVERY_MS = 10;
-/** The share of the limits for changes that files may use. The rest is left to the databases. */
+/** The fraction of `CHANGES_MAX` and `CHANGED_BYTES_MAX` that file changes may use. The rest is for the databases. */
 const SHARE = 0.25;
 const NAMES_MAX = 3;
 const ALL = `${FILE_TABLE}*`;
@@ -21,7 +22,10 @@ export class FileLog implements ChangeLog {
   readonly #folders: readonly WatchedFolder[];
   readonly #isEndless: boolean;
   readonly #timer: NodeJS.Timeout;
-  /** By table: the share of the limits that its changes use. An endless log counts only those that were not yet read. */
+  /**
+   * The fraction of the change limits that each table has used. In a load test (`isEndless`), only unread changes
+   * count.
+   */
   readonly #used = new Map<string, number>();
   readonly #lost = new Map<string, string>();
   #commits: Commit[] = [];

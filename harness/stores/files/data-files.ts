@@ -19,7 +19,7 @@ export function mayBeData(name: string): boolean {
 }
 
 export class DataFiles implements Disposable {
-  /** The files that were there at the start. */
+  /** The data files that existed when watching began. */
   readonly first: readonly string[];
   readonly #base: string;
   readonly #copiedMs: number;
@@ -31,7 +31,7 @@ export class DataFiles implements Disposable {
   readonly #logs: ReadonlySet<string>;
   #lookedMs = Date.now();
 
-  /** Names are relative to `base`. `copiedMs`: when the copy of a project was complete. */
+  /** File names are relative to `base`. `copiedMs` is the time at which the sandbox finished copying the project. */
   constructor(root: string, skipped: readonly string[], base = root, copiedMs = 0) {
     this.#copiedMs = copiedMs;
     this.#base = realpathSync.native(base);
@@ -47,7 +47,7 @@ export class DataFiles implements Disposable {
 
   /** The paths that changed since the last call. The path of a removed folder ends with a separator. */
   async changedUntilNow(): Promise<readonly string[]> {
-    // A whole turn of the event loop delivers the events that the system has queued.
+    // Wait for a full event loop turn, so that queued file events are delivered.
     await nextTurn();
     await nextTurn();
     const sinceMs = this.#lookedMs - FILE_CLOCK_MS;

@@ -1,6 +1,6 @@
 /**
- * Divides the content of a file into entries, which the ledger counts like rows. The entries depend only on the content, so
- * it does not matter in how many steps the service wrote it, or when it was read.
+ * Splits a file's content into entries, such as lines, which are counted like table rows. The result depends only on
+ * the content, not on how many writes made it or when it was read.
  */
 
 import { hash } from "node:crypto";
@@ -12,7 +12,7 @@ import { ANY_MARKER } from "../../probes/tables/operation-names.ts";
 export interface Entry {
   /** Identifies the entry within its file. Equal entries have the same key. */
   readonly key: string;
-  /** The list of a JSON file that it is in, such as `/orders`. */
+  /** For a JSON file: the pointer to the list that contains the entry, such as `/orders`. */
   readonly list?: string;
   /** If set, new values under the same key are an update. Otherwise the first values are kept. */
   readonly isMutable?: true;
@@ -60,7 +60,10 @@ export function documentEntry(document: unknown, key = "document"): Entry {
   return { key, isMutable: true, values: fieldsOf(document) };
 }
 
-/** For a JSON file that is a whole database: each item of its lists and maps, and one entry for its other values. */
+/**
+ * Splits a JSON file that serves as a database. Each list or map item becomes an entry, and the remaining values form
+ * one more.
+ */
 export function listEntries(document: object, list = "", depth = 0): Entry[] {
   if (Array.isArray(document)) {
     return document.map((item) => {

@@ -1,4 +1,4 @@
-/** What the two kinds of watched files have in common. */
+/** The interface and helpers shared by the two file readers, `LineFile` and `WholeFile`. */
 import { readSync } from "node:fs";
 import type { EntryChange } from "./known-entries.ts";
 
@@ -14,7 +14,7 @@ export interface FileReader {
   remove(): readonly EntryChange[];
 }
 
-/** Limit for one reading of a file. */
+/** The most bytes to read from a file at once. */
 export const READ_BYTES_MAX = 8 * 2 ** 20;
 
 export function bytesOf({ descriptor, size }: OpenFile, from = 0, most = READ_BYTES_MAX): Buffer {

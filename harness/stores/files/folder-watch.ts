@@ -15,20 +15,23 @@ const FOREIGN =
 const FOREIGN_SIGNS = ["pyvenv.cfg", "CACHEDIR.TAG"];
 /** Source files, which make up most of a project. The first walk skips them to save time. */
 export const CODE = /\.([cm]?[jt]sx?|map|py|rb|go|rs|java|class|kt|cs|php|vue|s?css)$/;
-/** Limits for the first walk, which takes the highest folders first. */
+/** Limits for the initial scan, which is breadth-first. */
 const FIRST_FOLDERS_MAX = 1_000;
 const FIRST_FILES_MAX = 10_000;
-/** Beyond this, the oldest folders that have an id as their name are no longer watched. */
+/** Above this many watched folders, the oldest folders that are named by an id are no longer watched. */
 const FOLDERS_KEPT = 3_000;
 const FOLDERS_MAX = 20_000;
 const ID_FOLDER = /^(?=.*\d).{8,}$|^\d{3,}$/;
-/** Linux drops events beyond 16,384 in the queue that all watchers of a thread share, and Node does not report that. */
+/**
+ * After this many file events, the folders are rescanned. Linux drops events beyond 16,384 in the queue that a thread's
+ * watchers share, and Node.js does not report that.
+ */
 const EVENTS_MAX = 8_000;
 
 let events = 0;
 
 export class FolderWatch implements Disposable {
-  /** The first folder that the limits left out. */
+  /** The first folder that is not watched because the initial scan reached a limit, or null. */
   leftOut: string | null = null;
   readonly #root: string;
   readonly #skipped: readonly string[];
@@ -37,13 +40,13 @@ export class FolderWatch implements Disposable {
   #eventsAtLook = events;
   #error: unknown = null;
 
-  /** `skipped`: paths of files and folders. */
+  /** `skipped` lists the files and folders to ignore. */
   constructor(root: string, skipped: readonly string[]) {
     this.#root = root;
     this.#skipped = skipped;
   }
 
-  /** Returns the files that are there, without code. */
+  /** Starts watching, and returns the existing files except source code. */
   begin(): readonly string[] {
     return this.#walk(this.#root, true);
   }
@@ -71,7 +74,7 @@ export class FolderWatch implements Disposable {
       for (const { name } of entriesOf(folder))
         if ((statOf(join(folder, name))?.ctimeMs ?? 0) >= sinceMs) touched.add(join(folder, name));
     }
-    // Another run may have made a watched folder its report directory.
+    // Stop watching a folder that another Idemproof run now uses for its reports.
     const marked = [...touched].filter((path) => [RUN_MARKS.claim, RUN_MARKS.history].includes(basename(path)));
     const ofRuns = marked.map(dirname).filter((folder) => folder !== this.#root && isRunFolder(folder));
     for (const folder of ofRuns) this.#close(folder);
@@ -79,7 +82,8 @@ export class FolderWatch implements Disposable {
       if (this.#skipped.includes(path) || ofRuns.some((folder) => path.startsWith(`${folder}${sep}`))) return [];
       const found = statOf(path);
       const known = this.#watchers.get(path);
-      // A folder that was removed and made again may have its old inode.
+      // Close the watcher of a replaced folder. Also check the creation time, because a recreated folder may reuse its
+      // inode.
       if (known !== undefined && (known.inode !== found?.ino || found.birthtimeMs >= sinceMs)) this.#close(path);
       if (found?.isDirectory()) return this.#watchers.has(path) ? [] : this.#walk(path, false);
       return found === undefined && known !== undefined ? `${path}${sep}` : path;

@@ -1,4 +1,4 @@
-/** The entries that one file had at its last reading, and the changes that lead to those of the next. */
+/** Remembers a file's entries, such as its lines, and computes the inserts, updates, and deletes between two reads. */
 import { isDeepStrictEqual } from "node:util";
 import type { Values } from "../../probes/tables/change-log.ts";
 import type { Entry } from "./entries.ts";

@@ -10,11 +10,11 @@ const KNOWN_LINES_MAX = 10_000;
 const NEWLINE = 10;
 
 export class LineFile implements FileReader {
-  /** Where the last whole line ends. */
+  /** The byte offset after the last complete line. */
   #offset: number;
   #anchor = Buffer.alloc(0);
   readonly #lines = new KnownEntries();
-  /** What follows the last whole line. */
+  /** The entries of the unfinished text after the last complete line. */
   readonly #rest = new KnownEntries();
   #hasForgotten = false;
 

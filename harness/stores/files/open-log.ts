@@ -7,14 +7,17 @@ import type { ChangeLog } from "../../probes/tables/change-log.ts";
 import { FileLog } from "./change-log.ts";
 
 interface Search {
-  /** Left out if the service does not run as a process of this environment. */
+  /** The service's working folder. Undefined if the service is not a process that this environment started. */
   readonly folder: ServiceFolder | undefined;
   readonly scratch: string | undefined;
-  /** The service uses MongoDB. The server that `init` proposes has its files in `${scratch}/mongodb`. */
+  /**
+   * True if the service uses MongoDB. `${scratch}/mongodb` is then skipped, because the server that `init` proposes
+   * stores its files there.
+   */
   readonly hasMongo?: boolean;
-  /** `tables.ignore`. */
+  /** The patterns from `tables.ignore` in the target file. */
   readonly ignored: readonly string[];
-  /** Watch also if the service has not yet written a file. */
+  /** If true, files are watched even if the service has not written any yet. */
   readonly isWanted: boolean;
   /** The log is for a load, which has one environment. */
   readonly isEndless: boolean;
@@ -33,7 +36,7 @@ export async function openFileLog({
   const [root, logs] = [folder.copy?.original ?? realOf(folder.path), realOf(folder.logs)];
   const own = scratch === undefined ? [] : [realOf(scratch)];
   const reports = `${root}${sep}`.startsWith(`${dirname(logs)}${sep}`) ? logs : dirname(logs);
-  // The user may have sent the output of Idemproof to a file.
+  // Skip the reports, and any file to which the user has redirected Idemproof's output.
   const skipped = [reports, realOf("/dev/stdout"), realOf("/dev/stderr")];
   if (hasMongo) skipped.push(...own.map((path) => join(path, "mongodb")));
   const log = new FileLog(

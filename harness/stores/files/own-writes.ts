@@ -1,4 +1,7 @@
-/** Changes a folder of the run. Its links may lead to the user's files, so nothing here follows one. */
+/**
+ * Writes and removes files in a folder that the run owns. It never follows symbolic links, because they may point to
+ * the user's files.
+ */
 import { chmodSync, mkdirSync, readdirSync, realpathSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { statOf } from "./folder-watch.ts";

@@ -3,19 +3,22 @@
 const UUID = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/gi;
 const DATE = /(?<![0-9a-z])20\d\d[-_./]?[01]\d(?:[-_./]?[0-3]\d(?:[-_T][0-2]\d)?)?(?![0-9a-z])/gi;
 const EXTENSIONS = /(?:\.(?:[a-z]{1,7}|[a-z][a-z0-9]{2}))*$/i;
-/** Words before an id, as in `receipt-17`. Letters that could begin a hash need a separator. */
+/**
+ * Matches the words before an id, such as `receipt-` in `receipt-17`. Letters that could be hex digits count only
+ * before a separator.
+ */
 const PREFIX = /^\.?(?:[a-z]+[-_.=])*(?:[a-z]*[g-z][a-z]*(?=\d+$))?/;
 /** Matches a random mixed-case id, which may lack digits and may contain `-` anywhere. */
 const MIXED_CASE_ID = /^(?=(?:.*?[a-z][A-Z]){2})(?=.*[A-Z]{2})[\w-]{12,}$/;
-/** A folder for the first two characters of a hash. */
+/** Matches a shard folder that is named after the first two characters of a hash. */
 const SHARD = /^(?!db)[0-9a-f]{2}$/;
-/** Two folders for the first two characters of an id. */
+/** Matches two nested shard folders named after an id's first two characters, such as `a/b/` in `a/b/abc…`. */
 const LETTER_SHARDS = /(?<=^|\/)(\w)\/(\w)\/(?=\1\2[^/]{14,}$)/;
 /** If a folder has this many id names, another name of the same length counts as an id too. */
 const SIBLINGS_MIN = 3;
 const ID_CHARACTERS_MIN = 8;
 
-/** `path`: relative, with `/`. */
+/** Replaces the ids in a path with `*`. `path` must be relative and use `/` as its separator. */
 export function patternOf(path: string): string {
   const steps = path.replace(LETTER_SHARDS, "*/*/").split("/");
   return steps.map((step, index) => (index < steps.length - 1 && SHARD.test(step) ? "*" : starred(step))).join("/");

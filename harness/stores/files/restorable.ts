@@ -1,4 +1,7 @@
-/** Restores the files below a folder that the run owns. It finds the SQLite files there, and leaves them alone. */
+/**
+ * Saves and restores the files in a folder that the run owns. SQLite files are only listed, because they are restored
+ * separately.
+ */
 import { closeSync, openSync, readFileSync } from "node:fs";
 import { sep } from "node:path";
 import type { RestorableStore, StoreState } from "../../model/run/store-state.ts";
@@ -11,10 +14,13 @@ import { isDirect, makeOwnFolder, removeOwnFile, removeOwnFolder, writeOwnFile }
 import { editedBytes, partsOf, type SavedFile } from "./saved-file.ts";
 import { SegmentFolders } from "./segment-folders.ts";
 
-/** Limit for the files that are kept in memory at the start, smallest first, and for each later file. */
+/**
+ * The total size of the files loaded into memory at the start, smallest first. It is also the limit for each later
+ * file.
+ */
 const BYTES_MAX = 128 * 2 ** 20;
 const SQLITE = "SQLite format 3\0";
-/** SQLite leaves a file empty until its first write. */
+/** Recognises a SQLite file by name, because it has no header until its first write. */
 const SQLITE_NAME = /\.(db|sqlite)3?$/i;
 
 interface Saved extends JoinedTables {
@@ -30,7 +36,7 @@ export class RestorableFolder implements RestorableStore {
   readonly #watch: DataFiles;
   /** The project's files as they were at the start. They have no rows while they are unchanged. */
   readonly #project = new Map<string, SavedFile>();
-  /** All other files. */
+  /** The files that were created, changed, or deleted during the run. */
   readonly #files = new Map<string, SavedFile>();
   readonly #tooLarge = new Set<string>();
   readonly #databases = new Set<string>();
@@ -53,7 +59,7 @@ export class RestorableFolder implements RestorableStore {
     }
   }
 
-  /** The paths of the SQLite files, the one that was written last first. */
+  /** The paths of the SQLite files, most recently written first. */
   async databases(): Promise<readonly string[]> {
     await this.#follow();
     const writtenMs = (path: string): number => statOf(path)?.mtimeMs ?? 0;

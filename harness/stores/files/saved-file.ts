@@ -1,4 +1,4 @@
-/** One file in a checkpoint: its bytes, and the rows that show it. */
+/** One file in a checkpoint: its bytes, and its content as table rows for comparison. */
 import { isUtf8 } from "node:buffer";
 import { hash } from "node:crypto";
 import { grouped } from "../../core/grouped.ts";
@@ -19,12 +19,12 @@ export interface SavedFile {
   readonly parts: readonly TablePart[];
 }
 
-/** A larger file is one row with its digest. */
+/** A file above this size is represented by a single row with its hash. */
 const TEXT_BYTES_MAX = 1_000_000;
 /** Matches the timestamps that backdating can change. */
 const TIMES = /\d{4}-\d\d-\d\d[T ][\d:.]+|\d{10,}(?:\.\d+)?/g;
 
-/** `name`: the relative path. */
+/** Converts a file's content to table rows. `name` is its relative path. */
 export function partsOf(name: string, bytes: Buffer | null): readonly TablePart[] {
   if (isCache(name)) return [];
   const entries = bytes === null ? [{ key: "", values: { deleted: "true" } }] : entriesOf(name, bytes);
@@ -54,7 +54,7 @@ function entriesOf(name: string, bytes: Buffer): readonly Entry[] {
   if (bytes.length > TEXT_BYTES_MAX || isBinary(bytes) || !isUtf8(bytes))
     return [documentEntry({ digest: hash("sha1", bytes) })];
   const text = bytes.toString();
-  // A file with lines of JSON must have the same columns with one line as with two.
+  // Treat a single line of JSON as a line, so that the file keeps the same columns when it gets a second line.
   const isOneLine = text.indexOf("\n") === text.length - 1;
   const document = name.endsWith(".json") || !isOneLine ? documentOf(text) : undefined;
   if (document !== undefined) return hasFixedName(name) ? listEntries(document) : [documentEntry(document)];

@@ -9,7 +9,7 @@ import { isBinary } from "./file-reader.ts";
 import { patternOf } from "./path-pattern.ts";
 import type { SavedFile } from "./saved-file.ts";
 
-/** By name. */
+/** The saved files, by relative path. */
 type Files = ReadonlyMap<string, SavedFile>;
 
 /**
@@ -25,7 +25,7 @@ export class SegmentFolders {
   /** Compares two states to find segment folders. Only the service may have written between them. */
   learn(before: Files, now: Files): void {
     const added = patternsOnlyIn(now, before);
-    // A file that came with the project is listed only once it has changed.
+    // Also count deleted project files. They are missing from `before`, because unchanged project files are not listed.
     const ofProject = [...now].flatMap(([name, { bytes }]) =>
       bytes === null && !before.has(name) ? patternOf(name) : [],
     );

@@ -1,4 +1,7 @@
-/** Turns the changes of the files below one folder into changes of rows. Files of one pattern are one table. */
+/**
+ * Converts file changes in a folder to row changes. Files that match one name pattern, such as `receipt-*.txt`, form
+ * one table.
+ */
 import { closeSync, fstatSync, openSync, type Stats } from "node:fs";
 import { relative, sep } from "node:path";
 import { FILE_TABLE, isListed } from "../../model/run/writes.ts";
@@ -13,17 +16,17 @@ import { WholeFile } from "./whole-file.ts";
 
 export interface FolderOptions {
   readonly root: string;
-  /** Other environments may write there. */
+  /** True if other test environments may write to the same folder. */
   readonly isShared: boolean;
-  /** Paths that Idemproof writes itself. */
+  /** The paths to ignore because Idemproof writes them itself. */
   readonly skipped: readonly string[];
-  /** `tables.ignore`. */
+  /** The patterns from `tables.ignore` in the target file. */
   readonly ignored: readonly string[];
 }
 
 export interface FileChange {
   readonly changes: readonly RowChange[];
-  /** By the clock of the file system. */
+  /** When the file was written, according to the file system's clock. */
   readonly writtenMs: number;
 }
 
@@ -38,15 +41,15 @@ interface Known {
 const NO_DATA = /(-wal|-shm|-journal|\.(pid|pyc|sqlite3?))$|(^|\/)history\.ndjson$/;
 const SQLITE = "SQLite format 3\0";
 const LINES = /\.(log|ndjson|jsonl)$/;
-/** Limit for the contents that are read at the start. */
+/** The total number of bytes that may be read when watching begins. */
 const FIRST_BYTES_MAX = 4 * 2 ** 20;
-/** Beyond this, the files with ids that were written longest ago are forgotten. */
+/** The most files to track. Above it, the least recently written files with an id in their name are dropped. */
 const FILES_MAX = 20_000;
-/** The clock of a file system can be this far behind. */
+/** How far a file's timestamp can lag behind the system clock. */
 export const FILE_CLOCK_MS = 10;
 
 export class WatchedFolder implements Disposable {
-  /** By table: why its files are no longer followed. */
+  /** The file tables that are no longer tracked, each with the reason. */
   readonly lost = new Map<string, string>();
   readonly tables = new Map<string, TableShape>();
   /** When a file was last written before the watch began. */
@@ -55,7 +58,7 @@ export class WatchedFolder implements Disposable {
   readonly #watch: FolderWatch;
   readonly #patterns = new Patterns();
   readonly #files = new Map<string, Known>();
-  /** The files that were not read at the start. */
+  /** The initial sizes of the files whose content was not read at the start. */
   readonly #firstSizes = new Map<string, number>();
   #forgottenMs = 0;
 
@@ -69,7 +72,9 @@ export class WatchedFolder implements Disposable {
     return this.#watch.leftOut && this.#nameOf(this.#watch.leftOut);
   }
 
-  /** Reads the files that were written since `recentMs`, because the service is likely to change those again. */
+  /**
+   * Starts watching. It reads only files written since `recentMs`, because the service is likely to change those again.
+   */
   begin(recentMs: number): void {
     const files = this.#watch.begin().flatMap((path) => {
       const found = NO_DATA.test(path) ? undefined : statOf(path);

@@ -17,7 +17,7 @@ interface WholeFileOptions {
   /** The file has a fixed name, so its lists hold the entries of many operations. */
   readonly isDatabase: boolean;
   readonly isJson: boolean;
-  /** Another environment may write a file of its own to this path. */
+  /** True if another test environment may write a different file to the same path. */
   readonly mayBeOverwritten: boolean;
 }
 

@@ -1,4 +1,7 @@
-/** The changes of a MySQL or MariaDB database, from the row-based binary log. Its own times have only seconds. */
+/**
+ * Reads the changes of a MySQL or MariaDB database from its row-based binary log. Commit times are estimated, because
+ * the log has only whole seconds.
+ */
 import { setTimeout as sleep } from "node:timers/promises";
 import { type ChangeLog, type Commit, type RowChange, truncationOf } from "../../probes/tables/change-log.ts";
 import { LogMarks } from "../log-marks.ts";
@@ -15,18 +18,18 @@ export class BinaryLog implements ChangeLog {
   readonly #signal: AbortSignal;
   #stream: BinlogStream | undefined;
   #tables: ReadonlyMap<string, StoredTable> = new Map();
-  /** Names in the log that the catalogue lacks. */
+  /** Tables that appear in the binary log but no longer exist in the schema. */
   readonly #gone = new Set<string>();
   readonly #marks = new LogMarks();
 
-  /** `endQuery` shows the end of the log. */
+  /** `endQuery` is the SQL that returns the binary log's current end position. */
   constructor(session: LastingSession, endQuery: string, signal: AbortSignal) {
     this.#session = session;
     this.#endQuery = endQuery;
     this.#signal = signal;
   }
 
-  /** Throws if this user may not read the log. */
+  /** Starts streaming the binary log. Throws if the database user may not read it. */
   async start(url: string, database: string): Promise<void> {
     this.#tables = await this.#session.use(storedTables);
     const from = await this.#end();
@@ -74,7 +77,10 @@ export class BinaryLog implements ChangeLog {
     return [...(this.#stream?.dropped ?? [])].flatMap((name) => this.#tableOf(name)?.shape.name ?? []);
   }
 
-  /** With `lower_case_table_names = 2`, as on macOS, the catalogue keeps the case of a name, and the log does not. */
+  /**
+   * Finds a table, ignoring case if needed. With `lower_case_table_names = 2`, as on macOS, the schema keeps a name's
+   * case but the log does not.
+   */
   #tableOf(logged: string): StoredTable | undefined {
     const isSame = ({ shape }: StoredTable): boolean => shape.name.toLowerCase() === logged.toLowerCase();
     return this.#tables.get(logged) ?? [...this.#tables.values()].find(isSame);
@@ -92,7 +98,9 @@ export class BinaryLog implements ChangeLog {
     });
   }
 
-  /** `patienceMs`: how long a stream that has broken off may try to continue. */
+  /**
+   * Waits until the stream has reached `position`. `patienceMs` is how long a disconnected stream may try to reconnect.
+   */
   async #untilArrived(position: bigint, patienceMs: number): Promise<void> {
     const from = performance.now();
     while (this.#stream !== undefined && this.#stream.reached < position) {

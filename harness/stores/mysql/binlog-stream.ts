@@ -6,7 +6,10 @@ import { removalIn, writesRows } from "./logged-statements.ts";
 import { EXACT_VALUES } from "./session.ts";
 
 const RECONNECT_MS = 100;
-/** A file of the log has at most about a gigabyte, unless one transaction is larger. */
+/**
+ * The bits reserved for the offset within a log file. A file has at most about 1 GB, unless a single transaction is
+ * larger.
+ */
 const OFFSET_BITS = 40n;
 
 export interface LogPlace {
@@ -27,19 +30,19 @@ export interface LoggedCommit {
   readonly rows: readonly LoggedRow[];
 }
 
-/** The files are numbered, as in `binlog.000002`. */
+/** Combines the file's number, as in `binlog.000002`, and the offset into one comparable position. */
 export function positionOf({ filename, position }: LogPlace): bigint {
   return (BigInt(filename.replace(/.*\./, "")) << OFFSET_BITS) + BigInt(position);
 }
 
 export class BinlogStream implements Disposable {
-  /** All commits up to here have arrived. */
+  /** The log position up to which all commits have been received. */
   reached = 0n;
-  /** Why the stream last broke off, or null if it has moved on since. */
+  /** The last connection error, or null if the stream has advanced since then. */
   error: Error | null = null;
-  /** Why the stream has ended for good: an event could not be read, or too many rows arrived. */
+  /** The fatal error that ended the stream: an unreadable event, or too many rows. */
   failure: unknown = null;
-  /** A session has logged a write as a statement, without its rows. */
+  /** True if a write was logged in statement format, so that its rows are unknown. */
   hasStatements = false;
   readonly dropped = new Set<string>();
   readonly #commits: LoggedCommit[] = [];

@@ -1,4 +1,7 @@
-/** Reads from MySQL or MariaDB which tables a statement can use without naming them. */
+/**
+ * Reads which tables a MySQL or MariaDB statement can access indirectly, through views, triggers, foreign keys, or
+ * functions.
+ */
 import type { Catalogue, TableLink } from "../../store-proxy/catalogue.ts";
 import { WRITE_LOG } from "./restored-schema.ts";
 import type { MysqlSession } from "./session.ts";
@@ -29,7 +32,7 @@ export async function readCatalogue(session: MysqlSession): Promise<Catalogue> {
       other: lower(other),
     })),
     functions: (await session.query(FUNCTIONS)).rows.map(({ name }) => lower(name)),
-    // Repeatable read is the default.
+    // MySQL's default isolation level is repeatable read, which reads from a snapshot.
     usesSnapshots: true,
   };
 }

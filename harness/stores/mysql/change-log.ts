@@ -66,7 +66,10 @@ async function openBinaryLog(
   }
 }
 
-/** Resolves to the query for the end of the log. Throws if the log would lack rows of this database. */
+/**
+ * Returns the SQL that reads the binary log's end position. Throws if the server's settings would leave this database's
+ * rows out of the log.
+ */
 async function checkedEndQuery(session: MysqlSession, database: string): Promise<string> {
   const { rows } = await session.query(SETTINGS);
   const settings = new Map(rows.map((row) => [String(row["Variable_name"]), String(row["Value"])]));
@@ -90,7 +93,7 @@ async function allRows(session: MysqlSession, limit: number, skipped: readonly s
   const found: TableRows[] = [];
   for (const [name, table] of tables) {
     if (skipped.includes(name)) continue;
-    // `*` would leave out an invisible primary key.
+    // List the columns explicitly, because `select *` omits an invisible primary key.
     const columns = [...table.types.keys()].map(quoted).join(", ");
     const { rows } = await session.query(`select ${columns} from ${quoted(name)} limit ${limit}`);
     found.push({ shape: table.shape, rows: rows.map((row) => valuesOf(row, table)) });

@@ -21,7 +21,7 @@ export const mysqlService: ComposeStore = {
       [name.replace("_RANDOM", ""), ROOT_PASSWORD],
     ]);
     const environment = { MYSQL_ROOT_HOST: "%", ...Object.fromEntries(known) };
-    // The service's own settings come later, so they win. Options such as `--defaults-file` must stay first.
+    // Insert our options before the user's, so that the user's win. Options such as `--defaults-file` must stay first.
     const at = command.findLastIndex((word) => /^(mysqld|mariadbd|--(no-)?defaults.*)$/.test(word)) + 1;
     const takesSettings = /^(mysqld$|mariadbd$|-)/.test(command[0] ?? "");
     return {

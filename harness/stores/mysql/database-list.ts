@@ -1,4 +1,4 @@
-/** The other databases of a server. */
+/** Lists the additional user databases on a MySQL server. */
 import type { DatabaseList } from "../further-databases.ts";
 import { openRestorable } from "./restorable.ts";
 import { WRITE_LOG } from "./restored-schema.ts";

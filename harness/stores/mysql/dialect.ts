@@ -1,6 +1,6 @@
 /**
- * The protocol of MySQL and MariaDB. Each statement is one step. Outside of a transaction a write is two steps, executed and
- * committed: the proxy puts `begin` and `commit` around it. Where that would change its meaning, the write stays whole.
+ * The MySQL and MariaDB wire protocol for the store proxy. Each statement is one step of an interleaving. The proxy
+ * wraps an autocommit write in `begin` and `commit` to make it two steps, unless that would change its meaning.
  */
 
 import { isStep, together, wholeOf } from "../../store-proxy/batch.ts";
@@ -43,9 +43,9 @@ const COMMAND = {
 };
 const WITHOUT_RESPONSE: readonly number[] = [COMMAND.quit, COMMAND.longData, COMMAND.close];
 
-/** Without this flag in the client's login, the server refuses a batch. */
+/** The login flag that allows several statements in one query. Without it, the server rejects such a batch. */
 const MULTI_STATEMENTS = 0x1_0000;
-/** At these levels a plain read takes locks, or sees what is not committed. */
+/** Matches the isolation levels at which a plain read takes locks or sees uncommitted rows. */
 const SEES_WRITES = /\b(serializable|read.uncommitted)\b/i;
 
 const TABLE_FULL = { code: 1114, sqlState: "HY000", message: "The table is full" };
@@ -77,7 +77,10 @@ interface Expected {
 }
 
 export class MysqlDialect implements Dialect {
-  /** The server's lists of waiting sessions are too slow to query, so a lock wait is recognised by its duration. */
+  /**
+   * No session id is used, because MySQL's lock tables are too slow to query. A lock wait is detected by its duration
+   * instead.
+   */
   readonly pid = null;
   hasSaidGoodbye = false;
   splitCommit: Dialect["splitCommit"] = null;
@@ -95,7 +98,10 @@ export class MysqlDialect implements Dialect {
   #allowsBatches: boolean | null = null;
   #seesWrites = false;
   #hasTableLocks = false;
-  /** The response to the client's last statement, if the proxy's `commit` or `rollback` came after it. */
+  /**
+   * The response to the client's last statement, if the proxy wrapped it in a transaction. It is used to restore
+   * `row_count()`.
+   */
   #splitResponse: ResponseReader | null = null;
 
   constructor(wire: Wire) {
@@ -144,7 +150,8 @@ export class MysqlDialect implements Dialect {
       pass: (onResult) => this.#send(request, onResult ?? null),
       execute: () => this.#execute(request),
       refuse: (refusal) => {
-        // InnoDB rolls the whole transaction back. With autocommit, each later statement then commits by itself.
+        // Roll back the whole transaction, as InnoDB does on a deadlock. With autocommit, each later statement then
+        // commits separately.
         if (refusal === "deadlock") return this.#refuse(true, DEADLOCK);
         // Never refuse `unlock tables`, because no real server does. The locks would stay on a pooled connection and
         // block every request.
@@ -182,7 +189,7 @@ export class MysqlDialect implements Dialect {
     const execute = async (): Promise<StepResult> => {
       this.nextPart = null;
       let found: StepResult = { result: "ok", hasFailed: false };
-      // After an error the server skips the rest of a batch.
+      // Skip the rest of the batch after an error, as the server would.
       for (const request of requests.slice(0, count)) if (!found.hasFailed) found = await this.#execute(request);
       if (!found.hasFailed) this.nextPart = this.#partOf(requests.slice(count));
       return found;
@@ -225,7 +232,7 @@ export class MysqlDialect implements Dialect {
       this.#sendOwn("begin", null);
     }
     const found = await new Promise<StepResult>((resolve) => this.#send(request, resolve));
-    // A failed statement has nothing to commit, so its end is not a separate step.
+    // Roll back a failed statement immediately. It has nothing to commit, so it needs no second step.
     if (isAlone && found.hasFailed) await this.#end("rollback");
     return found;
   }

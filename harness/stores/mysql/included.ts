@@ -3,8 +3,8 @@
 export const DATABASE = "idemproof";
 
 /**
- * Many services refuse an empty password, so they get this user, with all privileges. `root` has no password. The
- * password is fixed, because snapshots hold it. Logs hide it, so it must not be a common word.
+ * A login with all privileges, because `root` has no password and many services reject an empty one. The password is
+ * fixed, because snapshots contain it. It is redacted from logs, so it must not be a common word.
  */
 export const SERVICE_LOGIN = { user: "idemproof", password: "Idemproof-Test-1" };
 

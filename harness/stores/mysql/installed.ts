@@ -9,7 +9,10 @@ import type { ServerOptions } from "../../environment/server.ts";
 import { CHARACTER_SET } from "./included.ts";
 import { BINARY_LOG } from "./log-settings.ts";
 
-/** Debian puts servers into the `sbin` beside a `bin`, which is not on the PATH of ordinary users. */
+/**
+ * The folders to search for the server. They include `sbin`, where Debian installs it and which is not on ordinary
+ * users' PATH.
+ */
 function foldersToSearch(): readonly string[] {
   const folders = (process.env["PATH"] ?? "").split(delimiter).filter((folder) => folder !== "");
   return ["", ...folders.filter((folder) => folder.endsWith("/bin")).map((folder) => `${folder.slice(0, -3)}sbin/`)];
@@ -22,7 +25,7 @@ const LOG_SIZE = "8M";
 const SETTINGS = [
   "--bind-address=127.0.0.1",
   CHARACTER_SET,
-  // With 0, a killed server loses commits that it had acknowledged.
+  // Write the log at each commit. With the value 0, a killed server would lose acknowledged commits.
   "--innodb-flush-log-at-trx-commit=2",
   "--innodb-buffer-pool-size=32M",
   // Enough for 16 replicas with a pool each.
@@ -91,7 +94,7 @@ export async function installedServer(
   // The length of a socket path is limited, so the path is relative to the data directory.
   const settings = [...SETTINGS, ...flavour.settings, ...asRoot, `--datadir=${data}`, "--socket=socket"];
   settings.push(...(showsChanges ? BINARY_LOG : ["--skip-log-bin"]));
-  // A bench measures commits that reach the disk.
+  // For a benchmark, flush each commit to disk, so that the measurement includes that cost.
   if (isBench) settings.push("--innodb-flush-log-at-trx-commit=1");
   return {
     data,

@@ -15,7 +15,7 @@ export class LastingSession implements AsyncDisposable {
     this.#signal = signal;
   }
 
-  /** The work must only read, because it may run twice. */
+  /** Runs `work` on the session, and retries after a failure. `work` must only read, because it may run twice. */
   use<Value>(work: (session: MysqlSession) => Promise<Value>): Promise<Value> {
     return this.#queue.run(() =>
       this.#session === null ? this.#try(work) : this.#try(work).catch(() => this.#try(work)),

@@ -6,7 +6,7 @@ import { MysqlSession } from "./session.ts";
 
 const STATEMENT_MS = 5_000;
 
-/** MariaDB and MySQL 5.7 have this table. MySQL 8 has moved it. */
+/** Checks for the lock wait table of MariaDB and MySQL 5.7. MySQL 8 moved it to `performance_schema`. */
 const HAS_OLD_TABLE = "show tables from information_schema like 'INNODB_LOCK_WAITS'";
 const OLD_PAIRS = "information_schema.innodb_lock_waits";
 const NEW_PAIRS = `(
@@ -22,7 +22,10 @@ const waitsIn = (pairs: string): string => `
     join information_schema.processlist thread on thread.id = blocker.trx_mysql_thread_id
   where thread.db = database()`;
 
-/** Waits for `lock tables`, `get_lock`, and metadata locks. By default the server does not name their holders. */
+/**
+ * Finds sessions that wait for `lock tables`, `get_lock`, or a metadata lock. By default the server does not report who
+ * holds these locks.
+ */
 const OTHER_WAITERS = `
   select id as waiter, info as statement from information_schema.processlist
   where db = database() and (state = 'User lock' or state like 'Waiting for %lock')`;

@@ -1,4 +1,4 @@
-/** Reads the statements that the binary log has as text. */
+/** Parses the statements that the binary log stores as SQL text, such as `truncate` and `drop table`. */
 
 /** Matches leading comments, except those that begin with `!`, because the server executes them. */
 const LEADING_COMMENTS = /^(?:\s|\/\*(?!M?!).*?\*\/|(?:--\s|#)[^\n]*)*/s;

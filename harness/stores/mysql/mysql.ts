@@ -16,7 +16,7 @@ import { installedServer } from "./installed.ts";
 import { BINARY_LOG } from "./log-settings.ts";
 import { MysqlSession } from "./session.ts";
 
-/** A container needs some seconds to prepare its data. */
+/** The startup timeout. A container needs several seconds to initialise its data. */
 const READY_MS = 60_000;
 const IMAGE = "mariadb:11";
 const VARIABLE = "IDEMPROOF_MYSQL_URL";
@@ -76,7 +76,8 @@ async function createDatabase(port: number, signal: AbortSignal): Promise<void> 
   const { user, password } = SERVICE_LOGIN;
   await session.query(`create user if not exists ${user}@'%' identified by '${password}'`);
   await session.query(`grant all on *.* to ${user}@'%' with grant option`);
-  // After each start, MySQL 8 accepts a password without TLS only once the user has had one full login.
+  // Log in once as the service's user. After each start, MySQL 8 accepts a password without TLS only after one full
+  // login.
   await (await MysqlSession.open(urlAt(port), { signal }))[Symbol.asyncDispose]();
 }
 

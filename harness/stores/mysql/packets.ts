@@ -65,10 +65,11 @@ export function errorPacket(code: number, message: string, sqlState = "HY000"): 
 }
 
 /**
- * Flags that a server offers in its greeting: TLS, compression, and shapes of responses that the proxy does not read.
+ * The capability flags to remove from the server's greeting: TLS, compression, and response formats that the proxy
+ * cannot parse.
  */
 const OFFERS = { low: 0x0820, high: 0x0900 };
-/** Offsets after the zero byte that ends the version. */
+/** The offsets of the capability flags in the greeting, counted from the zero byte after the version string. */
 const PLACES = { low: 14, high: 19, mariadb: 28 };
 
 /** Removes the capabilities that the proxy cannot read from the server's greeting, so that clients do not use them. */
@@ -78,7 +79,7 @@ export function plainGreeting({ bytes }: Packet): Buffer {
   if (end < 0 || greeting.length < end + PLACES.mariadb + 4) return greeting;
   greeting.writeUInt16LE(greeting.readUInt16LE(end + PLACES.low) & ~OFFERS.low, end + PLACES.low);
   greeting.writeUInt16LE(greeting.readUInt16LE(end + PLACES.high) & ~OFFERS.high, end + PLACES.high);
-  // Here MariaDB has further flags, and MySQL has zeros.
+  // Clear MariaDB's extended capability flags. In MySQL these bytes are already zero.
   greeting.fill(0, end + PLACES.mariadb, end + PLACES.mariadb + 4);
   return greeting;
 }

@@ -1,10 +1,10 @@
-/** Reads the target's ground truth from MySQL or MariaDB. */
+/** Runs the target file's queries for effects against MySQL or MariaDB. */
 
 import { QueryFailed } from "../../probes/query-failed.ts";
 import { checkSize, type Reading } from "../../probes/reading.ts";
 import { MysqlSession } from "./session.ts";
 
-/** Reads the results of all queries as of one moment, in a transaction that cannot write. */
+/** Runs all queries on one consistent snapshot, in a read-only transaction. */
 export async function readMysql(
   url: string,
   queries: readonly string[],

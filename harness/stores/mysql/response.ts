@@ -1,4 +1,6 @@
-/** Finds the end of a response of MySQL or MariaDB, without the flag DEPRECATE_EOF, and summarises it. */
+/**
+ * Parses a MySQL or MariaDB response to find its end and summarise its result. It assumes that DEPRECATE_EOF is off.
+ */
 import type { StepResult } from "../../store-proxy/held-session.ts";
 import { lengthAt, type Packet } from "./packets.ts";
 

@@ -9,7 +9,7 @@ export interface Column extends TypedColumn {
   readonly isGenerated: boolean;
 }
 
-/** A foreign key that writes to its own table when this column of its parent changes. */
+/** A cascading foreign key. A change of `column` in the `parent` table also changes the child table. */
 export interface Cascade {
   readonly parent: string;
   readonly column: string;
@@ -30,7 +30,7 @@ export interface RestoredTable {
 
 /** The name prefix of a `WriteLog`'s database and triggers. */
 export const WRITE_LOG = "idemproof_log_";
-/** Keeps a statement below the server's limit for a packet. */
+/** The length at which a statement is split, to stay below the server's packet size limit. */
 const STATEMENT_CHARACTERS = 500_000;
 
 const GENERATED = `select table_name as owner, column_name as name from information_schema.columns
@@ -84,7 +84,10 @@ export function quoted(name: string): string {
   return `\`${name.replaceAll("`", "``")}\``;
 }
 
-/** SQL for the text of a column. A float shows all of its digits only as a double. */
+/**
+ * The SQL expression that reads a column as text. A float is converted to a double first, so that all its digits
+ * appear.
+ */
 export function textOf({ name, type }: Column, prefix = ""): string {
   const column = prefix + quoted(name);
   if (BYTES.test(type)) return `lower(hex(${column}))`;

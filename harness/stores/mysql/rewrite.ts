@@ -1,4 +1,4 @@
-/** Changes cells of one row of the run's own database. */
+/** Updates column values in one row of a database that the run owns. */
 import type { RowRewrite } from "../../probes/tables/change-log.ts";
 import { updateStatement } from "../update-statement.ts";
 import { quoted } from "./restored-schema.ts";
@@ -10,7 +10,7 @@ const LOCK_MS = 2_000;
 export function rewriteAt(url: string, signal: AbortSignal): RowRewrite {
   return async (row, cells) => {
     await using session = await MysqlSession.open(url, { statementMs: LOCK_MS, signal });
-    // The log shows a `timestamp` in UTC.
+    // Use UTC, because the change log reports `timestamp` values in UTC.
     await session.query("set time_zone = '+00:00', sql_mode = 'NO_BACKSLASH_ESCAPES'");
     await session.query(updateStatement(row, cells, { table: quoted(row.table.name), name: quoted }));
   };

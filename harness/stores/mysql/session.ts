@@ -15,7 +15,7 @@ export interface MysqlSessionOptions {
   /** Whether to use `EXACT_VALUES`. */
   readonly isExact?: boolean;
   readonly connectMs?: number;
-  /** Limit for each statement. Default: none. */
+  /** The timeout for each statement. Default: none. */
   readonly statementMs?: number;
   /** Ends the session at once when aborted. */
   readonly signal?: AbortSignal;
@@ -38,7 +38,7 @@ export class MysqlSession implements AsyncDisposable {
     this.#connection = createConnection({
       uri: url,
       connectTimeout: options.connectMs ?? CONNECT_MS,
-      // Numbers beyond 2^53 stay exact as texts.
+      // Return numbers above 2^53 as strings, so that they stay exact.
       supportBigNumbers: true,
       ...(options.isExact && EXACT_VALUES),
     });
@@ -46,7 +46,7 @@ export class MysqlSession implements AsyncDisposable {
     this.#connection.on("error", () => undefined);
   }
 
-  /** Throws a `Failure` that names the server, without the password of the URL, when there is no connection. */
+  /** Connects to the server. On failure, throws a `Failure` with the host and port, but not the password. */
   static async open(url: string, options: MysqlSessionOptions = {}): Promise<MysqlSession> {
     const { signal } = options;
     signal?.throwIfAborted();
@@ -73,7 +73,7 @@ export class MysqlSession implements AsyncDisposable {
     let lost = (_: Error): void => undefined;
     try {
       return await new Promise((resolve, reject) => {
-        // `mysql2` does not tell the query when its connection ends.
+        // Listen for connection errors too, because `mysql2` does not report a lost connection to the query.
         lost = reject;
         this.#connection.on("error", lost);
         signal?.addEventListener("abort", () => reject(signal.reason), { once: true, signal: over.signal });

@@ -107,7 +107,8 @@ export class StateReader implements AsyncDisposable {
   }
 
   async #scan(tables: readonly RestoredTable[]): Promise<ReadonlyMap<RestoredTable, Known>> {
-    // Most tables of a large product stay empty, and a count is much cheaper to plan than a checksum.
+    // For tables that were empty, count the rows first. Most tables of a large schema stay empty, and a count is much
+    // cheaper to plan than a checksum.
     const empty = tables.filter(({ name }) => !this.#known.get(name)?.state.rows.size);
     const counts = await this.#values(empty, ({ name }) => `select count(*) from ${quoted(name)}`);
     await this.#budget.admit(empty.map((table) => this.#sizeOf(table, Number(counts.get(table)))));

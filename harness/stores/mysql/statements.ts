@@ -14,10 +14,13 @@ const CLOCK =
 const OPENERS = /['"`#]|--\s|\/\*/g;
 /** Statements that are atomic. Others may commit by themselves, as a procedure does after each write. */
 const ATOMIC = /^(insert|update|delete|replace|with|select)\b/;
-/** `begin` would release these locks. */
+/**
+ * Matches statements that take table locks. While they are held, the proxy must not add a `begin`, which would release
+ * them.
+ */
 const LOCKS_TABLES = /^lock tables?\b|^flush\b.*\b(read lock|for export)\b/;
 
-/** The server runs the code in these comments. */
+/** Matches the start of an executable comment, whose content MySQL or MariaDB runs as SQL. */
 const CODE_IN_COMMENT = /\/\*M?!/;
 /** Statements that contain no semicolon, unlike compound statements. */
 const SIMPLE =
@@ -37,7 +40,8 @@ export function mysqlStatements(sql: string): readonly Statement[] {
  */
 export function batchParts(bytes: Buffer): readonly { readonly sql: Buffer; readonly statement: Statement }[] | null {
   const text = bytes.toString("latin1");
-  // A setting of the session decides whether this backslash escapes the quote.
+  // Do not split a batch with an executable comment or a backslash before a quote. Whether the backslash escapes the
+  // quote depends on a session setting.
   if (CODE_IN_COMMENT.test(text) || text.includes("\\'")) return null;
   if (hasPart(text, (part) => part.startsWith('"') && part.includes("\\"))) return null;
   const masked = withParts(text, (part) => "?".repeat(part.length)).replace(/;\s*$/, "");

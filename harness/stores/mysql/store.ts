@@ -14,7 +14,7 @@ export const mysql: Store = {
   compose: async () => (await import("./compose.ts")).mysqlService,
   endpointOf: (url) => tcpEndpoint(url, PORT),
   clientCommand({ hostname, port, username, pathname }) {
-    // The command has no password, and `root` needs none on a server that Idemproof started.
+    // Use `root` on a server that Idemproof started, because it needs no password and the command contains none.
     const user = username === SERVICE_LOGIN.user && pathname === `/${DATABASE}` ? "root" : username;
     return ["mysql", "--host", hostname, "--port", port || String(PORT), "--user", user, pathname.slice(1)];
   },
@@ -28,7 +28,7 @@ export const mysql: Store = {
   sql: {
     syntax,
     query: async (...args) => (await import("./query.ts")).readMysql(...args),
-    // MySQL reads the first comment, and MariaDB the second.
+    // Each server runs only its own executable comment: MySQL the first, and MariaDB the second.
     timeLimit: (ms) =>
       `set /*!50708 max_execution_time = ${ms}, */ /*M! max_statement_time = ${ms / 1000}, */ @idemproof = 1`,
   },

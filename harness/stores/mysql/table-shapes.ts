@@ -10,7 +10,7 @@ export interface StoredTable {
   readonly types: ReadonlyMap<string, string>;
 }
 
-/** Three queries, because MariaDB reads all databases for a join of these views. */
+/** The schema is read with three separate queries, because MariaDB scans all databases to join these views. */
 const TABLES = `select table_name as owner from information_schema.tables
   where table_schema = database() and table_type in ('BASE TABLE', 'SYSTEM VERSIONED')`;
 const COLUMNS = `select table_name as owner, column_name as name, column_type as detail from information_schema.columns
@@ -69,7 +69,7 @@ function textOf(value: unknown, type: string): string | null {
   }
   const hex = value.toString("hex");
   if (type.startsWith("bit(")) return BigInt(`0x0${hex}`).toString();
-  // The log leaves out the zeros at the end of a value of fixed length.
+  // Pad with zeros, because the binary log drops the trailing zero bytes of fixed-length values.
   if (type === "uuid") return hex.padEnd(32, "0").replace(/(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-");
   return hex.padEnd(2 * Number(/^binary\((\d+)/.exec(type)?.[1] ?? 0), "0");
 }

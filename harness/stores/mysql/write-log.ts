@@ -12,11 +12,11 @@ import type { MysqlSession } from "./session.ts";
 const EVENTS = { insert: ["new"], update: ["old", "new"], delete: ["old"] } as const;
 /** Key types whose text is the same in every session, and can be used to look up the row. */
 const EXACT_TYPE = /^(\w*int|decimal|(var)?(char|binary)|\w*text|uuid|date|datetime|enum)\b/;
-/** Keeps a statement short. */
+/** The most log entries that one statement deletes, to keep the statement short. */
 const DELETED_AT_ONCE = 500;
 
 export interface LoggedWrites {
-  /** By table: the key columns of the rows that were written. */
+  /** The primary keys of the written rows, by table name. */
   readonly keys: ReadonlyMap<string, readonly Row[]>;
   /** The tables with writes whose keys are not in the log. */
   readonly unknown: ReadonlySet<string>;

@@ -7,7 +7,7 @@ import { DATA_STATEMENTS, type SqlStatement } from "./statements.ts";
 
 export interface BatchPart {
   readonly statement: Statement;
-  /** A simple query, or messages of a pipeline without a Sync. */
+  /** The protocol bytes of this part: a simple query, or pipeline messages without the final Sync. */
   readonly bytes: Buffer;
   readonly executes: number;
 }
@@ -18,7 +18,10 @@ export interface Batch {
   readonly isImplicit: boolean;
 }
 
-/** These statements mean the same in a transaction block as in the implicit transaction of a batch. */
+/**
+ * The statement types that allow a batch to be split. They behave the same in an explicit transaction as in the batch's
+ * implicit one.
+ */
 const PLAIN = [...DATA_STATEMENTS, "VariableSetStmt", "VariableShowStmt", "LockStmt", "NotifyStmt", "ExecuteStmt"];
 
 /** Returns null if the group must stay whole. `isIdle` means that no transaction is open. */
@@ -48,7 +51,7 @@ function staysInBlocks(statements: readonly SqlStatement[], isIdle: boolean): bo
 function queryParts(statements: readonly SqlStatement[]): readonly BatchPart[] {
   return stepGroups(statements).map((some) => ({
     statement: together(some.map(({ statement }) => statement)),
-    // A statement can end with a comment, which only a line break ends.
+    // Put a line break before each semicolon, because a statement may end with a `--` comment.
     bytes: message("Q", some.map(({ sql }) => sql).join("\n;")),
     executes: some.length,
   }));

@@ -19,12 +19,12 @@ export function postgresOwner(): Owner | undefined {
   );
 }
 
-/** `initdb` needs a user that has a name. */
+/** Finds the user `postgres` or `nobody` in the text of `/etc/passwd`, because `initdb` needs a named user. */
 export function ownerIn(passwd: string): Owner | undefined {
   const users = passwd.split("\n").map((line) => line.split(":"));
   for (const name of ["postgres", "nobody"]) {
     const [, , uid, gid] = users.find(([user]) => user === name) ?? [];
-    // Some systems write the id of the user `nobody` as -2, which has the same 32 bits.
+    // Convert the ids to unsigned 32-bit numbers, because some systems list the user `nobody` as -2.
     if (uid !== undefined && gid !== undefined) return { uid: Number(uid) >>> 0, gid: Number(gid) >>> 0 };
   }
   return undefined;
@@ -38,8 +38,8 @@ export interface Binaries {
 }
 
 /**
- * Uses the installed binaries. When they cannot be repaired, or the owner cannot reach them, copies them to
- * `directory`.
+ * Returns the installed binaries. Copies them to `directory` if their permissions and links cannot be fixed in place,
+ * or if `owner` cannot access them.
  */
 export async function postgresBinaries(directory: string, owner: Owner | undefined): Promise<Binaries> {
   const installed = await installedBinaries();
@@ -87,14 +87,14 @@ async function repair(native: string): Promise<true> {
   return true;
 }
 
-/** The paths in the list begin with the name of the folder. */
+/** Resolves a path from `pg-symlinks.json`, whose first segment stands for the `native` folder. */
 function placeIn(native: string, path: string): string {
   return join(native, ...path.split("/").slice(1));
 }
 
 async function link(source: string, target: string): Promise<void> {
   if (existsSync(target)) return;
-  // A broken link may have the same name.
+  // Remove any broken link with this name first.
   await rm(target, { force: true });
   try {
     await symlink(relative(dirname(target), source), target);

@@ -3,7 +3,10 @@ import { readText } from "../../store-proxy/unreadable.ts";
 
 const BINARY = 1;
 const UUID_BYTES = 16;
-/** SHA-512 is the longest hash under which a key is searched for. */
+/**
+ * The longest binary value that is also shown as hex. SHA-512 is the longest hash of an idempotency key that is
+ * searched for.
+ */
 const HASH_BYTES_MAX = 64;
 
 /** `body` is the part after the portal and statement names. A truncated message is left for the server to report. */
@@ -15,7 +18,7 @@ export function boundValues(body: Buffer): readonly string[] {
   for (let at = 4 + 2 * formats; values.length < count && at + 4 <= body.length; ) {
     const length = body.readInt32BE(at);
     const bytes = body.subarray(at + 4, at + 4 + Math.max(0, length));
-    // A single format applies to all values.
+    // If the message has only one format code, it applies to all values.
     const isBinary = formats > 0 && int16(formats === 1 ? 2 : 2 + 2 * values.length) === BINARY;
     values.push(length < 0 ? "null" : [readText(bytes, "latin1"), ...(isBinary ? readingsOf(bytes) : [])].join(" "));
     at += 4 + bytes.length;
@@ -23,7 +26,9 @@ export function boundValues(body: Buffer): readonly string[] {
   return values;
 }
 
-/** The message does not name the type, so the type is guessed from the length. */
+/**
+ * The possible text forms of a binary value. Its type is guessed from its length, because a Bind message has no types.
+ */
 function readingsOf(bytes: Buffer): readonly string[] {
   if (bytes.length === 2 || bytes.length === 4) return [String(bytes.readIntBE(0, bytes.length))];
   if (bytes.length === 8) return [String(bytes.readBigInt64BE())];

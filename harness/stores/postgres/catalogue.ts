@@ -1,11 +1,13 @@
-/** Reads from PostgreSQL which tables a statement can use without naming them. */
+/**
+ * Reads which tables a PostgreSQL statement can access indirectly, through views, triggers, foreign keys, or functions.
+ */
 import type { Catalogue, TableLink } from "../../store-proxy/catalogue.ts";
 import { isPlainFunction } from "../../store-proxy/sql-builtins.ts";
 import { sqlNames } from "../../store-proxy/sql-names.ts";
 import { plainText } from "../../store-proxy/statement.ts";
 import type { PostgresSession } from "./session.ts";
 
-/** Objects from this number on were not created by `initdb`. */
+/** The first OID of user objects. Lower OIDs belong to the system objects that `initdb` creates. */
 const FIRST_OWN_OID = 16_384;
 
 const LINKS = `
@@ -21,7 +23,7 @@ const LINKS = `
   union select name, 'reads', '*' from own where relkind in ('v', 'f') or relrowsecurity
   union select name, 'writes', '*' from own where relkind = 'f' or relhasrules`;
 
-/** The triggers of Idemproof's own faults are not part of the application. */
+/** Lists the application's triggers, without those that Idemproof adds to inject faults. */
 const TRIGGERS = `
   select lower(relname) as "table", case when lanname = 'plpgsql' then prosrc end as body
   from pg_trigger join pg_class on pg_class.oid = tgrelid join pg_proc on pg_proc.oid = tgfoid

@@ -1,6 +1,6 @@
 /**
- * The certificate of the included PostgreSQL. It lies in the data folder, under the names that the server expects, so
- * it is made once and then cached with the result of `initdb`.
+ * The TLS certificate of the embedded PostgreSQL. It is stored in the data folder under the default file names, so it
+ * is cached with the result of `initdb`.
  */
 import { readFileSync } from "node:fs";
 import { chown, writeFile } from "node:fs/promises";
@@ -24,7 +24,7 @@ export async function writeCertificate(data: string, owner: Owner | undefined): 
   }
 }
 
-/** The files are read at the first use, because the snapshot of a migration may replace them until then. */
+/** The server's TLS settings. The files are read lazily, because restoring a migration snapshot may replace them. */
 export function tlsOf(data: string): ServerTls {
   const read = (part: "cert" | "key"): Buffer => readFileSync(join(data, CERTIFICATE_FILES[part]));
   let context: SecureContext | undefined;

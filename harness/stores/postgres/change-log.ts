@@ -181,7 +181,7 @@ class SlotLog implements ChangeLog {
   }
 
   async #value(expression: string): Promise<string> {
-    // A session takes one query at a time.
+    // Queue the query, because a session can run only one at a time.
     const asked = this.#queue.run(() => this.#query<{ value: string }>(`select (${expression})::text as value`));
     return (await asked).rows[0]?.value ?? "";
   }
@@ -208,7 +208,7 @@ class SlotLog implements ChangeLog {
   async [Symbol.asyncDispose](): Promise<void> {
     const opened = this.#session;
     this.#session = null;
-    // A session that could not be opened has nothing to end.
+    // Ignore a session that failed to open. There is nothing to close.
     await (await opened?.catch(() => null))?.[Symbol.asyncDispose]();
   }
 }

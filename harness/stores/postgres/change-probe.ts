@@ -40,7 +40,10 @@ export function mayBeUnchanged({ touchesAll, text, writes }: Statement, { result
   );
 }
 
-/** The result counts the rows of the outermost statement, so it is complete only if no subquery also writes. */
+/**
+ * Whether a write changed no rows, and so at most locked some. The row count covers only the outer statement, so no
+ * subquery may write.
+ */
 export function hasOnlyLocked({ text }: Statement, { result }: StepResult): boolean {
   const changes = text.match(/(?<!\b(for|key|do) )\b(insert|update|delete|merge)\b/g) ?? [];
   return changes.length === 1 && /^(INSERT 0|UPDATE|DELETE) 0$/.test(result);

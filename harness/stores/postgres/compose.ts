@@ -9,7 +9,10 @@ import { argumentsFor } from "./settings.ts";
  * precedence.
  */
 const SETTINGS = { max_connections: 200, fsync: "off", deadlock_timeout: "100ms", wal_level: "logical" };
-/** Bitnami's superuser cannot log in without a password. Only Idemproof can reach the server. */
+/**
+ * A password for Bitnami's superuser, which cannot log in without one. It can be fixed, because only Idemproof can
+ * reach the server.
+ */
 const BITNAMI_PASSWORD = "idemproof";
 
 export const postgresService: ComposeStore = {
@@ -20,7 +23,7 @@ export const postgresService: ComposeStore = {
   portOf: (service) => optionIn(service, "-p|-*port") ?? service.env["PGPORT"] ?? service.env["POSTGRESQL_PORT_NUMBER"],
 
   adapt({ command: [first = "", ...rest], env }, { isBench, showsChanges }) {
-    // A bench measures the service with its own settings.
+    // For a benchmark, keep the user's database settings, and add only `wal_level` if changes are tracked.
     const settings = argumentsFor(isBench ? { ...(showsChanges && { wal_level: SETTINGS.wal_level }) } : SETTINGS);
     if (first === "postgres") return { command: [first, ...settings, ...rest] };
     if (first.startsWith("-")) return { command: [...settings, first, ...rest] };

@@ -1,6 +1,6 @@
 /**
- * Notices when a given server has no connection left. All environments share its connections. A target that is refused
- * a connection responds with errors that are not its fault.
+ * Detects when a user-provided server, which all environments share, runs out of connections. The service then returns
+ * errors that are not its fault.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { placeOf } from "../../probes/address.ts";

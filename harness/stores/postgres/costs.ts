@@ -15,7 +15,7 @@ const VERSION_MIN = 15;
 /** How long the statements of the idle target are counted. */
 const IDLE_MS = 500;
 
-/** What the server has counted so far. */
+/** A snapshot of the server's cumulative counters. */
 interface Counters {
   readonly calls: Calls;
   /** Null if round trips cannot be counted for this target. */
@@ -26,14 +26,17 @@ interface Counters {
   readonly atMs: number;
 }
 
-/** What the tables contain: bytes of rows and index entries, not of the pages around them. */
+/** The stored size of all tables. It counts the bytes of rows and index entries, not whole pages. */
 interface Sizes {
   readonly rowBytes: number;
   readonly indexBytes: number;
   readonly deadRows: number;
 }
 
-/** Other users' statements have no id for a user without the rights of `pg_read_all_stats`. */
+/**
+ * Reads the statement counts and the WAL position. Without `pg_read_all_stats`, other users' statements have no
+ * `queryid` and are skipped.
+ */
 const COUNTERS = `
   select coalesce((
       select json_object_agg(queryid, calls) from (
@@ -44,7 +47,7 @@ const COUNTERS = `
     pg_current_wal_insert_lsn()::text as lsn,
     (pg_current_wal_insert_lsn() - '0/0')::float8 as wal_bytes`;
 
-/** Only transactions that wrote something have a commit record. Only they must be flushed to disk. */
+/** Counts the commit records in a WAL range. Only transactions that wrote have one, and only they need a disk flush. */
 const COMMITS = `
   select coalesce(sum(count), 0)::float8 as commits from pg_get_wal_stats($1, $2, true)
   where "resource_manager/record_type" like 'Transaction/COMMIT%'`;
@@ -181,8 +184,8 @@ export class DatabaseCostMeter implements AsyncDisposable {
 
   async #commitsBetween(start: Counters, end: Counters): Promise<number> {
     if (start.lsn === end.lsn) return 0;
-    // Only the flushed part of the log can be read, and a rollback flushes nothing. This message is flushed with all
-    // that comes before it.
+    // Emit a message to force a WAL flush. Only the flushed part of the log can be read, and a rollback flushes
+    // nothing.
     await this.#counting.query("select pg_logical_emit_message(true, 'idemproof', '')");
     const { rows } = await this.#counting.query<{ commits: number }>(COMMITS, [start.lsn, end.lsn]);
     return rows[0]?.commits ?? 0;
@@ -199,7 +202,7 @@ export class DatabaseCostMeter implements AsyncDisposable {
   }
 }
 
-/** Does a commit survive a crash of the machine? If not, commits cost nothing, and a bench would measure too little. */
+/** Whether `fsync` is on. Without it, commits are almost free and a benchmark would underestimate the cost. */
 export async function isDurable(url: string): Promise<boolean> {
   await using session = await PostgresSession.open(url);
   const { rows } = await session.query<{ fsync: string }>("show fsync");
@@ -208,7 +211,10 @@ export async function isDurable(url: string): Promise<boolean> {
 
 async function nothing(): Promise<void> {}
 
-/** Rounded to a hundredth. Negative if the target's cleanup removed more than the requests added. */
+/**
+ * The average per request, rounded to two decimals. It is negative if the service's cleanup removed more than the
+ * requests added.
+ */
 function perRequest(total: number, requests: number): number {
   return Math.round((total / requests) * 100) / 100;
 }

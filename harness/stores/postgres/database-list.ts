@@ -1,4 +1,4 @@
-/** The other databases of a server. */
+/** Lists the additional databases on a PostgreSQL server. */
 
 import type { DatabaseList } from "../further-databases.ts";
 import { renewedSession } from "./renewed-session.ts";

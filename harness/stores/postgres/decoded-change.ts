@@ -12,7 +12,7 @@ export interface DecodedChange {
   readonly after: readonly Cell[] | null;
 }
 
-/** No name has more than 63 bytes. */
+/** The pattern for a quoted identifier. PostgreSQL limits names to 63 bytes. */
 const QUOTED = '"(?:[^"]|""){1,63}"';
 const NAME = `(?:${QUOTED}|[^ ".:,[]{1,63})`;
 const HEAD = new RegExp(String.raw`^table (${NAME}\.${NAME})(?:: (INSERT|UPDATE|DELETE):|: TRUNCATE:|, )`);

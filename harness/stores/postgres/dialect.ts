@@ -1,6 +1,7 @@
 /**
- * The protocol of PostgreSQL. Outside of a transaction a write is two steps, executed and committed: its Sync is sent
- * later, or, for a simple query, the proxy puts `begin` and `commit` around it. A batch is split in the same way.
+ * The PostgreSQL wire protocol for the store proxy. An autocommit write becomes two steps of an interleaving: execute
+ * and commit. For that, the proxy delays the Sync, or wraps a simple query in `begin` and `commit`. Batches are split
+ * the same way.
  */
 import type { Refusal } from "../../model/run/statement-fault.ts";
 import { wholeOf } from "../../store-proxy/batch.ts";
@@ -23,13 +24,16 @@ const CANCEL_REQUEST = 80_877_102;
 
 /** The error for a refused write. Database clients do not retry a transaction automatically after it. */
 const DISK_FULL = raising("53100", "could not extend file: No space left on device");
-/** The server raises the error itself, so it also aborts the transaction, and savepoints work. */
+/**
+ * The queries that inject each error. The real server raises the error, so it also aborts the transaction, and
+ * savepoints behave normally.
+ */
 const ERRORS: Readonly<Record<Refusal, Buffer>> = {
   "write-refused": DISK_FULL,
   deadlock: raising("40P01", "deadlock detected"),
   "serialization-failure": raising("40001", "could not serialize access due to concurrent update"),
 };
-/** The first bytes of these messages. */
+/** The type bytes of the CommandComplete and ReadyForQuery messages. */
 const COMMAND_COMPLETE = "C".charCodeAt(0);
 const READY_FOR_QUERY = "Z".charCodeAt(0);
 const UNLOCKS_ALL = { kind: "write", touchesAll: true, locks: true } as const;
@@ -54,7 +58,7 @@ export class PostgresDialect implements Dialect {
   #state: string | null = null;
   /** Whether the last group ended with a Flush, which leaves its transaction open. */
   #hasFlushed = false;
-  /** Groups that were passed on and have no ReadyForQuery yet. */
+  /** The number of forwarded queries or pipelines that still await their ReadyForQuery. */
   #outstanding = 0;
   #awaited: { readonly answer: PostgresResponse; readonly resolve: (result: StepResult) => void } | null = null;
   #hasSessionLock = false;
@@ -92,7 +96,7 @@ export class PostgresDialect implements Dialect {
       if (one.type === "K") this.pid = new BodyReader(one).int32();
       if (one.type === "Z") this.#ready(one);
       this.#passed.add(one);
-      // CopyInResponse, and CopyBothResponse, with which a stream of changes begins.
+      // `G` is CopyInResponse. `W` is CopyBothResponse, which starts a replication stream.
       if (one.type === "G" || one.type === "W") this.#beginCopy();
       if (awaited === null || !part?.isLast) continue;
       this.#awaited = null;
@@ -141,13 +145,13 @@ export class PostgresDialect implements Dialect {
       split: () => {
         if (this.#canSplit(group)) return { ...command, execute: () => this.#executeAndProbe(group) };
         const batch = batchOf(group, this.#state === "I");
-        // After a Flush an implicit transaction is open, which a simple query would end.
+        // Do not split a batch after a Flush. An implicit transaction is then open, and a simple query would end it.
         return batch === null || this.#hasFlushed ? null : this.#partOf(group, batch, 0);
       },
       publishes: () => (isAtOnce() ? lockedBy(statement) : []),
       pass: (onResult) => this.#pass(group, onResult),
       execute: () => (this.#canSplit(group) ? this.#executeUncommitted(group) : this.#execute(group)),
-      // After a Flush the client does not expect a ReadyForQuery yet.
+      // If the client sent a Flush, hide the error's ReadyForQuery, because the client does not expect one yet.
       refuse: (refusal = "write-refused") =>
         isEnd(group.statement)
           ? this.#refuseBlock(ERRORS[refusal])
@@ -157,11 +161,11 @@ export class PostgresDialect implements Dialect {
   }
 
   #statementOf({ executes, end, statement }: Group): Statement {
-    // A Sync commits what was executed before a Flush.
+    // Treat a lone Sync after a Flush as a commit, because it commits the statements executed before.
     if (executes === 0) return end === "S" && this.#hasFlushed && this.#state === "I" ? COMMIT : NOTHING;
     if (/\bpg_(try_)?advisory_lock/.test(statement.text)) this.#hasSessionLock = true;
     if (statement.text === "discard all" && this.#hasSessionLock) return { ...statement, ...UNLOCKS_ALL };
-    // A pool may release all locks of a session after each use. That has no effect if the session has none.
+    // Ignore `pg_advisory_unlock_all()` if the session has taken no such lock. A pool may send it after each use.
     return statement.text === "select pg_advisory_unlock_all()" && !this.#hasSessionLock ? NOTHING : statement;
   }
 
@@ -185,7 +189,7 @@ export class PostgresDialect implements Dialect {
         ? await this.#ask(begins ? [message("Q", "begin"), bytes] : [bytes], { own: begins ? ["C", "Z", "Z"] : [] })
         : await this.#ask([bytes, message("H")], { executes });
       const goesOn = next !== null && !found.hasFailed;
-      // The client expects one ReadyForQuery, after the whole batch.
+      // Drop this part's ReadyForQuery, because the client expects only one, after the whole batch.
       if (isQuery && (goesOn || batch.isImplicit)) this.#dropKept(READY_FOR_QUERY);
       if (goesOn) this.nextPart = next;
       else await this.#endBatch(group, batch, found);
@@ -194,7 +198,7 @@ export class PostgresDialect implements Dialect {
     return { statement, identity: `${statement.text} ${group.parameters}`, publishes: () => [], execute };
   }
 
-  /** After an error PostgreSQL skips the rest of a batch, so the proxy does not send it. */
+  /** Finishes a split batch. After an error, the remaining parts are not sent, because PostgreSQL would skip them. */
   async #endBatch({ end }: Group, { isImplicit }: Batch, { hasFailed }: StepResult): Promise<void> {
     if (end === "H" || (end === "Q" && !isImplicit)) return;
     const isInBlock = end === "Q";
@@ -227,19 +231,22 @@ export class PostgresDialect implements Dialect {
     const found = isInBlock
       ? await this.#ask([message("Q", "begin"), bytesOf(group)], { own: ["C", "Z", "Z"] })
       : await this.#ask([withoutCommit(group)], { executes: group.executes });
-    // A failed statement has nothing to commit, so its end is not a separate step.
+    // End a failed statement's transaction immediately. It has nothing to commit, so it needs no second step.
     if (found.hasFailed) await commit.execute();
     return found;
   }
 
-  /** A write that has changed nothing is committed at once. */
+  /**
+   * Executes a write and checks whether it changed or locked a row. If it did neither, it is committed without a
+   * separate step.
+   */
   async #executeAndProbe(group: Group): Promise<StepResult> {
     const found = await this.#executeUncommitted(group);
     if (found.hasFailed || !mayBeUnchanged(group.statement, found)) return found;
     const probed = await this.#ask([CHANGE_PROBE], new ProbeResponse({}));
     if (!probed.hasFailed && probed.result !== "SELECT 1")
       return hasOnlyLocked(group.statement, found) ? { ...found, hasOnlyLocked: true } : found;
-    // After an error the server skips everything up to a Sync.
+    // Send a Sync after a failed probe, because the server ignores all messages until it gets one.
     if (probed.hasFailed && group.end === "Q") await this.#ask([SYNC], { own: ["Z"] });
     const committed = await this.#commitSplit(group.end === "Q");
     return [probed, committed].find(({ hasFailed }) => hasFailed) ?? { ...found, hasChangedNothing: true };

@@ -17,7 +17,7 @@ const TRIES_MAX = 20;
  */
 const OTHERS_MS = 8_000;
 
-/** A worker of autovacuum has no user. */
+/** Finds a session that this user may not end. An autovacuum worker has no user, and is shown as "the server". */
 const OTHERS = `
   select coalesce(usename, 'the server') as name, application_name as application from pg_stat_activity
   where datname = $1 and (usesysid is null or not pg_has_role(usesysid, 'usage')) limit 1`;
@@ -84,7 +84,7 @@ async function dropMain(session: PostgresSession, database: string): Promise<voi
   }
 }
 
-/** An Idemproof process that was killed may have left a session that is still creating the database. */
+/** Ends leftover Idemproof sessions. If Idemproof was killed, one may still be creating the database. */
 async function endCreators(session: PostgresSession, database: string): Promise<void> {
   for (;;) {
     const { rowCount } = await session.query(

@@ -31,7 +31,7 @@ interface Cluster extends Omit<ClusterMaker, "initialise"> {
 }
 
 const INITDB = ["--auth=trust", "--username=postgres", "--encoding=UTF8", "--locale=C", "--no-sync"];
-/** No Unix socket: the length of its path is limited, and a temporary directory can exceed the limit. */
+/** Disables the Unix socket, because a path in a temporary directory can exceed the length limit for sockets. */
 const EMBEDDED_SETTINGS = { listen_addresses: "127.0.0.1", unix_socket_directories: "", ssl: "on" };
 
 export async function embeddedPostgres(
@@ -79,14 +79,15 @@ async function prepareCluster(reaper: Reaper, logs: string, secrets: readonly st
       directory,
       log,
       secrets,
-      // An immediate shutdown: the data is thrown away, but the shared memory must be freed.
+      // SIGQUIT is PostgreSQL's immediate shutdown. The data can be discarded, but the server must free its shared
+      // memory.
       stopSignal: "SIGQUIT",
       owner: as,
     });
   return {
     reaper,
     data: join(directory, "data"),
-    // `initdb` writes the time zone of the machine into the settings.
+    // The cache key includes the machine's time zone, because `initdb` writes it into the settings.
     madeFrom: [version, INITDB, owner, Intl.DateTimeFormat().resolvedOptions().timeZone, CERTIFICATE_FILES],
     owner,
     log,
@@ -104,7 +105,7 @@ async function initialise({ run, data, log, owner }: Cluster, signal: AbortSigna
 
 async function createDatabase(port: number, { data }: Cluster): Promise<void> {
   await using session = await PostgresSession.open(`postgres://postgres@127.0.0.1:${port}/postgres?sslmode=disable`);
-  // The server of another environment may have taken the port first.
+  // Check that this is our server, because another environment's server may have taken the port first.
   const { rows } = await session.query<{ data_directory: string }>("show data_directory");
   if (rows[0]?.data_directory !== data) throw new Error("another PostgreSQL listens on the port");
   const found = await session.query("select from pg_database where datname = 'idemproof'");

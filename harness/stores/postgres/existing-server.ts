@@ -13,9 +13,9 @@ import type { PostgresOptions, PostgresServer } from "./postgres-server.ts";
 import { adviceOn, OldServer, openServerSession, withDatabase } from "./server-session.ts";
 import { PostgresSession } from "./session.ts";
 
-/** A server across a network may be slow. */
+/** The connection timeout. It allows for a slow remote server. */
 const CONNECT_MS = 10_000;
-/** Copying the template takes a second on a slow disk. */
+/** The timeout for `create database`, which takes a second on a slow disk. */
 const CREATE_MS = 30_000;
 /**
  * The environment variable that passes the server's URL to the process that drops the database. Other users could read
@@ -31,7 +31,7 @@ export async function postgresOnServer(
 ): Promise<PostgresServer> {
   const name = `idemproof_${randomBytes(8).toString("hex")}`;
   try {
-    // If Idemproof is killed, it may leave the session behind. The process that drops the database ends it by its name.
+    // Name the session after the database, so that the cleanup process can find and end it if Idemproof is killed.
     const options = { connectMs: CONNECT_MS, statementMs: CREATE_MS, name, signal };
     await using session = await openServerSession(url, options);
     checkVersion(
@@ -45,7 +45,7 @@ export async function postgresOnServer(
       log: join(logs, "left-behind.log"),
       otherwise: `the database ${name} at ${placeOf(url)}; there, run: drop database if exists ${name} with (force)`,
     });
-    // A copy of template1 would fail while others have sessions on it.
+    // Use `template0`, because copying `template1` fails while other sessions are connected to it.
     await session.query(`create database ${name} template template0`);
   } catch (error) {
     signal.throwIfAborted();
@@ -57,7 +57,10 @@ export async function postgresOnServer(
   return { url: own, isShared: true, mayBeKilled: false, ended: isBench ? () => null : watchConnections(url, name) };
 }
 
-/** The first version that ends the sessions of a database to drop it, and that has triggers on partitioned tables. */
+/**
+ * The oldest PostgreSQL that supports `drop database … with (force)` and the triggers that faults need on partitioned
+ * tables.
+ */
 const VERSION_MIN = 13;
 
 export function checkVersion(version: string): void {

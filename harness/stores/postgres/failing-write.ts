@@ -58,8 +58,8 @@ const failWith = ({ sqlState, message }: DatabaseError): string => `
     end $$`;
 
 /**
- * Each table has trigger names of its own. A table that becomes a partition meanwhile also gets the triggers of its new
- * parent. With equal names the target's statement would fail.
+ * The trigger names include the table's OID. A table that is attached as a partition inherits its parent's triggers,
+ * and equal names would make that statement fail.
  */
 const triggersOf = ({ oid }: Table) => ({
   atWrite: `idemproof_fails_at_write_${oid}`,
@@ -97,7 +97,7 @@ async function dropTriggers(url: string, tables: readonly Table[]): Promise<void
   });
 }
 
-/** One table at a time, so that the session never holds one lock while it waits for another. */
+/** Changes the triggers of one table at a time, so that the session never holds one lock while waiting for another. */
 async function changeTriggers(
   session: PostgresSession,
   tables: readonly Table[],
@@ -107,11 +107,11 @@ async function changeTriggers(
 }
 
 const LOCK_NOT_AVAILABLE = "55P03";
-/** The table was dropped, and its triggers with it. */
+/** The SQLSTATE for a table that no longer exists. It is ignored, because the triggers were dropped with the table. */
 const UNDEFINED_TABLE = "42P01";
 /**
- * "could not find tuple for trigger" or "tuple concurrently updated": a partition was made or dropped at the same
- * moment. The statements have changed nothing.
+ * The SQLSTATE of "could not find tuple for trigger" and "tuple concurrently updated". They occur if a partition is
+ * created or dropped concurrently. Nothing was changed, so a retry is safe.
  */
 const INTERNAL_ERROR = "XX000";
 
@@ -130,7 +130,7 @@ async function changeTable(session: PostgresSession, statements: string): Promis
   }
 }
 
-/** The target may write a moment after its response. */
+/** How long to wait for the fault to fire, because the service may write shortly after its response. */
 const AFTER_RESPONSE_MS = 150;
 const BETWEEN_LOOKS_MS = 20;
 const DISARM = `

@@ -11,7 +11,10 @@ import { postgresStatements, type SqlStatement } from "./statements.ts";
 
 export interface Group {
   readonly messages: readonly Message[];
-  /** Q: a simple query. S: Sync. H: Flush, after which the session is not idle. F: a function call. */
+  /**
+   * The type of the last message: Q (simple query), S (Sync), H (Flush, which leaves the session busy), or F (function
+   * call).
+   */
   readonly end: "Q" | "S" | "H" | "F";
   /**
    * The number of statements that the group executes. If 0, it only prepares something and affects no other request.
@@ -27,13 +30,16 @@ export interface Group {
   readonly parameters: string;
 }
 
-/** Stands for a function called by its number, and for a statement that was prepared in SQL. It may do anything. */
+/**
+ * Placeholder SQL for a function call by OID, or for a statement from SQL `PREPARE`. It is treated as if it could do
+ * anything.
+ */
 const UNKNOWN = "execute unknown";
 const ENDS = ["Q", "S", "H", "F"];
-/** Data of a COPY belongs to the query that began it. */
+/** The message types CopyData, CopyDone, and CopyFail. They belong to the query that started the COPY. */
 const COPY_DATA = ["d", "c", "f"];
 
-/** Puts groups together, and remembers which text a prepared statement and a portal stand for. */
+/** Collects client messages into groups, and tracks the SQL text of each prepared statement and portal. */
 export class GroupReader {
   #messages: Message[] = [];
   readonly #textOf = new Map<string, string>();

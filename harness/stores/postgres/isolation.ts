@@ -1,4 +1,7 @@
-/** The isolation level that a client asks for. A default of the server, the database, or the role is not seen. */
+/**
+ * Tracks the isolation level that a client requests. It cannot see a default that is set for the server, database, or
+ * role.
+ */
 import type { SnapshotLevel } from "../../store-proxy/possible-faults.ts";
 import { isEnd, type Statement } from "../../store-proxy/statement.ts";
 

@@ -1,4 +1,4 @@
-/** The large objects of a database, which no table holds. */
+/** Saves and restores PostgreSQL large objects, which are stored outside the user's tables. */
 import type { StoreState, TableState } from "../../model/run/store-state.ts";
 import { rowsOf, tableOf } from "../../model/run/table-state.ts";
 import type { PostgresSession } from "./session.ts";

@@ -1,10 +1,10 @@
 /**
- * Saves the folder of a running PostgreSQL. After a checkpoint, its files are complete for as long as the write-ahead log
- * does not grow. A server starts from such a copy as after a crash that has lost nothing.
+ * Copies the data folder of a running PostgreSQL. After `checkpoint`, the files are consistent while the write-ahead
+ * log does not grow. A server that starts from the copy runs crash recovery and loses nothing.
  */
 import { PostgresSession } from "./session.ts";
 
-/** Autovacuum or the background writer may add to the log during one try. */
+/** How often the copy is tried. It is invalid if autovacuum or the background writer writes to the log meanwhile. */
 const TRIES_MAX = 3;
 /**
  * Finds obstacles to a live copy. Crash recovery empties unlogged tables, which other databases may also have, and

@@ -1,4 +1,7 @@
-/** A message of `pg_logical_emit_message`, such as that of an outbox without a table, counts as an inserted row. */
+/**
+ * Treats each message from `pg_logical_emit_message` as an inserted row. Services use such messages as an outbox
+ * without a table.
+ */
 import { MESSAGE_TABLE, type RowChange, type TableShape } from "../../probes/tables/change-log.ts";
 
 const MESSAGE = /^message: transactional: [01] prefix: (.*?), sz: \d+ content:(.*)$/s;

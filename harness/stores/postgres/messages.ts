@@ -8,14 +8,14 @@ import { ByteQueue } from "../../core/byte-queue.ts";
 import { readText } from "../../store-proxy/unreadable.ts";
 
 export interface Message {
-  /** The letter that names the message; empty for the untyped messages by which a client begins. */
+  /** The letter of the message type. Empty for a client's startup messages, which have no type. */
   readonly type: string;
   /** The whole message as it was sent. */
   readonly bytes: Buffer;
 }
 
 const LENGTH_BYTES = 4;
-/** The limits of PostgreSQL itself. */
+/** PostgreSQL's own size limits for messages. */
 const BYTES_MAX = { startup: 10_004, typed: 2 ** 30 + 4 };
 const NONE = Buffer.alloc(0);
 
@@ -30,7 +30,7 @@ export class MessageReader {
     this.#isTyped = isTyped;
   }
 
-  /** Every message from now on has a type. */
+  /** Call this after the startup message. All later messages begin with a type byte. */
   beginTyped(): void {
     this.#isTyped = true;
   }

@@ -10,13 +10,13 @@ const READ_MS = 5_000;
 const READ_BYTES_MAX = 2 ** 24;
 const READ_ROWS_MAX = 50_000;
 
-/** Our own DDL must not fire the event triggers of the service. Only superusers may prevent that. */
+/** SQL that stops our DDL from firing the service's event triggers. It has an effect only for superusers. */
 export const WITHOUT_EVENT_TRIGGERS =
   "select set_config('session_replication_role', 'replica', true) where current_setting('is_superuser') = 'on'";
 
 /**
- * Tables whose changes the service itself may consume. Another replica identity would change its messages, and PostgreSQL
- * refuses every update if a publication lacks a column of the identity.
+ * Finds the tables whose change stream the service may consume. Their replica identity must stay: a change would alter
+ * the service's messages, and PostgreSQL rejects updates if a publication lacks an identity column.
  */
 const REPLICATED = `
   select format('%I.%I', nspname, relname) as name
@@ -28,7 +28,10 @@ const REPLICATED = `
       where (p.schemaname, p.tablename) = (n.nspname, c.relname)
         and (c.oid = t.oid or c.oid in (select relid from pg_partition_ancestors(t.oid)))))`;
 
-/** SQL for the columns of a table, as `test_decoding` prints them. It has no value for a virtual column. */
+/**
+ * Builds a select list that formats a table's columns as `test_decoding` does. Virtual columns are skipped, because
+ * `test_decoding` has no value for them.
+ */
 const COLUMNS = `
   select string_agg(format(case when atttypid = 'bool'::regtype then '%1$I::text as %1$I'
     when atttypid in ('bit'::regtype, 'varbit'::regtype) then $$'B''' || %1$I::text || '''' as %1$I$$

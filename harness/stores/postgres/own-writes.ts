@@ -1,10 +1,12 @@
-/** Defines the SQL functions by which the triggers of a fault tell a request's writes from those of background jobs. */
+/**
+ * Defines the SQL functions that fault triggers use to distinguish a request's writes from those of background jobs.
+ */
 import type { OwnWrites, WriteKind } from "../../model/run/controls.ts";
 import { baseNameOf } from "../../model/run/writes.ts";
 
 const ANY_MARKER = "ip[0-9a-f]{8}-[0-9a-f]{16}";
 
-/** Without `own`, every write counts. */
+/** Returns the SQL that creates the filter functions. If `own` is omitted, every write counts as the request's. */
 export function isOwnFunction(own?: OwnWrites): string {
   return `
     create or replace function idemproof_faults.is_own(relation oid, written text) returns boolean language sql as $$

@@ -7,7 +7,7 @@ import type { Message } from "./messages.ts";
 import { type Expectation, PostgresResponse } from "./response.ts";
 
 interface Passed {
-  /** How many ReadyForQuery messages come before its response. */
+  /** The number of ReadyForQuery messages expected before this statement's response. */
   earlier: number;
   readonly response: PostgresResponse;
   readonly onResult: (result: StepResult) => void;
@@ -28,7 +28,8 @@ export class PassedResponses {
       if (isLast) this.#endNext();
       return;
     }
-    // After an error the server skips everything up to a Sync.
+    // End all responses that are still pending at this ReadyForQuery. After an error, the server skips statements until
+    // the Sync.
     while (this.#passed[0]?.earlier === 0) this.#endNext();
     for (const passed of this.#passed) passed.earlier -= 1;
   }

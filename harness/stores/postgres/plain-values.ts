@@ -1,11 +1,11 @@
-/** Rewrites the values that PostgreSQL prints in forms of its own: `money` as a decimal, and an array as JSON. */
+/** Converts PostgreSQL's special output formats: `money` to a decimal, and arrays to JSON. */
 import { afterQuotes, type PartEnd, withQuotedParts } from "../../core/quoted.ts";
 
 export interface ValueForm {
   readonly isArray: boolean;
   /** Whether the value, or each element of the array, is a number. */
   readonly isNumber: boolean;
-  /** For `money`: how many of its digits are the fraction, in the locale of the session. */
+  /** The number of decimal places of a `money` value in the session's locale. Null for other types. */
   readonly moneyScale: number | null;
 }
 
@@ -20,14 +20,17 @@ const endOfElement: PartEnd = (text, open, from) =>
 export function plainValue(text: string, { isArray, isNumber, moneyScale }: ValueForm): string {
   const plain = (value: string): string => (moneyScale === null ? value : decimalOf(value, moneyScale));
   if (!isArray) return plain(text);
-  // An array that does not begin at 1 has its bounds in front: `[0:1]={a,b}`.
+  // Skip the bounds that PostgreSQL prints if an array's first index is not 1, as in `[0:1]={a,b}`.
   return withQuotedParts(text.slice(text.indexOf("{")), ELEMENT, endOfElement, (part) => {
     const element = plain(part.startsWith('"') ? part.slice(1, -1).replace(/\\(.)/gs, "$1") : part);
     return BRACKETS.get(part) ?? (isNumber && JSON_NUMBER.test(element) ? element : JSON.stringify(element));
   });
 }
 
-/** Locales differ in their symbols and separators, but all print every digit: `-$1,234.50`, `(1.234,50 €)`. */
+/**
+ * Converts money such as `-$1,234.50` or `(1.234,50 €)` to a decimal. It uses only the digits and the sign, because
+ * symbols and separators depend on the locale.
+ */
 function decimalOf(money: string, scale: number): string {
   const digits = money.replace(/\D/g, "").padStart(scale + 1, "0");
   const point = digits.length - scale;

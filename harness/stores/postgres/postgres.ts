@@ -12,12 +12,12 @@ const SETTINGS = {
   max_connections: 200,
   /** `fsync` protects only against a crash of the operating system, and the data does not outlive the run. */
   fsync: "off",
-  /** By default two transactions that wait for each other are blocked for a second. */
+  /** Detect deadlocks sooner than the default of one second. */
   deadlock_timeout: "100ms",
   log_min_messages: "warning",
   log_line_prefix: "%m [%p] %a ",
 };
-/** A bench counts every statement, and a commit costs what it costs in production. */
+/** The settings for benchmarks: every statement is counted, and commits are flushed to disk as in production. */
 const BENCH_SETTINGS = {
   fsync: "on",
   deadlock_timeout: "1s",

@@ -1,4 +1,4 @@
-/** Reads the target's ground truth from PostgreSQL. */
+/** Runs the target file's queries for effects against PostgreSQL. */
 
 import { QueryFailed } from "../../probes/query-failed.ts";
 import { checkSize, type Reading, type Row } from "../../probes/reading.ts";
@@ -38,7 +38,7 @@ export async function readSql(
 }
 
 async function fetchAll(session: PostgresSession, sql: string): Promise<Reading> {
-  // The extended protocol refuses a text with several statements.
+  // Use the extended protocol, so that a query with several statements is rejected.
   await session.query({
     text: `declare books no scroll cursor for ${sql.replace(/[;\s]+$/, "")}`,
     queryMode: "extended",

@@ -1,6 +1,6 @@
 /**
- * Reads the usual change, a few small tables, in one round trip. A temporary function compares the mark of each table
- * on the server, and returns the rows of those that differ. After any other change it returns null.
+ * A fast path for checkpoints when only a few small tables have changed. In one round trip, a temporary SQL function
+ * compares each table's checksum ("mark") and returns the rows of changed tables. For any other change it returns null.
  */
 import { createHash } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
@@ -12,17 +12,20 @@ import { DatabaseError, type PostgresSession } from "./session.ts";
 import { cellsOf, hasOwnPages, listOf, selectMarkOf, selectNextOf } from "./table-queries.ts";
 import { sqlStateOf } from "./user-tables.ts";
 
-/** The function or its schema is gone, as after `drop owned` or behind a pooler. */
+/**
+ * The SQLSTATE codes for a missing function or schema. The temporary function can disappear after `drop owned` or
+ * behind a pooler.
+ */
 export const NO_FUNCTION = ["42883", "3F000"];
 
-/** The version of a row, and then its values. */
+/** One fetched row: its version id, followed by its column values. */
 export type Cells = readonly [string, ...(string | null)[]];
 
 interface LastReading {
   readonly snapshot: string;
-  /** The value that the guard must still have. Null: any commit needs a full reading. */
+  /** The expected value of `Guards.guard`. If null, any commit forces a full read. */
   readonly guard: string | null;
-  /** One for each table of the schema. Null: the guard covers that table. */
+  /** The last checksum of each table in the schema. Null for a table whose writes are tracked by a trigger instead. */
   readonly marks: readonly (string | null)[];
 }
 
@@ -30,11 +33,11 @@ interface Changes {
   readonly snapshot: string;
   /** The next value of each sequence. */
   readonly next: readonly string[];
-  /** `at`: the index of the table in the schema. */
+  /** The changed tables, with their new checksums and rows. `at` is the table's index in the schema. */
   readonly tables: readonly { readonly at: number; readonly mark: string; readonly rows: readonly Cells[] }[];
 }
 
-/** SQL expressions that detect the changes which the function cannot read. */
+/** SQL expressions that detect changes that need a full read, such as a schema change. */
 interface Guards {
   readonly guard: string;
   /** Whether a large table was written after the snapshot `$1`. */
@@ -50,26 +53,29 @@ export class QuickReading {
     this.#session = session;
   }
 
-  /** Call it outside of a transaction. */
+  /** Creates the temporary SQL function, or replaces it if it is outdated. Call this outside a transaction. */
   async define(schema: Schema, guards: Guards): Promise<void> {
     const old = this.#defined;
     if (this.#isRefused || (old?.schema === schema && isDeepStrictEqual(old.guards, guards))) return;
     const body = bodyOf(schema, guards);
     const name = `pg_temp.idemproof_read_${createHash("sha256").update(body).digest("hex").slice(0, 16)}`;
     try {
-      // All queries of a stable function share the snapshot of its caller.
+      // Declare the function `stable`, so that all its queries use the caller's snapshot.
       if (name !== old?.name)
         await this.#session.query(`${old ? `drop function if exists ${old.name}` : ""};
           create function ${name}(text, text, text[]) returns json stable language plpgsql as ${literalOf(body)}`);
       this.#defined = { schema, guards, name };
     } catch (error) {
       if (!(error instanceof DatabaseError)) throw error;
-      // The user may not create temporary functions. A full reading gives the same state.
+      // The database user cannot create temporary functions. Fall back to full reads, which give the same result.
       this.#isRefused = true;
     }
   }
 
-  /** Null: a full reading is needed. The statements of `before` always run, in the same round trip. */
+  /**
+   * Returns the changes since `last`, or null if a full read is needed. The statements in `before` always run first, in
+   * the same round trip.
+   */
   async since(schema: Schema, last: LastReading, before: readonly string[]): Promise<Changes | null> {
     if (this.#isRefused || this.#defined?.schema !== schema) {
       if (before.length > 0) await this.#session.query(before.join(";"));
@@ -87,7 +93,10 @@ export class QuickReading {
   }
 }
 
-/** The arguments are those of `LastReading`. The server plans each query once, when it first runs. */
+/**
+ * Builds the PL/pgSQL function body. `$1` to `$3` are the fields of `LastReading`. The server plans each query only
+ * once.
+ */
 function bodyOf({ tables, sequences }: Schema, { guard, hasLoggedWrites }: Guards): string {
   return `#variable_conflict use_column
     declare

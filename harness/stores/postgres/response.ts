@@ -40,7 +40,8 @@ export class PostgresResponse {
     if (one.type === "E") this.result = { result: errorText(one), hasFailed: true };
     else if (one.type === "C") this.result = { ...this.result, result: new BodyReader(one).text() };
     else if (one.type === "D") this.#rows += 1;
-    // The client asked for a limited number of rows, so the database does not say how many there are.
+    // On PortalSuspended, use our own row count. The client fetched a limited number of rows, so the server sends no
+    // total.
     else if (one.type === "s") this.result = { ...this.result, result: `SELECT ${this.#rows}` };
   }
 }

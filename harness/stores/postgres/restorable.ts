@@ -129,7 +129,7 @@ class RestorableDatabase implements RestorableStore {
   }
 
   #rewriting({ name, stored, source, columns, triggers }: RestoredTable, { removed, added }: Rewrite): string[] {
-    // A column that is newer than the rows gets its default.
+    // Leave out columns that were added after the checkpoint, so that they get their default values.
     const given = columns.filter((column) => !column.isGenerated && added[0]?.[column.name] !== undefined);
     const values = JSON.stringify(added.map((row) => given.map((column) => row[column.name])));
     const insert = `insert into ${stored} (${given.map(({ quoted }) => quoted)}) overriding system value

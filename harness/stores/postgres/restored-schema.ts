@@ -6,7 +6,10 @@ export interface RestoredTable {
   /** The name that reports show. */
   readonly name: string;
   readonly id: string;
-  /** Changes when its rows move or its columns are replaced, as by `truncate` or a new partition. */
+  /**
+   * A fingerprint of the table's storage. It changes when rows move or columns are replaced, as after `truncate` or a
+   * new partition.
+   */
   readonly storage: string;
   /** The quoted name with its schema. */
   readonly stored: string;

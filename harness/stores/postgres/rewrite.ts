@@ -1,4 +1,4 @@
-/** Changes cells of one row of the run's own database. */
+/** Updates column values in one row of a database that the run owns. */
 import type { RowRewrite } from "../../probes/tables/change-log.ts";
 import { updateStatement } from "../update-statement.ts";
 import { PostgresSession, statementLimit } from "./session.ts";

@@ -6,13 +6,13 @@ import type { DecodedChange } from "./decoded-change.ts";
 import { plainValue } from "./plain-values.ts";
 import type { StoredTable } from "./table-shapes.ts";
 
-/** An endless log remembers at least this many of the rows that changed last. */
+/** During a load test, memory is limited, but at least this many of the most recently changed rows are kept. */
 const LATEST_ROWS = 20_000;
 
 export class RowMemory {
   /** The tables in which a row was updated whose old values are unknown. */
   readonly unknown = new Set<string>();
-  /** The last values of the rows that the log has shown, by their identities. */
+  /** The latest known values of each row, by table and primary key. */
   readonly #rows: RecentMap<string, Values>;
 
   constructor(isEndless = false) {

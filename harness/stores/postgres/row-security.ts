@@ -14,8 +14,8 @@ const BYPASSED = `select oid::regclass::text as name from pg_class where relrows
   and (select rolsuper from pg_roles where rolname = current_user) order by 1`;
 
 /**
- * The user may still reach all data, and become each role of the service. It inherits a role only if policies limit
- * that role, because a policy that shows all rows to an administrator would apply to it too.
+ * Grants the service's user access to all data and to the service's roles. It inherits a role only if row policies
+ * restrict that role. Otherwise an administrator's allow-all policy would apply to the user too.
  */
 const GRANTS = `do $$ declare one record; begin
   grant pg_read_all_data, pg_write_all_data, pg_monitor to current_user;

@@ -1,4 +1,4 @@
-/** Sessions with a server that Idemproof did not start, and what to do when it cannot be used. */
+/** Connects to a user-provided PostgreSQL server, and gives advice on connection errors. */
 import { messageOf } from "../../core/fail.ts";
 import { PostgresSession, type SessionOptions } from "./session.ts";
 import { sqlStateOf } from "./user-tables.ts";
@@ -6,8 +6,8 @@ import { sqlStateOf } from "./user-tables.ts";
 const NO_SUCH_DATABASE = "3D000";
 
 /**
- * Opens a session outside the run's own database. A URL without a database leads to `postgres`, which nearly every server
- * has. Some managed services have only one named after the user, or the template.
+ * Opens a session outside the run's database. If the URL names no database, it tries `postgres`, the user's name, and
+ * `template1`, because some managed services lack `postgres`.
  */
 export async function openServerSession(url: string, options: SessionOptions): Promise<PostgresSession> {
   const given = new URL(url);

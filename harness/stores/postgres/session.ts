@@ -5,7 +5,7 @@ import { Failure, messageOf } from "../../core/fail.ts";
 import { placeOf } from "../../probes/address.ts";
 
 export type { QueryResult, QueryResultRow } from "pg";
-/** The server refused a statement. Every other error means that the session is lost. */
+/** `DatabaseError` means that the server rejected a statement. Any other error means that the session is lost. */
 export { DatabaseError } from "pg";
 
 const CONNECT_MS = 5_000;
@@ -17,15 +17,15 @@ const END_MS = 1_000;
 export interface SessionOptions {
   readonly connectMs?: number;
   /**
-   * Limit for each statement. Default: none. The session gives up, but the server continues: see `statementLimit` for a
-   * limit that the server enforces.
+   * The client-side timeout for each statement. Default: none. The server keeps running the statement, unless
+   * `statementLimit` is used too.
    */
   readonly statementMs?: number;
   /** The name of the session in `pg_stat_activity`. */
   readonly name?: string;
   /** Ends the session at once when aborted, also while it connects or waits for rows. */
   readonly signal?: AbortSignal;
-  /** The session does not keep the process alive. */
+  /** If true, the session does not keep the Node.js process alive. */
   readonly isBackground?: boolean;
 }
 
@@ -38,7 +38,7 @@ export class PostgresSession extends pg.Client implements AsyncDisposable {
     this.#socket = socket;
   }
 
-  /** Throws a `Failure` that names the server, without the password of the URL, when there is no connection. */
+  /** Connects to the server. On failure, throws a `Failure` with the host and port, but not the password. */
   static async open(url: string, options: SessionOptions = {}): Promise<PostgresSession> {
     const { signal } = options;
     signal?.throwIfAborted();

@@ -35,7 +35,7 @@ type Update = () => void;
 /** A materialized view. Its `mark` changes with each refresh. */
 type View = Readonly<Record<"stored" | "mark", string>>;
 
-/** What a state holds beside its tables. */
+/** The parts of a checkpoint other than tables and sequences. */
 export interface Hidden {
   /** The materialized views. */
   readonly views: readonly View[];
@@ -60,7 +60,7 @@ export class StateReader implements AsyncDisposable {
   readonly #budget = new RowBudget();
   readonly #shared = new SharedRows();
   readonly #cells = new LargeCells();
-  /** The tables that have had a large cell. Only their new rows are fetched, and one by one. */
+  /** The tables that have contained a large value, such as a file. Only their new rows are fetched, one at a time. */
   readonly #withFiles = new Set<string>();
   /** The names of the prepared statements, by their texts. */
   readonly #prepared = new Map<string, string>();
@@ -106,7 +106,7 @@ export class StateReader implements AsyncDisposable {
 
   /** Call this method in a `repeatable read` transaction. */
   async read(): Promise<StoreState> {
-    // The end of any transaction that wrote changes this text.
+    // Use the transaction snapshot to detect changes. Its text changes whenever a writing transaction ends.
     const { snapshot } = (await this.#session.query("select txid_current_snapshot()::text as snapshot")).rows[0];
     if (snapshot !== this.#snapshot) {
       const before = this.#tables;
@@ -129,7 +129,7 @@ export class StateReader implements AsyncDisposable {
     return conditionOf(this.#known.get(table)?.table.versionsOf(rows) ?? []);
   }
 
-  /** Statements that keep the log small. */
+  /** SQL statements that delete the write log entries that were already read. */
   get tidying(): readonly string[] {
     return [...this.#known.values()].some(({ trigger }) => trigger) ? [this.#log.forgetting(this.#snapshot)] : [];
   }
@@ -190,7 +190,9 @@ export class StateReader implements AsyncDisposable {
     this.#tables = tables;
   }
 
-  /** The ids of the tables that still have no page. Most tables of a large product never get one. */
+  /**
+   * The ids of the tables that still have no data on disk, and so need no scan. That is most tables of a large schema.
+   */
   async #unusedTables(): Promise<ReadonlySet<string>> {
     const isEmpty = (table: RestoredTable) => hasOwnPages(table) && this.#known.get(table.name)?.mark === "";
     const ids = this.schema.tables.filter(isEmpty).map(({ id }) => id);

@@ -1,4 +1,7 @@
-/** Reads SQL with the parser of PostgreSQL itself. A statement that is not listed here conflicts with everything. */
+/**
+ * Analyses SQL with PostgreSQL's own parser. A statement of an unknown type is assumed to conflict with every other
+ * statement.
+ */
 import { loadModule, type Node, parseSync, type RawStmt, type TransactionStmtKind } from "libpg-query";
 import { statementsIn } from "../../store-proxy/batch.ts";
 import type { SqlNames } from "../../store-proxy/sql-names.ts";
@@ -13,7 +16,7 @@ import {
   unknownStatement,
 } from "../../store-proxy/statement.ts";
 
-// Only the store proxy imports this file, when a target with PostgreSQL starts.
+// Load the parser on import. Only the store proxy imports this file, and only for a service that uses PostgreSQL.
 await loadModule();
 
 export interface SqlStatement {
@@ -41,8 +44,8 @@ const TRANSACTION_KINDS: Partial<Record<TransactionStmtKind, StatementKind>> = {
   TRANS_STMT_ROLLBACK_TO: "none",
 };
 /**
- * Functions that lock one resource that is not a table. The resource counts as a table, so that they do not conflict
- * with every read.
+ * Functions that lock something other than a table. Each resource is modelled as a pseudo-table, so that these calls do
+ * not conflict with every read.
  */
 const SHARED_RESOURCES: readonly (readonly [RegExp, string])[] = [
   [/^(pg_catalog\.)?pg_(try_)?advisory_/, "advisory locks"],
@@ -59,14 +62,15 @@ const KNOWN_MAX = 2_000;
 /** A long run of operator characters. PostgreSQL's scanner rereads it for each comment that begins inside it. */
 const SLOW_TO_SCAN = /\/\*[-+*/%<>=~!@#^&|`?]{500}/;
 
-/** The statements of one message. There is at least one. */
+/** Splits the SQL of one protocol message into statements. Always returns at least one. */
 export function postgresStatements(sql: string): readonly SqlStatement[] {
   const overlong = overlongStatement(sql);
   if (overlong !== null) return [{ sql, type: "", statement: overlong }];
   const text = plainText(sql);
   if (!text.includes(";")) return [one(sql, text)];
   const nodes = parsed(sql);
-  // PostgreSQL refuses the whole message too, unless it is newer than the parser.
+  // Treat unparsable SQL as one unknown statement. The server rejects all of it too, unless the server is newer than
+  // the parser.
   if (nodes === null) return [{ sql, type: "", statement: unknownStatement(statementsIn(text).join(";")) }];
   const bytes = Buffer.from(sql);
   const parts = nodes.map(({ stmt_location: from = 0, stmt_len: length }) =>
@@ -117,7 +121,7 @@ function parsed(sql: string): readonly RawStmt[] | null {
 
 type Found = Record<keyof SqlNames, string[]> & { takesLocks: boolean; createsTable: boolean };
 
-/** Visits every member, so that a table or a call is found in any clause. */
+/** Walks the whole parse tree, to find the tables and function calls in every clause. */
 function collect(root: Node, found: Found): void {
   const values: object[] = [root];
   for (let value = values.pop(); value !== undefined; value = values.pop()) {

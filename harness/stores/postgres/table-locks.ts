@@ -4,7 +4,10 @@ import type { Injection } from "../../model/run/controls.ts";
 import { PostgresSession } from "./session.ts";
 import { BEGIN_WITH_LOCKS, DEADLOCK, tryAgainOn, userTables } from "./user-tables.ts";
 
-/** On a busy machine, a target that must open its connections first reaches a table late. */
+/**
+ * How long to wait for a statement to block on the locks. On a busy machine, the service may be slow to open its
+ * connections.
+ */
 const FIRST_WAITER_MS = 2_000;
 const BETWEEN_LOOKS_MS = 20;
 
@@ -34,8 +37,8 @@ async function lockAll(session: PostgresSession): Promise<void> {
 }
 
 /**
- * The session that holds the locks runs the query itself. Behind a pooler, another session would need one of the
- * connections that the locks block.
+ * Checks whether any statement was blocked, and releases the locks. It uses the locking session, because behind a
+ * pooler all other connections may be blocked.
  */
 async function freeTables(holder: PostgresSession): Promise<Injection> {
   await using session = holder;

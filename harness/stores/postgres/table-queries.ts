@@ -1,10 +1,10 @@
 /** The SQL with which checkpoints read tables and sequences. */
 import type { RestoredTable, Sequence } from "./restored-schema.ts";
 
-/** Names one version of one row: an update gives it another. */
+/** An SQL expression that identifies a row version. Its value changes with each update. */
 export const VERSION = "concat_ws(' ', ctid, tableoid, xmin)";
 
-/** The version of a row, and then its values as texts. */
+/** The select list for a row: its version id, followed by its columns as text. */
 export function cellsOf({ columns }: RestoredTable): string {
   return `${VERSION}, ${columns.map(({ quoted }) => `${quoted}::text`)}`;
 }
@@ -22,12 +22,12 @@ export function selectNextOf({ stored, step }: Sequence): string {
   return `select last_value::numeric + is_called::int * ${step} from ${stored}`;
 }
 
-/** A JSON array with the one value of each query, as text. */
+/** An SQL expression that runs several single-value queries, and returns the results as a JSON array of strings. */
 export function listOf(queries: readonly string[]): string {
   return `to_json(array[${queries.map((query) => `(${query})`)}]::text[])`;
 }
 
-/** A table with partitions has no pages of its own, so its size does not show whether it is empty. */
+/** False for a partitioned table. It stores no data itself, so its size does not show whether it is empty. */
 export function hasOwnPages({ source }: RestoredTable): boolean {
   return source.startsWith("only ");
 }

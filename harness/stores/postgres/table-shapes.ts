@@ -22,7 +22,7 @@ export interface StoredTable {
    */
   readonly needsOldRows: boolean;
   readonly bytes: number;
-  /** The values that `add column … default` gave the rows that were there. */
+  /** The default values that `add column … default` gave to existing rows. */
   readonly added: readonly Cell[];
 }
 

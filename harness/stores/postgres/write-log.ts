@@ -54,7 +54,7 @@ export class WriteLog implements AsyncDisposable {
     });
     const marks = new Map(triggers.rows.map(({ id, mark }) => [id, mark]));
     this.#hasTriggers = marks.size > 0;
-    // The service may have dropped the log.
+    // No trigger exists, so do not query the log table. The service may have dropped it.
     if (marks.size === 0) return { marks, versions: new Map() };
     const { rows } = await this.#session.query<{ id: string; versions: string[] }>({
       name: "writes",

@@ -32,7 +32,7 @@ export class Backlog {
       for (const transaction of stream.take()) {
         const commands: Command[] = [];
         for (const words of transaction.commands) {
-          // The stream names the database only when it changes.
+          // Track the current database, because the replication stream sends `SELECT` only when it changes.
           if (words[0]?.toLowerCase() === "select") database = Number(words[1]);
           else if (transaction.offset > first && (watched ?? database) === database)
             commands.push(commandOf(connection, database, words));

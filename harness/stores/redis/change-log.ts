@@ -34,7 +34,7 @@ interface Following {
   readonly stream: Replication;
   readonly connection: RedisConnection;
   readonly backlog: Backlog;
-  /** The position of offset 0. */
+  /** The number to add to this replication's offsets to get positions in the change log. */
   readonly base: bigint;
 }
 

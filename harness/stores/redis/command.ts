@@ -1,4 +1,4 @@
-/** What a Redis command does, in the same words as an SQL statement: which keys it reads and writes. */
+/** Describes a Redis command with the same `Statement` type as SQL: the keys that it reads and writes. */
 import type { StatementFault } from "../../model/run/statement-fault.ts";
 import { NOTHING, type Statement } from "../../store-proxy/statement.ts";
 
@@ -31,7 +31,7 @@ const TWO_KEYS = new Set("rename renamenx copy smove lmove rpoplpush".split(" ")
 const SCRIPTS = new Set("eval evalsha eval_ro evalsha_ro fcall fcall_ro".split(" "));
 const ANY_KEY = new Set("dbsize flushall flushdb keys scan script function publish".split(" "));
 const WAITING = new Set("blpop brpop blmove brpoplpush blmpop bzpopmin bzpopmax bzmpop".split(" "));
-/** A Redis whose memory is full still executes these writes. */
+/** Matches the write commands that Redis still accepts when it is out of memory. */
 const FREES_MEMORY = /^(del|unlink|getdel|touch|persist|p?expire(at)?|[hx]del|[lrsz]pop\w*|[lsz]rem\w*|[lx]trim|xack)$/;
 const SUBSCRIPTIONS = /^([ps]?(un)?subscribe|monitor)$/;
 
@@ -59,7 +59,9 @@ export function faultsOf({ kind, text, waitsInStore }: Statement): readonly Stat
   return needsMemory ? ["write-refused", "reply-lost"] : ["reply-lost"];
 }
 
-/** Redis confirms these commands with messages instead of one reply. */
+/**
+ * Whether this is a pub/sub subscription command or `MONITOR`. Redis answers those with messages instead of one reply.
+ */
 export function isSubscription([name = ""]: readonly string[]): boolean {
   return SUBSCRIPTIONS.test(name.toLowerCase());
 }
@@ -72,14 +74,17 @@ function keysOf(name: string, rest: readonly string[]): readonly string[] {
   return rest.slice(0, TWO_KEYS.has(name) ? 2 : 1);
 }
 
-/** Removes keys and values from a command, so that two interleavings can be compared. */
+/**
+ * Replaces the ids and values in a command argument with `?`, so that commands from different interleavings can be
+ * compared.
+ */
 function withoutValues(word: string): string {
-  // A pickled or packed value has bytes that are no text.
+  // Mask long or binary arguments completely, such as pickled or packed values.
   if (word.length > 60 || /[\p{Cc}\ufffd]/u.test(word)) return "?";
   return word.replace(/[0-9a-f]{8}-[0-9a-f-]{27}|[0-9a-f]{16,}|ip[0-9a-f]{8}-[0-9a-f]{16}|\d+/gi, "?");
 }
 
-/** Everything between MULTI and EXEC happens at once. */
+/** Combines the commands between MULTI and EXEC into one statement, because Redis runs them atomically. */
 export function transaction(commands: readonly Statement[]): Statement {
   return {
     text: `multi; ${commands.map(({ text }) => text).join("; ")}; exec`,

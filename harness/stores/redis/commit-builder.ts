@@ -10,7 +10,10 @@ import { replaceValue } from "./replace-value.ts";
 import type { Words } from "./replication.ts";
 import { apply, hasFurtherKeys } from "./writes.ts";
 
-/** A key whose value is known again at the offset `until`. */
+/**
+ * A key that an unsupported command has written. Its value was read from Redis, and is compared with the old value at
+ * the stream offset `until`.
+ */
 interface Compared {
   readonly key: string;
   readonly database: number;

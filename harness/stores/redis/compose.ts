@@ -36,7 +36,7 @@ export const redisService: ComposeStore = {
   },
 
   async controls(url, container) {
-    // An image or an access list can disable these commands.
+    // Test the commands that the faults need, because an image or an ACL can disable them.
     const allows = async (command: string): Promise<boolean> => !/^-/m.test(await ask(url, [command]));
     return {
       store: {

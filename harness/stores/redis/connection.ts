@@ -1,4 +1,4 @@
-/** A connection of Idemproof itself to a Redis server. */
+/** A minimal Redis client for Idemproof's own commands. */
 import { once } from "node:events";
 import { connect, isIP, type Socket } from "node:net";
 import { connect as connectTls } from "node:tls";
@@ -51,7 +51,7 @@ export class RedisConnection implements Disposable {
     return this.#failure === null;
   }
 
-  /** Resolves to the reply as it was sent. An error of Redis is thrown. */
+  /** Sends a command, and resolves to the raw reply. Rejects if Redis replies with an error. */
   async ask(...words: readonly string[]): Promise<Buffer> {
     if (this.#failure !== null) throw this.#failure;
     const timer = setTimeout(() => this.#socket.destroy(new Error("Redis did not respond in time")), RESPONSE_MS);

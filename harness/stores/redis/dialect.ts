@@ -17,7 +17,7 @@ const OUT_OF_MEMORY = "OOM command not allowed when used memory > 'maxmemory'.";
 const DISCARD = Buffer.from("*1\r\n$7\r\nDISCARD\r\n");
 
 export class RedisDialect implements Dialect {
-  /** Redis never makes one session wait for a lock of another. */
+  /** No session id is needed, because Redis sessions never wait for each other's locks. */
   readonly pid = null;
   readonly isInTransaction = false;
   readonly splitCommit = null;

@@ -1,10 +1,10 @@
-/** What faults do to the keys of a Redis server that the environment started. */
+/** Injects the key eviction fault into a Redis server that Idemproof started. */
 import { createConnection } from "node:net";
 import type { Injection, StoreControls } from "../../model/run/controls.ts";
 import { encoded } from "./connection.ts";
 
 const RESPONSE_MS = 5_000;
-/** Each try evicts some hundred keys. */
+/** The most eviction rounds. Each round evicts a few hundred keys. */
 const TRIES_MAX = 100;
 const NOTHING_TO_EVICT = "Redis had no key with an expiry, so it had nothing to evict";
 

@@ -1,4 +1,6 @@
-/** Finds the pattern of a key: `balance:42` and `balance:43` are two rows of `balance:*`. */
+/**
+ * Groups Redis keys by pattern. For example, `balance:42` and `balance:43` become two rows of the table `balance:*`.
+ */
 import { SUFFIXED_KEY } from "../../model/run/suffixed-keys.ts";
 
 const USUAL_KEY = "00000000-0000-0000-0000-000000000000";
@@ -8,7 +10,7 @@ const UUID_OR_HASH = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|[0-9a-f]{24,}/
  * history.
  */
 const WORDS = /^[a-z_./{} -]{0,32}$/i;
-/** A random id without a digit has more capitals than a name in camel case. */
+/** A mixed-case word with more capitals than this counts as a random id, not as a camelCase name. */
 const CAPITALS_MAX = 3;
 /** A shorter word in the position of an id, such as `seq` or `total`, is not an id. */
 const ID_LENGTH_MIN = 6;
@@ -55,7 +57,10 @@ export class KeyPatterns {
     return [this.#firstPart(first), ...rest.map((part) => (this.isData(part) ? "*" : part))];
   }
 
-  /** Without a colon, the name and the id share one part, as in `balance_42`. */
+  /**
+   * Masks an id in the key's first segment. In a key without colons, such as `balance_42`, it holds both the name and
+   * the id.
+   */
   #firstPart(part: string): string {
     const [name = "", word = ""] = /^[a-z]+[-_./](.*)/i.exec(part) ?? [];
     if (isWords(part) && !this.#values.has(word.toLowerCase())) return part;

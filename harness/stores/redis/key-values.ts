@@ -71,7 +71,7 @@ for _, key in ipairs(KEYS) do read(key) end
 return out`;
 
 interface Values {
-  /** The section "replication" of INFO, at that moment. */
+  /** The output of `INFO replication` at the time of the read. */
   readonly info: string;
   readonly offset: number;
   readonly commands: readonly Words[];

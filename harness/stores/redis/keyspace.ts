@@ -1,6 +1,6 @@
 /**
- * What the keys of a Redis server hold, as rows. A string is one row, and so is a hash with its named fields. Each member
- * of a collection is a row of its own, and so is a field whose name is data.
+ * Models Redis keys as table rows. A string is one row, and so is a hash with fixed field names. Each member of a
+ * collection is a separate row, and so is each hash field that is named by data, such as an id.
  */
 import { REDIS_TABLE } from "../../model/run/writes.ts";
 import type { RowChange, TableShape, Values } from "../../probes/tables/change-log.ts";
@@ -104,7 +104,7 @@ export class Keyspace {
     return String(this.#items);
   }
 
-  /** Sets these columns of a row, and keeps its others. */
+  /** Updates the given columns of a row, and leaves its other columns unchanged. */
   write(entry: Entry, member: string, values: Values): void {
     const before = entry.rows.get(member) ?? null;
     const names = member === OWN ? { key: entry.key, expires_at: entry.expiresAt } : { key: `${entry.key} ${member}` };
@@ -112,7 +112,7 @@ export class Keyspace {
     if (before !== null && Object.entries(after).every(([column, text]) => before[column] === text)) return;
     if (!entry.rows.delete(member)) this.#rows += 1;
     entry.rows.set(member, after);
-    // A collection that only grows must not push out all other keys.
+    // Drop the oldest members of a very large collection, so that it does not evict all other keys from our memory.
     if (entry.rows.size > this.#rowsMax / 4) {
       entry.isPartial = true;
       this.forget(entry, [...entry.rows.keys()].slice(0, this.#rowsMax / 8));
@@ -192,7 +192,7 @@ export class Keyspace {
   }
 }
 
-/** The end of the year 9999. */
+/** The latest expiry time that is stored: the end of the year 9999. */
 const TIME_MS_MAX = 253_402_300_799_000;
 
 export function columnOf(field: string): string {

@@ -48,7 +48,8 @@ export class QueueKeys {
   /** Returns null if the key belongs to no known queue. */
   kindOf(key: string, type: string, fields: readonly string[] = []): QueueKey | null {
     if (BULL_DEFAULT.test(key)) return type === "hash" && !BULL_OWN.test(key) ? "job" : "bookkeeping";
-    // The service may keep its own data under a prefix that it has chosen.
+    // Under a custom prefix, accept only known Bull keys and jobs, because the service may store its own data there
+    // too.
     const queue = this.#queueOf(key);
     if (queue !== undefined && BULL_OWN.test(key.slice(queue.length))) return "bookkeeping";
     if (queue !== undefined && isBullJob(fields)) return "job";
@@ -57,7 +58,9 @@ export class QueueKeys {
     return type === "list" && JOB_LIST.test(key) ? "job" : null;
   }
 
-  /** The id of a job may be any word, so one key stands for all jobs of its queue. */
+  /**
+   * Replaces the job id in a key with `1`. A job id can be any word, and all jobs of a queue must get the same pattern.
+   */
   usualJobKey(key: string): string {
     const queue = this.#queueOf(key);
     return queue === undefined ? key.replace(/(?<=^[^:]*:[^:]*:).*/s, "1") : `${queue}:1`;
@@ -67,7 +70,7 @@ export class QueueKeys {
   jobStateOf(keys: readonly (readonly [key: string, type: string])[]): JobState | undefined {
     const ofQueues = keys.filter(([key, type]) => this.kindOf(key, type) !== null);
     if (ofQueues.length === 0) return undefined;
-    // A Celery worker may take its jobs from a list with any name.
+    // A Celery queue can be a list with any name, so also recognise it by its Kombu binding key.
     const isJobList = (key: string) =>
       JOB_LIST.test(key) || ofQueues.some(([one]) => one.endsWith(`_kombu.binding.${key}`));
     const hasBull = (end: RegExp) => ofQueues.some(([key]) => end.test(key) && this.#queueOf(key) !== undefined);

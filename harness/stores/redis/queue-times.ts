@@ -1,7 +1,13 @@
-/** The timers of job queues in Redis. Their keys have no rows, so the store moves these times itself. */
+/**
+ * Backdates the timers of Redis job queues, to simulate elapsed time. They need separate code, because queue keys are
+ * not represented as rows.
+ */
 import type { Command, SavedKey } from "./saved-key.ts";
 
-/** A score counts seconds or milliseconds. Bull keeps a counter in 12 further bits. */
+/**
+ * The possible time units of a sorted set score: seconds, milliseconds, or Bull's milliseconds with a 12-bit counter
+ * appended.
+ */
 const UNITS_PER_MS = [0.001, 1, 4096];
 /** A score further from now than this is not the time of a lease or a retry. */
 const NEAR_MS = 25 * 3_600_000;
@@ -18,7 +24,7 @@ export function firstDueMs({ content: { type, items } }: SavedKey): number {
   return scores.reduce((first, score) => Math.min(first, msOf(score) ?? 0), Infinity);
 }
 
-/** The commands that make the times in a sorted set older. */
+/** The commands that move the timestamps in a sorted set back by `ms`. */
 export function ageingOf({ name, part, content: { type, items } }: SavedKey, ms: number): readonly Command[] {
   if (ms === 0 || part !== null || type !== "zset") return [];
   return items.flatMap((score, at) => {
@@ -28,8 +34,8 @@ export function ageingOf({ name, part, content: { type, items } }: SavedKey, ms:
 }
 
 /**
- * A script that adds `ARGV[3]` milliseconds to the idle time of each pending entry of the stream `ARGV[2]`, in the
- * database `ARGV[1]`. XAUTOCLAIM and XCLAIM take an entry over by that time.
+ * A Lua script that adds `ARGV[3]` ms to the idle time of each pending entry of stream `ARGV[2]` in database `ARGV[1]`.
+ * XAUTOCLAIM and XCLAIM use the idle time to reassign entries.
  */
 export const AGE_PENDING = `
   redis.call('select', ARGV[1])

@@ -17,7 +17,7 @@ const READY_MS = 10_000;
 const IMAGE = "redis:7-alpine";
 export const VARIABLE = "IDEMPROOF_REDIS_URL";
 const PROGRAMS = ["redis-server", "valkey-server"] as const;
-/** The first version that can change its port while it runs. */
+/** The first major Redis version that can change its port without a restart. */
 const MOVES_FROM = 7;
 
 /** `logs` is the folder for the server's log. */
@@ -83,7 +83,7 @@ async function installedServer(): Promise<InstalledServer | null> {
   return null;
 }
 
-/** Nothing is written to a disk, and a replica need not wait for others. */
+/** The server's arguments. They turn persistence off, and let replication start without waiting for more replicas. */
 function settingsFor(port: number): readonly string[] {
   const replication = ["--repl-diskless-sync", "yes", "--repl-diskless-sync-delay", "0"];
   return ["--port", String(port), "--save", "", "--appendonly", "no", ...replication];

@@ -1,4 +1,4 @@
-/** Gives a key the value that was read from Redis. Only the differences become changes. */
+/** Updates our model of a key to the value that was read from Redis, and records only the differences as changes. */
 import { grouped } from "../../core/grouped.ts";
 import type { Values } from "../../probes/tables/change-log.ts";
 import { type Entry, Keyspace, OWN } from "./keyspace.ts";
@@ -23,7 +23,7 @@ export function replaceValue(
   if (found === undefined) return;
   const entry = keys.open(key, found.type);
   keys.expire(entry, found.expiresAt === null ? null : Date.parse(found.expiresAt));
-  // The items of a list have no names, so equal values are the same item.
+  // Match list items by value, because they have no ids.
   const items = grouped(entry.order, (member) => entry.rows.get(member)?.["value"]);
   const members = [...found.rows].map(([name, values]) => {
     const member = found.type === "list" ? (items.get(values["value"])?.shift() ?? keys.newMember()) : name;

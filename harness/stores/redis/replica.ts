@@ -1,4 +1,4 @@
-/** A replica of a Redis server that the environment started. It can take over the address of its primary. */
+/** Simulates a Redis failover: a lagging replica takes over the port of the primary. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { Failure } from "../../core/fail.ts";
 import type { KeptProcess } from "../../environment/process/reaper.ts";

@@ -9,16 +9,22 @@ import { RespReader, wordsOf } from "./resp.ts";
 export type Words = readonly string[];
 
 export interface Transaction {
-  /** The offset of its end. */
+  /** The replication offset at the end of the transaction. */
   readonly offset: number;
   readonly arrivedMs: number;
   readonly commands: readonly Words[];
 }
 
-/** Redis drops a replica that is silent for a minute, and sends the stream only after an acknowledgement. */
+/**
+ * The interval between acknowledgements. Redis starts the stream only after the first, and drops a replica that is
+ * silent for a minute.
+ */
 const ACKNOWLEDGE_MS = 1_000;
 const FIRST_ACKNOWLEDGE_MS = 10;
-/** The reply to PSYNC, and the start of the copy of all keys. Empty lines keep the connection alive meanwhile. */
+/**
+ * Matches the reply to PSYNC and the header of the initial snapshot. Redis may send empty lines as keep-alives before
+ * each.
+ */
 const HEAD = /^\n*\+FULLRESYNC (\w+) (\d+)\r\n\n*\$(?:EOF:(.{40})|(\d+))\r\n/s;
 const REFUSAL = /^\n*-(.*)\r\n/;
 

@@ -6,7 +6,10 @@ import { ByteQueue } from "../../core/byte-queue.ts";
 import { readText } from "../../store-proxy/unreadable.ts";
 
 const NEWLINE = "\r\n";
-/** Redis accepts 64 KiB for a command of one line. Only a script can make it send a longer line. */
+/**
+ * The length limit for one protocol line. Redis limits inline commands to 64 KiB, and only a script can produce a
+ * longer line.
+ */
 const LINE_BYTES_MAX = 16 * 1024 * 1024;
 /** The number of values per element for each aggregate type, by its first character. A map has two. */
 const MEMBERS: Readonly<Record<string, number>> = { "*": 1, "~": 1, ">": 1, "%": 2, "|": 2 };
@@ -20,7 +23,7 @@ export class RespReader {
   /** The minimum number of buffered bytes that can complete the next part. */
   #least = 1;
 
-  /** Gives every value that these bytes complete, each as it was sent. */
+  /** Adds bytes, and yields the raw bytes of each value that is now complete. */
   *read(bytes: Buffer): Generator<Buffer> {
     this.#waiting.push(bytes);
     while (this.#waiting.length >= this.#least) {
@@ -67,11 +70,11 @@ function partAt(bytes: Buffer, from: number): { readonly end: number; readonly m
   const count = Number(digits);
   if (count < 0) return { end, members: 0 };
   if (isText) return { end: end + count + NEWLINE.length, members: 0 };
-  // Attributes come before the value that they describe.
+  // Expect one more value after a RESP3 attribute (`|`), because it precedes the value that it describes.
   return { end, members: count * (MEMBERS[type] ?? 0) + (type === "|" ? 1 : 0) };
 }
 
-/** The words of a command, which `RespReader` has given. */
+/** Splits a raw command from `RespReader` into its name and arguments. */
 export function wordsOf(command: Buffer): readonly string[] {
   if (command[0] !== "*".charCodeAt(0)) return readText(command).trim().split(/\s+/);
   const words: string[] = [];
@@ -83,7 +86,7 @@ export function wordsOf(command: Buffer): readonly string[] {
   return words;
 }
 
-/** The values of an array, each as it was sent. */
+/** Splits a RESP array into the raw bytes of its elements. */
 export function membersOf(array: Buffer): readonly Buffer[] {
   return [...new RespReader().read(array.subarray(array.indexOf(NEWLINE) + NEWLINE.length))];
 }

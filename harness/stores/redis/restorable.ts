@@ -55,7 +55,10 @@ const WRITE = String.raw`
   local text = ARGV[1]:gsub('[\194\195].', function(two) return string.char((two:byte(1) - 194) * 64 + two:byte(2)) end)
   for _, command in ipairs(cjson.decode(text)) do redis.call(unpack(command)) end`;
 
-/** An expiry that is computed from two clock readings varies by this much. */
+/**
+ * Expiry times within this tolerance count as equal, because one that is computed from two clock readings varies
+ * slightly.
+ */
 const JITTER_MS = 2;
 
 interface Saved {
@@ -117,7 +120,7 @@ class RestorableKeys implements RestorableStore {
       const [present, expiresMs] = [this.#keys.get(id), expiryOf(key, edited, atMs + agedMs)];
       if (present?.digest === key.digest && present.expiresMs === expiresMs && edits.length === 0) continue;
       commands.push(["select", key.database], ["restore", key.name, "0", key.content.dump, "replace"], ...edits);
-      // A time in the past deletes the key.
+      // Restore the expiry. If it is in the past, Redis deletes the key.
       if (expiresMs >= 0) commands.push(["pexpireat", key.name, String(expiresMs)]);
     }
     if (commands.length > 0) await this.#connection.ask("EVAL", WRITE, "0", JSON.stringify(commands));
@@ -153,7 +156,10 @@ class RestorableKeys implements RestorableStore {
   }
 }
 
-/** The caller cannot move the expiry of a key without rows, so that key gets the time that it had left. */
+/**
+ * The expiry time for a restored key. A key without rows, such as queue bookkeeping, cannot be edited by the caller, so
+ * it gets the TTL that it had when saved.
+ */
 function expiryOf({ part, expiresMs }: SavedKey, edited: ReadonlyMap<Row, Row>, savedMs: number): number {
   const row = part?.rows[0];
   if (expiresMs < 0) return expiresMs;

@@ -13,7 +13,7 @@ export type Command = readonly string[];
 
 export interface KeyContent {
   readonly type: string;
-  /** The reply to DUMP. */
+  /** The serialised value, as returned by Redis's DUMP command. */
   readonly dump: string;
   /** The key's members, as returned by a command such as HGETALL. */
   readonly items: readonly unknown[];
@@ -87,7 +87,7 @@ export function fieldNamesOf({ type, items }: KeyContent): readonly string[] {
   return type === "hash" ? items.filter((_, at) => at % 2 === 0).map(String) : [];
 }
 
-/** The commands that apply the caller's edits to the restored key, apart from its expiry. */
+/** The Redis commands that apply the changed rows in `edited` to a restored key. The expiry is handled separately. */
 export function editsOf({ part, members }: SavedKey, edited: ReadonlyMap<Row, Row>): readonly Command[] {
   return (part?.rows ?? []).flatMap((row, at) =>
     Object.entries(edited.get(row) ?? {}).flatMap(([column, text]) => {
@@ -98,7 +98,10 @@ export function editsOf({ part, members }: SavedKey, edited: ReadonlyMap<Row, Ro
   );
 }
 
-/** Fields that a programmer has named are the columns of one row. Each other field is a row. */
+/**
+ * Converts a hash to rows. Fields with fixed names become the columns of one row. Each field that is named by data,
+ * such as an id, becomes its own row.
+ */
 function fieldsOf({ name, content }: FoundKey, patterns: KeyPatterns, isJob: boolean): readonly Member[] {
   const fields = pairsOf(content.items).filter(([field]) => !isJob || JOB_FIELDS.includes(field));
   const isColumn = (field: string): boolean => !patterns.isData(field) && !OWN_COLUMNS.includes(field);

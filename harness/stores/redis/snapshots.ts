@@ -35,7 +35,7 @@ export function redisSnapshots({ url, version, folder, reload }: SavingServer): 
   };
 }
 
-/** Redis listens before it has read its RDB file. */
+/** Throws while Redis is still loading its RDB file. It accepts connections before that has finished. */
 export async function checkLoaded(url: string): Promise<void> {
   if ((await ask(url, ["DBSIZE"])).startsWith("-LOADING")) throw new Error("Redis is loading its keys");
 }

@@ -6,7 +6,7 @@
 import { columnOf, type Entry, isNumber, type Keyspace, OWN } from "./keyspace.ts";
 import type { Words } from "./replication.ts";
 
-/** `atMs`: when the command arrived. */
+/** Applies one Redis command to our model of the keys. `atMs` is the time at which the command arrived. */
 type Write = (keys: Keyspace, key: string, words: Words, atMs: number) => void;
 
 const nothing: Write = () => undefined;
@@ -90,7 +90,7 @@ const WRITES: Readonly<Record<string, Write>> = {
     keys.forget(entry, old);
   }),
   xadd(keys, key, words) {
-    // Options come before the id, and MINID has an id of its own.
+    // Find the entry's id after the options. Skip the argument of MINID, which also looks like an id.
     const at = words.findIndex(
       (word, index) => /^\d+-\d+$/.test(word) && !/^(minid|[=~])$/i.test(words[index - 1] ?? ""),
     );

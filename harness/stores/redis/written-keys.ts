@@ -1,4 +1,7 @@
-/** Asks Redis which keys a command writes, and what they hold now. This needs no knowledge of the command. */
+/**
+ * Asks Redis which keys a command writes, and reads their current values. So it works for commands that Idemproof does
+ * not know.
+ */
 import type { RedisConnection } from "./connection.ts";
 import { type KeyValues, readValues } from "./key-values.ts";
 import type { Words } from "./replication.ts";
@@ -14,7 +17,7 @@ export async function readWritten(
     const keys = await keysOf(connection, command);
     // For these commands, Redis reports the keys but not the destination database.
     if (/^move$/i.test(command[0] ?? "") || (/^copy$/i.test(command[0] ?? "") && command.length > 4)) return null;
-    // A name that is not UTF-8 was damaged when it was decoded.
+    // Give up on a key name that is not valid UTF-8, because decoding has corrupted it.
     if (keys.length === 0 || keys.some((key) => key.includes("\uFFFD"))) return null;
     return await readValues(connection, database, keys);
   } catch {

@@ -1,4 +1,7 @@
-/** SQLite has no server and no wire protocol, so it is not in the list of stores. Its file can hold the ground truth. */
+/**
+ * Lets the target file's queries read a SQLite file. SQLite is not in the list of stores, because it has no server or
+ * wire protocol.
+ */
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { stepsOf } from "../../core/json.ts";

@@ -1,4 +1,7 @@
-/** The changes of a SQLite file during a run. A file that outlives the run is the user's, and is only read. */
+/**
+ * Tracks the changes of a SQLite file during a run. A file that the run owns gets triggers. A user's file is only read
+ * and compared.
+ */
 import { existsSync } from "node:fs";
 import { basename } from "node:path";
 import { messageOf } from "../../core/fail.ts";

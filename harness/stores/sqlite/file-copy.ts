@@ -1,4 +1,7 @@
-/** Without WAL a reader locks out all writers, and some services never recover from that. So a copy is read. */
+/**
+ * Copies a SQLite file, so that it can be read without a lock. Without WAL a reader blocks all writers, and some
+ * services never recover from that.
+ */
 import { randomBytes } from "node:crypto";
 import { closeSync, constants, copyFileSync, existsSync, openSync, readSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -10,7 +13,10 @@ const COPY_BYTES_MAX = 2 ** 28;
 const COPY_PAUSE_MS = 2;
 /** The length of the file header, up to and including its commit counter. */
 const HEADER_BYTES = 28;
-/** These first bytes of a journal are zeros until its transaction writes to the file. */
+/**
+ * The length of a rollback journal's magic number. These bytes are zero until the transaction writes to the database
+ * file.
+ */
 const MAGIC_BYTES = 8;
 
 /**

@@ -8,7 +8,9 @@ import { type FileContext, pathOf, SQLITE_PREFIX } from "./access.ts";
 import { isInside, sqliteFilesBelow } from "./scratch-files.ts";
 
 interface Search extends FileContext {
-  /** Also watch the files in the scratch folder, or in the copy of the project, that no URL names. */
+  /**
+   * If true, also watch SQLite files that no URL names but that are found in the scratch folder or the project's copy.
+   */
   readonly searches: boolean;
   readonly folder?: ServiceFolder | undefined;
   readonly hasSqlServer?: boolean;

@@ -18,7 +18,10 @@ export interface FileJob extends FileOptions {
   readonly isWrite: boolean;
 }
 
-/** A blob is read as UTF-8. The driver crashes on a text that is not valid, so queries cast such texts to blobs. */
+/**
+ * A result row as strings, with blobs decoded as UTF-8. Queries cast text to blobs, because the driver crashes on
+ * invalid UTF-8 text.
+ */
 export type TextRow = readonly (string | null)[];
 export type FileResult = { readonly rows: readonly (readonly TextRow[])[] } | { readonly error: string };
 
@@ -51,7 +54,7 @@ function runAt(own: Libsql.Database, url: string, busyMs: number, { copy, statem
       own.exec(["pragma watched.synchronous = off", "begin exclusive", ...statements, "commit"].join(";\n"));
       return { rows: [] };
     }
-    // Takes the lock first, because a statement that fails while it runs stays open.
+    // Take the read lock first, because a prepared statement that fails while running would stay open.
     own.exec("begin; select count(*) from watched.sqlite_schema");
     return { rows: statements.map((sql) => (own.prepare(sql).raw().all() as unknown[][]).map(textsOf)) };
   } finally {

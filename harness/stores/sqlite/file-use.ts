@@ -11,9 +11,9 @@ import { pauseUsersOf } from "../../environment/process/pause-socket.ts";
 import { sqlText } from "../written-row.ts";
 import { copied } from "./file-copy.ts";
 
-/** After this time without a gap between two writes, the replicas are paused for the copy. */
+/** How long to try copying the file between two writes. After that, the replicas are paused for the copy. */
 const COPY_MS = 1_000;
-/** The time that a replica gets to free its lock. */
+/** The delay before the next try, in which a replica can release its lock. */
 const RETRY_MS = 10;
 
 export interface FileUse {
@@ -27,7 +27,7 @@ export interface FileUse {
   readonly isWrite: boolean;
   /** How long to wait for a lock of the service. */
   readonly timeoutMs: number;
-  /** The scratch folder of the replicas, for a file that may lie outside of it. */
+  /** The replicas' scratch folder, through which they are paused. Needed if the file is outside that folder. */
   readonly scratch?: string | undefined;
 }
 

@@ -1,4 +1,7 @@
-/** The SQLite files of a folder as one store, because a service may create one at any time. */
+/**
+ * Saves and restores all SQLite files in a folder as one store. It searches each time, because a service may create a
+ * file at any time.
+ */
 import { statSync } from "node:fs";
 import { messageOf } from "../../core/fail.ts";
 import type { RestorableStore, StoreState } from "../../model/run/store-state.ts";
@@ -29,7 +32,7 @@ export class FoundDatabases implements RestorableStore {
     this.#options = options;
   }
 
-  /** A file that cannot be read matters only if it changes. */
+  /** Messages about the files that cannot be restored. Only files that have changed are reported. */
   get unrestored(): readonly string[] {
     const isWritten = (path: string) => (statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0) > this.#openedMs;
     return [...this.#failures].flatMap(([path, sentence]) => ([path, `${path}-wal`].some(isWritten) ? sentence : []));

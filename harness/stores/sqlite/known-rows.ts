@@ -1,12 +1,12 @@
 /**
- * The rows of one table by their unique keys. `insert or replace` deletes the rows that share a key with the new one, and
- * fires no trigger for them.
+ * Tracks a table's rows by their unique keys, to detect the rows that `insert or replace` deletes. SQLite fires no
+ * trigger for those deletes.
  */
 import { RecentMap } from "../../core/recent-map.ts";
 import type { RowChange, Values } from "../../probes/tables/change-log.ts";
 import type { StoredTable } from "./table-shapes.ts";
 
-/** An endless log remembers at least this many keys of the rows that changed last. */
+/** During a load test, memory is limited, but at least this many keys of recently changed rows are kept. */
 const LATEST_KEYS = 20_000;
 
 export class KnownRows {
@@ -29,7 +29,8 @@ export class KnownRows {
   completed(change: RowChange): readonly RowChange[] {
     const { kind, before, after } = change;
     const isKnown = before === null || this.#forget(before);
-    // A trigger of the service may update a new row before ours has logged its insert.
+    // Pass on an update of an unknown row unchanged. The service's own trigger may update a new row before our trigger
+    // has logged the insert.
     if (after === null || !isKnown) return [change];
     const replaced = [...new Set(this.#keysOf(after).map((key) => this.#rows.get(key)))].filter(
       (row) => row !== undefined,

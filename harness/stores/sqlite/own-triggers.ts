@@ -1,4 +1,7 @@
-/** Counts the triggers that a run has made or dropped in each file. Any other change of its schema may have moved rows. */
+/**
+ * Counts the triggers that Idemproof has created or dropped in each SQLite file. That separates them from other schema
+ * changes, which may change rowids.
+ */
 import { realpathSync } from "node:fs";
 
 const counts = new Map<string, number>();

@@ -11,7 +11,7 @@ export interface QueryJob {
   readonly copy: string;
   readonly queries: readonly string[];
   readonly timeoutMs: number;
-  /** Default: the file is opened read-only. */
+  /** If true, the queries may write. By default the file is opened read-only. */
   readonly isWrite?: boolean;
 }
 

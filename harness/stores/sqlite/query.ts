@@ -1,4 +1,7 @@
-/** Uses a SQLite file of the target. The driver blocks its thread, so it runs in a process that a timeout can end. */
+/**
+ * Reads and writes the service's SQLite file. The driver is synchronous, so it runs in a child process that can be
+ * killed on a timeout.
+ */
 import { fork } from "node:child_process";
 import { existsSync } from "node:fs";
 import { rm } from "node:fs/promises";

@@ -14,7 +14,7 @@ const TIMEOUT_MS = 30_000;
 const LOG = "idemproof_writes";
 const REFUSAL = "idemproof_refusal";
 const WORDS = { insert: "an insert into", update: "an update of", delete: "a delete from" };
-/** Virtual tables and their shadow tables can have no triggers. */
+/** Lists only ordinary tables, because virtual tables and their shadow tables cannot have triggers. */
 const TABLES =
   "select name from pragma_table_list where schema = 'main' and type = 'table' and name not like 'sqlite%'";
 
@@ -45,7 +45,8 @@ export async function sqliteControls(path: string, isGuess: boolean): Promise<Sq
 /** Returns the fault controls for the file with the most tables in these folders. The run must own the folders. */
 export async function sqliteControlsBelow(folders: readonly string[]): Promise<SqliteControls | undefined> {
   const paths = (await Promise.all(folders.map((folder) => sqliteFilesBelow(folder)))).flat();
-  // A file that cannot be read gets no faults, and the run says that no write was failed.
+  // Count an unreadable file as having no tables. It gets no faults, and the run reports that no write was made to
+  // fail.
   const sizeOf = async (path: string) => ({ path, tables: (await column(path, TABLES).catch(() => [])).length });
   const [largest] = (await Promise.all(paths.map(sizeOf))).sort((one, other) => other.tables - one.tables);
   return largest?.tables ? sqliteControls(largest.path, false) : undefined;
@@ -71,7 +72,8 @@ async function recurringWrites(path: string, send: () => Promise<unknown>): Prom
   try {
     const first = await madeByOne();
     const second = await madeByOne();
-    // An upsert inserts for the first request, and updates for all later ones.
+    // Send a third request if the second made a new kind of write. An upsert inserts the first time, and updates
+    // afterwards.
     const isSteady = second.every((kind) => first.includes(kind));
     const recurring = isSteady ? second : (await madeByOne()).filter((kind) => second.includes(kind));
     return recurring.flatMap((kind) => all[Number(kind)] ?? []);

@@ -1,4 +1,4 @@
-/** Restores a SQLite file with statements, because its service would not notice that the file was replaced. */
+/** Restores a SQLite database with SQL statements, because the running service would not notice a replaced file. */
 import { statSync } from "node:fs";
 import type { RestorableStore, StoreState } from "../../model/run/store-state.ts";
 import { editedRows, RESTORE_LOCK_MS, WATCH_TRIES_MAX, worthWatching } from "../restoring.ts";
@@ -81,7 +81,7 @@ export class RestorableFile implements RestorableStore {
     const large = worthWatching(unwatched, ({ name }) => saved.get(name)?.exact.size ?? 0);
     if (large.length === 0 || this.#watchTriesLeft === 0) return;
     this.#watchTriesLeft -= 1;
-    // If the service holds the lock, the tables are read whole once more.
+    // Ignore a failure, as when the service holds the lock. The tables are then read in full again.
     await this.#file.write(watching(large)).catch(() => undefined);
   }
 }

@@ -20,7 +20,10 @@ export interface SavedTable extends RestoredTable {
   readonly state: TableState;
 }
 
-/** A query for the rows as one text. A text value is `T` and its bytes in hexadecimal, and any other is its literal. */
+/**
+ * A query that returns all matching rows as one string. Text values are encoded as `T` plus hex bytes, and other values
+ * as SQL literals.
+ */
 export function contentOf(table: RestoredTable, condition = "true"): string {
   const cells = storedColumns(table).map(
     (name) => `iif(typeof(${name}) = 'text', 'T' || hex(${name}), quote(${name}))`,

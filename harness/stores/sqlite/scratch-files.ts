@@ -10,7 +10,7 @@ const FOREIGN = /^(node_modules|vendor|\.git|\.?venv|\.cache)$/;
 /** Does not follow symbolic links. */
 export async function sqliteFilesBelow(folder: string, name = /./, levels = LEVELS_MAX): Promise<readonly string[]> {
   const found: string[] = [];
-  // The service may delete a folder meanwhile.
+  // Ignore errors, because the service may delete a folder during the search.
   for (const entry of await readdir(folder, { withFileTypes: true }).catch(() => [])) {
     const path = join(folder, entry.name);
     const isSearched = entry.isDirectory() && levels > 1 && !FOREIGN.test(entry.name);

@@ -19,7 +19,7 @@ export type Saved = ReadonlyMap<string, SavedTable>;
 const SCHEMA_VERSION = "pragma watched.schema_version";
 /** Factors for the memory estimate, because each row is stored twice: as cells, and as hexadecimal literals. */
 const KEPT_TIMES = { columns: 2, characters: 2 };
-/** Limit for a service that keeps changing its schema. */
+/** How often a read is tried if the service keeps changing its schema. */
 const TRIES_MAX = 5;
 
 export class StateReader implements Disposable {
@@ -142,9 +142,9 @@ export class StateReader implements Disposable {
   }
 }
 
-/** A query for the rowids in the log, for the content of their rows, and for the number of all rows. */
+/** A query that returns the rowids in the write log, the content of those rows, and the table's row count. */
 function changesOf(table: RestoredTable, written: string): string {
-  // `insert or replace` deletes the rows that share a unique key with the new one, and fires no trigger for them.
+  // Count the rows to detect deletes by `insert or replace`, for which SQLite fires no trigger.
   const count = table.hasUniqueIndex ? `iif(exists(${written}), (${countOf(table)}), null)` : "null";
   return `select (select group_concat(distinct new) from (${written})), (${contentOf(table, `_rowid_ in (${written})`)}), ${count}`;
 }

@@ -1,4 +1,4 @@
-/** Reads the SQL of SQLite. */
+/** Parses SQL in SQLite's dialect into statements. */
 import { afterMark, afterQuotes, lineEnd, withQuotedParts } from "../../core/quoted.ts";
 import { statementsIn } from "../../store-proxy/batch.ts";
 import { NOTHING, overlongStatement, readStatement, type Statement } from "../../store-proxy/statement.ts";
@@ -7,7 +7,10 @@ import { NOTHING, overlongStatement, readStatement, type Statement } from "../..
 const OPENERS = /['"`[]|--|\/\*/g;
 /** Matches parameters, including Django's `%s`, because the line hook may see the SQL before Django converts it. */
 const PARAMETER = /\?\d+|(?<![\w"])[:@$]\w+|%s|%\(\w+\)s|\b0x[0-9a-f]+\b|\b\d+(\.\d+)?e[+-]?\d+\b/gi;
-/** Where a word in double quotes stands for a value. SQLite takes it as a text if no column has that name. */
+/**
+ * Matches the positions where a double-quoted word may be a value. SQLite treats it as a string if no column has that
+ * name.
+ */
 const VALUE_PLACE =
   /(?:[=<>]|\|\||\b(?:like|glob|then|else))\s*"\w*"(?!\.)|\b(?:values|in)\s*\((?!\s*select\b)(?:[^()]|\([^()]*\)|\)\s*,\s*\()*/gi;
 const ON_CONFLICT = /^(insert|update) or \w+|^replace(?= into)/;
@@ -40,7 +43,7 @@ function read(sql: string): Statement {
   const { text } = readStatement(sql);
   if (text.startsWith("pragma ")) return { ...NOTHING, text };
   const statement = readStatement(text.replace(ON_CONFLICT, (_, verb = "insert") => verb));
-  // No function of SQLite writes or locks.
+  // A `select` counts as a plain read even if it calls functions, because no SQLite function writes or locks.
   if (!/^(select|with)\b/.test(text) || statement.writes.length > 0) return { ...statement, text };
   return { ...NOTHING, text, reads: statement.reads, kind: statement.reads.length > 0 ? "read" : "none" };
 }

@@ -8,11 +8,11 @@ export interface StoredTable {
   readonly shape: TableShape;
   /** The column names, in the order that `rowText` uses. */
   readonly columns: readonly string[];
-  /** The columns of the primary key, and of each unique index that covers all rows. */
+  /** The columns of the primary key, and of each unique index that is not partial. */
   readonly uniqueKeys: readonly (readonly string[])[];
 }
 
-/** Virtual tables and their shadow tables can have no triggers. */
+/** Lists only ordinary tables, because virtual tables and their shadow tables cannot have triggers. */
 export const TABLES = String.raw`select name from pragma_table_list
   where schema = 'watched' and type = 'table' and name not like 'sqlite\_%' escape '\' and name <> 'idemproof_writes'`;
 export const VIRTUAL_TABLES = "select name from watched.sqlite_schema where type = 'table' and rootpage = 0";
@@ -54,7 +54,10 @@ export function quoted(name: string): string {
   return `"${name.replaceAll('"', '""')}"`;
 }
 
-/** SQL for the literals of a row. It needs no JSON functions, which the service's SQLite may lack. */
+/**
+ * An SQL expression that joins a row's values as comma-separated literals. It avoids JSON functions, which the
+ * service's SQLite may lack.
+ */
 export function rowText({ columns }: StoredTable, row: string): string {
   return columns.map((column) => `quote(${row}.${quoted(column)})`).join(" || ',' || ");
 }
@@ -65,7 +68,7 @@ const LITERAL = /'([^']*(?:''[^']*)*)'|X'([^']*)'|[^,]+/g;
 export function valuesOf({ columns }: StoredTable, text: string): Values {
   const texts = [...text.matchAll(LITERAL)].map(([literal, string, hex]) => {
     if (string !== undefined || hex !== undefined) return string?.replaceAll("''", "'") ?? hex?.toLowerCase();
-    // SQLite prints some reals with more digits than they have.
+    // Normalise real numbers, because SQLite prints some with extra digits.
     return literal === "NULL" ? null : literal.includes(".") ? String(Number(literal)) : literal;
   });
   return Object.fromEntries(columns.map((column, index) => [column, texts[index] ?? null]));

@@ -1,6 +1,6 @@
 /**
- * The changes of a SQLite file that ends with the run. Triggers copy each changed row into a table, in the service's own
- * transaction. They cannot see where a transaction ends, so each change counts as a commit at the time of its statement.
+ * The change log for a SQLite file that the run owns. Triggers copy each changed row into a log table, in the service's
+ * transaction. Triggers cannot see commits, so each change counts as committed when its statement runs.
  */
 
 import { unskewedMs } from "../../environment/replicas/skewed-clock.ts";

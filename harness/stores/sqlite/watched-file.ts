@@ -1,4 +1,4 @@
-/** A SQLite file that a run reads again and again. The driver blocks its thread, so it has a process of its own. */
+/** Gives repeated access to a SQLite file through a long-lived child process, because the driver blocks its thread. */
 import { fork } from "node:child_process";
 import { once } from "node:events";
 import { rm } from "node:fs/promises";
@@ -26,7 +26,10 @@ export class WatchedFile implements AsyncDisposable {
     this.#child.on("error", end).on("exit", end);
   }
 
-  /** The rows of each query, as of one moment. The queries name the file as the schema `watched`. */
+  /**
+   * Runs the queries in one transaction, and returns the rows of each. They must refer to the file as the schema
+   * `watched`.
+   */
   read(queries: readonly string[]): Promise<readonly (readonly TextRow[])[]> {
     return this.#run(queries, false);
   }

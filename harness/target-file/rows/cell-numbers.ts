@@ -4,9 +4,12 @@ export type DecimalMark = "." | ",";
 
 /** A double holds this many digits. A longer number is treated as an id. */
 const DIGITS_MAX = 15;
-/** Codes of ISO 4217, and the usual short names. They need a space, because `USD100` may be an id. */
+/**
+ * Matches ISO 4217 currency codes and common abbreviations. A space must separate them from the number, because
+ * `USD100` may be an id.
+ */
 const NAMED = String.raw`(?:${Intl.supportedValuesOf("currency").join("|")}|kr|zł|Kč|Ft|lei|Fr|Rp|Rs|RM)\.?`;
-/** As in `€`, `R$`, and `US$`. */
+/** Matches a currency symbol, such as `€`, `R$`, or `US$`. */
 const SIGN = String.raw`[A-Z]{0,2}\p{Sc}`;
 const AMOUNT = new RegExp(
   String.raw`^(\()?([-−]?)(?:${SIGN}|${NAMED}\s)?\s?([-−]?)([\d.,'’\s]*\d)\s?(?:${SIGN}|(?<=\s)${NAMED})?(-?)\)?$`,
@@ -41,7 +44,10 @@ export function isPhoneNumber(cell: string): boolean {
   return /^\d{3}( \d{3}){2,}$/.test(cell);
 }
 
-/** A spreadsheet writes `4.11111E+15` for a number with 12 digits or more, and the other digits are lost. */
+/**
+ * Detects a number that has lost digits. Spreadsheets write numbers with 12 or more digits as, for example,
+ * `4.11111E+15`.
+ */
 export function isShortened(cell: string): boolean {
   return /^\d[.,]\d+E\+(1[1-9]|[2-9]\d)$/.test(cell);
 }

@@ -1,4 +1,4 @@
-/** Reads CSV as spreadsheets save it. No message shows a cell, because it may be a token. */
+/** Reads CSV as spreadsheets save it. Error messages never show a cell, because it may hold a token. */
 
 import { CsvError, parse } from "csv-parse/sync";
 import { counted } from "../../core/counted.ts";
@@ -7,9 +7,12 @@ import { DataMistake } from "./data-text.ts";
 import { isSumRow } from "./sum-row.ts";
 
 const DELIMITERS = [",", ";", "\t", "|"];
-/** For a file with one column, whose cells may have a decimal comma. No text has this character. */
+/**
+ * A delimiter that never occurs in text. It is used for a file with one column, whose cells may contain a decimal
+ * comma.
+ */
 const NO_DELIMITER = "\0";
-/** A title and notes may stand above the names of the columns. */
+/** How many lines to search for the header, because a title and notes may precede it. */
 const HEADER_LINES_MAX = 30;
 
 interface Header {
@@ -72,7 +75,7 @@ function lineCountOf(body: string): number {
   return body.split("\n").findLastIndex((line) => /[^\s,;|"]/.test(line)) + 1;
 }
 
-/** The first line that has all needed columns. */
+/** Finds the header, which is the first line that names all required columns, and detects its delimiter. */
 function headerOf(lines: readonly string[], { needed, optional }: WantedColumns): Header {
   const named = /^"?sep=(.)"?[,;\t]*\s*$/i.exec(lines[0] ?? "")?.[1];
   const names = needed.length > 0 ? needed : optional;

@@ -9,13 +9,16 @@ export interface DataTable {
   readonly delimiter: string | null;
 }
 
-/** The columns that requests use, as the target file writes them, and those that a file may lack. */
+/**
+ * The columns to read from a data file. `needed` has those that requests use, spelled as in the target file. `optional`
+ * columns may be missing.
+ */
 export interface WantedColumns {
   readonly needed: readonly string[];
   readonly optional: readonly string[];
 }
 
-/** `Customer ID`, `customer_id`, and `customerId` are one column. */
+/** Normalises a column name, so that `Customer ID`, `customer_id`, and `customerId` are equal. */
 export function columnIdOf(name: string): string {
   return (
     name

@@ -6,7 +6,7 @@ import { decodedText } from "../text/text-encoding.ts";
 
 /** The size is limited, because every shard keeps all rows in memory. */
 const DATA_BYTES_MAX = 16 * 1024 * 1024;
-/** The first bytes of xlsx, ods, and numbers, and those of xls. */
+/** The magic bytes of spreadsheet files: first for xlsx, ods, and Apple Numbers, then for xls. */
 const WORKBOOKS = ["504b0304", "d0cf11e0"];
 
 /** What is wrong with a data file. */
@@ -29,7 +29,7 @@ export function dataTextAt(path: string): string {
   if (text === null) throw new DataMistake(null, "found bytes that are not text, expected CSV or JSON Lines");
   if (typeof text !== "string")
     throw new DataMistake(text.mixedAt, "found bytes that are not UTF-8 like the rest: save the file again");
-  // Files that were joined have a byte order mark at the start of each part. DOS ends a file with Ctrl-Z.
+  // Remove byte order marks, which concatenated files have before each part, and the Ctrl-Z with which DOS ends a file.
   return text
     .replace(/\r+\n|\r/g, "\n")
     .replace(/^\uFEFF+/gm, "")

@@ -1,4 +1,6 @@
-/** Reads JSON Lines, or one array of objects. No message shows a line, because it may have a token. */
+/**
+ * Reads JSON Lines, or one array of objects. Error messages never show a line's content, because it may hold a token.
+ */
 import { isMap, parseJson } from "../../core/json.ts";
 import { columnIdOf, type DataTable, type WantedColumns } from "./data-table.ts";
 import { DataMistake } from "./data-text.ts";

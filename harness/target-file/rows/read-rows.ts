@@ -66,7 +66,7 @@ function columnsOf(table: DataTable, names: readonly string[], slots: readonly S
   const cellsOf = (name: string): readonly unknown[] => table.cells.get(columnIdOf(name)) ?? [];
   const csvOf = (name: string): CsvColumn => ({ name, lines, cells: cellsOf(name).map(textOf) });
   const typed = names.filter(isTyped).map(csvOf);
-  // Spreadsheets separate cells with commas only where the decimal mark is a point.
+  // A comma as delimiter implies a decimal point, because spreadsheets with a decimal comma use another delimiter.
   const isPlain = delimiter === "," && !typed.some(({ cells }) => cells.some((cell) => cell.includes(",")));
   const mark = settings.decimal ?? decimalMarkIn(typed) ?? (isPlain ? "." : null);
   const columnOf = (name: string): Column => {
@@ -85,7 +85,10 @@ function columnsOf(table: DataTable, names: readonly string[], slots: readonly S
   return new Map(names.map((name) => [name, columnOf(name)]));
 }
 
-/** In a path, a header, or a longer text, a cell stays as it is written. */
+/**
+ * Whether a cell is converted to a number or boolean at this placeholder. In a path, a header, or a longer string, it
+ * stays text.
+ */
 function takesType({ place, text }: Slot): boolean {
   return place === "body" || ((place === "value" || place === "field") && onlyColumnIn(text) !== undefined);
 }

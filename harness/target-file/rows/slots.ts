@@ -1,4 +1,4 @@
-/** Finds the texts of a target file that have `${row.name}`. */
+/** Finds the "slots" of a target file: the strings that contain a `${row.name}` placeholder. */
 import { columnNamesIn, type Slot } from "../../model/target/rows.ts";
 import type { TargetFile } from "../../model/target/target.ts";
 import { mapIn, textsIn, valueIn } from "../file-value.ts";
@@ -14,7 +14,10 @@ export function slotsIn(file: unknown): { readonly slots: readonly Slot[]; reado
   return { slots: found.filter((one) => "place" in one), mistakes: found.filter((one) => "problem" in one) };
 }
 
-/** The slots as they are in one part of the file, in which deliveries have become operations. */
+/**
+ * Keeps the placeholders that belong to one part of the target file. Updates the paths of those in deliveries, which
+ * have been converted to operations.
+ */
 export function slotsOfPart(slots: readonly Slot[], { operations, deliveries, callers }: TargetFile): readonly Slot[] {
   return slots.flatMap((slot): Slot | [] => {
     const [section, name = "", key = "", ...rest] = slot.path;

@@ -4,7 +4,7 @@ import { numberIn } from "./cell-numbers.ts";
 type Row = readonly string[];
 
 const LABEL = /^((grand )?totals?|sum|summe|gesamt(summe|ergebnis)?|ergebnis|totale|totaal):?$/i;
-/** A spreadsheet adds exact values, and shows each rounded to cents. */
+/** The allowed rounding error per row. A spreadsheet sums exact values, but shows each rounded to cents. */
 const ROUNDING = 0.005;
 
 /** `readAbove` returns all earlier data rows. It is called only if the row may be a sum. */

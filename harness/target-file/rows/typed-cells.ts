@@ -57,7 +57,10 @@ function isBoolean(cell: string): boolean {
   return TRUE.test(cell) || FALSE.test(cell);
 }
 
-/** One cell such as `n/a` must not turn a column of amounts into text. */
+/**
+ * Whether at least half of the non-empty cells fit. A single cell such as `n/a` must not turn a column of amounts into
+ * text.
+ */
 function isMostly(cells: readonly string[], fits: (cell: string) => boolean): boolean {
   const filled = cells.filter((cell) => cell !== "");
   return filled.length > 0 && 2 * filled.filter(fits).length >= filled.length;

@@ -1,4 +1,4 @@
-/** Rules for `start.compose`. Whether the compose file has a service or a store is known only when a run reads it. */
+/** Validates `start.compose`. The compose file's services and stores are checked later, when a run reads that file. */
 
 import { isMap } from "../../core/json.ts";
 import { nearestName } from "../../core/nearest-name.ts";

@@ -1,4 +1,4 @@
-/** Rules for names in a contract: its profile, and invariants whose level it changes. */
+/** Validates the contract name in `contract.extends` and the invariant ids in `contract.levels`. */
 import { contracts } from "../../contracts/list.ts";
 import { suggestion } from "../../core/nearest-name.ts";
 import { INVARIANT_IDS } from "../../model/run/invariant.ts";

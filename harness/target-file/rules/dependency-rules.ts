@@ -1,4 +1,4 @@
-/** Rules for `dependencies`: each must have responses, and an address that the target gets. */
+/** Validates `dependencies`. Each must define how its mock responds, and the service must be given its address. */
 
 import { isMap } from "../../core/json.ts";
 import { suggestion } from "../../core/nearest-name.ts";
@@ -9,7 +9,7 @@ import type { Mistake } from "../mistake.ts";
 import { startTexts } from "../start-texts.ts";
 
 const NAME = /^[A-Za-z]\w*$/;
-/** The keys that only one preset has. */
+/** Maps each preset-specific setting to the preset that supports it. */
 const PRESET_OF = {
   searchLagMs: "stripe",
   oneAccount: "stripe",

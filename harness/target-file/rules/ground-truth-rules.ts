@@ -1,4 +1,4 @@
-/** Rules for the ground truth: effects and key records, read from a database or over HTTP. */
+/** Validates the sources of effects and key records, which are read from a database or over HTTP. */
 
 import { isMap } from "../../core/json.ts";
 import { kindOf } from "../../core/placeholder.ts";
@@ -31,7 +31,10 @@ function columns(file: Json): readonly Mistake[] {
   });
 }
 
-/** Idemproof must read the database that the target writes to. */
+/**
+ * Rejects an `on` that names a database which the service is not given. Idemproof must read the database that the
+ * service writes to.
+ */
 function environmentDatabase(file: Json): readonly Mistake[] {
   if (usesCompose(file)) return [];
   const problemOf = (name: string): string =>

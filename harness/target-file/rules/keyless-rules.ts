@@ -54,7 +54,7 @@ function onceProblem(file: Json, name: string): string | null {
         : `write \`once: ${named.at(-1) ?? steps.at(-1)}\``;
     return `found ${found(once)}, expected the name of a step of \`setup\`: ${fix}`;
   }
-  // A step without a value can make the object under the name ${operation}.
+  // The request need not use the step's value if both identify the object by `${operation}`.
   const isByMarker = used.includes(MARKER) && namesAt(file, ["operations", name, "setup", once]).includes(MARKER);
   if (used.includes(once) || isByMarker) return null;
   return `found no \${${once}} in the request, expected it in its path, headers, or body. If the request handles whatever is due, write \`scheduled: true\` instead`;
@@ -88,7 +88,10 @@ function callerProblem(file: Json, name: string): string | null {
   return "found it on an operation with a key, which every caller sends: remove it, or add the operation to a group with `race`";
 }
 
-/** An operation with `once` or `scheduled` gives its name to its group. */
+/**
+ * Rejects a group with the name of a `once` or `scheduled` operation, because that operation already gets a group with
+ * its name.
+ */
 function nameProblem(file: Json, name: string): string | null {
   const { once, scheduled } = mapIn(file, ["operations", name]);
   if ((once === undefined && !scheduled) || valueIn(file, ["related", name]) === undefined) return null;

@@ -40,7 +40,10 @@ export function operationRules(file: Json, operation: Json): readonly Mistake[] 
   ];
 }
 
-/** The database names an effect by the text that the request had as `${operation}`, or by a value from `setup`. */
+/**
+ * Requires `${operation}` in a request without a `setup`. The `effects` query identifies an operation by that value, or
+ * by a value from `setup`.
+ */
 function reference(file: Json, operation: Json): readonly Mistake[] {
   const request = operation["request"];
   if (file["effects"] === undefined || !isMap(request) || operation["setup"] !== undefined) return [];

@@ -1,4 +1,4 @@
-/** Rules for `outcome`: fields of the body, each with another valid value that Idemproof can send. */
+/** Validates `outcome`. Each entry must name a body field for which Idemproof has a second valid value to send. */
 import { fieldIn, isPattern } from "../../core/field.ts";
 import { isMap, pointerTo } from "../../core/json.ts";
 import { suggestion } from "../../core/nearest-name.ts";

@@ -1,4 +1,6 @@
-/** What the queries under `rules` must look like. Only their database can find their other mistakes. */
+/**
+ * Validates the names and the basic syntax of the queries under `rules`. The database reports other errors at run time.
+ */
 
 import { isMap } from "../../core/json.ts";
 import { namesIn } from "../../core/placeholder.ts";

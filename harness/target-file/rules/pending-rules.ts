@@ -25,7 +25,8 @@ export function pendingRules(operation: Json): readonly Mistake[] {
   const done = values.filter((state) => !failedStates(pending.final).includes(state));
   if (done.length === 0)
     add(["final", "values"], "found only states of failure, expected also the state of a job that took effect");
-  // A failure that is taken for a success would be reported as a lost operation.
+  // Require `failed` if several states look successful. A failed job that is mistaken for a success would be reported
+  // as a lost operation.
   if (done.length > 1 && failed === undefined) {
     add(
       ["final", "values"],

@@ -7,7 +7,7 @@ import { lineOf } from "../mistake.ts";
 import { namesForBodies } from "./placeholder-rules.ts";
 import { PROVIDED_NAMES } from "./start-names.ts";
 
-/** `$TOKEN`, `{{token}}`, `{id}`, and the `:id` of a route. Not the `$` inside a password hash. */
+/** Matches `$TOKEN`, `{{token}}`, `{id}`, and a route's `:id`, but not the `$` inside a password hash. */
 const LOOK_ALIKE =
   /(?<![\w$])\$(?<shell>[A-Za-z_]\w+)(?![\w$])|(?<!\$)\{\{? ?(?<braces>[A-Za-z_]\w*) ?\}\}?|(?<=\/):(?<route>[A-Za-z_]\w*)(?=\/|$)/g;
 const VARIABLE = /^[A-Z][A-Z\d_]+$/;

@@ -6,7 +6,7 @@ import { type Json, mapIn, type Path, textsIn } from "../file-value.ts";
 import { lineOf, type Mistake } from "../mistake.ts";
 import { sharedValuesOf, valuesOfSetup } from "../related-groups.ts";
 
-/** In headers and URLs an unknown name is a mistake. */
+/** Reports each unknown placeholder in a header as an error. */
 export function unknownInHeaders(file: Json): readonly Mistake[] {
   const callers = Object.keys(mapIn(file, ["callers"])).flatMap((name) =>
     [["headers"], ["also"], ["login", "request", "headers"]].flatMap((part) =>

@@ -1,4 +1,4 @@
-/** Rules for `related`: the members of a group are known, and all of them name its object. */
+/** Validates `related`. Each member of a group must exist, and must refer to the object that the group shares. */
 import { isMap, stepsOf } from "../../core/json.ts";
 import { suggestion } from "../../core/nearest-name.ts";
 import { namesIn } from "../../core/placeholder.ts";
@@ -44,7 +44,7 @@ function listRules(file: Json, group: string): readonly Mistake[] {
     return [{ path: ["related", group], isName: true, problem }];
   }
   const path = ["related", group, kind];
-  // The schema reports any other value.
+  // Skip a value that is not a list, because schema validation reports it.
   if (!Array.isArray(valueIn(file, path))) return [];
   const names = listIn(file, path);
   const known = SECTIONS.flatMap((section) => Object.keys(mapIn(file, [section])));

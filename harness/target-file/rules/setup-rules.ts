@@ -1,4 +1,7 @@
-/** Rules for the steps of `setup` and the names that they give, for callers, operations, deliveries, and groups. */
+/**
+ * Validates the `setup` steps of callers, operations, deliveries, and groups, and the placeholders that those steps
+ * define.
+ */
 import { isPattern } from "../../core/field.ts";
 import { isMap } from "../../core/json.ts";
 import { namesIn } from "../../core/placeholder.ts";
@@ -51,7 +54,10 @@ function missing(file: Json, caller: Path, needed: readonly string[]): readonly 
     }));
 }
 
-/** `made`: names that only an earlier step can give. `needed`: names that requests outside of `owner` use. */
+/**
+ * `made` lists the placeholders that a step may use only after an earlier step has defined them. `needed` lists those
+ * that requests outside `owner` use.
+ */
 function stepRules(file: Json, owner: Path, made: readonly string[], needed: readonly string[]): readonly Mistake[] {
   const steps = stepsOf(file, owner);
   const used = [...needed, ...usedAt(file, owner)];

@@ -1,4 +1,4 @@
-/** Rules for `sign`. A receiver refuses a wrong signature without a reason, so its mistakes are named before a run. */
+/** Validates `sign` before a run, because a webhook receiver refuses a wrong signature without saying why. */
 import { suggestion } from "../../core/nearest-name.ts";
 import { namesIn } from "../../core/placeholder.ts";
 import { hmacOf, type Sign, signSchema } from "../../model/target/signature.ts";

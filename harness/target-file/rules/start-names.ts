@@ -32,7 +32,7 @@ export function startNameRules(file: Json): readonly Mistake[] {
 }
 
 function unknown(name: string, { path, isCommand }: StartText): string | null {
-  // The shell reads an unknown name in `beside` as its own variable.
+  // Allow unknown names in `beside`, where the shell expands them as its own variables.
   if (isKnown(name) || path[1] === "beside") return null;
   const known = PROVIDED_NAMES.map((one) => `\${${one}}`).join(", ");
   const variable = /^(?:env\.)?([A-Z_][A-Z\d_]*)$/.exec(name)?.[1];

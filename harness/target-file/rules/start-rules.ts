@@ -33,7 +33,7 @@ function startOrUrls(file: Json): readonly Mistake[] {
   return [{ path: start === undefined ? [] : ["urls"], problem: `found ${amount}, expected ${expected}` }];
 }
 
-/** No request is sent to a target that only takes messages from queues. */
+/** Whether the target only consumes queue messages, and so gets no HTTP requests. */
 function isConsumer(file: Json): boolean {
   return file["operations"] === undefined && takesOnlyMessages(file);
 }

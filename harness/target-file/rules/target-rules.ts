@@ -55,7 +55,9 @@ export function brokenRules(file: unknown): readonly Mistake[] {
   ];
 }
 
-/** An operation that only its group tests needs no key. */
+/**
+ * Validates one operation. If it is tested only within a group, it needs no idempotency key, so most rules are skipped.
+ */
 function rulesOf(file: Json, name: string, operation: Json): readonly Mistake[] {
   if (operation["command"] !== undefined) return commandRules(file, name);
   return isOnlyMember(file, name) ? formRules(operation) : operationRules(file, operation);
@@ -71,7 +73,10 @@ function emptyMaps(file: Json): readonly Mistake[] {
     .map((name) => ({ path: [name], problem: `found an empty map, expected at least one ${name.slice(0, -1)}` }));
 }
 
-/** YAML numbers are read as doubles. One that a double cannot hold would be sent as another number. */
+/**
+ * Rejects integers beyond 2^53. YAML numbers are parsed as doubles, so such an integer would be sent with a different
+ * value.
+ */
 function inexactNumbers(value: unknown, path: Path): readonly Mistake[] {
   if (typeof value === "number") {
     if (!Number.isInteger(value) || Number.isSafeInteger(value)) return [];

@@ -1,4 +1,4 @@
-/** Rules for other bodies of one operation: equal spellings, pairs that look alike, and an invalid body. */
+/** Validates an operation's alternative request bodies: `equal`, `different`, `invalid`, and `compensated`. */
 
 import { isMap } from "../../core/json.ts";
 import { variedText } from "../../model/target/payload.ts";

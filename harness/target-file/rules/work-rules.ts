@@ -4,7 +4,10 @@ import { isMap } from "../../core/json.ts";
 import { type Json, mapIn } from "../file-value.ts";
 import type { Mistake } from "../mistake.ts";
 
-/** Only the compose file knows its services, so those are checked when it is read. */
+/**
+ * Checks that `work.several` names processes in `start.beside`. With Docker Compose, the names are checked later, when
+ * the compose file is read.
+ */
 export function workRules(file: Json): readonly Mistake[] {
   const { several } = mapIn(file, ["work"]);
   if (!Array.isArray(several) || (isMap(file["start"]) && file["start"]["compose"] !== undefined)) return [];

@@ -1,11 +1,14 @@
-/** Reports print a key with its path, as in `tables.count: [fees]`. Such a line may be pasted into a target file as it is. */
+/**
+ * Supports keys with dots, such as `tables.count: [fees]`. Reports suggest settings in this form, so users can paste
+ * them into a target file.
+ */
 import { isMap } from "../../core/json.ts";
 
 export const DOTTED_ROOTS = ["tables", "contract", "related", "journeys", "dependencies"];
 const DOTTED = new RegExp(String.raw`^(${DOTTED_ROOTS.join("|")})(\.\w[\w-]*)+$`);
-/** The answer for one route, as in `journeys.smoke.routes.POST /v1.2/orders: once`. */
+/** Matches the key of the user's decision for one route, as in `journeys.smoke.routes.POST /v1.2/orders: once`. */
 export const ROUTE_KEY = /^journeys\.(.+?)\.routes\.(.+)$/;
-/** The response to one call, as in `dependencies.bank.respond.GET /v1.2/charges: { body: [] }`. */
+/** Matches the key of a mock response, as in `dependencies.bank.respond.GET /v1.2/charges: { body: [] }`. */
 const RESPONSE_KEY = /^dependencies\.(\w+)\.respond\.([A-Z]+ .+)$/;
 
 /** Expands dotted keys at the top level. A dotted key overrides the same key in nested form. */

@@ -1,6 +1,6 @@
 /**
- * The form that a schema expects of a file: the known names and values, and words for them. It is read from the JSON
- * Schema that zod makes, so that messages and the published schema cannot disagree.
+ * A `Form` is the part of a JSON Schema that error messages need: the valid keys and values, with their descriptions.
+ * It comes from zod's JSON Schema, so messages always match the published schema.
  */
 import { z } from "zod";
 
@@ -22,13 +22,16 @@ export interface Form {
   readonly anyOf?: readonly Form[];
 }
 
-/** The form of a file as written, before defaults and conversions. */
+/** Returns the JSON Schema of the input, before zod applies defaults and conversions. */
 export function formOf(schema: z.ZodType): Form {
   const { definitions = {}, ...root } = z.toJSONSchema(schema, { io: "input", target: "draft-7" });
   return withoutReferences(root, definitions as Readonly<Record<string, Form>>) as Form;
 }
 
-/** Keeps only the title of a referenced definition: definitions contain themselves, and messages need no more. */
+/**
+ * Replaces each `$ref` with the title of its definition. Definitions can be recursive, and error messages need only the
+ * title.
+ */
 function withoutReferences(value: unknown, definitions: Readonly<Record<string, Form>>): unknown {
   if (Array.isArray(value)) return value.map((inner) => withoutReferences(inner, definitions));
   if (typeof value !== "object" || value === null) return value;
@@ -41,7 +44,7 @@ function withoutReferences(value: unknown, definitions: Readonly<Record<string, 
   );
 }
 
-/** The forms that the value at a path may take: several inside a union. */
+/** Returns the schemas of the value at a path. A union gives several. */
 export function formsAt(form: Form, path: readonly PropertyKey[]): readonly Form[] {
   return path.reduce<readonly Form[]>((forms, name) => forms.flatMap((one) => inside(one, name)), [form]);
 }
@@ -61,12 +64,12 @@ export function isList(items: Form | readonly Form[]): items is readonly Form[] 
   return Array.isArray(items);
 }
 
-/** The names that a map of this form may have. Empty if it may have any name. */
+/** Lists the keys that this object schema allows. Empty if it allows any key. */
 export function namesIn(form: Form): readonly string[] {
   return [...Object.keys(form.properties ?? {}), ...(form.anyOf ?? []).flatMap(namesIn)];
 }
 
-/** Where in a form a name is known, as paths with `*` for names that the author chooses. */
+/** Lists the paths in a schema under which the key `name` is valid. `*` stands for a user-chosen key. */
 export function placesOf(name: string, form: Form, path: readonly string[] = []): readonly string[] {
   const here = form.properties && Object.hasOwn(form.properties, name) ? [path.join(".")] : [];
   const below = [

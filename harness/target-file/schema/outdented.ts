@@ -1,4 +1,6 @@
-/** A key that is indented too little becomes an entry of its own, such as an operation with the name `success`. */
+/**
+ * Detects a key with too little indentation. YAML reads it as a separate entry, such as an operation named `success`.
+ */
 
 import type { Mistake } from "../mistake.ts";
 import { type Form, formsAt, namesIn } from "./form.ts";

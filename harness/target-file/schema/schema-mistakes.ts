@@ -1,7 +1,4 @@
-/**
- * Puts what zod found wrong with a file into our own words, with the form that the schema expects. No text of zod's own
- * reaches the author of the file.
- */
+/** Converts zod's validation issues into "found …, expected …" messages. Users never see zod's own texts. */
 import type { z } from "zod";
 import { isMap } from "../../core/json.ts";
 import { nearestName, suggestion } from "../../core/nearest-name.ts";
@@ -30,7 +27,10 @@ export function schemaMistakes(issues: readonly Issue[], form: Form, input: unkn
     .map((mistake) => outdented(mistake, form) ?? mistake);
 }
 
-/** A value that is missing under its right name but present under a misspelt one is one mistake, not two. */
+/**
+ * Whether a missing key is explained by a misspelled key that is already reported. The mistake is then listed only
+ * once.
+ */
 function isMisspelt({ path, isName }: Mistake, mistakes: readonly Mistake[], input: unknown): boolean {
   if (isName || valueIn(input, path) !== undefined) return false;
   const place = JSON.stringify(path);
@@ -39,10 +39,10 @@ function isMisspelt({ path, isName }: Mistake, mistakes: readonly Mistake[], inp
   );
 }
 
-/** Where an issue was found. Issues inside a union have paths that start at the union. */
+/** The context of a zod issue. Inside a union, an issue's path is relative to that union, whose own path is `base`. */
 interface Place {
   readonly root: Form;
-  /** The forms that the value at `base` may take. */
+  /** The possible schemas of the value at `base`. */
   readonly forms: readonly Form[];
   readonly base: readonly PropertyKey[];
   readonly input: unknown;
@@ -114,7 +114,10 @@ function mistakesOfUnion(errors: readonly (readonly Issue[])[], place: Place, va
   return mistakesOfAll(nearest.issues, { ...place, forms: [nearest.form] });
 }
 
-/** The number of mistakes, with half a point for a misspelt name. Infinite if the value is of another kind. */
+/**
+ * Scores how badly a value fits a union option: 1 per issue, and 0.5 per misspelled key. Infinity if the value has the
+ * wrong type.
+ */
 function distanceFrom(form: Form, issues: readonly Issue[]): number {
   if (issues.some(({ code, path }) => path.length === 0 && (code === "invalid_type" || code === "invalid_value"))) {
     return Infinity;

@@ -1,4 +1,7 @@
-/** The schema of a target file, with the databases that the list of stores provides. */
+/**
+ * The complete schema of a target file. The valid database names and URL schemes come from the list of supported
+ * stores.
+ */
 import { z } from "zod";
 import { text } from "../../model/target/schema-text.ts";
 import { targetSchema } from "../../model/target/target.ts";

@@ -1,10 +1,10 @@
-/** The mistake of a name that the schema does not know, with a hint at what was meant or where the name belongs. */
+/** Builds the error for an unknown key, with a hint about the intended key or its correct location. */
 
 import { nearestName } from "../../core/nearest-name.ts";
 import { found, type Mistake } from "../mistake.ts";
 import { type Form, namesIn, placesOf } from "./form.ts";
 
-/** What other tools call the same thing. */
+/** Maps our keys to the names that other tools use for them, for "did you mean" hints. */
 const OTHER_NAMES = new Map([
   ["path", /^(url|uri|endpoint|route)$/],
   ["body", /^(json|payload)$/],

@@ -10,7 +10,10 @@ const LINE = new RegExp(
   `^[^\\S\\n]*(?:(?:export|set|declare -x)\\s+|\\$env:)?([A-Za-z_][\\w.-]*)[^\\S\\n]*(?:=|: )[^\\S\\n]*(?:(?:${QUOTED});?[^\\S\\n]*(?:#.*)?|(.*))$`,
   "gm",
 );
-/** Without quotes, the last line of a private key would look like a variable. */
+/**
+ * Matches an unquoted multi-line private key. Its lines are removed before parsing, because the last one would look
+ * like an assignment.
+ */
 const BARE_KEY = /(=[^\S\n]*-----BEGIN[^\n]*)\n(?:[\w+/=]+\n)+-----END.*/g;
 
 export function assignmentsIn(text: string): readonly (readonly [name: string, value: string])[] {

@@ -9,12 +9,12 @@ import { Failure, messageOf } from "../../core/fail.ts";
 import { nearestName } from "../../core/nearest-name.ts";
 import { decodedText } from "./text-encoding.ts";
 
-/** Far more than any description of a target. */
+/** The file size limit, which is far above the size of any real target file. */
 const FILE_BYTES_MAX = 1_048_576;
 
 export type FileKind = "target" | "client" | "journey";
 
-/** The path of the file itself. For a folder, that of the target.yaml or client.yaml in it. */
+/** Resolves `path` to a file. For a folder, returns the target.yaml or client.yaml inside it. */
 export async function fileAt(path: string, kind: FileKind = "target"): Promise<string> {
   const at = await factsOf(path, kind);
   const [yaml, yml] = [join(path, `${kind}.yaml`), join(path, `${kind}.yml`)];

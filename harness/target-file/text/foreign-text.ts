@@ -1,4 +1,4 @@
-/** Files that people pass by mistake, and characters that come along when they copy an example. */
+/** Detects other kinds of files that users pass by mistake, and stray characters from copying an example. */
 
 import { isMap } from "../../core/json.ts";
 import { warn } from "../../core/warning.ts";

@@ -1,4 +1,4 @@
-/** Reads a JSON file that people edit. It may have a trailing comma, and its mistakes are named with their lines. */
+/** Parses and validates a JSON file that users edit. Trailing commas are allowed, and errors include line numbers. */
 import type { z } from "zod";
 import { asMeant } from "../schema/as-meant.ts";
 import { formOf } from "../schema/form.ts";

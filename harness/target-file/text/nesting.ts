@@ -5,10 +5,13 @@ import { isDeeperThan, JSON_DEPTH_MAX } from "../../core/depth.ts";
 import { parseJson } from "../../core/json.ts";
 import type { Mistake } from "../mistake.ts";
 
-/** Uses the first stage of the parser, which is not recursive, so that deep texts cannot exhaust the stack. */
+/**
+ * Checks the nesting depth with only the parser's first stage. That stage is not recursive, so deep input cannot
+ * overflow the stack.
+ */
 export function isTextDeeperThan(text: string, depth: number): boolean {
   const parser = new Parser();
-  // One level of the file takes up to three places on the parser's own stack: a map, its pair, and a list in it.
+  // Each nesting level uses up to three entries of the parser's stack: a map, its key-value pair, and a list.
   const most = depth * 3;
   for (const lexeme of new Lexer().lex(text)) {
     for (const _ of parser.next(lexeme));

@@ -5,7 +5,10 @@ import { type Document, isPair, isScalar, type Scalar, visit } from "yaml";
 
 /** The maps whose values are sent as text. */
 const TEXT_MAPS = ["env", "headers", "form"];
-/** A postcode or a phone number. JSON has no such numbers. */
+/**
+ * Matches digits after a leading `0` or `+`, such as a postcode or phone number. They stay text, because they are not
+ * valid JSON numbers.
+ */
 const DIGITS_AS_TEXT = /^[0+]\d+$/;
 const IN_CURLY_QUOTES = /^[“”„]([^“”„]*)[“”]$|^[‘’‚]([^‘’‚]*)[‘’]$/;
 

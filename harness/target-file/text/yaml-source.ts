@@ -1,4 +1,4 @@
-/** A YAML text that knows where each of its values is, so that a message can name the line of a mistake. */
+/** Parses YAML and keeps the position of each value, so that error messages can give a line number. */
 
 import {
   type Document,
@@ -34,9 +34,14 @@ export interface PlacedProblem extends Position {
   readonly mistake?: Mistake;
 }
 
-/** A small file with more aliases can expand to gigabytes. No target file needs so many. */
+/**
+ * The limit for YAML aliases. With more, a small file could expand to gigabytes, and no target file needs that many.
+ */
 const ALIASES_MAX = 100;
-/** Deeper than any request body. Recursive readers of deeper values could exhaust the stack and end the process. */
+/**
+ * The nesting limit, which is deeper than any request body. Deeper values could overflow the stack in recursive
+ * functions.
+ */
 const DEPTH_MAX = 64;
 const TOO_DEEP = `found values nested more than ${DEPTH_MAX} deep`;
 
@@ -46,7 +51,7 @@ export class YamlSource {
   readonly #lines = new LineCounter();
   /** A cache of the pairs by name, for each map that was searched. */
   readonly #pairs = new Map<YAMLMap, ReadonlyMap<string, Pair>>();
-  /** Undefined if the text cannot be read. */
+  /** The parsed document, or undefined if the YAML is invalid. */
   readonly value: unknown;
   readonly problems: readonly PlacedProblem[];
 
@@ -59,8 +64,8 @@ export class YamlSource {
   }
 
   /**
-   * Where the value at a path begins, or its name with `isName`. For a value that is missing, where the name of the map
-   * begins that should contain it.
+   * Returns the position of the value at a path, or of its key with `isName`. For a missing value, returns the position
+   * of the nearest parent's key.
    */
   positionOf(path: readonly PropertyKey[], isName = false): Position {
     let node: Node | null | undefined = this.#document?.contents;
@@ -79,7 +84,9 @@ export class YamlSource {
     return { ...this.positionOf(mistake.path, mistake.isName), problem: lineOf(mistake), mistake };
   }
 
-  /** The text at a path with its line breaks, also those that YAML turns into spaces. Escapes stay as they are typed. */
+  /**
+   * Returns the source text of the scalar at a path. It keeps escapes, and the line breaks that YAML folds into spaces.
+   */
   typedTextAt(path: readonly PropertyKey[]): string | undefined {
     const root: Node | null | undefined = this.#document?.contents;
     const node = this.#resolve(path.reduce((parent, name) => this.#step(parent, name)?.value, root));
@@ -103,7 +110,7 @@ export class YamlSource {
     }
     // Give up, because the parser has read a `//` comment as part of a name.
     if (problems.some(({ problem }) => problem === COMMENT)) return null;
-    // A name that occurs twice leaves the rest readable.
+    // Continue if the only errors are duplicate keys, because the rest of the document is still reliable.
     return document.errors.every(({ code }) => code === "DUPLICATE_KEY") ? document : null;
   }
 
@@ -136,7 +143,7 @@ export class YamlSource {
     return { value: isNode(pair.value) ? pair.value : null, offset };
   }
 
-  /** The pair with a name: the map's own, or else one that `<<` merges in. */
+  /** Finds a key-value pair in the map itself, or else in a map that `<<` merges into it. */
   #pairIn(map: YAMLMap, name: string): Pair | undefined {
     const pairs = this.#pairs.get(map) ?? new Map(map.items.map((pair) => [nameOf(pair), pair]));
     this.#pairs.set(map, pairs);

@@ -1,9 +1,9 @@
-/** Puts the parser's errors into our own words, and leaves out those that only follow from an earlier one. */
+/** Rewrites the YAML parser's errors as "found …, expected …" messages, and drops errors that an earlier one caused. */
 import { type Document, isMap, type YAMLError } from "yaml";
 import { COMMENT, CURLY, copiedMarks } from "./foreign-text.ts";
 import type { ProblemAtOffset } from "./yaml-references.ts";
 
-/** After one mistake the parser reports many more. The first ones are near the mistake. */
+/** The most parser errors to show. One mistake causes many errors, and only the first ones are near it. */
 const ERRORS_MAX = 5;
 /** Messages are truncated, because the parser quotes unexpected text in full. */
 const MESSAGE_CHARACTERS_MAX = 120;
@@ -70,7 +70,10 @@ function typedMistake(text: string, errorOffset: number): ProblemAtOffset | unde
   return undefined;
 }
 
-/** `{ PORT: ${port} }`: the parser takes the braces of the name for a map and stops at them, one character behind the $. */
+/**
+ * Detects an unquoted placeholder, as in `{ PORT: ${port} }`. The parser reads its braces as a map, and reports the
+ * error one character after the `$`.
+ */
 function unquotedName(text: string, errorOffset: number): ProblemAtOffset | undefined {
   const offset = errorOffset - 1;
   const [name] = /^\$\{(?:env:)?\w+\}/.exec(text.slice(offset, offset + NAME_CHARACTERS_MAX)) ?? [];

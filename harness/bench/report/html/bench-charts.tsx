@@ -24,7 +24,9 @@ const LOOKS: Readonly<Record<BenchClass, Omit<Line, "points">>> = {
  */
 const SHARE_MAX = 0.99;
 
-/** Each further nine (0.9, 0.99) gets the same width, because the tail matters most. */
+/**
+ * Maps a percentile to a logarithmic x position. p0, p90, and p99 are equally far apart, because the tail matters most.
+ */
 function nines(share: number): number {
   return -Math.log10(1 - share);
 }

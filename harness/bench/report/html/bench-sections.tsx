@@ -36,7 +36,7 @@ import { BenchLatencyChart, BenchRateChart } from "./bench-charts.tsx";
 
 export interface SectionProps {
   readonly target: BenchTarget;
-  /** Appended to ids and to titles. Both are empty if the bench has one target. */
+  /** Suffixes that make the HTML ids and the titles unique per target. Both are empty if the bench has one target. */
   readonly idEnd: string;
   readonly titleEnd: string;
 }

@@ -1,4 +1,7 @@
-/** A retry of a refused request is either refused again, or takes effect after the customer saw the refusal. */
+/**
+ * Checks that a client does not retry after a final response. A refused request would be refused again, or take effect
+ * after the customer saw the refusal.
+ */
 import { type ClientRequest, UNDISTURBED } from "../../../model/client/client-history.ts";
 import { verdictOf } from "../../../model/run/invariant.ts";
 import { type ClientInvariant, shownBy } from "../client-invariant.ts";
@@ -10,8 +13,8 @@ export const finalAnswersAreFinal: ClientInvariant = {
   statement: "After a success or a final refusal, the client does not send the same request again.",
   check({ rounds, operations }) {
     const answered = operations.filter(({ requests }) => requests.some(isFinal));
-    // A client can time out while a success is on its way. So a repeat counts only if it occurs in every fault-free
-    // start.
+    // A repeat after a success counts only if it happens in every fault-free run of the program. A single repeat may
+    // come from a timeout while the response was on its way.
     const faultFree = rounds.filter(({ scenario }) => scenario === UNDISTURBED);
     const isHabit = faultFree.every((round) => answered.some((one) => one.round === round && repeatIn(one, "success")));
     const violations = answered.flatMap((operation) => {

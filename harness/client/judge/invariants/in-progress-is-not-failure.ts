@@ -1,4 +1,7 @@
-/** "Still in progress" says that the operation will probably take effect. */
+/**
+ * Checks that a client does not treat "still in progress" as a failure, because the operation will probably take
+ * effect.
+ */
 import { undocumented, verdictOf } from "../../../model/run/invariant.ts";
 import { type ClientInvariant, responseText, shownBy } from "../client-invariant.ts";
 import { lastOf } from "../operations.ts";

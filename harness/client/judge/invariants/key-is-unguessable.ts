@@ -1,4 +1,7 @@
-/** With a clock or a counter, two machines can generate the same key, and one of their operations is lost. */
+/**
+ * Checks that keys are random. With a clock or a counter, two machines can generate the same key, and one operation is
+ * lost.
+ */
 
 import { grouped } from "../../../core/grouped.ts";
 import { verdictOf } from "../../../model/run/invariant.ts";

@@ -1,4 +1,4 @@
-/** For the API, a retry with a new key is a new operation. */
+/** Checks that a retry keeps its key, because the API treats a new key as a new operation. */
 import { counted } from "../../../core/counted.ts";
 import { type Violation, verdictOf } from "../../../model/run/invariant.ts";
 import { type ClientInvariant, responseText, shownBy } from "../client-invariant.ts";
@@ -31,7 +31,7 @@ export const oneKeyPerOperation: ClientInvariant = {
 function changedKey(operation: ClientOperation): readonly Violation[] {
   const effects = effectsOf(operation);
   const found = retriesOf(operation).find(([before, retry]) => {
-    // A refusal ends an operation, and after a restart the client may start again if there was no effect.
+    // A new key is allowed after a final refusal, and after a restart if it caused no second effect.
     const isExcused = before.answer === "refusal" || (before.life !== retry.life && effects < 2);
     return before.key && retry.key && before.key !== retry.key && !isExcused;
   });

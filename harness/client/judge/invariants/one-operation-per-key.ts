@@ -45,7 +45,7 @@ function misuse({ operation: earlier, request: before }: Use, { operation, reque
         "number, give it ${operation} instead.",
     });
   }
-  // Many APIs free the key of a refused request, so that the client can correct it.
+  // Allows a changed request after a refusal, because many APIs then release the key so that the client can correct it.
   if (isEqual || before.answer === "refusal") return null;
   return shownBy([before, request], {
     kind: "changed-request",

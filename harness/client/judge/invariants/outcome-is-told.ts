@@ -1,4 +1,7 @@
-/** A false success loses an order. A false failure makes the customer order again. */
+/**
+ * Checks that a client reports the true outcome. A false success loses an order, and a false failure makes the customer
+ * order again.
+ */
 
 import { grouped } from "../../../core/grouped.ts";
 import type { Round } from "../../../model/client/client-history.ts";

@@ -1,4 +1,7 @@
-/** For `stutter`: the tests know what must be in the database, so they can see an effect that no response shows. */
+/**
+ * For `stutter`: checks that the user's tests still pass with duplicated requests. They may detect an extra effect that
+ * no response shows.
+ */
 
 import { grouped } from "../../../core/grouped.ts";
 import type { ClientRequest, Round } from "../../../model/client/client-history.ts";

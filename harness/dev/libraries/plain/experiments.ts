@@ -164,7 +164,7 @@ function interrupted(moment: Moment, fault: Fault): Experiment["run"] {
     const sent: Promise<Reply>[] = [];
     const session = await ledger.hold(order.key, moment, () => sent.push(order.note("the request", order.send())));
     order.steps.push(`a request waits in PostgreSQL, ${moment}`);
-    // A receiver may acknowledge a duplicate before it knows how the first delivery ends.
+    // Also send a duplicate, because a message receiver may acknowledge it before the first delivery has finished.
     if (service.library.isReceiver && moment === "before the insert")
       sent.push(order.note("a duplicate", order.send({ replica: 1 })));
     await sleep(SETTLE_MS);
@@ -206,7 +206,10 @@ async function countRows(order: Order, ledger: Ledger): Promise<number> {
   return rows;
 }
 
-/** Each execution responds with a new receipt, so an equal body is a replay. */
+/**
+ * Whether a response is a replay of the first one. Each execution returns a new receipt, so equal bodies prove a
+ * replay.
+ */
 function isFirstResponse({ replies, steps }: Order, { body }: Reply): boolean {
   const isSame = body === replies[0]?.body;
   if (isSame) steps.push("both responses have the same body");

@@ -9,8 +9,9 @@ const POLL_MS = 10;
 const LOCK = 1;
 
 /**
- * An insert waits if its reference is in `held`. Before the insert, it waits for a lock. After the commit, it waits for
- * a standby that does not exist: the row is then durable, and the service has not been told.
+ * Installs a trigger that pauses an insert if its reference is in the table `held`. "before the insert" blocks on a
+ * lock. "after the commit" waits for a synchronous standby that does not exist, so the row is durable but the service
+ * gets no acknowledgement.
  */
 const SETUP = [
   "create table held (reference text, moment text)",
@@ -48,7 +49,10 @@ export class Ledger implements AsyncDisposable {
     return (await this.#client.query("select from ledger where reference = $1", [reference])).rows.length;
   }
 
-  /** Calls `send`, and returns the process id of the session whose insert then waits. Later inserts do not wait. */
+  /**
+   * Calls `send`, and pauses the resulting insert at `moment`. Returns the pid of the paused session. Later inserts are
+   * not paused.
+   */
   async hold(reference: string, moment: Moment, send: () => void): Promise<number> {
     await this.#client.query("insert into held values ($1, $2)", [reference, moment]);
     send();
@@ -57,7 +61,7 @@ export class Ledger implements AsyncDisposable {
     return pid;
   }
 
-  /** Calls `send`, and then `meanwhile` while the request's first write to any table waits. */
+  /** Calls `send`, and blocks the request's first write to any table. Runs `meanwhile` before it releases the write. */
   async holdFirstWrite(send: () => void, meanwhile: () => Promise<void>): Promise<void> {
     const { rows } = await this.#client.query<{ names: string }>(
       "select string_agg(quote_ident(tablename), ', ') as names from pg_tables where schemaname = 'public'",

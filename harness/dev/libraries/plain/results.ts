@@ -12,7 +12,7 @@ export interface PlainResult extends Seen {
   readonly onlyConfirms: boolean;
 }
 
-/** Without `only`, it runs all situations. */
+/** Runs the experiments for the situation `only`, or all experiments if `only` is omitted. */
 export async function plainResults(library: Library, only?: Situation): Promise<readonly PlainResult[]> {
   await using reaper = new Reaper();
   const service = await startService(library, reaper);

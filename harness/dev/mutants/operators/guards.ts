@@ -1,4 +1,4 @@
-/** The operators that weaken what a store is asked to do: locks, constraints, transactions, and conditions. */
+/** Mutation operators that remove a store's safeguards: locks, constraints, transactions, and conditions. */
 import {
   type Change,
   indentAt,

@@ -1,4 +1,4 @@
-/** The operators that drop one part of a composed value: a key or a fingerprint. */
+/** Mutation operators that remove one component from a composite key or a request fingerprint. */
 import type { SyntaxNode } from "@lezer/common";
 import {
   ancestorsOf,

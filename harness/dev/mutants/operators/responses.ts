@@ -1,9 +1,9 @@
-/** The operators that change what a client is told, and leave the work as it is. */
+/** Mutation operators that change a response, but not the effects of the request. */
 import { type Change, matchesIn, type Operator, quoted, replaced, stringsOf, textOf, wholeOf } from "./source.ts";
 
 const LOST: Readonly<Record<string, string>> = { status: "200", body: "'{}'", answer: "'{}'", response: "'{}'" };
 
-/** The lookup of a key reads a constant in place of the stored status or body. */
+/** Corrupts replays: the query that looks up a key returns a constant instead of the stored status or body. */
 export const withLossyReplay: Operator = (source) =>
   stringsOf(source)
     .flatMap((text) =>
@@ -17,7 +17,7 @@ export const withLossyReplay: Operator = (source) =>
       };
     });
 
-/** The refusal of a used key goes through the statement that stores the response. JavaScript only. */
+/** Makes the error for a reused key with another payload overwrite the key's stored response. JavaScript only. */
 export const withStoredRefusal: Operator = (source) => {
   const [save] = matchesIn(source, wholeOf(source), /await [\w.]+\(.update \w+ set status = .*\bbody\b.*;/g);
   if (save === undefined) return [];
@@ -34,7 +34,7 @@ export const withStoredRefusal: Operator = (source) => {
   );
 };
 
-/** An error, after which the work may exist, gets the status of a declined payment. */
+/** Replaces status 500 with 402 (payment declined), although the failed request may have taken effect. */
 export const withErrorAsDecline: Operator = (source) =>
   matchesIn(source, wholeOf(source), /\b500(?=, "[^"]*again")|(?<=again", )500\b/g).map(
     (match): Change => ({

@@ -25,9 +25,9 @@ export interface Source {
   readonly nodes: readonly SyntaxNode[];
 }
 
-/** One place at which an operator fits. */
+/** One possible mutation of a source file, with the text edits that apply it. */
 export interface Change {
-  /** A sentence without a subject, such as "removes `for update`". */
+  /** Describes the mutation, starting with a verb, such as "removes `for update`". */
   readonly does: string;
   readonly edits: readonly [Edit, ...Edit[]];
 }
@@ -60,7 +60,7 @@ export function textOf({ text }: Source, { from, to }: Range): string {
   return text.slice(from, to);
 }
 
-/** Code on one line, for the description of a change. */
+/** Returns the code in `range` as one shortened line in backticks, for the description of a mutation. */
 export function quoted(source: Source, range: Range): string {
   const line = textOf(source, range).replaceAll(/\s+/g, " ").trim();
   return `\`${line.length > QUOTED_CHARACTERS ? `${line.slice(0, QUOTED_CHARACTERS)}…` : line}\``;

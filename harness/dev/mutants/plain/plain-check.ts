@@ -82,7 +82,7 @@ async function effectsAfter(
 function retrying({ copies = 1 }: Experiment, { database }: PlainService): typeof fetch {
   return async (url, options) => {
     for (let left = RETRIES; left > 0; left -= 1) {
-      // A server may close its connection after an error.
+      // Treat a network error as a failed response, because a server may close the connection after an error.
       const responses = await Promise.all(
         Array.from({ length: copies }, () => plainFetch(url, options).catch(() => Response.error())),
       );

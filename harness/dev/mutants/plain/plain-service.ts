@@ -1,4 +1,7 @@
-/** Starts a mutant on a plain PostgreSQL, with a provider that honours keys. No proxy, mock, or judge of Idemproof takes part. */
+/**
+ * Starts a mutant with a real PostgreSQL and a fake provider that deduplicates calls by idempotency key. It uses none
+ * of Idemproof's proxies, mocks, or judges.
+ */
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -11,9 +14,12 @@ import { startPostgres } from "../../../stores/postgres/postgres.ts";
 import type { Mutant } from "../mutant.ts";
 
 export interface Provider {
-  /** The path of each call that took effect, by its key. A call without a key may be lost or repeated, so it is left out. */
+  /**
+   * Maps each idempotency key to the path of its successful call. Calls without a key are omitted, because they may be
+   * lost or repeated.
+   */
   readonly effects: Map<string, string>;
-  /** The next call fails before its effect. */
+  /** If true, the next call gets a 503 and has no effect. */
   fails: boolean;
 }
 

@@ -1,16 +1,22 @@
-/** The SQL in which the stores differ. All other SQL of a service runs on each of them. */
+/**
+ * The SQL fragments that differ between PostgreSQL, MySQL, and SQLite. All other SQL of a generated service is
+ * portable.
+ */
 import type { Axes } from "../axes.ts";
 
 export interface Dialect {
   readonly types: Readonly<Record<"serial" | "uuid" | "key" | "json" | "time", string>>;
   readonly now: string;
-  /** A lease lasts one second, so that a run does not wait long for an abandoned key. */
+  /**
+   * The SQL expression for the expiry of a new lease. A lease lasts only one second, so that a run does not wait long
+   * for an abandoned key.
+   */
   readonly leaseEnd: string;
   readonly forUpdate: string;
   readonly skipLocked: string;
   /** The clause that makes an insert return the new id. */
   readonly returningId: string;
-  /** An insert that changes nothing if the primary key exists. */
+  /** Rewrites an insert so that it does nothing if the primary key exists. */
   unlessPresent(insert: string): string;
   /** The clause that makes an insert into `{cart_lines}` add to the quantity of an existing line. */
   readonly orAddQuantity: string;
@@ -18,11 +24,11 @@ export interface Dialect {
   readonly withItem: string;
   /** An expression that adds the parameter to `credit` in the JSON column `{payload}`. */
   readonly withCredit: string;
-  /** Adds the parameter to a decimal number in a text column. */
+  /** Returns an expression that adds the SQL parameter to a decimal number stored in a text column. */
   plusText(column: string): string;
   /** Updates all rows that no transaction has locked. */
   updateUnlocked(table: string, change: string): string;
-  /** Makes each change of the table add a row to `{audit_log}`. */
+  /** Returns the statements for triggers that log each change of `table` in `{audit_log}`. */
   auditTriggers(table: string): readonly string[];
 }
 

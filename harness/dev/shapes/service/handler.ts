@@ -7,7 +7,7 @@ import type { Service } from "./service.ts";
 
 export type Response = readonly [status: number, body?: object];
 
-/** How long a service that responds before its commit takes for the rest of its work. */
+/** The delay between the response and the commit, for the defect `respond-before-commit`. */
 const LATE_COMMIT_MS = 20;
 
 /** Handles the errors of writes whose failure must not change the response. */
@@ -40,7 +40,7 @@ async function decide(service: Service, order: Order, respond: (response: Respon
     if (error instanceof Refusal) return [error.status, { error: error.message }];
     if (error instanceof KeyTaken) return replay(service, order, await mechanism.find?.(query, order));
     if (!(error instanceof Gone)) throw error;
-    // A retry may have taken the key over, and used up the resource.
+    // Look up the key again. The resource may be gone because a retry took over this key and completed the order.
     const later = axes.DEFECT === "check-then-act" ? undefined : await mechanism.find?.(query, order);
     if (later) return replay(service, order, later);
     service.note({ kind: "refused", operation: order.operation });

@@ -1,4 +1,7 @@
-/** A generated service. The argument is `migrate`, `serve`, `work`, or `settle`, and `../target-file.ts` sets the environment. */
+/**
+ * The entry point of a generated service. The argument is `migrate`, `serve`, `work`, or `settle`. `../target-file.ts`
+ * sets its environment variables.
+ */
 import { join } from "node:path";
 import { hashOf } from "../../../core/random.ts";
 import { type Axes, parseAxes } from "../axes.ts";
@@ -7,7 +10,7 @@ import { openOutside } from "./outside.ts";
 import { serve, work } from "./server.ts";
 import { serviceOf } from "./service.ts";
 
-/** A run starts many processes, so each loads only the library of its store. */
+/** Load only the driver that is needed, because a run starts many of these processes. */
 const DRIVERS = {
   postgres: () => import("./drivers/postgres.ts"),
   mysql: () => import("./drivers/mysql.ts"),
@@ -28,7 +31,7 @@ const service = serviceOf(axes, driver, (note) => TALLY && addNote(tallyFile, no
 if (process.argv[2] === "migrate") {
   await service.migrate();
   await driver[Symbol.asyncDispose]();
-  // The connections to the other stores would keep the process alive.
+  // Exit explicitly, because the open connections to the other stores would keep the process alive.
   process.exit();
 } else if (process.argv[2] === "settle") {
   let open: readonly Note[] = [];

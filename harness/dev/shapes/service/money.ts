@@ -26,7 +26,7 @@ export function moneyOf({ MONEY, STORE }: Axes, dialect: Dialect): Money {
     numeric: exact("decimal(14, 2)", decimal),
     text: { type: "varchar(40)", opening: "0.00", of: decimal, plus: dialect.plusText },
     money: exact("money", decimal),
-    // A double can hold neither these amounts nor their effect on this balance.
+    // These values exceed the precision of a double, which would round the amounts and hide changes to the balance.
     huge: exact("decimal(50, 0)", (cents) => `${cents}000000000000000001`, `1${"0".repeat(45)}`),
   }[MONEY];
 }

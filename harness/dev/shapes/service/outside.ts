@@ -7,14 +7,14 @@ import type { Database, Order, Part } from "./part.ts";
 type Command = readonly string[];
 
 export interface Outside {
-  /** Several commands run in a `MULTI` block. */
+  /** Sends commands to Redis. If there are several, they run in one `MULTI` transaction. */
   readonly redis?: (...commands: readonly [Command, ...Command[]]) => Promise<unknown>;
   readonly books?: Database;
   readonly folder?: string | undefined;
   readonly providerUrl?: string | undefined;
 }
 
-/** What a write outside the database needs of its service. */
+/** The parts of a service that are needed to write outside its database. */
 export interface Writer {
   readonly axes: Axes;
   readonly outside: Outside;

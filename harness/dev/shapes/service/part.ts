@@ -1,4 +1,7 @@
-/** What the parts of a service share. Each axis that writes to the database contributes one part. */
+/**
+ * Shared types of generated services. A service is built from parts, one for each axis (setting) that writes to the
+ * database.
+ */
 import type { BusinessWrite } from "../tally.ts";
 
 export type Id = string | number;
@@ -17,11 +20,14 @@ export type Query = (sql: string, ...values: readonly Value[]) => Promise<Result
 
 export interface Database {
   readonly query: Query;
-  /** `work` passes each business write to `count`, which puts it into the tally. */
+  /**
+   * Runs `work` in a transaction. `work` calls `count` for each business write, which logs it in the tally (the ground
+   * truth).
+   */
   transaction<Out>(work: (query: Query, count: (write: BusinessWrite) => void) => Promise<Out>): Promise<Out>;
 }
 
-/** One valid request. */
+/** An order request that has passed validation. */
 export interface Order {
   /** Identifies the operation. Requests with the same caller, key, and payload share it. */
   readonly operation: string;
@@ -50,10 +56,10 @@ export interface Part {
   readonly job?: { readonly everyMs: number; run(database: Database): Promise<unknown> };
 }
 
-/** Another request holds the key, or has completed it. */
+/** Thrown if another request with this idempotency key is in progress or has completed. */
 export class KeyTaken extends Error {}
 
-/** The order ends with this response, and without an effect. */
+/** Thrown to reject an order with `status`. The order has no effect. */
 export class Refusal extends Error {
   readonly status: number;
 
@@ -63,5 +69,5 @@ export class Refusal extends Error {
   }
 }
 
-/** The resource in the path does not exist, or is used up. */
+/** Thrown if the resource in the request path does not exist or is already consumed. */
 export class Gone extends Error {}

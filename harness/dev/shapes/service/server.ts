@@ -20,7 +20,7 @@ export function serve(service: Service, port: number): void {
   createServer((request, response) => {
     const respond = ([status, body]: Response): void => {
       if (response.headersSent) return;
-      // Without a key, a 409 is final.
+      // In a keyless service, 409 is a final rejection and does not mean "in progress", so it gets no Retry-After.
       const isBusy = status === 409 && service.axes.KEYLESS === undefined;
       response.writeHead(status, { "content-type": "application/json", ...(isBusy && { "retry-after": "1" }) });
       response.end(body && JSON.stringify(body));
@@ -65,7 +65,7 @@ async function route(service: Service, request: IncomingMessage, respond: (respo
   const sent = String(headers["idempotency-key"] ?? "");
   const isValidKey = sent !== "" && sent.length <= LONGEST_KEY;
   if (!isValidKey && service.axes.DEFECT !== "no-keys") return respond(INVALID);
-  // A service without keys needs the key only for its tally.
+  // The defect `no-keys` accepts a missing key. Use a random one then, because the tally identifies operations by key.
   const key = isValidKey ? sent : attempt;
   const fingerprint = createHash("sha256")
     .update(JSON.stringify([path, amount, currency, reference]))

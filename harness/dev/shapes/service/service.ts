@@ -34,7 +34,7 @@ export function serviceOf(axes: Axes, driver: Driver, note: Service["note"], out
       const outcomes = outcomesOf(notes);
       const open = notes.filter((one) => one.kind === "committing").filter((one) => !outcomes.has(one.transaction));
       for (const { transaction, receipt } of open) {
-        // The store may be down. The next call asks again.
+        // Ignore errors, because the store may be down. The next call of `settle` tries again.
         const outcome = await driver.outcomeOf(database.query, receipt).catch(() => undefined);
         if (outcome) note({ kind: "ended", transaction, outcome });
       }

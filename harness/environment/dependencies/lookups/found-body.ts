@@ -1,4 +1,4 @@
-/** Puts the objects that a lookup has found into the body that the target file gives its route. */
+/** Builds a mock's response to a lookup, by inserting the found objects into the response body from the target file. */
 import { isMap } from "../../../core/json.ts";
 import { filledIn } from "../../../core/placeholder.ts";
 import type { MadeObject } from "./made-objects.ts";
@@ -15,7 +15,7 @@ export function listIn(body: unknown): Path | undefined {
   return firstBelow(body, listIn);
 }
 
-/** A list gets an item for each object. Any other body gets the first object. */
+/** Inserts the found objects into `body`. A list gets one item per object, and any other body gets the first object. */
 export function bodyWith(body: unknown, found: readonly MadeObject[]): unknown {
   const list = listIn(body);
   const [first] = found;

@@ -114,7 +114,9 @@ export function foundBodies(route: string, words: NearWords): readonly unknown[]
   ]);
 }
 
-/** The responses for the same lookup if it finds nothing. Undefined stands for the default: an empty list, or else 404. */
+/**
+ * Candidate responses for a lookup that finds nothing. `undefined` stands for the default: an empty list, or else 404.
+ */
 export function missingReplies(body: unknown, { fields, texts }: NearWords): readonly (Reply | undefined)[] {
   const members = Object.entries(isMap(body) ? body : {});
   const emptied = members.flatMap(([name, value]) => {

@@ -16,7 +16,7 @@ import { type MadeObject, MadeObjects, type ReadCall } from "./made-objects.ts";
 import { type Term, termsOf } from "./search-terms.ts";
 
 const ASKS = /(^|_)(search|query|lookup|find|status|[ei]nquir[ey]|retrieve|list|get|check)(_|$)/;
-/** These words of a path name no kind of object. */
+/** Matches path segments that are not resource names, such as `api` or `v1`. */
 const NO_NOUN = /^(api|v\d\w*|create|new|initiali[sz]e|verify|by(_.*)?|ref(erence)?|)$/;
 const NOT_FOUND = { status: 404, headers: {}, body: { error: "not found" } };
 
@@ -29,7 +29,7 @@ export class Lookups {
   readonly #file: DependencyFile;
   readonly #hasPreset: boolean;
   readonly #hasFinds: boolean;
-  /** The kinds of objects that calls have created in any play. */
+  /** The resource names, such as `charge`, of the objects that calls have created in any trial. */
   readonly #nouns = new Set<string>();
 
   /** With `hasPreset`, the preset's routes are left alone, because a preset keeps its own objects. */
@@ -143,7 +143,7 @@ function afterwards(handler: Handler, change: (executed: Executed) => Executed):
   };
 }
 
-/** `charge` for `POST /v1/charges` and for `GET /v1/charges/search`. */
+/** The resource name of a route, such as `charge` for both `POST /v1/charges` and `GET /v1/charges/search`. */
 function nounOf(route: string): string {
   return (wordsOf(route).findLast((word) => !NO_NOUN.test(word) && !ASKS.test(word)) ?? "").replace(/s$/, "");
 }

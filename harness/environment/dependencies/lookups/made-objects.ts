@@ -13,7 +13,7 @@ export interface ReadCall {
   /** The body of the call. */
   readonly text: string;
   readonly fields: Fields;
-  /** Its provider key, declared or not. */
+  /** The call's idempotency key, even if the target file does not declare it. */
   readonly key: string | null;
 }
 
@@ -40,7 +40,7 @@ export class MadeObjects {
   readonly #understood = new Set<string>();
   #count = 0;
 
-  /** Call it when a write has taken effect. */
+  /** Creates, updates, or deletes the stored object. Call this after a write has taken effect. */
   note(route: string, { request, text, fields, key }: ReadCall, { id = "", reply }: Executed): void {
     const { method } = request;
     const path = method === "POST" ? `${request.path.replace(/\/$/, "")}/${id}` : request.path;
@@ -96,7 +96,7 @@ export class MadeObjects {
     return this.#objects.save();
   }
 
-  /** `time`: by `performance.now`. */
+  /** Deletes the objects that were last written before `time`, a `performance.now()` value. */
   forgetBefore(time: number): void {
     for (const [number, object] of this.#objects) if (object.at < time) this.#objects.delete(number);
     for (const [value, numbers] of this.#index) {
@@ -130,7 +130,10 @@ function mapWith(id: string, value: unknown): Members | undefined {
   return members.map((one) => mapWith(id, one)).find(Boolean);
 }
 
-/** The fields of a form, with `a[b]` as a member of `a`. A provider returns an amount as a number. */
+/**
+ * Converts form fields to a nested object, with `a[b]` inside `a`. Amounts become numbers, as a provider would return
+ * them.
+ */
 function nested(fields: Fields): Members {
   const put = (map: unknown, [name, ...rest]: readonly string[], value: unknown): unknown => {
     const members = isMap(map) ? map : {};

@@ -1,10 +1,10 @@
-/** What a lookup asks for, and whether an object fits it. */
+/** Extracts the filters from a lookup call to a mock, and matches stored objects against them. */
 import { unescape as unescaped } from "node:querystring";
 import { type Fields, fieldText, formFields } from "../../../model/client/request-fields.ts";
 import { snakeCased } from "../../../model/target/secret-names.ts";
 import type { Incoming } from "../../processor/processor-server.ts";
 
-/** These parameters sign a lookup, page it, or limit its time. They name no object. */
+/** Matches parameters for signing, paging, or time ranges. The mock does not filter objects by them. */
 const NO_FILTER =
   /^(limit|offset|count|size|page.*|per_page|max_.*|cursor|sort.*|order_by|expand|include|fields|(api_)?version|api_?key|(access_)?token|sig(n|nature)?|hash|nonce|[gl]te?|since|until)$|(^|_)(created|date|time|timestamp|after|before)($|_)/;
 const TIME = /^\d{4}-\d\d-\d\d($|[T ])/;
@@ -15,12 +15,15 @@ const CONDITION = /(\w+)['"\]]*\s*(?::|==?|\beq\b)\s*(?:'([^']*)'|"([^"]*)"|(\S+
 const QUANTITY = /amount|quantity|price|total|cents/;
 
 export interface Term {
-  /** The last part of the name of its field, in snake case. Empty for a part of the path. */
+  /** The last part of the field's name, in snake case. Empty if the value comes from the URL path. */
   readonly name: string;
   readonly value: string;
 }
 
-/** The ids in the path of a call, its parameters, and its fields. `route` has `*` or `{name}` for each id. */
+/**
+ * Collects the name and value pairs in a call's path, query, and body. `route` marks each id in the path with `*` or
+ * `{name}`.
+ */
 export function termsOf(route: string, { path, query }: Pick<Incoming, "path" | "query">, body: Fields): Term[] {
   const pattern = route.split("/");
   const inPath = path.split("/").filter((_, at) => /[*{]/.test(pattern[at] ?? ""));

@@ -1,11 +1,11 @@
-/** The API of `${processor}` as a dependency: `POST /charges`, and the status query `GET /charges?key=…`. */
+/** The preset of the built-in payment processor mock: `POST /charges`, and the status query `GET /charges?key=…`. */
 import { parseJson } from "../../../core/json.ts";
 import { jsonReply } from "../../processor/processor-server.ts";
 import { type Executed, type KeyLookup, NO_PRESET, newId, type Preset } from "../preset.ts";
 
 type Asked = Partial<Record<"reference" | "amount" | "currency", unknown>>;
 
-/** `needsMarker`: the `reference` of each charge must be the marker of its operation. */
+/** With `needsMarker`, each charge's `reference` must be the unique id (marker) that Idemproof gave the operation. */
 export function processorPreset({ needsMarker = false } = {}): Preset {
   return {
     ...NO_PRESET,
@@ -29,7 +29,7 @@ function markerOf({ reference }: Asked): string {
   return reference;
 }
 
-/** Amounts stay text. A processor that rounds would hide the rounding of a target. */
+/** Creates a charge. The amount stays a string, because rounding here would hide a rounding error in the service. */
 function charge({ reference, amount, currency }: Asked, key: unknown, result: "executed" | "declined"): Executed {
   const [code, status] = result === "executed" ? [201, "succeeded"] : [402, "declined"];
   const id = newId("ch");

@@ -1,4 +1,4 @@
-/** Stripe's API v1, as far as payments need it. `../stripe/` has its routes and objects. */
+/** A mock of the payment parts of Stripe's API v1. Its routes and objects are in `../stripe/`. */
 import { type DependencyFile, SEARCH_LAG_MS } from "../../../model/target/target-dependencies.ts";
 import { jsonReply, type Reply } from "../../processor/processor-server.ts";
 import { type Executed, type Handler, PROBLEMS, type Preset, type Problem } from "../preset.ts";

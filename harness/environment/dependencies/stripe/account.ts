@@ -1,7 +1,12 @@
-/** Keys and objects belong to one Stripe account (https://docs.stripe.com/error-low-level). */
+/**
+ * Identifies the Stripe account of a call, because idempotency keys and objects are scoped per account
+ * (https://docs.stripe.com/error-low-level).
+ */
 import type { IncomingHttpHeaders } from "node:http";
 
-/** An account has several keys, such as `sk_test_shop` and `rk_test_shop`. */
+/**
+ * Matches the type prefix of an API key. It is removed, so that `sk_test_shop` and `rk_test_shop` count as one account.
+ */
 const KIND_OF_KEY = /^[srp]k_(test|live)_/;
 /** Captures the prefix that all real keys of one Stripe account share. */
 const ISSUED = /^(5\w{16})\w{60,}$/;

@@ -1,4 +1,4 @@
-/** Each movement of money has a balance transaction. The balance itself has no limit. */
+/** Creates a Stripe balance transaction for each movement of money. The mock's balance never runs out. */
 import type { StripeObject } from "./kinds.ts";
 import type { StripeObjects } from "./objects.ts";
 

@@ -31,12 +31,12 @@ export function needsAuthentication(card: unknown): boolean {
   return /threeDSecure2?Required|authenticationRequired/i.test(String(card));
 }
 
-/** `more` names the objects of the failed payment. */
+/** The 402 error for a declined card. `more` adds fields such as the failed charge and the payment intent. */
 export function cardError(decline: Decline, more: Fields = {}): StripeError {
   return new StripeError(402, DECLINED, { type: "card_error", ...decline, ...more }, true);
 }
 
-/** The card with which a customer pays. */
+/** The test card that the simulated customer uses. Payments with it succeed. */
 export const GOOD_CARD = "pm_card_visa";
 
 export const DECLINED_CARD = "pm_card_chargeDeclined";

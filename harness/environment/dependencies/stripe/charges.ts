@@ -9,12 +9,12 @@ import { newTransfer, reverseTransfer } from "./transfers.ts";
 
 export const UNCAPTURED = { captured: false, amount_captured: 0, balance_transaction: null };
 
-/** `injected` is a decline that Idemproof injects. */
+/** Creates a charge. If `injected` is set, the card is declined with that reason. */
 export function createCharge(objects: StripeObjects, params: Params, _: string, injected?: Decline): Made {
   const { source, payment_method: method, customer } = params;
   const fields = { ...fieldsFrom("charge", params), ...moneyIn(params) };
   const card = source ?? method ?? (customer && objects.get("customer", String(customer))["default_source"]);
-  // A charge without an intent cannot ask the customer to authenticate.
+  // Decline a card that needs authentication, because only a payment intent can ask the customer for it.
   const decline = injected ?? declineOf(card) ?? (needsAuthentication(card) ? NOT_AUTHENTICATED : undefined);
   const charge = attempted(objects, fields, decline);
   if (decline !== undefined) throw cardError(decline, { charge: charge.id });
@@ -22,7 +22,7 @@ export function createCharge(objects: StripeObjects, params: Params, _: string, 
   return { object: objects.announce("charge.succeeded", charge) };
 }
 
-/** A charge that is authorized and not yet captured, or one that failed. */
+/** Creates an authorized but uncaptured charge, or a failed charge if `decline` is set. */
 export function attempted(objects: StripeObjects, fields: Fields, decline?: Decline, card: Fields = {}): StripeObject {
   const details = { type: "card", card: { ...CARD, overcapture: { status: "unavailable" }, ...card } };
   const failure = decline && {

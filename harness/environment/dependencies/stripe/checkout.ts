@@ -52,7 +52,7 @@ export function expireSession(objects: StripeObjects, _: Params, id: string): Ma
   return { object: objects.announce("checkout.session.expired", session), undoes: id };
 }
 
-/** The customer pays with this card. */
+/** Simulates the customer completing the Checkout Session with this card. */
 export function completeSession(objects: StripeObjects, session: StripeObject, card: string): void {
   const { items = [], params = {} } = orders.get(session) ?? {};
   const { mode, amount_total: amount, currency } = session;

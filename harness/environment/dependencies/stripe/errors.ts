@@ -28,7 +28,7 @@ export function missing(param: string): StripeError {
   return invalid(param, `Missing required param: ${param}.`, "parameter_missing");
 }
 
-/** The state of an object does not allow the call. */
+/** The 400 error for a call that the object's current state does not allow. */
 export function refused(message: string, code?: string, more: Fields = {}): StripeError {
   return new StripeError(400, message, { code, ...more }, true);
 }

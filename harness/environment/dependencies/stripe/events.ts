@@ -21,7 +21,10 @@ export function withoutRequest(cause: Fields): Fields {
   return { ...cause, request: { id: null, idempotency_key: null } };
 }
 
-/** `previous`: the earlier values of the fields that have changed since the object's last event. */
+/**
+ * Builds the fields of an event. `previous` holds the old values of the fields that changed since the object's last
+ * event.
+ */
 export function eventFields(type: string, object: StripeObject, previous: Fields): Fields {
   const hasPrevious = /\.(updated|refunded|captured|reversed)$/.test(type);
   const data = structuredClone({ object, ...(hasPrevious && { previous_attributes: previous }) });

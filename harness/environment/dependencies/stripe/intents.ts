@@ -32,7 +32,9 @@ const SEEDED = {
   requires_capture: { amount_received: 0, amount_capturable: AMOUNT_MAX, payment_method_options: MULTICAPTURE },
 } as const;
 
-/** `injected` is a decline that Idemproof injects. */
+/**
+ * Creates a payment intent, and confirms it if requested. If `injected` is set, the card is declined with that reason.
+ */
 export function createIntent(objects: StripeObjects, params: Params, _: string, injected?: Decline): Made {
   const id = newId("pi");
   const fields = { ...termsIn(params, {}), ...moneyIn(params), client_secret: `${id}_secret_test` };
@@ -50,7 +52,7 @@ export function updateIntent(objects: StripeObjects, params: Params, id: string)
 export function confirmIntent(objects: StripeObjects, params: Params, id: string, injected?: Decline): Made {
   const intent = intentIn(objects, id, UNCONFIRMED, "confirm");
   objects.change(intent, termsIn(params, intent));
-  // A decline takes the payment method off the intent.
+  // After a decline the intent has no payment method, so the call must supply a new one.
   if (intent["last_payment_error"] !== null && intent["payment_method"] === null) {
     const message = "You cannot confirm this PaymentIntent because it's missing a payment method.";
     throw refused(message, UNEXPECTED, { payment_intent: intent });
@@ -92,7 +94,7 @@ export function cancelIntent(objects: StripeObjects, params: Params, id: string)
 
 function termsIn(params: Params, before: Fields): Fields {
   const { payment_method_data: data, confirmation_token: token } = params;
-  // The name of a test card decides what happens, so the new id keeps it.
+  // Put the test card's name into the new payment method's id, because the name decides the outcome of the payment.
   const made = data || token ? `${newId("pm")}_${valueAt(data, "card.token") ?? "card"}` : undefined;
   const method = params["payment_method"] === undefined ? (made ?? params["source"]) : params["payment_method"];
   const status = method === null ? "requires_payment_method" : "requires_confirmation";
@@ -148,7 +150,10 @@ function authorizationOf(objects: StripeObjects, intent: StripeObject): StripeOb
   return objects.expect("charge", String(intent["latest_charge"]), UNCAPTURED);
 }
 
-/** An intent from seed data is assumed to be in the first of these states. */
+/**
+ * Returns the intent, or throws if its status is not in `states`. An intent from seed data is assumed to have the first
+ * status.
+ */
 function intentIn(
   objects: StripeObjects,
   id: string,

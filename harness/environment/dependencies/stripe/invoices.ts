@@ -71,7 +71,10 @@ export function openInvoice(
   return objects.announce("invoice.finalized", objects.change(invoice, { status: "open", number: id.slice(-8) }));
 }
 
-/** The error of the card, or null. The invoice also stays open if the card asks the customer to authenticate. */
+/**
+ * Tries to pay an invoice. Returns the card error, or null. If the card needs authentication, the result is null but
+ * the invoice stays open.
+ */
 export function payInvoice(objects: StripeObjects, invoice: StripeObject, card: unknown): StripeError | null {
   const intent = invoice["payment_intent"];
   objects.change(invoice, { attempted: true, attempt_count: Number(invoice["attempt_count"]) + Number(!!intent) });

@@ -1,4 +1,7 @@
-/** The kinds of objects, with the fields that a new one has, and what is assumed of one from seed data. */
+/**
+ * The kinds of Stripe objects and their default fields. Also the fields assumed for objects that only the service's
+ * seed data mentions.
+ */
 import type { Params } from "./params.ts";
 
 export type Kind = keyof typeof PREFIXES;
@@ -12,7 +15,7 @@ export interface Made {
   readonly undoes?: string;
   /** The call should have charged, but the payment waits for the customer. */
   readonly isUnpaid?: boolean;
-  /** Has the `amount` and `currency` of the call, if the object does not. */
+  /** The source of the call's `amount` and `currency`, if `object` lacks them. */
   readonly money?: Fields;
 }
 
@@ -50,7 +53,7 @@ export const LINKS: Readonly<Record<string, Kind>> = {
   product: "product",
 };
 
-/** Such as `/v1/checkout/sessions`. */
+/** The API path for a kind of object, such as `/v1/checkout/sessions`. */
 export function pathOf(kind: Kind): string {
   return `/v1/${kind.replace(".", "/")}s`;
 }
@@ -140,7 +143,7 @@ export const DEFAULTS: Readonly<Record<Kind, Fields>> = {
   event: { metadata: undefined },
 };
 
-/** The parameters that an object of this kind repeats as its fields. */
+/** Picks the parameters that are stored as fields on this kind of object. Metadata is merged with that of `before`. */
 export function fieldsFrom(kind: Kind, params: Params, before: Fields = {}): Fields {
   const repeated = Object.entries(params).filter(([name]) => Object.hasOwn(DEFAULTS[kind], name));
   const { metadata } = params;
@@ -149,13 +152,18 @@ export function fieldsFrom(kind: Kind, params: Params, before: Fields = {}): Fie
   return { ...Object.fromEntries(repeated), ...(metadata !== undefined && { metadata: Object.fromEntries(kept) }) };
 }
 
-/** Stripe's largest amount. A payment from seed data has it, so that any capture or refund fits. */
+/**
+ * Stripe's largest amount. Payments from seed data are assumed to have this amount, so that any capture or refund fits.
+ */
 export const AMOUNT_MAX = 99_999_999;
 
-/** What a price from seed data costs. */
+/** The amount assumed for a price that only the service's seed data mentions. */
 const PRICE = 1_000;
 
-/** Until a call shows its state, a payment from seed data is taken to have succeeded. */
+/**
+ * The fields assumed for an object that the mock did not create. A payment counts as succeeded until a call implies
+ * another state.
+ */
 export function assumedFields(kind: Kind, id: string): Fields {
   const money = { amount: AMOUNT_MAX, currency: "usd" };
   switch (kind) {

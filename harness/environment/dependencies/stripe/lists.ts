@@ -33,7 +33,10 @@ export function listOfKind(objects: StripeObjects, kind: Kind, params: Params): 
   return { object: "list", url: pathOf(kind), has_more: found.length > limit, data: before ? data.reverse() : data };
 }
 
-/** No subscription expires here, so all that have ended are canceled. The type of an event may have wildcards. */
+/**
+ * Returns the predicate for a list filter. The status `ended` means canceled, because no subscription expires in the
+ * mock. An event type may have wildcards.
+ */
 function testOf([name, value]: Term): (object: StripeObject) => boolean {
   if (name === "status" && value === "ended") return ({ status }) => status === "canceled";
   if (name !== "type") return (object) => object[name] === value;

@@ -60,7 +60,10 @@ function paid(objects: StripeObjects, object: StripeObject, webhook: Webhook): P
   return { events: eventsIn(objects, webhook), back: returnOf(object, webhook), sequels };
 }
 
-/** By default the portal cancels at the end of the period, and the browser stays there. */
+/**
+ * Simulates a cancellation in the billing portal. As with Stripe's defaults, it applies at the end of the period, and
+ * the browser is not redirected.
+ */
 function cancelledInPortal(objects: StripeObjects, subscription: StripeObject, webhook: Webhook): Paid {
   updateSubscription(objects, { cancel_at_period_end: true }, subscription.id);
   return { events: eventsIn(objects, webhook), back: null, sequels: sequelsOf(objects, [subscription], webhook) };
@@ -97,7 +100,10 @@ function eventsOf(
   return eventsIn(later, webhook);
 }
 
-/** Only the path and the query of a URL are used, so the browser never leaves the target. */
+/**
+ * The browser's request to the service after a payment. It uses only the return URL's path and query, so it never goes
+ * to another host.
+ */
 function returnOf(object: StripeObject, { return: given }: Webhook): HttpRequest | null {
   const intent = object.object === "payment_intent" ? object.id : String(object["payment_intent"]);
   const filled = (text: string): string =>
@@ -120,7 +126,8 @@ function eventsIn({ made }: StripeObjects, { route, secret, events: types }: Web
     object === "event" && (types?.some((one) => one === type) ?? true);
   return made.filter(isWanted).map((event) => {
     const request = (changes = {}): HttpRequest => {
-      // Stripe indents its events, so a receiver that checks the signature of parsed JSON fails here too.
+      // Indent the JSON as Stripe does. A receiver that verifies the signature on re-serialised JSON then fails here,
+      // as in production.
       const body = JSON.stringify({ ...event, ...changes }, null, 2);
       const signature = signatureOf({ scheme: "stripe", secret }, event.id, body, nowSeconds());
       return { method, path, headers: { "content-type": "application/json; charset=utf-8", ...signature }, body };

@@ -24,7 +24,7 @@ const INDEXED = [
   ...["transfer", "transfer_group", "destination", "source_transaction"],
 ];
 
-/** The event of an update, for the kinds that have one. */
+/** The event type that an update emits, for each kind of object that has such an event. */
 const UPDATED: Partial<Record<Kind, string>> = {
   charge: "charge.updated",
   refund: "refund.updated",
@@ -47,7 +47,7 @@ interface Entry {
   usedAt: number;
   /** The changes that a search may not see yet, oldest first. */
   readonly changes: { readonly at: number; readonly previous: Fields }[];
-  /** The earlier values of what has changed since its last event. */
+  /** The old values of the fields that changed since the object's last event. */
   unannounced?: Fields;
   /** The `created` time of the last event about this object, or about one that refers to it. */
   announcedAt?: number;
@@ -115,7 +115,7 @@ function refill<Value extends object>(object: Value, fields: Value): void {
 export type Term = readonly [field: string, value: unknown];
 
 export class StripeObjects {
-  /** What was created through this view, oldest first. */
+  /** The objects created through this instance, oldest first. */
   readonly made: StripeObject[] = [];
   readonly #store: ObjectStore;
   readonly #account: string;
@@ -156,7 +156,7 @@ export class StripeObjects {
     return hasNewTerms ? this.#written(entry) : object;
   }
 
-  /** As `change`, with an event if a value differs. */
+  /** Like `change`, but also emits an update event if any value changed. */
   update(object: StripeObject, fields: Fields): StripeObject {
     const entry = this.#entry(object.object, object.id);
     const type = UPDATED[object.object];
@@ -166,8 +166,8 @@ export class StripeObjects {
   }
 
   /**
-   * Makes an event with the object as it is now. Related events are a second apart, even if that puts them into the
-   * future: a receiver that skips stale events by `created` could not order them otherwise.
+   * Emits an event with the object's current state. Related events get `created` times a second apart, even in the
+   * future, so that a receiver can detect stale events by that field.
    */
   announce(type: string, object: StripeObject): StripeObject {
     if (this.#cause === undefined) return object;
@@ -186,13 +186,19 @@ export class StripeObjects {
     return this.#store.byId.has(id);
   }
 
-  /** Seed data may name objects that this mock never made, so an unknown id is assumed to exist. */
+  /**
+   * Returns an object, and creates it if the id is unknown. The service's seed data may refer to objects that the mock
+   * never created.
+   */
   get(kind: Kind, id: string): StripeObject {
     if (!this.has(id)) this.#add(kind, id, assumedFields(kind, id), "assumed");
     return this.#entry(kind, id).object;
   }
 
-  /** As `get`, for a call that needs this state. The first such call decides the state of an object from seed data. */
+  /**
+   * Like `get`, but gives an object from seed data the `state` that the call needs. Only the first such call sets the
+   * state.
+   */
   expect(kind: Kind, id: string, state: Fields): StripeObject {
     const object = this.get(kind, id);
     const entry = this.#entry(kind, id);
@@ -211,7 +217,10 @@ export class StripeObjects {
     for (const { object } of entries) yield object;
   }
 
-  /** As `listed`, with each object as it was when the search index last saw it (https://docs.stripe.com/search). */
+  /**
+   * Like `listed`, but also yields each object's older state in the lagging search index
+   * (https://docs.stripe.com/search).
+   */
   *searched(kind: Kind, terms: readonly Term[], after?: string): Generator<{ object: StripeObject; seen: Fields }> {
     const seenAt = performance.now() - this.#store.searchLagMs;
     const below = after === undefined ? seenAt : this.#entry(kind, after).number;

@@ -16,7 +16,9 @@ const INTEGERS = [
 const LISTS = /^(expand|preferred_locales|\w*payment_method_types)$/;
 /** Parameters whose members are converted too. The members of `metadata` stay text. */
 const NESTED = ["automatic_payment_methods", "transfer_data"];
-/** As deep as `line_items[0][price_data][product_data][metadata][name]`, with room to spare. */
+/**
+ * The nesting limit for parameters. It leaves a margin above `line_items[0][price_data][product_data][metadata][name]`.
+ */
 const DEPTH_MAX = 8;
 
 export function paramsIn(query: string, body: string): Params {
@@ -30,7 +32,10 @@ export function typed(params: Params): Params {
   return Object.fromEntries(Object.entries(params).map(([name, value]) => [name, typedValue(name, value)]));
 }
 
-/** Python's `requests` and older versions of Stripe's Python SDK send `True` and `False`. */
+/**
+ * Parses a boolean in any letter case, because Python's `requests` and older Stripe Python SDKs send `True` and
+ * `False`.
+ */
 export function booleanOf(value: unknown): boolean | undefined {
   const text = String(value).toLowerCase();
   return text === "true" ? true : text === "false" ? false : undefined;
@@ -52,7 +57,7 @@ export function moneyIn(params: Params): { readonly amount: number; readonly cur
   return { amount: partOf(Number.MAX_SAFE_INTEGER, amount), currency: currency.toLowerCase() };
 }
 
-/** The amount that a call asks for. Default: the whole. */
+/** Checks that the requested amount is between 1 and `whole`, and returns it. The default is `whole`. */
 export function partOf(whole: number, asked: unknown): number {
   const amount = Number(asked ?? whole);
   if (amount < 1) throw invalid("amount", `Invalid positive integer: ${amount}`, "parameter_invalid_integer");

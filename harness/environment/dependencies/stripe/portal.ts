@@ -1,5 +1,5 @@
 /**
- * A session of the billing portal is only a link, so a second one does no harm
+ * Billing portal sessions. A session is only a link, so a duplicate is harmless
  * (https://docs.stripe.com/api/customer_portal/sessions).
  */
 import { newId } from "../preset.ts";

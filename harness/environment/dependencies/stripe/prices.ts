@@ -13,7 +13,10 @@ const MONTHLY = { interval: "month", interval_count: 1, usage_type: "licensed", 
 export const DAY_SECONDS = 86_400;
 const DAYS: Readonly<Record<string, number>> = { day: 1, week: 7, month: 30, year: 365 };
 
-/** `list` is `line_items` or `items`. A price from seed data is taken to be of the kind that the first call needs. */
+/**
+ * Parses the parameter named by `list`: `line_items` or `items`. A price from seed data becomes recurring or one-time,
+ * as its first use requires.
+ */
 export function itemsIn(objects: StripeObjects, params: Params, list: string, isRecurring: boolean): readonly Item[] {
   const given = Object.values(Object(params[list])).map((one) => typed(Object(one)));
   if (given.length === 0) throw missing(list);
@@ -38,7 +41,7 @@ export function periodSecondsOf({ recurring }: StripeObject): number {
   return (DAYS[interval] ?? 0) * Number(count) * DAY_SECONDS;
 }
 
-/** A list inside an object. */
+/** Builds a Stripe list that is embedded in another object, such as an invoice's lines. */
 export function inlineList(data: readonly Fields[], url: string): Fields {
   return { object: "list", data, has_more: false, total_count: data.length, url };
 }

@@ -77,7 +77,10 @@ const intentOrCharge = ({ confirm }: Params) => ({ noun: booleanOf(confirm) ? "c
 const capture = (params: Params) => ({ noun: "capture", isGuarded: booleanOf(params["final_capture"]) !== false });
 const newSubscription = (params: Params) => ({ noun: "subscription", isChargedNow: chargesAtOnce(params) });
 
-/** Stripe refuses a second item with the same `price`. Each `price_data` makes a new price. */
+/**
+ * Classifies the effect of a subscription update. An item with `price` can be added only once, because Stripe rejects a
+ * duplicate. An item with `price_data` creates a new price each time.
+ */
 function subscriptionUpdate(params: Params): RouteEffect {
   const added = addedItems(params);
   if (added.length > 0)
@@ -88,7 +91,7 @@ function subscriptionUpdate(params: Params): RouteEffect {
 
 type Row = readonly [route: string, names: string, effectOf: StripeRoute["effectOf"], run: StripeRoute["run"]];
 
-/** `*` is the path of the kind. */
+/** The routes for each kind of object. `*` stands for the kind's base path, such as `/v1/charges`. */
 const ROWS: Partial<Record<Kind, readonly Row[]>> = {
   payment_intent: [
     ["POST *", NEW_INTENT, intentOrCharge, createIntent],
@@ -145,7 +148,7 @@ const ROWS: Partial<Record<Kind, readonly Row[]>> = {
   event: reads("event", "type"),
 };
 
-/** By routes such as `POST /v1/charges/{id}/capture`. */
+/** All routes, keyed by method and path, such as `POST /v1/charges/{id}/capture`. */
 export const ROUTES: ReadonlyMap<string, StripeRoute> = new Map(
   Object.entries(ROWS).flatMap(([kind, rows]) =>
     rows.map(([route, names, effectOf, run]): [string, StripeRoute] => [

@@ -22,7 +22,7 @@ const FIELDS: Partial<Record<Kind, RegExp>> = {
 interface Clause {
   readonly joiner: string;
   readonly isNegated: boolean;
-  /** Such as `metadata.order`. */
+  /** The field to search, such as `metadata.order`. */
   readonly field: string;
   readonly operator: string;
   /** The value in lower case, or null to match an empty field. */
@@ -85,7 +85,7 @@ function matches({ field, operator, value }: Clause, object: Fields): boolean {
   if (value === null || found === "") return value === null && found === "";
   const text = String(found).toLowerCase();
   const difference = Number(found) - Number(value);
-  // A name matches if it has these words in this order.
+  // The `name` field matches if it contains the phrase. Other fields must be equal to it.
   if (operator === ":") return field === "name" ? ` ${text} `.includes(` ${value} `) : text === value;
   if (operator === "~") return text.includes(value);
   return operator.includes(difference === 0 ? "=" : difference > 0 ? ">" : "<");
@@ -93,6 +93,6 @@ function matches({ field, operator, value }: Clause, object: Fields): boolean {
 
 function searchedValue(object: Fields, field: string): unknown {
   if (field.startsWith("metadata.")) return Object(object["metadata"])[field.slice("metadata.".length)];
-  // `refunded:'false'` finds only charges with a partial refund.
+  // Treat `refunded` as null if nothing was refunded, because `refunded:'false'` finds only partially refunded charges.
   return field === "refunded" && object["amount_refunded"] === 0 ? null : valueAt(object, field);
 }

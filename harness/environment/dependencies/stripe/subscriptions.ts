@@ -10,7 +10,10 @@ import { DAY_SECONDS, type Item, inlineList, itemOf, itemsIn, periodSecondsOf, t
 
 type StoredItem = Item & Fields;
 
-/** A declined first invoice leaves the subscription `incomplete`, and the call succeeds. `injected` is a decline. */
+/**
+ * Creates a subscription. If the card is declined, as `injected` forces, the call by default succeeds with an
+ * `incomplete` subscription.
+ */
 export function createSubscription(objects: StripeObjects, params: Params, _: string, injected?: Decline): Made {
   if (typeof params["customer"] !== "string") throw missing("customer");
   const card = injected === undefined ? cardOf(objects, params) : DECLINED_CARD;
@@ -78,7 +81,7 @@ export function subscribe(
   return objects.announce("customer.subscription.created", subscription);
 }
 
-/** The customer pays the first invoice. Nothing happens unless the subscription still waits for that. */
+/** Simulates the customer paying the first invoice. Does nothing unless the subscription is `incomplete`. */
 export function activate(objects: StripeObjects, subscription: StripeObject, card: string): void {
   if (subscription["status"] !== "incomplete") return;
   payInvoice(objects, objects.get("invoice", String(subscription["latest_invoice"])), card);
@@ -94,8 +97,8 @@ export function isRenewing(subscription: StripeObject): boolean {
 }
 
 /**
- * The next period begins, which also ends a trial. Stripe announces it before it charges the card, an hour later
- * (https://docs.stripe.com/billing/subscriptions/webhooks).
+ * Starts the next billing period, which also ends a free trial. The update event comes first, because Stripe charges
+ * the card an hour later (https://docs.stripe.com/billing/subscriptions/webhooks).
  */
 export function renew(objects: StripeObjects, subscription: StripeObject): void {
   if (!isRenewing(subscription)) return;
@@ -150,7 +153,7 @@ export function isNote(name: string): boolean {
   return name === "metadata" || name === "cancellation_details";
 }
 
-/** The items of an update that have no `id`. */
+/** The items that a subscription update adds. They have no `id`. */
 export function addedItems(params: Params): readonly Params[] {
   return changesIn(params).filter((change) => !change["id"] && !booleanOf(change["deleted"]));
 }
@@ -159,10 +162,12 @@ function changesIn({ items }: Params): readonly Params[] {
   return Object.values(Object(items)).map(Object);
 }
 
-/** Stripe charges at once if the interval changes, or if a free subscription gets a price. */
+/**
+ * Whether an update is billed immediately. Stripe does so if the interval changes or a free subscription becomes paid.
+ */
 function isBilledAnew(subscription: StripeObject, items: readonly Item[]): boolean {
   const before = itemsOf(subscription);
-  // The customer of a subscription from seed data is not known, and neither are its prices.
+  // Do not bill a subscription from seed data, because its customer and prices are unknown.
   if (subscription["status"] !== "active" || subscription["customer"] === null) return false;
   if (before[0] === undefined || items[0] === undefined) return false;
   const isNowPaid = totalOf(before).amount === 0 && totalOf(items).amount > 0;
@@ -212,7 +217,10 @@ function withItems(id: string, data: readonly Fields[]): Fields {
   return { items, plan: only?.["plan"] ?? null, quantity: only?.["quantity"] ?? null };
 }
 
-/** A change with an `id` alters or deletes that item, which may be from seed data. Any other adds one. */
+/**
+ * Applies changes to a subscription's items. A change with an `id` updates or deletes that item, even one from seed
+ * data. A change without an `id` adds an item.
+ */
 function changedItems(objects: StripeObjects, subscription: StripeObject, changes: readonly Params[]): StoredItem[] {
   const { current_period_start, current_period_end } = subscription;
   const items = new Map(itemsOf(subscription).map((item) => [item["id"], item]));

@@ -1,7 +1,7 @@
-/** Finds items by terms such as `charge customer=cus_1`, so that a page of a list does not read all earlier items. */
+/** An index of Stripe objects by terms such as `charge customer=cus_1`, so that listing a page needs no full scan. */
 
 interface Numbered {
-  /** Grows with the time of creation. */
+  /** The sort key. Newer items have higher numbers. */
   readonly number: number;
 }
 
@@ -19,7 +19,7 @@ export class TermIndex<Item extends Numbered> {
     }
   }
 
-  /** The items of the rarest of these terms, with a number below the given one. */
+  /** Yields candidates with a number less than `below`, newest first. It scans only the term with the fewest items. */
   *newestFirst(terms: readonly string[], below = Infinity): Generator<Item> {
     const items = this.#rarest(terms);
     for (let place = placeOf(items, below) - 1; place >= 0; place -= 1) yield items[place] as Item;
@@ -51,7 +51,7 @@ export class TermIndex<Item extends Numbered> {
   }
 }
 
-/** How many items have a lower number. */
+/** The index of the first item whose number is at least `number`, found by binary search. */
 function placeOf(items: readonly Numbered[], number: number): number {
   let [from, to] = [0, items.length];
   while (from < to) {

@@ -36,7 +36,7 @@ export function reverseTransfer(objects: StripeObjects, params: Params, id: stri
   return amount === left ? { object, undoes: id } : { object };
 }
 
-/** The transfers from a charge may not exceed it. */
+/** The amount that can still be transferred from a charge. Its transfers must not exceed its amount. */
 function leftToTransfer(objects: StripeObjects, charge: string): number {
   let left = Number(objects.get("charge", charge)["amount"]);
   for (const one of objects.listed("transfer", [["source_transaction", charge]]))

@@ -7,16 +7,16 @@ import { listOf, type Params, valueAt } from "./params.ts";
 import type { StripeRoute } from "./routes.ts";
 import { unknownFieldsIn } from "./search.ts";
 
-/** Values that are not modelled, by their paths. */
+/** The parameter values that the mock does not support, by parameter path. */
 const VALUES: Readonly<Record<string, RegExp>> = {
-  // A debit from a bank account stays `processing` for days.
+  // Bank debits are unsupported, because they stay `processing` for days.
   payment_method: /^pm_(usBankAccount|sepaDebit|bacsDebit|acssDebit|auBecsDebit)/i,
   "payment_method_data.type": /^(?!card$)/,
-  // These are the test numbers with a special outcome.
+  // Stripe's test card numbers that trigger a special outcome.
   "payment_method_data.card.number": /^4[01]00 ?0/,
   "source.number": /^4[01]00 ?0/,
   mode: /^(?!payment$|subscription$)/,
-  // These make an invoice that the preset does not make.
+  // With these values, Stripe creates an invoice that the mock does not create.
   "invoice_creation.enabled": /^true$/i,
   proration_behavior: /^always_invoice$/,
   collection_method: /^send_invoice$/,

@@ -36,7 +36,10 @@ const DRIVERS: readonly import("./patch.cts").Driver[] = [
   ],
 ];
 
-/** The time is taken first, because the store may have the statement before the method returns. */
+/**
+ * Patches a driver method to record each statement. The time is read before the call, because the store may receive the
+ * statement before the method returns.
+ */
 function noting(
   owner: Fields,
   method: string,

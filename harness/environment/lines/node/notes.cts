@@ -1,4 +1,7 @@
-/** The file of notes. It is also the switch: the hook is on while the file exists and has room. */
+/**
+ * Writes the line hook's records ("notes") to a file. The hook is on only while that file exists and is below its size
+ * limit.
+ */
 const fs: typeof import("node:fs") = require("node:fs");
 const { follow, originNow }: import("./origins.cts").Exports = require("./origins.cjs");
 const { safely }: import("./patch.cts").Exports = require("./patch.cjs");
@@ -14,7 +17,7 @@ function isOn(): boolean {
   return hasRoom;
 }
 
-/** On the monotonic clock of the machine. */
+/** The current time in microseconds, on the machine's monotonic clock. */
 function microsNow(): number {
   return Number(nanosNow() / 1000n);
 }

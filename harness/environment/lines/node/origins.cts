@@ -8,10 +8,10 @@ const { frameOf, inProject }: import("./project-lines.cts").Exports = require(".
 type Origin = readonly import("./project-lines.cts").Frame[];
 type Method = import("./patch.cts").Method;
 
-/** An ORM puts many frames between the project and the driver. */
+/** How many stack frames to capture. An ORM adds many frames between the user's code and the driver. */
 const STACK_DEPTH = 60;
 const FRAMES_MAX = 10;
-/** What `await` becomes in a build for an old version of JavaScript. */
+/** Matches the helper functions to which compilers translate `await` for old JavaScript versions. */
 const AWAIT_HELPER = { name: /^(adopt|asyncGeneratorStep)$/, file: /\/(tslib|@babel\/runtime|@swc\/helpers)\// };
 /**
  * An inherited origin expires after this time. A library that runs longer is polling, so the line that started it is
@@ -26,7 +26,7 @@ const FOLLOW_MS_MAX = 100;
 
 let origins = new WeakMap<object, Origin>();
 const times = new WeakMap<Origin, number>();
-/** The origin of the promise or callback that runs now. */
+/** The source lines that created the currently running promise or callback. */
 let inherited: Origin = [];
 let stopFollowing: ReturnType<typeof promiseHooks.createHook> | undefined;
 let spentMs = 0;
@@ -70,7 +70,7 @@ function leave(): void {
   inherited = [];
 }
 
-/** The callback will run with the current origin, whichever code calls it. */
+/** Wraps a callback, so that its statements are attributed to the source lines in `origin`, whichever code calls it. */
 function carrying(callback: Method, origin = originNow()): Method {
   return function carriedCallback(...results) {
     const outer = inherited;
@@ -89,7 +89,7 @@ function originNow(): Origin {
   const frames = safely(framesOnStack);
   if (frames === undefined) return [];
   if (frames.length === 0) return performance.now() - (times.get(inherited) ?? 0) < ORIGIN_MS_MAX ? inherited : [];
-  // A function that goes on after an `await` has the callers that it had before.
+  // If a function resumes after an `await`, add its earlier callers, which are no longer on the stack.
   const callers = frames.at(-1)?.within === inherited[0]?.within ? inherited.slice(1) : [];
   const origin = [...frames, ...callers].slice(0, FRAMES_MAX);
   times.set(origin, performance.now());
@@ -103,7 +103,8 @@ function framesOnStack(): Origin | undefined {
     const isOwn = site.getFileName()?.startsWith(__dirname);
     // Stop at a pool's callback. The frames below it belong to another request, which released the connection.
     if (site.isAsync() || (isOwn && site.getFunctionName() === "carriedCallback")) break;
-    // The function that awaits a lazy query has left the stack, and only its callers remain.
+    // Give up inside a compiled `await`. The function that awaits the lazy query is no longer on the stack, and only
+    // its callers are.
     if (!isOwn && frames.length === 0 && isAwaitHelper(site)) return undefined;
     if (!isOwn) frames.push(...frameOf(site));
   }

@@ -1,7 +1,7 @@
 /** Wraps library methods. With an unknown library version, no lines are found, but the library must keep working. */
 export type Fields = Record<string, unknown>;
 export type Method = (this: Fields, ...given: unknown[]) => unknown;
-/** The path of a CommonJS module, and what to do with its exports. */
+/** A pattern for the path of a CommonJS module, and the function that patches its exports. */
 export type Driver = readonly [RegExp, (exports: Fields & { prototype: Fields }) => void];
 
 function wrap(owner: object, method: string, wrapper: (original: Method) => Method): void {

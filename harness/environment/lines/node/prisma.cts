@@ -9,7 +9,7 @@ type Method = import("./patch.cts").Method;
 type Origin = ReturnType<typeof originNow>;
 
 const RUNTIME = /prisma\/(client\/)?runtime\//;
-/** Enough for the frames of the hook and the caller. */
+/** How many stack frames to read to get past the hook's own frames to the caller. */
 const CALLER_DEPTH = 6;
 
 /** The origins of pending callbacks. An origin is removed if another line may have added a query to the batch. */

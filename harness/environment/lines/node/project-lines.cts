@@ -1,4 +1,4 @@
-/** Turns a place in running code into a line of the project's source. It reads a source map only when a line needs it. */
+/** Maps a stack frame to a line in the project's source. Source maps are read lazily. */
 const fs: typeof import("node:fs") = require("node:fs");
 const modules: typeof import("node:module") = require("node:module");
 const { fileURLToPath, pathToFileURL }: typeof import("node:url") = require("node:url");
@@ -27,7 +27,7 @@ const settings = JSON.parse(process.env["IDEMPROOF_LINES"] ?? '{"roots":[]}') as
   readonly sender: string;
   readonly roots: readonly string[];
 };
-/** The code that a compiler in this process has made, by its path. */
+/** The code of each project module after any in-process compilation, by path. */
 const compiled = new Map<string, string>();
 const inProject = remembered((name): string | undefined => {
   const path = pathOf(name);
@@ -62,7 +62,7 @@ function frameOf(site: NodeJS.CallSite): readonly Frame[] {
   const within = `${name}:${site.getEnclosingLineNumber()}:${site.getEnclosingColumnNumber()}`;
   const entry = mapOf(name)?.findEntry(line - 1, (site.getColumnNumber() ?? 1) - 1);
   if (entry === undefined) return hasMovedLines(name) ? [] : [{ file: own, line, within }];
-  // The helpers of a compiler have no entry of their own.
+  // Skip lines without a source map entry, such as helpers that the compiler generated.
   if (!("originalSource" in entry) || entry.generatedLine !== line - 1) return [];
   const file = inProject(entry.originalSource);
   return file === undefined ? [] : [{ file, line: entry.originalLine + 1, within }];

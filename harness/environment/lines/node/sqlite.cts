@@ -6,7 +6,7 @@ const { after, safely, wrap }: import("./patch.cts").Exports = require("./patch.
 type Fields = import("./patch.cts").Fields;
 type Method = import("./patch.cts").Method;
 
-/** The database and the SQL of a call. */
+/** Extracts the database object and the SQL text from a call of a driver method. */
 type Read = (self: Fields, given: readonly unknown[]) => readonly [Fields | undefined, unknown];
 
 /** Only this much of the values is kept. A request's key and marker appear near the start. */
@@ -18,7 +18,10 @@ const patched = new WeakSet<object>();
 let connections = 0;
 
 const ofDatabase: Read = (database, [sql]) => [database, sql];
-/** The statements of a transaction of better-sqlite3 do not pass `prepare`. */
+/**
+ * Falls back to the statement's own fields, because better-sqlite3 creates its transaction statements without
+ * `prepare`.
+ */
 const ofStatement: Read = (one) => prepared.get(one) ?? [one["database"] as Fields | undefined, one["source"]];
 
 const DRIVERS: readonly import("./patch.cts").Driver[] = [

@@ -11,7 +11,10 @@ const ROLE =
 const SERVER = /\$\{(postgres|mysql)(?=[.}])/g;
 const FILE = "${scratch}/app.db";
 
-/** `sources`: the variables that the code reads, with the values that the project has. The first database of each kind keeps its plain name. */
+/**
+ * `sources` lists the variables that the code reads, with the project's own values. The first database of each kind
+ * keeps its plain placeholder, such as `${postgres}`.
+ */
 export function withDatabasesApart<Variable extends Named>(
   variables: readonly Variable[],
   sources: readonly Named[],
@@ -49,7 +52,10 @@ function isWhole({ value }: Named): boolean {
   return /\$\{(postgres|mysql)(\.database)?\}/.test(value) || value.includes(FILE);
 }
 
-/** `ledger` for `LEDGER_DATABASE_URL`, and an empty text for `DATABASE_READ_URL`. */
+/**
+ * Returns the part of a variable name that identifies the database: `ledger` for `LEDGER_DATABASE_URL`, and "" for
+ * `DATABASE_READ_URL`.
+ */
 function subjectOf(name: string): string {
   const words = name.toUpperCase().split(/[\W_]+/);
   return words

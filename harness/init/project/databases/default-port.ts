@@ -1,6 +1,6 @@
 /**
- * Many services read the host of a store from a variable, and leave its port to the driver. The stores of a run are on
- * this machine, so such a service would reach the developer's own store on the usual port.
+ * Redirects a store's default port to the run's store. Many services read only the host from a variable, and use the
+ * driver's default port. The run's stores are on localhost, so such a service would reach the developer's own store.
  */
 import { namesIn } from "../../../core/placeholder.ts";
 import type { ProjectFiles } from "../../../detect/source/project-files.ts";
@@ -14,7 +14,7 @@ type PortChanges = Pick<Stack, "env" | "files">;
 
 /** The stack's variables and files, plus those that redirect default ports to the stores of the run. */
 export function portChanges(files: ProjectFiles, stack: Stack, variables: readonly Variable[]): PortChanges {
-  // A sample file may list an address that the code never reads.
+  // Count only variables that the code reads, because a sample env file may list unused addresses.
   const isRead = ({ name }: Variable) =>
     name.startsWith("PG") || !files.has("package.json") || files.sources.some(({ text }) => text.includes(name));
   const named = namesIn(JSON.stringify([variables.filter(isRead), stack.files, stack.command]));
@@ -34,7 +34,7 @@ export function withPortOfRun<Start extends PortChanges>(
   isNode: boolean,
 ): Start {
   const { env = {}, files = {} } = start;
-  // The usual drivers of PostgreSQL read this variable by themselves.
+  // Outside Node.js, set `PGPORT`, which the common PostgreSQL drivers read automatically.
   if (!isNode) return store === "postgres" ? { ...start, env: { ...env, PGPORT: "${postgres.port}" } } : start;
   const hook = `${store}-port.cjs`;
   if (hook in files) return start;

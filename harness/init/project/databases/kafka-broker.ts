@@ -1,4 +1,7 @@
-/** Idemproof has no Kafka of its own. So `init` proposes the commands that start one, with its data in `${scratch}`. */
+/**
+ * Proposes the commands that start a Kafka broker with its data in `${scratch}`, because Idemproof does not include
+ * Kafka.
+ */
 import type { ProjectFiles } from "../../../detect/source/project-files.ts";
 import { isInstalled } from "../stacks/stack.ts";
 

@@ -1,4 +1,7 @@
-/** Idemproof has no MongoDB of its own. So `init` proposes the command that starts one, with its data in `${scratch}`. */
+/**
+ * Proposes the command that starts a MongoDB server with its data in `${scratch}`, because Idemproof does not include
+ * MongoDB.
+ */
 import type { ProjectFiles } from "../../../detect/source/project-files.ts";
 import { isInstalled, sqlKindOf } from "../stacks/stack.ts";
 
@@ -28,7 +31,7 @@ export const MONGO = {
   name: "mongodb",
   port: PORT,
   url: `mongodb://127.0.0.1:${PORT}/app`,
-  /** The files that the server writes even if no service uses it. */
+  /** Matches the files that mongod writes even if no service uses it. */
   ownFiles: /\/mongodb\/(?!app\/)/,
   note: "the service uses MongoDB, so start.beside starts an empty one. Idemproof does not watch it: a run sees effects there only through `effects`",
 };
@@ -45,7 +48,10 @@ export function mongoServer(files: ProjectFiles): {
   };
 }
 
-/** A service that also has SQL may work without its MongoDB. */
+/**
+ * Whether to start MongoDB. A service that also uses SQL may work without it, so it gets MongoDB only if mongod is
+ * installed.
+ */
 export function needsMongo(libraries: string): boolean {
   const hasDriver = /mongo|\b(motor|beanie)\b/i.test(libraries);
   return hasDriver && (sqlKindOf(libraries) === null || isInstalled("mongod"));

@@ -1,19 +1,24 @@
-/** A shell command that lists numbered migrations in their order, including those that are added later. */
+/** Builds a shell command that lists numbered migration files in order, including files that are added later. */
 import { spawnSync } from "node:child_process";
 import { basename, dirname } from "node:path";
 import { hasOwnFolder, UNDO_NAME, versionOf } from "../../../environment/start/migration-files.ts";
 
-/** Undefined: no pattern gives today's `migrations` in their order. Their paths must need no quotes. */
+/**
+ * Returns undefined if no command lists the current `migrations` in the right order. Their paths must not need shell
+ * quoting.
+ */
 export function listingOf(migrations: readonly string[], directory: string): string | undefined {
   const [first] = migrations;
   if (first === undefined || (migrations.length === 1 && versionOf(first) === undefined)) return undefined;
   const pattern = hasOwnFolder(first) ? `${dirname(dirname(first))}/*/${basename(first)}` : `${dirname(first)}/*.sql`;
-  // `002_down_payments.sql` undoes something only in a project whose migrations have `up` in that place.
+  // Treat a name such as `002_down_payments.sql` as a down migration only if the first migration has `up` in the same
+  // position.
   const undo = /\d[._-]up[_-]/.test(first) ? `${UNDO_NAME}|[0-9][._-]down[_-]` : UNDO_NAME;
   const forward = `ls ${pattern.replace(/^\.\//, "")} | grep -Eiv '${undo}'`;
   const others = linesOf(forward, directory).filter((path) => /^[\w/.-]+$/.test(path) && !migrations.includes(path));
   const chosen = others.length === 0 ? forward : `${forward} | grep -Fxv -e ${others.join(" -e ")}`;
-  // Flyway applies V1__a before V1_1__b. For `sort -V`, a tilde comes before all other characters.
+  // Flyway applies V1__a before V1_1__b. To get that order, replace `__` with a tilde, which `sort -V` sorts before all
+  // other characters.
   const order = /^V[\d._]+__/.test(basename(first)) ? "sed 's/__/~/' | sort -V | sed 's/~/__/'" : "sort -V";
   const listing = `${chosen} | ${order}`;
   const listed = linesOf(listing, directory).filter((path) => migrations.includes(path));

@@ -4,7 +4,7 @@ import { type SqlKind, type Stack, sqlKindOf, urlWith } from "../stacks/stack.ts
 import { MONGO } from "./mongo-server.ts";
 
 export interface Drivers extends Pick<Stack, "libraries" | "urlOf"> {
-  /** The run has a MongoDB. */
+  /** True if the run starts a MongoDB server. */
   readonly hasMongo?: boolean;
 }
 
@@ -28,7 +28,7 @@ const USUAL_PORTS = [
 ] as const;
 const SQLITE_FILE = /\.(db|sqlite3?)(\?.*)?$/;
 
-/** The kind of SQL database that a value names. */
+/** Detects the kind of SQL database from a connection string or a file name. */
 export function kindIn(value: string): SqlKind | undefined {
   if (/^(jdbc:)?(postgres|postgis|psql|pgsql)[\w+]*:\/\/|\b(dbname|sslmode)=/i.test(value)) return "postgres";
   if (/^(jdbc:)?(mysql|mariadb)[\w+]*:\/\/|@tcp\(/i.test(value)) return "mysql";

@@ -85,7 +85,7 @@ export function withCopy(
   edited: readonly (readonly [SettingsFile, readonly string[]])[],
   more: readonly string[],
 ): Written | null {
-  // The scratch folder holds a copy already, with the database of the service.
+  // Make no second copy if the service already runs in a copy in the scratch folder, which also holds its database.
   if (String(start["command"]).includes("cd ${scratch}")) return null;
   const files = { ...mapIn(start, ["files"]) };
   const append = (name: string, lines: readonly string[], first = ""): void => {

@@ -7,7 +7,7 @@ import { assignmentsIn, ENV_FILE, SAMPLE } from "../../../target-file/text/env-t
 export interface Assignment {
   readonly name: string;
   readonly value: string;
-  /** Such as `.env`. */
+  /** The file that contains the assignment, such as `.env`. */
   readonly file: string;
   /** False for a sample file, which no application reads. */
   readonly mayBeLoaded: boolean;
@@ -35,7 +35,7 @@ export function envAssignments(files: ProjectFiles, named: readonly string[], co
     path.includes(mode) ||
     isNamed(path) ||
     files.find(isBuilt) !== undefined;
-  // python-dotenv and others also search the folders above.
+  // Include `.env` files in parent folders, because python-dotenv and similar loaders search there too.
   const above = ["../.env", "../../.env"].filter((path) => files.has(path) && files.find(/\.env\b|dotenv|decouple/));
   const found = files.paths.filter((path) => ENV_FILE.test(basename(path)) && isUsed(path));
   const rankOf = (path: string): number => 2 * Number(SAMPLE.test(path)) - Number(path.endsWith(".local"));

@@ -1,4 +1,4 @@
-/** Which values of an env file `init` may copy, and what it writes instead of the others. */
+/** Decides which values of an env file are safe for `init` to copy, and generates replacements for the others. */
 
 import { TEST_SECRET } from "../../../detect/test-values.ts";
 import { MODE_VARIABLE } from "../../../target-file/text/env-text.ts";
@@ -17,7 +17,7 @@ const SETTING_WORD =
 const BOOLEAN = /^(true|false|yes|no|on|off|0|1)$/i;
 /** Allows ten digits, enough for a month in milliseconds. A longer number counts as a card or account number. */
 const NUMBER = /^-?\d{1,10}(\.\d{1,6})?$/;
-/** Such as `info`, `Berlin`, `HS256`, and `15m`. */
+/** Matches a plain word or a short code, such as `info`, `Berlin`, `HS256`, or `15m`. */
 const WORD = /^([A-Z]?[a-z]+|[A-Z]+|([a-z]{1,3}|[A-Z]{1,3})\d{1,3}|\d{1,4}[A-Za-z]{0,3})$/;
 const CHARACTERS_MAX = 16;
 /**
@@ -32,7 +32,7 @@ const OF_A_ROUTE =
 /** Matches folders that a service only reads. A run might write files into any other path of the project. */
 const OF_SOURCES = /(^|_)(MIGRATION|SEED|SEEDER|FIXTURE|TEMPLATE|VIEW|LOCALE)S?(_(DIR|DIRECTORY|FOLDER|PATH))?$/;
 const OWN_FOLDER = /^\.(\/[a-z]{1,16}([-_][a-z]{1,16})?){1,5}\/?$/;
-/** Such as `gpt-4.1-mini`. */
+/** Matches the name of an AI model, such as `gpt-4.1-mini`. */
 const MODEL_NAME = /^[a-z]{1,12}\d?([-.:/]([a-z]{1,12}|[a-z]?\d{1,8}[a-z]?)){1,6}$/;
 
 /** Converts a name to UPPER_SNAKE_CASE, which the other functions here expect. */
@@ -40,7 +40,7 @@ export function upperName(name: string): string {
   return name.replaceAll(/(?<=[a-z])(?=[A-Z])|\W/g, "_").toUpperCase();
 }
 
-/** `TEST_SECRET`, or a longer form of it for a service that demands one. */
+/** Returns `TEST_SECRET`, padded to `characters` for a service that requires a longer secret. */
 export function testSecretOf(characters: number): string {
   return TEST_SECRET.padEnd(characters, "0123456789");
 }

@@ -1,4 +1,6 @@
-/** Small files that a service loads before its own code, if no variable can change an address in that code. */
+/**
+ * Scripts that are preloaded into a service to redirect hard-coded addresses, which no environment variable can change.
+ */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ProjectFiles } from "../../../detect/source/project-files.ts";
@@ -43,7 +45,7 @@ prototype.connect = function (...all) {
 `;
 }
 
-/** Python loads this file by itself, if `PYTHONPATH` has its folder. */
+/** Python imports `sitecustomize.py` automatically if its folder is on `PYTHONPATH`. */
 export const PYTHON_REDIS_FILES = { "sitecustomize.py": textOf("fixed_redis.py") };
 
 function textOf(file: string): string {

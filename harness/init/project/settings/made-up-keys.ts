@@ -3,10 +3,13 @@ import { createPublicKey, generateKeyPairSync, type KeyPairKeyObjectResult } fro
 import { orElse } from "../../../core/or-else.ts";
 
 const HEAD = /-----BEGIN (?:(RSA|EC) )?(PRIVATE|PUBLIC) KEY-----/;
-/** One pair for each type, so that a public key in one variable fits the private key in another. */
+/** Caches one key pair per type, so that a public key in one variable matches the private key in another. */
 const pairs = new Map<string, KeyPairKeyObjectResult>();
 
-/** Returns undefined unless the value is a PEM key, or one in Base64. A sample may have only its first line. */
+/**
+ * Returns undefined unless `value` is a PEM key, plain or Base64-encoded. The BEGIN line is enough, because a sample
+ * file may have nothing more.
+ */
 export function madeUpKey(value: string): string | undefined {
   const isEncoded = !HEAD.test(value);
   const pem = (isEncoded ? Buffer.from(value, "base64").toString() : value).replaceAll("\\n", "\n");

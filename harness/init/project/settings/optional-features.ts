@@ -1,6 +1,6 @@
 /**
- * A feature that only works if its address is set is off by default. A mock would switch it on, and the run would test
- * calls that the team's service may never make.
+ * Finds variables that enable optional features, so that `init` leaves them unset. Setting one to a mock's address
+ * would enable the feature, and the run would test calls that the real service may never make.
  */
 
 import type { ProjectFiles } from "../../../detect/source/project-files.ts";
@@ -24,7 +24,7 @@ const OWN_SECRET =
   /JWT|SESSION|COOKIE|CRYPT|SIGN|SALT|ADMIN|PASS|^([A-Z]+_)?((APP|SERVER|AUTH|TOKEN)_)?(SECRET(_KEY)?|API_KEY)$|TOKEN_\w*(KEY|SECRET)$/;
 const ADDRESS_NAME = /(UR[LI]|ENDPOINT|HOST(NAME)?|SERVERS?|BASE|DSN)$/i;
 
-/** The addresses among `variables` that have no value in the project, and that its code can do without. */
+/** Returns the address variables that have no value in the project, and that its code does not require. */
 export function optionalAddresses(
   variables: readonly Variable[],
   reads: readonly Read[],
@@ -42,7 +42,10 @@ export function optionalAddresses(
   });
 }
 
-/** Mocks for the addresses whose default or sample is empty. `variablesFor` has left them out of `known`. */
+/**
+ * Proposes mocks for address variables that are empty by default or in a sample file. They are missing from `known`,
+ * because `variablesFor` skips them.
+ */
 export function emptyAddresses(known: readonly Variable[], reads: readonly Read[], assignments: readonly Assignment[]) {
   const filled = [...known, ...reads.filter(({ fallback }) => fallback), ...assignments.filter(({ value }) => value)];
   const empty = [...reads, ...assignments].filter(

@@ -33,7 +33,7 @@ export function withEmptyOutsideKeys(
   });
 }
 
-/** Such as `openai` for `OPENAI_API_KEY`. */
+/** Returns the third party that a variable belongs to, such as `openai` for `OPENAI_API_KEY`. */
 export function partyOf(name: string): string {
   return upperName(name).replace(/_.*/, "").toLowerCase();
 }

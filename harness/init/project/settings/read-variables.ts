@@ -1,4 +1,4 @@
-/** The variables of the environment that a project's code reads. */
+/** Finds the environment variables that a project's code reads. */
 import { parse } from "node:path";
 import type { ProjectFiles, SourceFile } from "../../../detect/source/project-files.ts";
 import { viperReads } from "../stacks/viper.ts";
@@ -16,7 +16,7 @@ const READS = [
   `\\benv\\.${NAME}\\b(\\s*(?:\\?\\?|\\|\\|)\\s*(?:["'\`]([^"'\`\\n]*))?)?`,
   `(?:env\\w*(?:\\.\\w+)?|config\\w*(?:\\.get\\w*)?|viper\\.\\w+)(?:<\\w+>)?[[(]\\s*["']${NAME}["']${FALLBACK}`,
 ].map((source) => new RegExp(source, "gi"));
-/** Tags of Go structs, and schemas of the environment in zod, Joi, and envalid. */
+/** Matches variables that are declared in Go struct tags, or in a zod, Joi, or envalid schema. */
 const DECLARED = [
   new RegExp(`(?:env|envconfig|mapstructure):"${NAME}[^"]*"(.*[dD]efault:"([^"]*))?`, "g"),
   new RegExp(
@@ -84,7 +84,7 @@ function throughHelper(text: string): readonly Read[] {
     .map(([, name = ""]) => ({ name, fallback: undefined }));
 }
 
-/** The fields of pydantic's `BaseSettings`. */
+/** Finds the variables that a pydantic `BaseSettings` class reads, one for each field. */
 function settingsIn({ text }: SourceFile): readonly Read[] {
   return [...text.matchAll(/^class \w+\(.*BaseSettings.*\n((?:(?: .*)?\n)*)/gm)].flatMap(([, body = ""]) => {
     const [, prefix = ""] = /env_prefix\s*=\s*["'](\w+)/.exec(body) ?? [];

@@ -6,7 +6,10 @@ import { envAssignments } from "./env-files.ts";
 import { isHarmless, madeUpValue } from "./env-values.ts";
 import { variablesFor } from "./variables.ts";
 
-/** By the end of the name. A switch is off, so that it starts no optional feature. */
+/**
+ * Typical values, chosen by the suffix of the variable's name. Feature flags are set to false, so that no optional
+ * feature starts.
+ */
 const TYPICAL = [
   [/(TTL|TIMEOUT|_MS|SECONDS|MINUTES|HOURS|DAYS|_MAX|LIMIT|SIZE|_IN|INTERVAL|DELAY)$/, "3600"],
   [/(ROUNDS|RETRIES|ATTEMPTS|_COUNT|THREADS|WORKERS)$/, "4"],
@@ -15,7 +18,7 @@ const TYPICAL = [
   [/(EMAIL|MAIL_(FROM|SENDER))$/, "idemproof@example.com"],
 ] as const;
 
-/** `ofType`: a value of the type that the code declares for the variable. */
+/** `ofType` is a fallback value that fits the type that the code declares for the variable. */
 export function requiredValue(name: string, files: ProjectFiles, drivers: Drivers, ofType?: string): string {
   if (/(^|_)(DB|DATABASE|SQLITE)_(FILE|PATH)$/.test(name)) return "${scratch}/app.db";
   const [usual] = variablesFor([{ name, fallback: undefined }], [], drivers, false);

@@ -81,7 +81,7 @@ function edit(file: SettingsFile, setting: Setting, value: string): string {
   const old = quote === "" ? (isInList ? "[[:alnum:]]+" : ".*") : `${quote}[^${quote}]*${quote}`;
   const isBare = /^\$\{(\w+\.)?port\}$/.test(value) || /\.(ini|cfg|conf|properties)\b/.test(file.path);
   const around = quote || (isBare ? "" : '"');
-  // YAML needs a space after the colon of a key without a value.
+  // If the key had no value, add the space that YAML requires after the colon.
   const space = quote === "" && setting.value === "" ? " " : "";
   const key = `${WORD_START}(${literal(setting.key)}["']?${SPACES}[:=]${SPACES})`;
   return `${linesOf(file, setting)}s~${key}${old}~\\1\\2${space}${around}${value}${around}~`;

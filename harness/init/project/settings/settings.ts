@@ -1,15 +1,17 @@
-/** The lines of a project that give a key a value: in YAML, JSON, TOML, and INI files, and in JavaScript and Python. */
+/**
+ * Parses the key-value settings in a project's YAML, JSON, TOML, and INI files, and in its JavaScript and Python code.
+ */
 import { isAside, type ProjectFiles } from "../../../detect/source/project-files.ts";
 
 export interface Setting {
   readonly key: string;
-  /** The keys of the sections around it, the outermost first. */
+  /** The keys of the enclosing sections, outermost first. */
   readonly parents: readonly string[];
   /** Undefined if code computes the value. */
   readonly value: string | undefined;
   /** The quote character around the value, or an empty string. */
   readonly quote: string;
-  /** Indexes of lines. `section`: the line that opens its section, or -1. */
+  /** `line` is the index of the setting's line. `section` is the index of the line that opens its section, or -1. */
   readonly line: number;
   readonly section: number;
 }
@@ -25,7 +27,10 @@ export const SAMPLE_MARK = /[._-](example|sample|template|dist)\b/;
 
 const CONFIG = /^[\w./-]+\.(ya?ml|json|toml|ini|cfg|conf|properties)$/;
 const CODE = /^[\w./-]+\.([cm]?[jt]s|py)$/;
-/** Tools read these, and the service does not. Spring Boot prefers variables to its resources. */
+/**
+ * Matches config files to skip, because only tools read them. Spring Boot resources are skipped too, because
+ * environment variables override them.
+ */
 const OF_A_TOOL =
   /compose|package|lock|tsconfig|pyproject|openapi|swagger|postman|target\.ya?ml|resources\/|k8s|kube|helm|deploy|prometheus|grafana|sqlc/i;
 const IN_CONFIG = /^\s*["']?([\w.-]+)["']?\s*[:=]\s*(?:(["'])(.*?)\2|(.*?),?\s*(?:\s#.*)?$)/g;
@@ -55,7 +60,7 @@ function settingsFile(path: string, text: string, isCode: boolean): SettingsFile
     const around = open.filter((parent) => parent.depth < depth);
     const pairs = heading === undefined ? [...one.matchAll(isCode ? IN_CODE : IN_CONFIG)] : [];
     open = [...around, { line, depth, key: heading ?? pairs[0]?.[1] ?? "" }];
-    // A call or an object may have all its keys in one line.
+    // A call or an object with all its keys on one line counts as a separate section.
     const isInline = isCode && pairs.length > 1 && /[({].*[:=].*,/.test(one);
     return pairs.map(([, key = "", quote = "", quoted, bare]) => ({
       key,

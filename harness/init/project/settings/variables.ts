@@ -16,7 +16,7 @@ export interface Variable {
   readonly name: string;
   readonly value: string;
   readonly why?: string;
-  /** The env file whose value must not be used. */
+  /** The env file whose value this variable overrides, because the service must not use that value. */
   readonly replaces?: string;
   /** The value is copied from an env file. */
   readonly isCopied?: boolean;
@@ -26,7 +26,7 @@ export interface Variable {
   readonly keepsCallsOff?: boolean;
 }
 
-/** Base64 after the prefix, as Standard Webhooks demand. */
+/** The part after `whsec_` is Base64, as the Standard Webhooks specification requires. */
 export const WEBHOOK_SECRET = "whsec_aWRlbXByb29mLXRlc3Qtc2VjcmV0";
 
 const OF_THE_MACHINE = /^(NODE_|NPM_|PYTHON|CI$|HOME$|PATH$|USER$|PWD$|TZ$|DJANGO_SETTINGS|FLASK_APP$)|_PROXY$/;
@@ -51,7 +51,7 @@ const SHOWN =
  * feature.
  */
 const NEEDS_SECRET = /(SECRET|PASSWORD|_PASS|PHRASE|TOKEN|(^|_|API)KEY(_ID|_BASE)?|SALT|_SID)S?$/;
-/** The key for another service, unless it is an `OWN_KEY`. */
+/** Matches the name of an API key for calling another service. Names that also match `OWN_KEY` do not count. */
 const CALLING_KEY = /_(API_?KEY|(API|AUTH|BOT|ACCESS)_TOKEN|ACCOUNT_SID|ACCESS_KEY(_ID)?)$/;
 const ADDRESS =
   /:\/\/|\b(host|server|data source)=|^(localhost|[\w-]+(\.[\w-]+)+):\d+|^\d+(\.\d+){3}$|^([\w-]+\.){2,}(com|net|org|io|cloud|tech|internal)$/i;
@@ -67,7 +67,7 @@ interface Known {
   readonly value: string;
 }
 
-/** `loadsEnvFiles`: the service reads the plain values of its env files by itself. */
+/** `loadsEnvFiles` is true if the service loads its own env files, so their harmless values need not be copied. */
 export function variablesFor(
   reads: readonly Read[],
   assignments: readonly Assignment[],
@@ -110,7 +110,7 @@ export function variablesFor(
     const isNeeded = /^((https?|smtps?):|whsec_)/.test(value) || (OWN_KEY.test(upper.name) && value !== "");
     if (store === undefined && !isInherited && isOptional && !isNeeded && !ofMail.includes(known)) return [];
     if (store === undefined && safe === TEST_SECRET && switchesCallsOn(upper)) return [];
-    // A sample file is public, so its plain texts need no replacement.
+    // Copy plain text from a sample env file unchanged, because that file is public.
     const sample = assignments.find((one) => one.name === name && one.value === value && SAMPLE.test(one.file));
     if (safe === ANY_TEXT && sample && PLAIN_TEXT.test(value)) return { name, value, why: `from ${sample.file}` };
     const replaces = assigned?.mayBeLoaded && assigned.value !== "" ? assigned.file : undefined;
@@ -118,7 +118,7 @@ export function variablesFor(
       ? "no server has this name: write one for tests, if the service calls it"
       : assigned?.value && `not copied from ${assigned.file}`;
     if (safe === ANY_TEXT && !texts.includes(value)) texts.push(value);
-    // Values that differ, such as the names of two tables, must still differ.
+    // Number the replacements, so that different values stay different, such as the names of two tables.
     const suffix = safe === ANY_TEXT && texts.indexOf(value) > 0 ? texts.indexOf(value) + 1 : "";
     return {
       name,
@@ -132,7 +132,10 @@ export function variablesFor(
   return withDatabasesApart(variables, used);
 }
 
-/** An address that a service shows or compares, such as an origin, and does not call. */
+/**
+ * Whether the variable holds an address that the service only displays or compares, such as a CORS origin, and never
+ * calls.
+ */
 export function isShownAddress(name: string): boolean {
   return SHOWN.test(name) && !name.includes("ISSUER");
 }
@@ -243,7 +246,7 @@ function addressValue(name: string, value: string): string {
 function plainVariable({ name, read, assigned }: Known, loadsEnvFiles: boolean): readonly Variable[] {
   if (assigned === undefined || !isHarmless(upperName(name), assigned.value)) return [];
   const isLoaded = assigned.mayBeLoaded && loadsEnvFiles;
-  // A default such as `None` selects no mode.
+  // For a variable that selects a mode, a default such as `None` does not count as a default.
   const lacksMode = MODE_VARIABLE.test(name) && read?.fallback === "";
   const hasDefault = read?.fallback !== undefined && !lacksMode && !assigned.mayBeLoaded;
   return isLoaded || hasDefault ? [] : [{ name, value: assigned.value, why: `from ${assigned.file}`, isCopied: true }];

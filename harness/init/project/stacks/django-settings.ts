@@ -5,7 +5,7 @@ import type { SqlKind } from "./stack.ts";
 const ENGINES = { postgres: "postgresql", mysql: "mysql", sqlite: "sqlite3" };
 const PARTS = { NAME: "database", USER: "user", PASSWORD: "password", HOST: "host", PORT: "port" };
 
-/** A module that loads the project's own `settings`, and changes them for a run. */
+/** Generates a Python module that imports the project's `settings`, and overrides them for a run. */
 export function djangoSettings(files: ProjectFiles, settings: string, kind: SqlKind): string {
   const isSameEngine = files.find(new RegExp(`backends\\.(${kind}|postgis)`)) && !files.find(/backends\.sqlite3/);
   // Drops `OPTIONS` if they belong to another engine or require TLS.
@@ -31,7 +31,7 @@ export function djangoSettings(files: ProjectFiles, settings: string, kind: SqlK
   ].join("\n");
 }
 
-/** The same module with PostgreSQL in place of SQLite. Any other text stays as it is. */
+/** Switches a module from `djangoSettings` from SQLite to PostgreSQL. Returns any other text unchanged. */
 export function onPostgres(settings: string): string {
   const changes = [`ENGINE="django.db.backends.${ENGINES.postgres}"`, ...addressOf("postgres"), "OPTIONS={}"];
   return settings.replace(/(?<=\.update\().*scratch\}\/app\.db"/, () => changes.join(", "));

@@ -1,4 +1,7 @@
-/** What a Flask application needs before it serves requests. Its tests often do this in a fixture. */
+/**
+ * Proposes the configuration and the tables that a Flask application needs before it serves requests. Its tests often
+ * set these up in a fixture.
+ */
 
 import { dirname } from "node:path";
 import { shellWord } from "../../../core/shell-word.ts";
@@ -8,10 +11,10 @@ import { installedPackages } from "./python-environment.ts";
 /** Matches code that reads the name of its configuration from a variable without a default. */
 const CONFIG_VARIABLE =
   /(?:getenv\(|environ\.get\(|environ\[)["']((?:FLASK|APP|APPLICATION)_(?:CONFIG\w*|SETTINGS|ENV))["'][)\]](?! or )/;
-/** Flask has had the option `--app` since 2.2. */
+/** Matches Flask versions before 2.2, which lack the `--app` option. */
 const OLD_FLASK = /^flask(-|==)([01]\.|2\.[01]\b)/im;
 
-/** `application`: such as `shop.app:create_app`. */
+/** `application` is an import path, such as `shop.app:create_app`. */
 export function flaskCommand(
   files: ProjectFiles,
   application: string,
@@ -24,8 +27,8 @@ export function flaskCommand(
 }
 
 /**
- * Creates the tables of Flask-SQLAlchemy, with Flask-Migrate if the project has such migrations. Both need the context of
- * the application. `wsgi`: such as `shop.app:create_app()`.
+ * Returns a command that creates the Flask-SQLAlchemy tables, using Flask-Migrate if the project has its migrations.
+ * Both need an application context. `wsgi` names the application, such as `shop.app:create_app()`.
  */
 export function flaskMigration(files: ProjectFiles, wsgi: string): string | undefined {
   if (!files.find(/\bflask_sqlalchemy\b/)) return undefined;
@@ -45,7 +48,10 @@ export function flaskMigration(files: ProjectFiles, wsgi: string): string | unde
   return `python3 -c ${shellWord(steps.join("; "))}`;
 }
 
-/** The variable holds either the key of a table of configurations, or the import path of a class. */
+/**
+ * Sets the variable that selects the development configuration. Its value is either a key in a dictionary of
+ * configurations, or the import path of a class.
+ */
 function developmentConfigIn(files: ProjectFiles): Record<string, string> {
   const name = files.find(CONFIG_VARIABLE)?.match[1];
   const key = files.find(/["'](development|dev)["']\s*:|\b(development|dev)\s*=\s*Dev/)?.match;

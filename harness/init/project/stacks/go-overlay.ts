@@ -16,7 +16,10 @@ export interface GoEdit {
 
 const OVERLAY = / && echo '\{"Replace":(\{.*?\})\}' > \.idemproof\/overlay\.json/;
 const ADDRESS = 'run_.Getenv("RUN_DATABASE")';
-/** The calls that take the address of a database, their parameters, and their results. */
+/**
+ * The Go functions that take a database address. Each entry has the function names, their parameters, and their return
+ * types.
+ */
 const OPENERS = [
   [["sql.Open"], "first, _ string", "(*sql.DB, error)"],
   [["sqlx.Open", "sqlx.Connect"], "first, _ string", "(*sqlx.DB, error)"],

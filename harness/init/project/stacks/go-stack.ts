@@ -35,7 +35,7 @@ export function goStack(files: ProjectFiles): Stack | null {
     ({ text }) => /^package main\b/m.test(text) && /^func main\(/m.test(text) && !/go:build ignore/.test(text),
   );
   const programOf = (path: string): string => {
-    // Several programs in one folder compile only file by file.
+    // If a folder has several `main` functions, build the single file, because the folder would not compile.
     if (mains.some((one) => one.path !== path && dirname(one.path) === dirname(path))) return `./${path}`;
     return dirname(path) === "." ? "." : `./${dirname(path)}`;
   };
@@ -52,7 +52,7 @@ export function goStack(files: ProjectFiles): Stack | null {
     (one) => !isAside(one) && mains.some((main) => programOf(main.path) === one && signsOf(main) > 0),
   );
   if (!files.has("go.mod") || server === undefined) return null;
-  // go.mod may call a module indirect although the code imports it.
+  // Also list the imports in the code, because go.mod may mark a module as indirect although the code imports it.
   const libraries = [...new Set(code.flatMap(({ text }) => text.match(/(?<=")\w+\.\w+\/[\w./-]+(?="$)/gm) ?? []))]
     .concat(files.text("go.mod").replaceAll(/^.*\/\/ indirect$/gm, ""))
     .join("\n");
@@ -134,7 +134,7 @@ function replacementsIn(
     [database, "DATABASE_URL", addressLike(database?.match[1] ?? "")],
   ] as const;
   return all.flatMap(([found, name, value]) => {
-    // The pattern holds no password, and matches no other text.
+    // Build a `sed` pattern that matches only this address, and does not contain its password.
     const text = `"${/^[\w:]+@/.test(found?.match[1] ?? "") ? '[^"]*@tcp(' : (found?.match[1]?.replace(/(:\/\/|=).*/, "$1") ?? "")}[^"]*"`;
     return found && value && /^[\w/.-]+\.go$/.test(found.path) ? { path: found.path, text, name, value } : [];
   });

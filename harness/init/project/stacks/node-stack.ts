@@ -22,7 +22,10 @@ const MANAGERS = [
   ["package-lock.json", "npm ci"],
 ] as const;
 const START_SCRIPTS = ["start:prod", "start", "serve", "dev"];
-/** A command that only runs a file. It names no env file, whose values `start.env` would have to replace. */
+/**
+ * Matches a command that only runs a file. Excludes commands that name an env file, because `start.env` would have to
+ * override its values.
+ */
 const RUNS_FILE = /^(?!.*env)(node|[./]*node_modules\/\.bin\/\S+) /;
 const MIGRATES = /migrat|db[ :]push/;
 const MIGRATION_SCRIPT = /^(\w+:)?(migrat(e|ions?)([:-](deploy|run|up|latest))?|run-migrations|db:(push|setup|init))$/;
@@ -41,7 +44,10 @@ const FRONT_END =
 /** Matches a command such as `strapi start`, which runs the output of `strapi build`. */
 const STARTS_BUILD = /^(\S+) start\b/;
 
-/** `isLastResort`: no other service was found. A script `start` is then enough, because a package may hold the server. */
+/**
+ * `isLastResort` is true if no other service was found. A `start` script is then enough, because the server may be
+ * inside a dependency.
+ */
 export function nodeStack(files: ProjectFiles, isLastResort = false): Stack | null {
   const manifest = parseJson(files.text("package.json"));
   const { scripts: listed, main, type, dependencies, devDependencies, workspaces } = isMap(manifest) ? manifest : {};
@@ -74,7 +80,7 @@ export function nodeStack(files: ProjectFiles, isLastResort = false): Stack | nu
     stepsOf("build").some((step) => step.startsWith(`${program} build`));
   const before = [...(needsBuild ? stepsOf("build") : []), ...steps.slice(0, -1)];
   const others = before.filter((step) => !MIGRATES.test(step) && !/seed|prisma generate/.test(step));
-  // `install` runs outside the sandbox, so it gets only the build.
+  // Put only build steps into `install`, because it runs outside the sandbox.
   const builds = others.filter((step) => isBuildStep(step) || stepsOf("build").includes(step));
   const prisma = usesPrisma(files, scripts) ? files.sources.filter(({ path }) => path.endsWith(".prisma")) : [];
   const migration =
@@ -129,7 +135,7 @@ export function nodeStack(files: ProjectFiles, isLastResort = false): Stack | nu
   };
 }
 
-/** A folder without a package.json gets its packages from the one above. */
+/** The dependencies in the parent folder's package.json, for a folder that has no package.json. */
 function packagesAbove(files: ProjectFiles): readonly string[] {
   const manifest = parseJson(files.text("../package.json"));
   return isMap(manifest) && isMap(manifest["dependencies"]) ? Object.keys(manifest["dependencies"]) : [];
@@ -170,7 +176,7 @@ function scriptSteps(files: ProjectFiles, scripts: Scripts, packages: readonly s
     const [, other = ""] = /^\s*(?:npm run|pnpm(?: run)?|yarn(?: run)?) ([\w:-]+)\s*$/.exec(step) ?? [];
     return other in others ? scriptSteps(files, others, packages, other) : localStep(files, packages, step);
   });
-  // The target file must not hold a secret of the script.
+  // Keep `npm run` if the script contains a secret, so that the secret is not copied into the target file.
   if (steps.some((step) => withoutSecrets(step) !== step)) return [`npm run ${name}`];
   return [...scriptSteps(files, others, packages, `pre${name}`), ...steps];
 }

@@ -1,4 +1,4 @@
-/** The scripts of package.json that a command runs, for the plan of `init`. */
+/** Finds the package.json scripts that a command runs, so that `init` can show them in its plan. */
 import { isMap, parseJson } from "../../../core/json.ts";
 import type { ProjectFiles } from "../../../detect/source/project-files.ts";
 import { isHarmless, namesSecret, upperName } from "../settings/env-values.ts";
@@ -59,7 +59,7 @@ export function onlyPrints(script: string): boolean {
   return steps.every((step) => /^\s*(echo\b[^|&<>`$]*|exit \d+)?\s*$/.test(step));
 }
 
-/** The name of a script that `install` runs, and that may do more than build. */
+/** Returns the name of a package script that `install` runs and that may do more than build, if there is one. */
 export function riskyScriptIn(files: ProjectFiles, install: string): string | undefined {
   const isInstalled = [".", workspaceOf(files) ?? "."].some((folder) => files.has(`${folder}/node_modules`));
   const runs = isInstalled ? install.replace(/test -d node_modules \|\| [^&]*/, "") : install;
@@ -93,7 +93,7 @@ export function withoutSecrets(script: string): string {
     .replaceAll(/(?=[\w+=-]*\d)(?=[\w+=-]*[a-z])[\w+=-]{24,}|\b[sr]k_(live|test)_\w+/gi, HIDDEN);
 }
 
-/** `start`: the variable or the option before the value. */
+/** `start` is the text before the value: a variable name such as `TOKEN=`, or an option such as `--password`. */
 function isSecret(start: string, value: string): boolean {
   const name = upperName(start.replace(/^-+/, "").replace(/\W+$/, ""));
   if (value.startsWith("$") || isHarmless(name, value)) return false;

@@ -1,4 +1,4 @@
-/** How the packages of a Python project are installed, and where its programs are. */
+/** Finds how to install a Python project's packages, and where their executables are. */
 import type { ProjectFiles } from "../../../detect/source/project-files.ts";
 import { chained, isInstalled } from "./stack.ts";
 
@@ -17,13 +17,16 @@ const OF_PIP = /^(pip|setuptools|wheel|pkg_resources|_distutils_hack)$/;
  */
 const LISTED = `python3 -c 'import tomllib; print(*tomllib.load(open("pyproject.toml", "rb"))["project"]["dependencies"], sep="\\n")'`;
 
-/** The command with the program of this environment. A shell, or a program with another path, stays as it is. */
+/**
+ * Prefixes the command with `bin`, so that it runs in the virtual environment. Shells and programs with another path
+ * get no prefix.
+ */
 export function inEnvironment(bin: string, command: string): string {
   const bare = command.replace(/^((uv|poetry|pipenv) run |\S*venv\/bin\/)/, "");
   return /^(\S*\/|(ba)?sh )/.test(bare) ? bare : `${bin}${bare}`;
 }
 
-/** The names of the packages in the project's own environment. */
+/** The names of the packages in the project's virtual environment, one per line. */
 export function installedPackages(files: ProjectFiles): string {
   return OWN.flatMap((one) => packagesIn(files, one)).join("\n");
 }
@@ -51,7 +54,10 @@ function filledEnvironment(files: ProjectFiles, requirements: string | undefined
   });
 }
 
-/** An environment that has the packages is used as it is. `extra`: a package that the commands need and the project does not list. */
+/**
+ * Reuses an existing virtual environment if it has the packages. `extra` is a package that the start commands need, but
+ * that the project does not list.
+ */
 export function environmentOf(files: ProjectFiles, requirements: string | undefined, extra: string): PythonEnvironment {
   const folder = filledEnvironment(files, requirements);
   if (folder === undefined && process.env["VIRTUAL_ENV"]) return { bin: "" };

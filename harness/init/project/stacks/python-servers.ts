@@ -1,9 +1,9 @@
-/** The command with which a Python project runs in production, from its Procfile or its Dockerfile. */
+/** Finds a Python project's production start command in its Procfile or Dockerfile. */
 import { join } from "node:path";
 import type { ProjectFiles } from "../../../detect/source/project-files.ts";
 import { deployedCommands } from "../documented-commands.ts";
 
-/** How each server is told to listen on the port of a replica. */
+/** For each server, the option that makes it listen on the replica's port. */
 const ADDRESSES = new Map([
   ["gunicorn", "--bind 127.0.0.1:${port}"],
   ["hypercorn", "--bind 127.0.0.1:${port}"],
@@ -19,7 +19,7 @@ const ADDRESSES = new Map([
 const KEPT_OPTION =
   / (?:(?:-[wkc] ?|--(?:workers|threads|worker-class|worker-connections|config|timeout|keep-alive|loop|http|interface|chdir|app-dir|pythonpath)[ =])[\w.][\w./:-]*|--(?:preload|factory|call|no-access-log))(?= |$)/g;
 const SETS_CONCURRENCY = / (-[kc]|--(threads|worker-class|config)|(-w ?|--workers[ =])(?!1\b)\d)/;
-/** Without threads, gunicorn serves one request at a time, so no duplicates would overlap. */
+/** Without this option, gunicorn serves one request at a time, so duplicate requests would never overlap. */
 const THREADS = "--threads 20";
 const APPLICATION = /^([a-z_][\w.]*)(:[a-z_][\w.]*(\(\))?)?$/i;
 
@@ -57,7 +57,7 @@ function onThisMachine(step: string, files: ProjectFiles, libraries: string, roo
   if (application === undefined) return undefined;
   const isSerial = program === "gunicorn" && !SETS_CONCURRENCY.test(options) && !files.has("gunicorn.conf.py");
   const all = `${ADDRESSES.get(program)}${options}${isSerial ? ` ${THREADS}` : ""}`;
-  // Waitress reads no option after the application.
+  // Put the options first for Waitress, which ignores options after the application.
   return program === "waitress-serve" ? `${program} ${all} ${application}` : `${program} ${quoted(application)} ${all}`;
 }
 

@@ -14,7 +14,10 @@ import { gunicornCommand, productionCommand } from "./python-servers.ts";
 import { type SqlKind, type Stack, sqlKindOf, urlWith } from "./stack.ts";
 
 const REQUIREMENTS = /^requirements(\.txt|[/_-](base|prod\w*|dev\w*|local)\.txt)$/;
-/** SQLAlchemy takes its driver from the scheme, and refuses `postgres://`. */
+/**
+ * The SQLAlchemy dialect and drivers for each database. SQLAlchemy picks the driver from the URL scheme, and rejects
+ * `postgres://`.
+ */
 const SCHEMES = {
   postgres: ["postgresql", ["asyncpg", "psycopg2", "psycopg", "pg8000"]],
   mysql: ["mysql", ["aiomysql", "asyncmy", "pymysql"]],
@@ -23,9 +26,9 @@ const SCHEMES = {
 const MADE = /^([ \t]*)(\w+)(?::[^=\n]+)?\s*=\s*(?:\w+\.)?(FastAPI|Starlette|Flask)\(/m;
 
 type Server = Pick<Stack, "title" | "command" | "migrate" | "seed" | "env" | "files"> & {
-  /** The folder from which its modules are imported. */
+  /** The folder from which the application's modules are imported. */
   readonly root: string;
-  /** The application for gunicorn, if `command` starts a development server. */
+  /** The WSGI application to pass to gunicorn. Set if `command` starts a development server. */
   readonly wsgi?: string;
 };
 
@@ -137,7 +140,7 @@ function moduleOf({ path }: SourceFile, root: string): string {
     .replaceAll("/", ".");
 }
 
-/** The folder above a file in which most of its imports are found. */
+/** Finds a file's import root: the parent folder in which most of its imports resolve. */
 function rootOf(files: ProjectFiles, { path, text }: SourceFile): string {
   const imported = [...text.matchAll(/^(?:from|import) (\w+)/gm)].map(([, name]) => `${name}`);
   const folders = path.split("/").map((_, index, all) => all.slice(0, index).join("/") || ".");
@@ -175,7 +178,7 @@ function applicationOf(files: ProjectFiles): Server | null {
   };
 }
 
-/** A server without a framework that `init` knows. */
+/** Finds a script that starts a server without any framework that `init` recognises. */
 function scriptOf(files: ProjectFiles): Server | null {
   const found = files.find(/\.serve_forever\(|\b(uvicorn\.run|web\.run_app)\(/);
   return found && !isAside(found.path) ? { title: "Python", command: `python3 ${found.path}`, root: "." } : null;
@@ -217,7 +220,8 @@ function alchemyUrl(files: ProjectFiles, libraries: string, kind: SqlKind): stri
   const driver = installed.find((one) => /^(async|aio)/.test(one) === isAsync) ?? installed[0];
   const scheme = driver === undefined ? dialect : `${dialect}+${driver}`;
   if (kind === "sqlite") return `${scheme}:///\${scratch}/app.db`;
-  // A driver that is also used directly accepts only the plain scheme.
+  // Add the driver to the scheme only if SQLAlchemy opens the connection. A driver that is called directly accepts only
+  // the plain scheme.
   return files.find(/create_(async_)?engine|SQLAlchemy\(/) ? urlWith(scheme, kind) : urlWith(dialect, kind);
 }
 
@@ -236,7 +240,8 @@ function alembicOf(files: ProjectFiles, ini: string): string {
     ...(kind === null || isReplaced
       ? []
       : [["sqlalchemy.url", kind === "sqlite" ? `${scheme}:///\${scratch}/app.db` : urlWith(`${scheme}`, kind)]]),
-    // Alembic looks for its scripts from the working directory.
+    // Set `script_location` if the ini file is in a subfolder, because Alembic resolves that path from the working
+    // directory.
     ...(ini !== "alembic.ini" && script ? [["script_location", dirname(script.path)]] : []),
   ].map(([name, value]) => `c.set_main_option("${name}", "${value}"); `);
   if (settings.length === 0) return `alembic ${ini === "alembic.ini" ? "" : `-c ${ini} `}upgrade head`;

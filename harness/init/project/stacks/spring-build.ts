@@ -1,4 +1,4 @@
-/** How Maven or Gradle builds the jar of a Spring Boot application. */
+/** Proposes the Maven or Gradle command that builds the jar of a Spring Boot application. */
 import { ranked } from "../../../detect/sample.ts";
 import type { ProjectFiles } from "../../../detect/source/project-files.ts";
 import { moduleOf } from "./spring-settings.ts";
@@ -38,7 +38,7 @@ export function springBuild(files: ProjectFiles): SpringBuild | null {
   const libraries = [own, ...used.map(textOf)].join("\n");
   if (!/spring-boot|springframework\.boot|spring\.boot/.test(libraries)) return null;
   const folder = `${module}${isMaven ? "target" : "build/libs"}`;
-  // The largest jar is the one with the libraries.
+  // Pick the largest jar, because that one includes the dependencies.
   const jar = `$(ls -S ${folder}/*.jar | head -1)`;
   const install = isMaven ? byMaven(files, module, own) : byGradle(files, folder, jar);
   return { module, others: [...new Set(applications)].filter((one) => one !== module), libraries, install, jar };

@@ -12,7 +12,7 @@ export interface SpringDatabase {
   readonly env: Readonly<Record<string, string>>;
   /** The application's own settings use in-memory H2, for which Spring has different defaults. */
   readonly wasInMemory: boolean;
-  /** For a driver that the project lacks: its download, and the options of Java that load it. */
+  /** Set if the project lacks the JDBC driver: the command that downloads it, and the Java options that load it. */
   readonly driver?: { readonly install: string; readonly options: string };
   readonly notes: readonly string[];
 }
@@ -60,7 +60,7 @@ export function springDatabase(files: ProjectFiles, listed: string, settings: Sp
     const added = `${libraries}\npostgresql`;
     return { kind: "postgres", libraries: added, env, wasInMemory, driver: DRIVER, notes: [ON_POSTGRES] };
   }
-  // By default, H2 loses its last commits when a replica is killed.
+  // Without `WRITE_DELAY=0`, H2 loses its last commits when a replica is killed.
   const options = [
     "AUTO_SERVER=TRUE",
     "WRITE_DELAY=0",

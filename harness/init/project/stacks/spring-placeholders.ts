@@ -1,4 +1,7 @@
-/** A Spring Boot application does not start if a placeholder such as `${jwt.secret}` has no value. */
+/**
+ * Proposes values for Spring Boot placeholders such as `${jwt.secret}`. The application does not start if one has no
+ * value.
+ */
 
 import type { ProjectFiles } from "../../../detect/source/project-files.ts";
 import { TEST_SECRET } from "../../../detect/test-values.ts";
@@ -13,7 +16,7 @@ const PROVIDED =
   /^(spring|server|random|local|java|os|project|git)\.|^user\.(home|dir|name)$|^(file|line|path)\.separator$|^(PID|HOSTNAME)$/;
 const IN_CODE = /^[^/*\n]*@(?:Value|Scheduled|\w+Listener|FeignClient)\(.*(?:\n[^@\n]*$)?/gm;
 const DECODES = /Decoders\.BASE64|Base64\.get\w*Decoder/;
-/** HS512 needs a key of this length. */
+/** The key length that the JWT algorithm HS512 requires. */
 const KEY_BYTES = 64;
 
 /** Fills only placeholders whose name shows the type of value. Other variables get their values as in any project. */
@@ -25,7 +28,7 @@ export function placeholderValues(files: ProjectFiles, settings: SpringSettings)
   const secret = isEncoded ? Buffer.from(key).toString("base64") : key;
   const pairs = names.flatMap((name) => {
     const variable = variableOf(name);
-    // An hour in milliseconds, which also serves as seconds.
+    // Set expiry times to 3600000. That is an hour in milliseconds, and also works if the unit is seconds.
     if (/(EXPIR|VALIDITY)[A-Z]*(_(IN|TIME|MS|MILLIS))*$/.test(variable)) return [[variable, "3600000"]];
     const signs = /JWT\w*(SECRET|KEY)$|TOKEN_SECRET$|^SECRET_KEY$/.test(variable) && !/PUBLIC|PRIVATE/.test(variable);
     return signs && (secret !== TEST_SECRET || variable !== name) ? [[variable, secret]] : [];

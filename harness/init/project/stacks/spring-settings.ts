@@ -1,4 +1,4 @@
-/** The settings that a Spring Boot application reads from its files, with those of its active profiles. */
+/** Reads the settings of a Spring Boot application from its files, including the settings of its active profiles. */
 
 import { parseAllDocuments } from "yaml";
 import { leavesIn } from "../../../detect/sample.ts";
@@ -61,7 +61,7 @@ export function variableOf(name: string): string {
   return name.toUpperCase().replaceAll(/\W/g, "_");
 }
 
-/** `api/` for `api/src/main/java/App.java`. */
+/** Returns the module folder of a source file, such as `api/` for `api/src/main/java/App.java`. */
 export function moduleOf(path: string): string {
   return /^(.*?)src\/main\//.exec(path)?.[1] ?? "";
 }

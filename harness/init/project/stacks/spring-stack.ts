@@ -65,7 +65,7 @@ function withoutOthers({ module, others }: SpringBuild): string {
   return `the file starts ${module || "./"}, and not ${names}. If one of these does a part of the work, add it to start.beside`;
 }
 
-/** Two replicas cannot listen on the same port. */
+/** Gives each replica separate management and gRPC ports, because two replicas cannot listen on the same port. */
 function otherPorts(libraries: string, { get }: SpringSettings): Record<string, string> {
   return {
     ...(get("management.server.port") !== undefined && { MANAGEMENT_SERVER_PORT: "${port.management}" }),

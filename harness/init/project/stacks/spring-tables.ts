@@ -69,7 +69,7 @@ function scriptsOf(
   { kind, wasInMemory }: SpringDatabase,
   { get }: SpringSettings,
 ) {
-  // Before version 2.5, the setting has another name.
+  // Before Spring Boot 2.5, `spring.sql.init.mode` had this name.
   const isOld = get("spring.datasource.initialization-mode") !== undefined;
   const mode = get(isOld ? "spring.datasource.initialization-mode" : "spring.sql.init.mode")?.toLowerCase();
   const name = isOld ? "SPRING_DATASOURCE_INITIALIZATION_MODE" : "SPRING_SQL_INIT_MODE";

@@ -1,4 +1,4 @@
-/** What the files of one kind of project say about starting it. */
+/** A `Stack` describes how to install, migrate, and start one kind of project, as detected from its files. */
 import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import type { ProjectFiles } from "../../../detect/source/project-files.ts";
@@ -6,20 +6,23 @@ import type { ProjectFiles } from "../../../detect/source/project-files.ts";
 export type SqlKind = "postgres" | "mysql" | "sqlite";
 
 export interface Stack {
-  /** Such as `FastAPI with Alembic`. */
+  /** The display name, such as `FastAPI with Alembic`. */
   readonly title: string;
   /** True for a Node.js project without a known framework and without Prisma. */
   readonly isPlainNode?: boolean;
   readonly install?: string | undefined;
-  /** The steps of its start script before the last one, unless they build or migrate. */
+  /** The steps of the project's start script that run before the server, except builds and migrations. */
   readonly preparation?: string | undefined;
   readonly migrate?: string | undefined;
-  /** The project's own command for sample data. */
+  /** The project's command that loads sample data. */
   readonly seed?: string | undefined;
   readonly command: string;
   /** Commands to try if `command` does not start a working service. */
   readonly otherCommands?: readonly string[];
-  /** Go: the main packages that may be the service, with their commands. `install` builds the first. */
+  /**
+   * For Go only: the main packages that may be the service, with their start commands. `install` builds the first
+   * package.
+   */
   readonly programs?: readonly { readonly path: string; readonly command: string }[];
   readonly workers?: Readonly<Record<string, string>>;
   /** Variables that the framework reads. */
@@ -27,11 +30,14 @@ export interface Stack {
   /** The variables without which the service does not start, each with a guessed value. */
   readonly required?: readonly { readonly name: string; readonly value: string }[];
   readonly files?: Readonly<Record<string, string>>;
-  /** What the user must know about this way to start. */
+  /** Notes for the user about the proposed start. */
   readonly notes?: readonly string[];
-  /** The text of the files that list its libraries. */
+  /** The text of the files that list the project's dependencies. */
   readonly libraries: string;
-  /** The URL of a store, if its driver needs another form than `${postgres}`. */
+  /**
+   * Returns the database URL in the format that the project's driver needs, or undefined if the default, such as
+   * `${postgres}`, works.
+   */
   readonly urlOf?: (kind: SqlKind) => string | undefined;
   /** Adapts a command from a Procfile or a compose file to run in this folder. */
   readonly local?: (command: string) => string;
@@ -50,7 +56,7 @@ export function sqlKindOf(libraries: string): SqlKind | null {
   return DRIVERS.find(([, pattern]) => pattern.test(libraries))?.[0] ?? null;
 }
 
-/** The URL of a store with a scheme of the driver's choice. */
+/** Builds the URL template of a store, with the scheme that a driver requires. */
 export function urlWith(scheme: string, store: string): string {
   return `${scheme}://\${${store}.user}:\${${store}.password}@\${${store}.host}:\${${store}.port}/\${${store}.database}`;
 }
@@ -64,7 +70,7 @@ export function chained(...commands: readonly (string | false | undefined)[]): s
   return [...new Set(commands.filter(Boolean))].join(" && ") || undefined;
 }
 
-/** A command from the project's files, with its fixed port replaced. */
+/** Replaces the port in a command from the project's files with `${port}`. */
 export function onFreePort(command: string): string {
   return command
     .replaceAll(/\$\{PORT(:?-\d+)?\}|\$PORT\b/g, () => "${port}")

@@ -1,4 +1,7 @@
-/** With `AutomaticEnv`, Viper reads a variable for each key of its config, such as `POSTGRES_HOST` for `postgres.host`. */
+/**
+ * Finds the environment variables that Go's Viper library reads. With `AutomaticEnv`, each config key has a variable,
+ * such as `POSTGRES_HOST` for `postgres.host`.
+ */
 import type { ProjectFiles } from "../../../detect/source/project-files.ts";
 import { configFiles } from "../settings/settings.ts";
 

@@ -1,4 +1,7 @@
-/** A package of an npm, Yarn, or pnpm workspace finds its dependencies and their programs in the folders above it too. */
+/**
+ * Supports npm, Yarn, and pnpm workspaces, in which a package's dependencies and their executables may be in parent
+ * folders.
+ */
 import { basename, join, relative, resolve } from "node:path";
 import { isMap, parseJson } from "../../../core/json.ts";
 import type { ProjectFiles } from "../../../detect/source/project-files.ts";
@@ -31,7 +34,7 @@ export function pathBelow({ directory }: ProjectFiles, folders: readonly string[
     .replaceAll(/[^\w/.@-]/g, "_");
 }
 
-/** The path of an installed program of a package. */
+/** The path of an executable in `node_modules/.bin`, or undefined if it is not installed. */
 export function installedProgram(files: ProjectFiles, name: string): string | undefined {
   return [".", ...hoistingFolders(files)].map((folder) => programIn(folder, name)).find((path) => files.has(path));
 }

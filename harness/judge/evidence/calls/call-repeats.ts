@@ -55,7 +55,8 @@ function followsFault(history: History, use: ReferenceUse, earlier: OutboundCall
   const site = usualSiteOf(history, repeat);
   const isOfJob = site?.due !== undefined;
   const isOwn = (operation: string | null): boolean => use.operations.some((one) => one.operation === operation);
-  // A connection that was cut fails at its next use, however late that is.
+  // Whether the operation may have used a dead connection. Such a connection fails at its next use, even long after the
+  // fault.
   const mayMeetCut = site?.isAwaited !== true || use.attempts.some(isServerError);
   // For a job, faults before the first call count too: a paused worker may make its call after another worker has taken
   // over.

@@ -1,4 +1,4 @@
-/** Selects among the calls of one operation. */
+/** Looks up and filters the outgoing calls of one operation. */
 import type { History } from "../../../model/run/history.ts";
 import { type CallSite, type OutboundCall, PROCESSOR, siteOf, standingCalls } from "../../../model/run/outbound.ts";
 
@@ -20,7 +20,7 @@ export function mainCallsOf(history: History, reference: string): readonly Outbo
     if (call.dependency === PROCESSOR) return true;
     const main = history.run.endpoints[call.tie?.endpoint ?? ""]?.mainCall;
     const isMain = main?.dependency === call.dependency && (main.route === call.route || call.result === "read");
-    // A decline decides an operation only if the call is required.
+    // Ignores the decline of an optional call, because it does not determine the operation's result.
     return isMain && !(isOptional && call.result === "declined");
   });
 }

@@ -4,12 +4,15 @@ import type { Contract } from "../../../model/target/contract.ts";
 import { callsOf } from "./calls-of.ts";
 import { refusedByProvider } from "./provider-refusals.ts";
 
-/** Is a decline final by the contract? Otherwise a retry may call the processor again. */
+/** Whether the contract makes a declined payment final. If not, a retry may call the processor again. */
 export function keepsDeclines({ stored: { declined } }: Contract): boolean {
   return declined !== "undocumented" && !declined.includes("released");
 }
 
-/** Did the processor or a dependency ever decline the operation, with a 402 or another 4xx? That can explain a refusal. */
+/**
+ * Whether the processor or a dependency ever declined the operation with a 402 or another 4xx. The service may then
+ * correctly refuse the request.
+ */
 export function wasDeclined(history: History, reference: string): boolean {
   return hasDeclinedCall(history, reference) || refusedByProvider(history).has(reference);
 }

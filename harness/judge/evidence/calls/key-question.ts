@@ -1,4 +1,7 @@
-/** The question about a call that was repeated under a key that the target file does not declare. */
+/**
+ * Builds the question for the user about a call that was repeated with the same idempotency key, if the target file
+ * does not say whether the provider honours keys.
+ */
 import type { Question } from "../../../model/run/footprint.ts";
 import { keyLines, type OutboundCall, siteOf } from "../../../model/run/outbound.ts";
 

@@ -44,7 +44,7 @@ export function absenceOf(history: History, { site, calls, attempts, witness }: 
   const doubt = doubtAbout(history, { attempts, isOvertaken });
   if (doubt !== null) return doubt === "no-limit" ? "may-come-back" : doubt;
   if (site.isRequired || !faults.some(({ fault }) => fault === "processor")) return "lost";
-  // A job may give up after a failed call, and record that.
+  // A failed call does not prove a loss, because a job may correctly stop retrying and record the failure.
   if (isBestEffort) return "best-effort";
   return history.footprints?.finished?.has(witness.attempt.reference) ? "lost" : "maybe-optional";
 }

@@ -63,7 +63,7 @@ function absenceOf(
   if (!site.isAwaited || calls.some(({ result }) => result === "declined")) return null;
   if (calls.some(({ cut }) => cut === "before")) return "best-effort";
   if (!isEqual) return null;
-  // A call that must never be repeated may be lost in a crash.
+  // With `atMostOnce`, the service must not retry the call, so it may correctly lose the call in a crash.
   const mayDrop = history.run.dependencies?.[site.dependency]?.atMostOnce && faultsNear(history, [witness]).length > 0;
   return mayDrop ? "best-effort" : "maybe-optional";
 }

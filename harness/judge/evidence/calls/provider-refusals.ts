@@ -1,4 +1,4 @@
-/** Finds the operations that their provider refused with a 4xx of its own, such as a payout to a closed account. */
+/** Finds the operations whose provider call got a 4xx that no fault injected, such as a payout to a closed account. */
 import type { History, OperationRecord } from "../../../model/run/history.ts";
 import { type OutboundCall, siteOf } from "../../../model/run/outbound.ts";
 import { oncePerHistory } from "../once.ts";

@@ -1,4 +1,4 @@
-/** Calls that a dependency executed for an operation whose client was told that nothing happened. */
+/** Finds calls that took effect at a dependency, although the service refused the client's request. */
 import type { History } from "../../../model/run/history.ts";
 import { movesMoney, type OutboundCall, siteOf } from "../../../model/run/outbound.ts";
 import { acceptanceByReference } from "../effects/acceptance.ts";

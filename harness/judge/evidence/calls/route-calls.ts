@@ -21,7 +21,7 @@ export interface RouteCalls {
   readonly use: ReferenceUse;
   readonly calls: readonly [OutboundCall, ...OutboundCall[]];
   readonly effects: readonly OutboundCall[];
-  /** Undefined: a fault-free operation does not call this route. */
+  /** The baseline for this route. Undefined if a fault-free operation does not call it. */
   readonly site: CallSite | undefined;
   /** The number of effects per execution. `allowed` is that number times the distinct requests. */
   readonly unit: number;

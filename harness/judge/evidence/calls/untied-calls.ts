@@ -25,7 +25,7 @@ import { referenceUses } from "../effects/reference-use.ts";
 /** The unattributed calls of one environment to one route. */
 export interface UntiedCalls {
   readonly call: OutboundCall;
-  /** How many took effect. */
+  /** The number of unattributed calls that took effect. */
   readonly count: number;
   /** How many would take effect if the dependency honoured a key that the target file does not declare. */
   readonly distinct: number;
@@ -97,7 +97,7 @@ function boundsOf(
   const sites = new Map<string, CallSite>();
   for (const [endpoint, all] of Object.entries(footprints))
     for (const site of all) if (siteOf(site) === siteOf(route)) sites.set(endpoint, site);
-  // No fault-free operation calls this route, so the calls may be background work.
+  // Sets no bounds if no fault-free operation calls this route, because the calls may come from background work.
   if (sites.size === 0) return { may: Infinity, must: 0 };
   const unitAt = (endpoint: string): number => {
     const site = sites.get(endpoint);
@@ -118,7 +118,7 @@ function boundsOf(
       const executions = acceptanceByReference(history).get(reference)?.allowed ?? requests;
       const acknowledged = acknowledgementsByReference(history).get(reference)?.witnesses.length ?? 0;
       may += Math.max(0, executions * Math.max(...units) - tied(reference, "executed"));
-      // A call that moves no money may be dropped after a fault.
+      // Requires no minimum after a fault, because the service may then drop a call that moves no money.
       if (isBestEffort && history.faults.length > 0) continue;
       must += Math.max(0, acknowledged * Math.min(...endpoints.map(dueAt)) - tied(reference, "executed", "declined"));
     }

@@ -1,4 +1,4 @@
-/** Finds rejected operations, and how many effects the other operations may have. */
+/** Computes how many effects each operation is allowed to have. A rejected operation must have none. */
 
 import type { History, OperationRecord, Recorded } from "../../../model/run/history.ts";
 import { isFinal } from "../../../model/run/retry-policy.ts";
@@ -20,10 +20,13 @@ import {
 import { jobOf } from "./jobs.ts";
 import { isRemembered } from "./reference-use.ts";
 
-/** How many effects the attempts of one marker may have. */
+/** The allowed number of effects for all attempts that share one marker (the unique value of `${operation}`). */
 export interface Acceptance {
   allowed: number;
-  /** The first final rejection of each operation that was rejected in all attempts or in the last one. */
+  /**
+   * The first final rejection of each operation that must have no effect, because all its attempts or its last attempt
+   * were rejected.
+   */
   readonly rejections: Recorded[];
 }
 
@@ -45,8 +48,8 @@ function rejectionOf(history: History, { attempts }: OperationRecord): Recorded 
 }
 
 /**
- * 1 for an operation that may have executed. Without a valid, unexpired key, each attempt that may have executed
- * counts.
+ * Returns 1 if the operation may have executed, and otherwise 0. Without a valid, unexpired key, returns the number of
+ * attempts that may have executed.
  */
 function executionsAllowed(history: History, operation: OperationRecord): number {
   const { attempts, kinds } = operation;
@@ -83,8 +86,9 @@ function isRejectedPermanently(history: History, recorded: Recorded): boolean {
 }
 
 /**
- * Only a refusal proves that nothing was executed. Other errors leave it open. So does "in progress" after a fault, or
- * while the processor's outcome is unknown, because a background process may finish the work later.
+ * Whether the attempt may have taken effect. Only a refusal rules that out, and other errors do not. An "in progress"
+ * response does not either, if a fault occurred or the operation calls the processor: a background process may finish
+ * the work later.
  */
 function mayHaveExecuted(history: History, recorded: Recorded): boolean {
   if (jobOf(history, recorded)?.ending === "failed") return false;

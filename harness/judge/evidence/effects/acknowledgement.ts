@@ -11,7 +11,7 @@ import { isAlwaysNewAgain, isSuccess } from "../responses/responses.ts";
 import { promisesEffect } from "./jobs.ts";
 
 export interface Acknowledged {
-  /** The first acknowledgement of each operation that must have taken effect on its own. */
+  /** The first successful attempt of each operation that needs its own effect. */
   readonly witnesses: Recorded[];
   /** The effects may have any of these markers. */
   readonly references: Set<string>;
@@ -24,10 +24,10 @@ interface Use {
 }
 
 /**
- * Operations with one key count as one if the contract does not promise to keep them apart, because the target may
- * treat the second as a retry. That covers:
- * - callers that may share a scope,
- * - requests that differ only in their marker, which need not be in the fingerprint,
+ * Collects the successful operations by marker. Operations with the same key count as one unless the contract promises
+ * to separate them, because the service may treat the second as a retry. This applies to:
+ * - users that may share a key scope,
+ * - requests that differ only in their marker, which the service need not compare,
  * - different payloads, if only the key counts or mismatches are undocumented.
  *
  * They count separately if the key must have expired in between.
@@ -62,7 +62,7 @@ export const acknowledgementsByReference = oncePerHistory((history): ReadonlyMap
   return byReference;
 });
 
-/** Equal for two attempts that the target may take for one request under one key. */
+/** Returns an id that is equal for attempts which the service may treat as duplicates of each other. */
 function askedBy(contract: Contract, attempt: Attempt): string {
   const identity = operationIdentity(contract, attempt);
   const { payload } = attempt;
@@ -75,7 +75,7 @@ function tellsPayloadsApart({ fingerprint, mismatch }: Contract): boolean {
   return fingerprint !== "none" && fingerprint !== "undocumented" && mismatch !== "undocumented";
 }
 
-/** True if the key was idle until it must have expired. */
+/** Whether the key was unused for longer than its retention, so that this attempt must start a new operation. */
 function isNewAgain(contract: Contract, usedUntil: Micros, { invokedAt }: Recorded): boolean {
   const { retentionMs } = contract;
   if (retentionMs === "undocumented" || !isAlwaysNewAgain(contract)) return false;

@@ -17,8 +17,8 @@ export function jobOf(history: History, recorded: Recorded): Job | undefined {
 }
 
 /**
- * Must this success have an effect by the end of the run? A job that vanished before its key expired is a lost
- * operation.
+ * Whether this successful response requires an effect by the end of the run. The effect is still required if the job
+ * disappeared before the key expired.
  */
 export function promisesEffect(history: History, success: Recorded): boolean {
   if (mayHaveNoEffect(history, success)) return false;
@@ -45,7 +45,9 @@ export function areTwoJobs(one: Job | undefined, other: Job | undefined): boolea
   );
 }
 
-/** Why the scenario is inconclusive: neither the target nor its database shows the outcome of a job. */
+/**
+ * Returns a reason for an inconclusive result if a job's outcome is visible neither in responses nor in the database.
+ */
 export function unfollowedReasons(history: History): readonly string[] {
   if (history.jobs.length === 0) return [];
   const jobs = history.operations.flatMap((operation) => unfollowedJob(history, operation) ?? []);
@@ -60,9 +62,10 @@ export function unfollowedReasons(history: History): readonly string[] {
 
 function unfollowedJob(history: History, { reference, attempts }: OperationRecord): Job | undefined {
   const count = effectCounter(history);
-  // A job that vanished without its effect is missing work, which the ledger judges.
+  // The outcome is known if the effect exists or the job has disappeared. The latter is checked elsewhere as a lost
+  // effect.
   if (count !== null && (count(reference) > 0 || attempts.some((one) => hasVanished(history, one)))) return undefined;
-  // A changed payload may have changed the marker that identifies the effect.
+  // Skips changed payloads, because the changed field may be the marker that identifies the effect.
   const jobs = attempts.flatMap((one) => (one.attempt.payload.kind === "changed" ? [] : (jobOf(history, one) ?? [])));
   return jobs.some((job) => hasEnded(job) || job.ending === "open") ? undefined : jobs[0];
 }

@@ -8,7 +8,10 @@ import { saySame } from "../responses/response-difference.ts";
 import { isSuccess, type RecordedResponse } from "../responses/responses.ts";
 import { effectCounter } from "./effect-counts.ts";
 
-/** Operations that share a marker need one effect each. False without ground truth. */
+/**
+ * Whether the attempt's marker has at least one effect for each successful operation that used it. False if effects
+ * cannot be counted.
+ */
 export function hasOwnEffect(history: History, { attempt: { reference } }: Recorded): boolean {
   const countOf = effectCounter(history);
   if (countOf === null) return false;

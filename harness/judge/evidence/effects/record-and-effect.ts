@@ -18,13 +18,16 @@ import { countUntil } from "../spans.ts";
 export interface Subject {
   readonly group: KeyGroup;
   readonly references: readonly string[];
-  /** After this moment the target may have forgotten the key. */
+  /** The earliest time at which the key may have expired. */
   readonly forgottenAt: Micros;
   /** The index of the first success with the default payload, or Infinity. */
   readonly successIndex: number;
 }
 
-/** When an attempt and all before it had certainly ended, and when another process might take over the key. */
+/**
+ * `endedAt` is when an attempt and all earlier ones had certainly ended. `resumedFrom` is the earliest time at which
+ * another process could take over the key.
+ */
 interface Mark {
   readonly endedAt: Micros;
   readonly resumedFrom: Micros;
@@ -34,7 +37,10 @@ interface Mark {
 export interface Reading {
   readonly from: Micros;
   readonly at: Micros;
-  /** The final snapshot. Two equal readings proved that nothing was changing, even with requests still in flight. */
+  /**
+   * True for the final snapshot. It is known to be stable even with requests in flight, because two consecutive reads
+   * were equal.
+   */
   readonly isLast: boolean;
   readonly effects: NonNullable<Observation["effects"]>;
   readonly states: ReadonlyMap<string, readonly string[]>;
@@ -43,7 +49,7 @@ export interface Reading {
 /** The effects and key records that a snapshot shows for one key. */
 export interface Sight {
   readonly effects: number;
-  /** Undefined: no record. */
+  /** The states of the key's records. Undefined if it has no record. */
   readonly states: readonly string[] | undefined;
   readonly first: Recorded;
   /** A success with the default payload among the attempts before the snapshot, or null. */
@@ -70,7 +76,10 @@ export const subjectsOf = oncePerHistory((history): readonly Subject[] => {
   });
 });
 
-/** For each marker, the one group that uses it. Null if several groups do, or an attempt without a key. */
+/**
+ * Maps each marker to the only key group that uses it. The value is null if several groups use it, or if it was also
+ * sent without a key.
+ */
 function groupsByReference({ groups, operations }: History): ReadonlyMap<string, KeyGroup | null> {
   const users = new Map<string, KeyGroup | null>();
   for (const { kinds } of operations)
@@ -84,12 +93,15 @@ function groupsByReference({ groups, operations }: History): ReadonlyMap<string,
   return users;
 }
 
-/** The attempt interferes with the idempotency layer on purpose. */
+/** Whether the attempt deliberately disrupts the idempotency code, with forged headers or an injected failure. */
 function interferes({ forged, condition }: Attempt): boolean {
   return forged || condition === "fails";
 }
 
-/** A success whose effect has the marker. A changed payload may have changed the marker too. */
+/**
+ * Whether the attempt succeeded with the default payload. A changed payload may have changed the marker by which the
+ * effect is found.
+ */
 function isPlainSuccess(history: History, recorded: Recorded): boolean {
   const { kind } = recorded.attempt.payload;
   return isSuccess(history, recorded) && (kind === "original" || kind === "spelling");
@@ -97,7 +109,7 @@ function isPlainSuccess(history: History, recorded: Recorded): boolean {
 
 const marksIn = oncePerHistory((): Map<KeyGroup, readonly Mark[]> => new Map());
 
-/** One mark for each attempt. Only snapshots before the final one need them. */
+/** Returns the cached end and takeover times for each attempt of the group. The final snapshot does not need them. */
 function marksOf(history: History, group: KeyGroup): readonly Mark[] {
   const marks = marksIn(history).get(group) ?? markedAnew(history, group);
   marksIn(history).set(group, marks);
@@ -129,13 +141,16 @@ function isPlaced({ faults }: History, { attempt, invokedAt }: Recorded): boolea
   );
 }
 
-/** 502 and 504 come from a gateway, and the handler behind it may still be running. */
+/**
+ * Whether the handler has certainly stopped. A 502 or 504 comes from a gateway, so the handler may still be running.
+ */
 function hasEnded(outcome: Outcome): boolean {
   return outcome.kind === "responded" ? outcome.status !== 502 && outcome.status !== 504 : outcome.kind === "refused";
 }
 
 /**
- * The attempt may have left its key unfinished. After the lease, a retry or a process of the target resumes the work.
+ * Whether the attempt may have left its key unfinished. A retry or a background process can then resume the work after
+ * the lease expires.
  */
 function isLeftBehind(history: History, recorded: Recorded): boolean {
   if (!hasEnded(recorded.outcome) || hasLeftItsKey(history.contract, recorded)) return true;
@@ -189,7 +204,10 @@ function statesIn({ contract, groups }: History, records: States): States {
 
 const takenOf = new WeakMap<States, { readonly contract: Contract; readonly byTaken: States }>();
 
-/** Computed once for all scenarios of an environment, which share its last snapshot. */
+/**
+ * Groups the records by normalized key. The result is cached, because all scenarios of an environment share the final
+ * snapshot.
+ */
 function recordsAsTaken(contract: Contract, records: States): States {
   const known = takenOf.get(records);
   if (known?.contract === contract) return known.byTaken;
@@ -203,7 +221,10 @@ function recordsAsTaken(contract: Contract, records: States): States {
   return byTaken;
 }
 
-/** Null: the subject's rows may have been changing during the snapshot, or its key may have expired. */
+/**
+ * Returns what the snapshot shows for one key. Returns null if the key's rows may have changed during the snapshot, or
+ * if the key may have expired.
+ */
 export function sightOf(history: History, subject: Subject, reading: Reading): Sight | null {
   const { group, forgottenAt, successIndex, references } = subject;
   const { attempts } = group;
@@ -235,7 +256,7 @@ function mayBeMoving(
   return mark === undefined || mark.endedAt >= from || (success === null && mark.resumedFrom <= at);
 }
 
-/** When the attempts that a reading can show had ended; Infinity where that is not known. */
+/** Returns when all attempts that were sent before the snapshot had ended. Infinity if unknown. */
 export function endedBefore(history: History, { group }: Subject, { made }: Sight): Micros {
   return marksOf(history, group)[made - 1]?.endedAt ?? Infinity;
 }

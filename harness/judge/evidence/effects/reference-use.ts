@@ -1,6 +1,6 @@
 /**
- * The ground truth identifies effects by marker. Operations that share a marker on purpose (equal bodies with distinct
- * keys) may take effect once each, and are judged together.
+ * Groups operations by marker, the unique request value by which stored effects are found. Operations that share a
+ * marker on purpose (equal bodies with different keys) may each take effect once, and are judged together.
  */
 
 import { grouped } from "../../../core/grouped.ts";
@@ -16,7 +16,7 @@ export interface ReferenceUse {
   readonly reference: string;
   readonly operations: readonly OperationRecord[];
   readonly attempts: readonly Recorded[];
-  /** The number of distinct requests with this marker, by the contract. Each may take effect once. */
+  /** The number of requests with this marker that the contract treats as distinct. Each may take effect once. */
   readonly requests: number;
 }
 
@@ -25,7 +25,7 @@ export function isRemembered(contract: Contract, group: Pick<OperationRecord, "a
   return withinRetention(contract, group).length === group.attempts.length;
 }
 
-/** Markers none of whose keys can have expired. */
+/** The markers whose attempts all happened before their keys could expire. */
 export const rememberedReferences = oncePerHistory((history): readonly ReferenceUse[] =>
   referenceUses(history).filter(
     ({ operations, attempts, requests }) =>
@@ -35,7 +35,7 @@ export const rememberedReferences = oncePerHistory((history): readonly Reference
   ),
 );
 
-/** The skip reason for a check of unexpired markers: all keys expired, or `otherwise`. */
+/** Explains why a check had nothing to examine. Returns `otherwise`, unless the cause is that all keys expired. */
 export function nothingRemembered(history: History, otherwise: string): string {
   const { retentionMs } = history.contract;
   const isForgotten = referenceUses(history).length > 0 && rememberedReferences(history).length === 0;
@@ -80,8 +80,8 @@ export const mayShowOthers = oncePerHistory(({ contract, groups }): ReadonlySet<
 });
 
 /**
- * If the contract says nothing about different payloads with one key, each one that was not refused may be a separate
- * request.
+ * Counts the distinct requests. If the contract does not define what happens to different payloads with one key, each
+ * payload that was not refused counts separately.
  */
 function requestsOf(contract: Contract, operations: readonly OperationRecord[]): number {
   if (operations.length === 1 && takesOnePayload(contract)) return 1;

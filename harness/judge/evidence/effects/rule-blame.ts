@@ -18,12 +18,18 @@ export interface Blame {
    */
   readonly by: "name" | "time" | "none";
   readonly marker: string | null;
-  /** For `time`: the markers of the scenario that may have made the rows, and the other scenarios that may have. */
+  /**
+   * Only if `by` is `time`: the markers in this scenario that may have caused the rows. `others` lists the other
+   * scenarios that may have.
+   */
   readonly suspects: readonly string[];
   readonly others: readonly string[];
 }
 
-/** All requests with one marker: an operation, or the object of a group. */
+/**
+ * Summarises all requests with one marker. They belong to one operation, or to one object of a group of related
+ * messages.
+ */
 interface Subject {
   readonly scenario: string;
   readonly marker: string;

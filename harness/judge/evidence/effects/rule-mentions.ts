@@ -4,7 +4,7 @@ import { textWithIds } from "../../../model/run/name-index.ts";
 import { isIdColumn, type RuleRows } from "../../../model/run/owner-rules.ts";
 
 export interface Mentions {
-  /** Parts of markers and keys. */
+  /** The long words within operation markers and idempotency keys. */
   readonly names: ReadonlySet<string>;
   /** What a request acts on, such as `host 17` for the column `host_id` and the path `/hosts/17`. */
   readonly objects: ReadonlySet<string>;
@@ -13,7 +13,10 @@ export interface Mentions {
 }
 
 const LONG_WORD = /(?=[a-z]*\d)[a-z\d]{8,}/g;
-/** A name and its value in a path, a query, a form, or JSON. The value may be the name of the next pair. */
+/**
+ * Matches a name and its value in a path, a query, a form, or JSON. The value is a lookahead, because it may also be
+ * the name of the next pair.
+ */
 const PAIR = /([a-z][\w-]*)(?:\/|=|"\s*:\s*"?)(?=([\w-]+))/gi;
 
 export function mentionsIn(found: readonly Pick<RuleRows, "rows" | "table">[]): Mentions {
@@ -31,7 +34,10 @@ export function mentionsIn(found: readonly Pick<RuleRows, "rows" | "table">[]): 
   };
 }
 
-/** Keeps only what is `wanted`, because an environment may have very many attempts. */
+/**
+ * Extracts the identifiers from the attempts. Keeps only those in `wanted`, because an environment may have very many
+ * attempts.
+ */
 export function mentionsOf(attempts: readonly Recorded[], wanted: Mentions): Mentions {
   const among = (kind: keyof Mentions, texts: readonly string[], wordsIn: (text: string) => readonly string[]) =>
     new Set([...new Set(texts)].flatMap(wordsIn).filter((word) => wanted[kind].has(word)));

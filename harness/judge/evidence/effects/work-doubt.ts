@@ -37,10 +37,12 @@ export function doubtAbout(history: History, { attempts, isOvertaken }: MissingW
   const isTouched = isInWork
     ? met.some(isOwn) || (met.length < all.length && !isOvertaken)
     : all.length > 0 || attempts.some((one) => !hasResponse(one) || isServerError(one));
-  // A repeat runs alone, and waits for each job before the next fault.
+  // In a repeat of the scenario, other faults cannot hit this job: the repeat runs alone and waits for each job before
+  // the next fault.
   const isRepeat = from >= (scenario.repeats?.[0]?.at ?? Infinity);
   const mayBeGone = mayHaveLostJob(history, attempts);
-  // The loss of data in a later scenario must not hide what a failed call did to the job.
+  // Checks for a failed call of this job, so that a data loss injected in a later scenario does not excuse its
+  // consequences.
   const hadFailedCall = met.some((one) => one.fault === "processor" && isOwn(one)) && !faults.some(isStoreLoss);
   if (mayBeGone && (!hadFailedCall || isRepeat || isUnderLoad(scenario))) return "store-lost";
   if (isUnderLoad(scenario) && all.length > 0) return isLostUnderLoad(history, attempts, met) ? null : "no-limit";

@@ -1,6 +1,6 @@
 /**
- * Finds requests that wait behind one that an injected fault blocks. Once one request of a replica waits, any other can
- * too: it may need the same row, or queue for a connection or a worker that the waiting requests occupy.
+ * Finds requests that were blocked by another request which a fault had paused. If one request on a replica waits, any
+ * other there may wait too: for the same row, or for a connection or worker that is occupied.
  */
 import { isFreeze } from "../../../model/run/fault-nature.ts";
 import type { FaultWindow, History, Recorded } from "../../../model/run/history.ts";
@@ -11,9 +11,9 @@ import { lastTouching, type Span } from "../spans.ts";
 import { isErrorOrTimeout } from "./errors.ts";
 
 interface Queue extends Span {
-  /** Null: any replica. */
+  /** The blocked replica, or null if it could be any replica. */
   readonly replica: number | null;
-  /** The store reported the lock. Otherwise only the requests show it. */
+  /** True if the store reported the lock wait. False if the wait is inferred from slow failures. */
   readonly isReported: boolean;
 }
 
@@ -46,7 +46,7 @@ const queuesOf = oncePerHistory((history): readonly Queue[] => {
   return [...reported, ...shown].map((queue) => ({ ...queue, until: queue.until + AFTERMATH_MS * 1000 }));
 });
 
-/** Requests that went to a running replica during the freeze, for an operation that was frozen. */
+/** Lists the retries of paused operations that were sent to a running replica during the pause. */
 export function retriesDuring({ operations }: History, freeze: FaultWindow): readonly Recorded[] {
   const isPaused = ({ attempt }: Recorded): boolean =>
     freeze.fault === "pause-replica" && attempt.replica === freeze.replica;

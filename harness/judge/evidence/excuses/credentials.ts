@@ -4,7 +4,10 @@ import { meantStatus } from "../../../model/target/inner-error.ts";
 import type { Micros } from "../../../model/target/operation.ts";
 import { isConflictOrMismatch, isServerError } from "../responses/responses.ts";
 
-/** When the credentials of a caller stopped working: every later request got 401. Null: they always worked. */
+/**
+ * Finds the first user whose credentials stopped working, and the time from which all their requests got 401. Null if
+ * there is no such user.
+ */
 export function credentialsLostAt(history: History): { readonly caller: string; readonly at: Micros } | null {
   const lostAt = new Map<string, Micros>();
   for (const recorded of history.attempts) {

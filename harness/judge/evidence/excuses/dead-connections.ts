@@ -1,6 +1,7 @@
 /**
- * A pool keeps the connections that a fault has cut, and finds out when it hands one out, even in a later scenario. Each
- * such connection explains one server error on its replica, if that replica works again afterwards.
+ * Excuses errors from dead pooled connections. A pool notices that a fault closed a connection only at its next use,
+ * which may be in a later scenario. Each such connection excuses one server error on its replica, if that replica
+ * recovers afterwards.
  */
 import { connectionsOf, cutsConnections } from "../../../model/run/fault-nature.ts";
 import type { History, Recorded } from "../../../model/run/history.ts";
@@ -56,7 +57,7 @@ function candidatesIn(history: History): readonly Recorded[] {
   );
 }
 
-/** For each replica, when the last request began that got a response below 500. */
+/** For each replica: the start time of its last request with a status below 500. */
 function lastWorkedAt(environment: readonly History[]): ReadonlyMap<number, Micros> {
   const workedAt = new Map<number, Micros>();
   for (const one of environment.flatMap(({ attempts }) => attempts)) {

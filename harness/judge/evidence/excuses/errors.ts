@@ -9,7 +9,10 @@ export function isErrorOrTimeout(history: History, recorded: Recorded): boolean 
   return isTimeout(recorded) || isUnpromisedError(history, recorded);
 }
 
-/** A contract may name a 5xx as its response to duplicates, to another payload, or to a malformed key. */
+/**
+ * Whether the attempt got a 5xx that the contract does not allow. A contract may specify a 5xx for a duplicate, a
+ * payload mismatch, or a malformed key.
+ */
 export function isUnpromisedError({ contract }: History, recorded: Recorded): boolean {
   if (isKeyRefused(contract, recorded)) return false;
   return isServerError(recorded) && !isConflictOrMismatch(contract, recorded);
@@ -47,7 +50,10 @@ export const repeatedErrors = oncePerHistory((history): ReadonlyMap<Recorded, Re
   return repeated;
 });
 
-/** Ids of the attempts of interleavings whose statement the store refused. Their connection worked. */
+/**
+ * The ids of attempts whose statement got a store error during an interleaving. The error shows that their connection
+ * worked.
+ */
 export function refusedByStore({ interleavings }: History): ReadonlySet<string> {
   const steps = interleavings.flatMap((order) => order.steps);
   return new Set(steps.filter(({ result }) => result.startsWith("error")).map(({ attemptId }) => attemptId));

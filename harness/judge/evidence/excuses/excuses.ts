@@ -11,7 +11,10 @@ import { type Explanation, explanationOf } from "./explanation.ts";
 import { faultReach } from "./fault-reach.ts";
 import { followsInjectedFailure } from "./injected-failure.ts";
 
-/** The evidence and the bounds of each excuse, for `harness/judge/TOLERANCES.md`. */
+/**
+ * The accepted causes (excuses) of server errors and timeouts, each with its evidence and limits. The texts appear in
+ * `harness/judge/TOLERANCES.md`.
+ */
 export const EXCUSES = {
   fault: "A fault reached the request's key, replica, or database. Ends `AFTERMATH_MS` after the fault.",
   blocked:
@@ -68,7 +71,7 @@ function excuseOf(history: History, error: Recorded, isStored: boolean): Excuse 
   return explanationOf(history, error, OF_LOAD);
 }
 
-/** Is it only the speed of the machine that excuses the error? */
+/** Whether the error is excused only by a slow machine. */
 export function isSlowness(excuse: Excuse | null | undefined): boolean {
   return excuse === "slow-machine" || excuse === "busy-machine" || excuse === "missed-deadline";
 }

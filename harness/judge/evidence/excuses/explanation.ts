@@ -1,6 +1,6 @@
 /**
- * The causes that can explain an unexpected outcome of a correct target. Each invariant lists the explanations that it
- * accepts, so a new one excuses nothing until an invariant names it.
+ * The harmless causes of an unexpected outcome in a correct service. Each invariant lists the causes that it accepts,
+ * so a new cause has no effect until an invariant lists it.
  */
 import type { History, Recorded } from "../../../model/run/history.ts";
 import { hasOutlivedLease } from "../../../model/run/retry-policy.ts";
@@ -43,10 +43,10 @@ const EXPLAINS = {
 
 export type Explanation = keyof typeof EXPLAINS;
 
-/** The response is about the caller and says nothing about the key. */
+/** The explanations for responses that concern the user, and say nothing about the idempotency key. */
 export const ABOUT_THE_CALLER = ["throttled", "credentials"] as const satisfies readonly Explanation[];
 
-/** The run or its machine caused the error. */
+/** The explanations for errors that the test run or its machine caused. */
 export const CAUSED_BY_THE_RUN = [
   "fault",
   "reconnecting",
@@ -54,7 +54,7 @@ export const CAUSED_BY_THE_RUN = [
   "busy-machine",
 ] as const satisfies readonly Explanation[];
 
-/** The first of the accepted explanations that holds, or null. */
+/** Returns the first explanation in `accepted` that applies to the attempt, or null. */
 export function explanationOf<Accepted extends Explanation>(
   history: History,
   recorded: Recorded,
@@ -63,12 +63,15 @@ export function explanationOf<Accepted extends Explanation>(
   return accepted.find((one) => EXPLAINS[one](history, recorded)) ?? null;
 }
 
-/** If the lease is a database timeout, its end causes an error in the middle of the request. */
+/**
+ * Whether the attempt got no response, or a server error after its lease expired. A lease that is implemented as a
+ * database timeout causes such an error.
+ */
 function hasRunOutOfTime({ contract }: History, recorded: Recorded): boolean {
   return recorded.outcome.kind === "indeterminate" || (isServerError(recorded) && hasOutlivedLease(contract, recorded));
 }
 
-/** One of these statuses, in a response that the contract gives no other meaning. */
+/** Whether the response has one of these statuses, and is not the contract's response for a conflict or a mismatch. */
 function hasUnpromised({ contract }: History, recorded: Recorded, statuses: readonly number[]): boolean {
   const { outcome } = recorded;
   return outcome.kind === "responded" && statuses.includes(outcome.status) && !isConflictOrMismatch(contract, recorded);

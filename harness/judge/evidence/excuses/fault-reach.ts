@@ -1,6 +1,6 @@
 /**
- * Decides which attempts a fault can explain. A fault in one operation explains nothing about other operations. A fault
- * in a replica explains only the requests to that replica. A wider excuse would hide defects.
+ * Decides which attempts an injected fault can have affected. A fault in one operation excuses no errors of other
+ * operations, and a fault in one replica excuses only requests to that replica. Excusing more would hide defects.
  */
 
 import { grouped } from "../../../core/grouped.ts";
@@ -14,7 +14,10 @@ import { countUntil, lastTouching, type Span, type Spans, spansOf } from "../spa
 import { blockedDuring } from "./blocked.ts";
 
 export interface FaultReach {
-  /** The last span that overlaps the attempt and in which a fault, or its aftermath, could reach it. */
+  /**
+   * Returns the last period during the attempt in which a fault or its after-effects could affect it. Null if there is
+   * none.
+   */
   lastTouching(recorded: Recorded): Span | null;
   /** False if a fault affected the attempt only through the locks of another request. */
   reachesDirectly(recorded: Recorded): boolean;
@@ -24,8 +27,8 @@ export interface FaultReach {
    */
   lastTouchingWaiter(recorded: Recorded): Span | null;
   /**
-   * The last moment between two attempts of one operation at which a fault may have removed the holder of their key, or
-   * null. The time limit for resolving the key starts then.
+   * Returns the last time between two attempts at which a fault may have stopped the request that held their key, or
+   * null. The deadline for a final response is measured from that time.
    */
   lastHolderLostAt(first: Recorded, last: Recorded): Micros | null;
 }
@@ -41,14 +44,17 @@ function reachOf({ fault, operation, replica }: FaultWindow): FaultNature["reach
   return hasPlace ? nature.reach : "everybody";
 }
 
-/** True if the fault affects only the holders at the moment it fires, and no request that gets a key later. */
+/**
+ * Whether the fault is instantaneous: it affects requests that hold a key at that moment, but not those that claim a
+ * key later.
+ */
 function injectsOnce(fault: string): boolean {
   return natureOf(fault)?.firesOnce === true;
 }
 
 const known = new WeakMap<History, FaultReach>();
 
-/** Computed once for each history. */
+/** Returns the lookups for which attempts the faults affected. They are cached per history. */
 export function faultReach(history: History): FaultReach {
   const reach = known.get(history) ?? arranged(history);
   known.set(history, reach);
@@ -131,7 +137,8 @@ function mapOf<Name>(lists: ReadonlyMap<Name, readonly FaultWindow[]>, spanOf: S
 }
 
 function mapsOf({ byReplica, bySubject, byHeld }: FiredFault, spanOf: SpanOf) {
-  // A key that is used on a replica after the fault fired was not held there when it fired.
+  // An instantaneous fault cannot remove the holder of a key that reaches the replica only later, so it adds no period
+  // here.
   const ofReplica: SpanOf = (window) => (spanOf === takesHolders && injectsOnce(window.fault) ? [] : spanOf(window));
   return {
     byReplica: mapOf(byReplica, ofReplica),
@@ -191,7 +198,7 @@ const ENDINGS: readonly string[] = [
   "replica-ended",
 ] satisfies readonly FaultName[];
 
-/** The moment at which the attempt's process was killed, or null. Whatever the attempt did was done by then. */
+/** Returns when the attempt's process was killed, or null. The attempt cannot have done any work after that time. */
 export function killedAt(history: History, { attempt, invokedAt }: Recorded): Micros | null {
   const kills = killsOf(history).get(attempt.replica) ?? [];
   return kills[countUntil(kills, invokedAt, ({ firedAt }) => firedAt)]?.firedAt ?? null;

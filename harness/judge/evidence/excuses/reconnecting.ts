@@ -1,4 +1,4 @@
-/** After its connections were cut, a replica may serve nothing until it has reconnected. */
+/** Excuses the errors of a replica that is still reconnecting after a fault closed its connections. */
 import { connectionsOf, cutsConnections, natureOf } from "../../../model/run/fault-nature.ts";
 import type { History, Recorded } from "../../../model/run/history.ts";
 import { recoversWithinMs } from "../../../model/run/recovery.ts";

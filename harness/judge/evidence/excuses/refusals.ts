@@ -1,4 +1,7 @@
-/** Notes about the writes and commits that the database refused one after the other. They change no verdict. */
+/**
+ * Adds a note if a scenario that fails each database write in turn may not have reached all writes. The note does not
+ * affect the verdict.
+ */
 import type { FaultWindow, History } from "../../../model/run/history.ts";
 
 export function refusalNotes(history: History): readonly string[] {

@@ -1,6 +1,6 @@
 /**
- * A short stall of the machine makes even a correct target hit its own timeouts and respond with errors. All parts of a
- * test environment share one machine, which may be busy.
+ * Detects errors that a slow machine may have caused. All parts of a test environment share one machine, and a short
+ * stall makes even a correct service hit its own timeouts.
  */
 
 import type { History, Recorded } from "../../../model/run/history.ts";
@@ -23,12 +23,15 @@ import { timeoutQueues } from "./timeout-queues.ts";
 
 type Times = Pick<Recorded, "invokedAt" | "completedAt">;
 
-/** The attempt outlived its lease and got "in progress". The new holder of its key may still execute the operation. */
+/**
+ * Whether the attempt lost its key: it ran longer than its lease and got "in progress". The request that took over may
+ * still execute the operation.
+ */
 export function hasLeftItsKey(contract: Contract, recorded: Recorded): boolean {
   return hasOutlivedLease(contract, recorded) && isConflict(contract, recorded);
 }
 
-/** A gateway error that came late enough to be the target's timeout for its call to the processor. */
+/** Whether this is a 502, 503, or 504 that took long enough to be a timeout of the service's call to the processor. */
 export function mayHaveMissedProcessor(history: History, recorded: Recorded): boolean {
   return (
     isServerError(recorded) &&
@@ -38,7 +41,10 @@ export function mayHaveMissedProcessor(history: History, recorded: Recorded): bo
   );
 }
 
-/** The longest delay before a request may have started: the duration of the slowest plain, fault-free response. */
+/**
+ * Estimates how long a request may have waited before its handler started. The estimate is the duration of the slowest
+ * ordinary, fault-free request.
+ */
 export const delayMicros = oncePerHistory((history): Micros => {
   const faults = faultReach(history);
   let longest = 0;
@@ -51,7 +57,10 @@ export const delayMicros = oncePerHistory((history): Micros => {
   return longest;
 });
 
-/** A slow server error while the machine lacked CPU: a timeout of the target itself may have run out. */
+/**
+ * Whether this is a slow server error while the machine lacked CPU. One of the service's own timeouts may then have
+ * expired.
+ */
 export function mayBeOfBusyMachine(history: History, recorded: Recorded): boolean {
   return isServerError(recorded) && tookMicros(recorded) >= OWN_TIMEOUT_MS * 1000 && lackedCpu(history, recorded);
 }
@@ -80,7 +89,7 @@ export function mayBeSlowness(history: History, recorded: Recorded): boolean {
   const queue = timeoutQueues(history).get(recorded);
   if (queue?.hasDrained && lackedCpu(history, recorded)) return true;
   const [first, last] = [periodOf(recorded.invokedAt) - 1, periodOf(queue?.until ?? recorded.invokedAt) + 1];
-  // Scenarios that run at the same time share the replicas.
+  // Includes the environment's other scenarios, because concurrent scenarios share the replicas.
   const near = history.environment.flatMap((scenario) =>
     [...slowest(scenario)].flatMap(([period, some]) => (period >= first && period <= last ? some : [])),
   );

@@ -10,7 +10,7 @@ import { likelyEffectCounter } from "../effects/effect-counts.ts";
 import { oncePerHistory } from "../once.ts";
 import { isTimeout } from "./errors.ts";
 
-/** Timeouts that overlap each other without a gap. */
+/** A chain of timed-out requests that overlap in time, which suggests a backlog. */
 export interface TimeoutQueue {
   readonly until: Micros;
   /**

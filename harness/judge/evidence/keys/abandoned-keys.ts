@@ -1,4 +1,6 @@
-/** Keys that were still unresolved when their clients stopped, under a lease that is long or not documented. */
+/**
+ * Reports keys that had no final response when their clients stopped retrying, if the lease is long or undocumented.
+ */
 
 import { counted } from "../../../core/counted.ts";
 import type { History, Recorded } from "../../../model/run/history.ts";
@@ -29,7 +31,10 @@ function whyUndecided({ contract, scenario, run }: History): string {
   return "The target file does not say how long that may take, so this is not decided. To decide it, set patienceMs to the time that your clients wait";
 }
 
-/** The retries of each operation that got no final response, and about which the run knows no more. */
+/**
+ * Lists the retries of operations that got no final response. Omits those for which the key's stored record or other
+ * evidence predicts the outcome.
+ */
 export function abandonedIn(history: History) {
   const { contract, operations, endlessKeys } = history;
   return operations.flatMap(({ operation, attempts }) => {
@@ -40,14 +45,14 @@ export function abandonedIn(history: History) {
     const tries = attempts.filter(({ attempt }) => attempt.persistent);
     const last = tries.at(-1);
     if (last === undefined || tries.some(({ outcome }) => isFinal(contract, outcome))) return [];
-    // A client also stops when its first request succeeds in the end.
+    // Skips an operation whose earlier attempt eventually succeeded, because that also stops the client.
     return attempts.some((one) => one.completedAt > last.invokedAt && isSuccess(history, one)) ? [] : [{ tries, last }];
   });
 }
 
 /**
- * The last attempts of clients that gave up while a slow request was in progress. Without a fault, the scenario proves
- * nothing about them.
+ * Returns the last attempt of each client that gave up while a deliberately slow request was still running. In a
+ * scenario without faults, those operations prove nothing.
  */
 export function clientsThatGaveUp({ contract, operations, faults }: History): readonly Recorded[] {
   if (faults.length > 0) return [];

@@ -68,7 +68,10 @@ function fateOf(history: History, key: BlockedKey, tries: readonly Recorded[], l
     : "open";
 }
 
-/** Did the last retries all get a server error, while a new key succeeded at the same operation and replica? */
+/**
+ * Whether only this key fails: its last retries all got a server error, while a new key succeeded on the same endpoint
+ * and replica.
+ */
 function failsAlone(history: History, tries: readonly Recorded[]): boolean {
   const errors = tries.slice(tries.findLastIndex((one) => !isUnpromisedError(history, one)) + 1);
   const [first, last] = [errors[0], errors.at(-1)];

@@ -17,8 +17,8 @@ import {
 import { keyText, requestOf } from "./key-scope.ts";
 
 /**
- * All attempts with one key, from any caller to any endpoint. This is deliberately more than the target may treat as
- * one key.
+ * All attempts with one key text, across all users and endpoints. The grouping deliberately ignores the service's key
+ * scopes.
  */
 export interface KeyUse {
   readonly key: string;
@@ -30,7 +30,7 @@ export interface KeyUse {
   readonly others: readonly Recorded[];
 }
 
-/** The skip verdict if this contract has no recognisable "in progress" response, or null. */
+/** Returns a skip verdict if the contract defines no "in progress" response, and otherwise null. */
 export function withoutConflicts({ inFlight: { answers } }: Contract): Verdict | null {
   if (answers === "undocumented") return undocumented("the response to a duplicate in flight");
   if (answers.length > 0) return null;
@@ -103,13 +103,19 @@ function tellsOtherRequests({ mismatch, scope }: Contract, groups: readonly KeyG
   );
 }
 
-/** The target may refuse an expired key, and no contract names the status for that. */
+/**
+ * Whether the attempt may have been refused because its key had expired. No contract specifies the status for that
+ * case.
+ */
 function mayBeTurnedDownAsOld(contract: Contract, first: Recorded | undefined, recorded: Recorded): boolean {
   if (isAlwaysNewAgain(contract) || first === undefined) return false;
   return !withinRetention(contract, { attempts: [first, recorded] }).includes(recorded);
 }
 
-/** Many APIs give one status several meanings. A response that can mean something else is not judged. */
+/**
+ * Whether the response can only mean "in progress". Many APIs give one status several meanings, and ambiguous responses
+ * are not judged.
+ */
 function isCertainConflict(history: History, standsForOne: boolean, recorded: Recorded): recorded is RecordedResponse {
   return (
     isConflict(history.contract, recorded) &&

@@ -14,8 +14,8 @@ import { firstSuccess, hasResponse, type RecordedResponse, withinRetention } fro
 import { keyText } from "./key-scope.ts";
 
 /**
- * The owner of a key: the attempt whose success was received first, within retention. From then on the key belongs to
- * its request.
+ * Returns the key's owner: the attempt whose success arrived first, within the retention. From then on, the key is
+ * bound to that request.
  */
 export function ownerOf(history: History, group: KeyGroup): RecordedResponse | null {
   const owners = ownersIn(history);
@@ -34,8 +34,9 @@ export function isAfter(recorded: Recorded, owner: Recorded): boolean {
 }
 
 /**
- * The group's first attempt, if no other attempt can explain its response: it finished before the second was sent and
- * before its lease ended. Under a fault the result is null, because the target may have retried and found its own work.
+ * Returns the key's first attempt if it ran alone: it finished before the second was sent, and before its lease
+ * expired. Returns null if a fault affected it, because the service may have retried internally and found its own
+ * earlier work.
  */
 export function loneFirst(history: History, { attempts: [first, second] }: KeyGroup): RecordedResponse | null {
   if (first === undefined || !hasResponse(first) || hasOutlivedLease(history.contract, first)) return null;
@@ -56,13 +57,13 @@ export function keyAsTaken(contract: Contract, key: string): string {
   return keyText(contract, "header" in contract.key.placement ? key.trim() : key);
 }
 
-/** Groups by normalized key, including malformed keys. */
+/** Indexes the groups of attempts by normalized key, including malformed keys. */
 export const groupsByKey = oncePerHistory(
   ({ contract, groups }): ReadonlyMap<string, readonly KeyGroup[]> =>
     grouped(groups, ({ key }) => keyAsTaken(contract, key)),
 );
 
-/** Groups with an ordinary key that no other group uses. */
+/** The groups of attempts whose key is well-formed and used by no other group. */
 export const groupsWithOwnKey = oncePerHistory((history): readonly KeyGroup[] => {
   const own: KeyGroup[] = [];
   for (const [group, ...others] of groupsByKey(history).values()) {
@@ -71,7 +72,7 @@ export const groupsWithOwnKey = oncePerHistory((history): readonly KeyGroup[] =>
   return own;
 });
 
-/** Did the request itself carry this text, so that a response may repeat it? */
+/** Whether the request contains this text, so that its response may echo it. */
 export function carries({ request, reference, key }: Attempt, text: string): boolean {
   return (
     reference.includes(text) ||

@@ -9,21 +9,24 @@ import type { Contract } from "../../../model/target/contract.ts";
 import { type Attempt, OTHER_RESOURCE } from "../../../model/target/operation.ts";
 import { oncePerHistory } from "../once.ts";
 
-/** The key as the target compares it. If case sensitivity is undocumented, case may not count. */
+/** Normalizes a key for comparison. Ignores case, unless the contract says that keys are case-sensitive. */
 export function keyText({ key: { caseSensitive } }: Contract, key: string): string {
   return caseSensitive === true ? key : key.toLowerCase();
 }
 
 /**
- * Equal for two attempts that the target must treat as the same request. Another serialization counts as the same only
- * if the fingerprint is canonical, or if only the key counts.
+ * Returns an id that is equal for attempts which the service must treat as the same request. A differently serialized
+ * body is the same only if the contract's `fingerprint` is `canonical` or `none`.
  */
 export function requestOf({ fingerprint }: Contract, { fingerprint: own, payload }: Attempt): string {
   const readsSpellings = fingerprint === "canonical" || fingerprint === "none";
   return readsSpellings || payload.kind !== "spelling" ? own : `${own} spelled ${payload.name}`;
 }
 
-/** Equal for two groups that the target may treat as one key. Only promised scopes separate them. */
+/**
+ * Returns an id that is equal for keys which the service may treat as the same. It includes the user, endpoint, or
+ * query only if the contract promises to separate keys by them.
+ */
 export function keyIdentity(
   contract: Contract,
   { key, caller, endpoint, query }: Pick<KeyGroup, "key" | "caller" | "endpoint" | "query">,
@@ -42,7 +45,10 @@ export function operationIdentity(contract: Contract, { key, operation, caller, 
   return key === null ? `operation ${operation}` : keyIdentity(contract, { key, caller, endpoint, query });
 }
 
-/** Equal for operations that the target must treat as one key: they differ in no scope that may be separate. */
+/**
+ * Returns an id that is equal for keys which the service must treat as the same. It includes every scope by which the
+ * service may separate keys. Null unless all attempts have the same valid key.
+ */
 export function surelyOneKey({ scope }: Contract, [first, ...others]: readonly Attempt[]): string | null {
   if (first === undefined || first.key === null || first.malformed !== null) return null;
   if (others.some(({ key, malformed }) => key !== first.key || malformed !== null)) return null;
@@ -68,7 +74,7 @@ export const ownGroups = oncePerHistory(({ contract, groups }): readonly KeyGrou
 });
 
 export function separatesEverything({ key, scope }: Contract, groups: readonly KeyGroup[]): boolean {
-  // No contract says whether a key belongs to one resource.
+  // A key that is reused on another resource may be shared, because no contract defines that case.
   if (groups.some(({ query }) => query === OTHER_RESOURCE)) return false;
   return (
     key.caseSensitive === true && isSeparate(scope.caller) && isSeparate(scope.endpoint) && isSeparate(scope.query)

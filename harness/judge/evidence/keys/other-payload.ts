@@ -7,7 +7,7 @@ import type { History } from "../../../model/run/history.ts";
 import type { Verdict } from "../../../model/run/invariant.ts";
 import type { Contract } from "../../../model/target/contract.ts";
 
-/** Can only one of several payloads under a key take effect? Either the others are refused, or the target ignores them. */
+/** Whether at most one payload per key can take effect, because the service refuses or ignores the others. */
 export function takesOnePayload({ fingerprint, mismatch }: Contract): boolean {
   return fingerprint === "none" || (fingerprint !== "undocumented" && mismatch !== "undocumented");
 }
@@ -17,12 +17,15 @@ export function refusesOtherPayloads({ fingerprint, mismatch }: Contract): boole
   return fingerprint !== "none" && mismatch !== "undocumented";
 }
 
-/** Some APIs only recommend the refusal. Their contracts lower the level of the invariant that checks it. */
+/** Whether refusing a payload mismatch is only recommended. Such contracts set that invariant's level below `must`. */
 function isOnlyRecommended({ levels }: Contract): boolean {
   return (levels["no-replay-across-mismatch"] ?? "must") !== "must";
 }
 
-/** The skip verdict, or null if a rejection was promised or no different payload was sent. */
+/**
+ * Returns a skip verdict if the scenario sent a different payload that the contract does not promise to reject.
+ * Otherwise returns null.
+ */
 export function withoutPromisedRejection({ contract, attempts }: History): Verdict | null {
   if (refusesOtherPayloads(contract) && !isOnlyRecommended(contract)) return null;
   if (!attempts.some(({ attempt: { payload } }) => OTHER_PAYLOADS.includes(payload.kind))) return null;

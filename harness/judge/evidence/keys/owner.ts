@@ -16,9 +16,9 @@ export interface OwnedKey {
   /** The success that was received first. */
   readonly owner: RecordedResponse;
   /**
-   * Attempts of the same request that were sent after the owner's response and within retention, and whose response is
-   * about the key. Leaves out attempts that Idemproof made fail: no contract says whether the failure or the replay
-   * comes first.
+   * The retries of the same request after the first success, within the retention. Excludes responses unrelated to the
+   * key, such as rate limits. Also excludes attempts with an injected failure, because no contract says whether they
+   * fail or get the replay.
    */
   readonly later: readonly RecordedResponse[];
 }
@@ -50,7 +50,7 @@ function workedOut(history: History, group: KeyGroup): OwnedKey | null {
   return { group, owner, later };
 }
 
-/** Server errors, rate limits, and refused credentials say nothing about the state of the key. */
+/** Whether the response shows the state of the key. Server errors, rate limits, and authentication errors do not. */
 export function isAboutItsKey(history: History, recorded: Recorded): recorded is RecordedResponse {
   const { outcome } = recorded;
   return (
@@ -61,7 +61,7 @@ export function isAboutItsKey(history: History, recorded: Recorded): recorded is
   );
 }
 
-/** How a later response differs from the owner's, or null. */
+/** Describes how a retry's response differs from the key's first success (`owner`). Null if it does not differ. */
 export function deviation(
   history: History,
   owner: RecordedResponse,

@@ -1,6 +1,6 @@
 /**
- * Finds takeovers in a history. The holder of a key was paused, killed, or stalled at a phase. Other attempts got "in
- * progress", and later one of them succeeded, so it had taken over the lease.
+ * Finds lease takeovers. In a takeover, a fault pauses, kills, or delays the request that holds a key. Other attempts
+ * first get "in progress", and then one of them succeeds.
  */
 
 import { grouped } from "../../../core/grouped.ts";
@@ -19,15 +19,18 @@ export interface Takeover {
   readonly kind: HeldUp;
   /** The attempts that the fault hit in flight. One of them held the key. */
   readonly holders: readonly Recorded[];
-  /** The first success that another attempt got meanwhile. */
+  /** The attempt that took over: the first other attempt to succeed during the fault. */
   readonly taker: RecordedResponse;
   /** All successes of the same request during the fault, starting with `taker`. */
   readonly successes: readonly RecordedResponse[];
-  /** The last reading of the effects during a pause and after the taker's response. */
+  /** The last snapshot of the effects after `taker` succeeded, while the original request was still paused. */
   readonly observed: Reading | null;
 }
 
-/** What happens to a holder. A paused or delayed one resumes, and the others never do. */
+/**
+ * What the fault does to the request that holds the key. A paused or delayed request resumes, but a killed or hung one
+ * does not.
+ */
 type HeldUp = "paused" | "killed" | "hung" | "delayed";
 
 function kindOf({ fault }: FaultWindow): HeldUp | null {
@@ -62,8 +65,8 @@ export const takeoversOf = oncePerHistory((history): readonly Takeover[] => {
 });
 
 /**
- * True if the keys of all killed holders were served before their leases can have ended, so that no takeover was
- * needed. That happens if claim and effect are one transaction, which the database rolls back when its client dies.
+ * Whether killed requests left no claim on their keys: a retry always succeeded before the lease could expire. This
+ * happens if the claim and the effect are in one transaction, which the database rolls back after the kill.
  */
 export function leaveNothing(history: History): boolean {
   const { contract, faults } = history;
@@ -81,7 +84,7 @@ export function leaveNothing(history: History): boolean {
   return isSeen;
 }
 
-/** Where a fault hits holders: a replica (number), or a phase of one operation (string). */
+/** The target of a fault: a replica (number) or an operation (string). */
 type Place = number | string;
 
 /** Groups the faults by replica or operation, in order of time. */
@@ -103,7 +106,9 @@ function placeOf(window: FaultWindow): Place | null {
   }
 }
 
-/** For each of the attempt's places, the first fault that fired while it was in flight. */
+/**
+ * Finds the first fault on the attempt's replica, and the first on its operation, that fired while it was in flight.
+ */
 function windowsOver(
   places: ReadonlyMap<Place | null, readonly FaultWindow[]>,
   { attempt, invokedAt, completedAt }: Recorded,
@@ -125,7 +130,7 @@ function takeoverIn(
   if (kind === null) return null;
   const { contract } = history;
   const attempts = withinRetention(contract, group);
-  // A holder that never wakes up can be taken over at any later time.
+  // A killed or hung request never resumes, so its key can be taken over at any later time.
   const until = kind === "killed" || kind === "hung" ? Infinity : window.until;
   const during = attempts
     .filter(({ completedAt }) => window.from < completedAt && completedAt < until)
@@ -137,7 +142,8 @@ function takeoverIn(
   const holders = attempts.filter((one) => isSame(one) && wasStopped(window, one));
   // If the key had only one payload, an ambiguous status cannot mean a mismatch.
   const isOne = group.attempts.every(isSame);
-  // Proof that the key was held: a running attempt got "in progress" before the taker was sent.
+  // Tests for proof that the key was held: an attempt that the fault did not stop got "in progress" before `taker` was
+  // sent.
   const isEvidence = (one: Recorded): boolean =>
     one.completedAt < taker.invokedAt &&
     isSame(one) &&
@@ -152,12 +158,17 @@ function takeoverIn(
   return { group, window, kind, holders, taker, successes, observed };
 }
 
-/** A paused replica serves no request until it resumes. Other faults stall only the holders. */
+/**
+ * Whether the fault stalled this attempt. A paused replica stalls all its requests, and other faults stall only those
+ * that they hit in flight.
+ */
 function isHeldUp(window: FaultWindow, kind: HeldUp, one: Recorded): boolean {
   return kind === "paused" ? one.attempt.replica === window.replica : wasStopped(window, one);
 }
 
-/** True if the fault hit the attempt in flight. It may have held the key, whatever it responds when it resumes. */
+/**
+ * Whether the fault hit the attempt in flight. Such an attempt may have held the key, regardless of its later response.
+ */
 function wasStopped({ replica, operation, fault, from }: FaultWindow, one: Recorded): boolean {
   const isThere = fault === "hang" || fault === "delay" ? one.attempt.operation === operation : true;
   return (
@@ -174,7 +185,7 @@ function lastObserved(readings: readonly Reading[], taker: RecordedResponse, { u
   return last !== undefined && last.at > taker.completedAt ? last : null;
 }
 
-/** The reading during the pause. Null: nothing was read, or the key may have expired. */
+/** Returns the snapshot that was taken during the pause. Null if there is none, or if the key may have expired. */
 export function readingOf({ contract }: History, { group, window, observed }: Takeover): Reading | null {
   const [first] = group.attempts;
   if (first === undefined || contract.retentionMs === "undocumented") return observed;

@@ -1,7 +1,7 @@
 /**
- * Finds keys that are throttled again and again (429 or 503 with `Retry-After`), although their clients wait. A rate or
- * load limit does that to every key for a while. But if new keys succeed meanwhile and no throttled key ever gets
- * another response, the target has stored the refusal as the response for these keys.
+ * Detects a throttling response (429 or 503 with `Retry-After`) that the service has stored as a key's result. A real
+ * limit affects all keys for a while. The response is stored if new keys succeed while no throttled key ever recovers,
+ * although its client waits.
  */
 import type { History, OperationRecord, Recorded } from "../../../model/run/history.ts";
 import { isFinal, isThrottled } from "../../../model/run/retry-policy.ts";
@@ -19,7 +19,7 @@ export function isThrottledForAWhile(history: History, { attempt, outcome }: Rec
 export const throttledPermanently = oncePerHistory((history): ReadonlySet<OperationRecord> => {
   const throttled = history.operations.filter(({ attempts }) => attempts.some(({ outcome }) => isThrottled(outcome)));
   const isServedLater = throttled.some((operation) => {
-    // A stored 429 is forgotten after the retention.
+    // Ignores attempts after the retention, because even a stored 429 has expired by then.
     const attempts = withinRetention(history.contract, operation);
     const first = attempts.findIndex(({ outcome }) => isThrottled(outcome));
     return attempts.slice(first).some(({ outcome }) => isFinal(history.contract, outcome));
@@ -31,7 +31,7 @@ export const throttledPermanently = oncePerHistory((history): ReadonlySet<Operat
   return new Set(stuck.filter((operation) => areOthersServed(history, operation)));
 });
 
-/** Did a new key succeed after this one had been throttled twice? */
+/** Whether a request with a new key succeeded after this operation was throttled for the second time. */
 function areOthersServed(history: History, { attempts }: OperationRecord): boolean {
   const second = attempts.filter(({ outcome }) => isThrottled(outcome))[1];
   if (second === undefined) return false;

@@ -1,7 +1,7 @@
 /**
- * Values that are similar to the plain one, such as 10.4 for 10, or "Book" for "book". A target may treat both as one
- * value if it rounds numbers or trims texts first. It distinguishes them if a separate request with the similar value
- * left that value in its response or in the database.
+ * Decides whether the service distinguishes a look-alike value from the default, such as 10.4 from 10, or "Book" from
+ * "book". It may not, if it rounds numbers or trims text. It does if a separate request with that value shows it
+ * unchanged in the response or the database.
  */
 
 import { fieldIn, isPattern } from "../../../core/field.ts";
@@ -16,10 +16,15 @@ import type { VariationName } from "../../../model/target/payload-variation.ts";
 import { oncePerHistory } from "../once.ts";
 import { hasResponse, isSuccess } from "../responses/responses.ts";
 
-/** These variations always change the request. No correct service treats them as the plain value. */
+/**
+ * The variations that always make a different request. No correct service treats them as equal to the default value.
+ */
 const NEVER_EQUAL: readonly VariationName[] = ["sign", "scale", "size"];
 
-/** Did Idemproof generate this value? The target may refuse it or fail on it, regardless of its key. */
+/**
+ * Whether the payload has an unusual value that Idemproof generated. The service may reject it or fail on it,
+ * regardless of the key.
+ */
 export function isVariation(attempt: Attempt): boolean {
   const { payload } = attempt;
   return (
@@ -27,7 +32,9 @@ export function isVariation(attempt: Attempt): boolean {
   );
 }
 
-/** Does the target distinguish this payload from the plain one? Always true if it is not a variation. */
+/**
+ * Whether the service distinguishes this payload from the default one. Always true unless it has a look-alike value.
+ */
 export function isToldApart(history: History, { attempt }: Recorded): boolean {
   const variation = variationOf(attempt.payload);
   if (variation === null || NEVER_EQUAL.includes(variation) || history.contract.fingerprint === "raw") return true;
@@ -57,7 +64,7 @@ function isShown(history: History, { reference, attempts }: OperationRecord, { p
   if (success === undefined || !hasResponse(success) || payload.kind !== "changed") return false;
   const written = fieldIn(request.body, payload.field) ?? formValue(request.body, payload.field);
   if (written === undefined) return false;
-  // Forms and other text have no types.
+  // Converts the fraction to a number, because forms and other text bodies hold only strings.
   const sent = payload.variation === "fraction" ? Number(written) : written;
   const { text } = success.outcome.body;
   const effects = history.effects.known ? (history.effects.value.get(reference) ?? []) : [];
@@ -78,7 +85,7 @@ function isSame(sent: unknown, value: unknown): boolean {
   return typeof sent === "number" ? digitsOf(sent) === digitsOf(value) : sent === value;
 }
 
-/** 10.4 may be kept as 10.40 or, in cents, as 1040. */
+/** Keeps only the significant digits, because 10.4 may be stored as 10.40 or, in cents, as 1040. */
 function digitsOf(value: unknown): string {
   return String(value)
     .replace(/[^\d]/g, "")

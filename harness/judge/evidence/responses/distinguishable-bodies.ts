@@ -6,8 +6,8 @@ import { plainText } from "./response-difference.ts";
 import { isSuccess, type RecordedResponse } from "./responses.ts";
 
 /**
- * Bodies distinguish executions if requests that differed only in key and marker all got different bodies. Key and
- * marker are removed before the comparison, because a body may just echo them.
+ * Tests whether each execution gets a unique response body. That is so if requests that differed only in key and marker
+ * all got different bodies. The comparison ignores the key and the marker, because a body may echo them.
  */
 export class DistinguishableBodies {
   readonly #history: History;
@@ -21,7 +21,8 @@ export class DistinguishableBodies {
     this.#byRequest ??= executionsByRequest(this.#history);
     const known = this.#byRequest.get(requestOf(owner));
     if (known === undefined || known.owners < 2 || known.bodies.size < known.owners) return false;
-    // The success that is received first may be that of a duplicate, and all duplicates may get one constant body.
+    // Also requires that no other key got this body. The first success may be a duplicate's, and all duplicates may get
+    // the same constant body.
     return known.keysByBody.get(withoutEcho(owner)) === 1;
   }
 }

@@ -1,4 +1,6 @@
-/** Refusals after which a well-behaved client stops and believes that its operation did not happen. */
+/**
+ * Recognises final refusals. After one, a correct client stops retrying and assumes that its operation had no effect.
+ */
 import type { History, KeyGroup, Recorded } from "../../../model/run/history.ts";
 import { type RetrySignal, retrySignalOf } from "../../../model/target/retry-signal.ts";
 import { wasDeclined } from "../calls/declines.ts";
@@ -13,7 +15,7 @@ export const validOperations = oncePerHistory((history): readonly ReferenceUse[]
   plainOperations(history).filter(({ reference }) => !wasDeclined(history, reference)),
 );
 
-/** Operations with the plain request, and with a key and a marker of their own. */
+/** The operations that use the default request, and share neither their key nor their marker with another operation. */
 export const plainOperations = oncePerHistory((history): readonly ReferenceUse[] => {
   const plain = new Set(groupsWithOwnKey(history).flatMap((group) => plainOperationOf(group) ?? []));
   return rememberedReferences(history).filter(

@@ -1,6 +1,6 @@
 /**
- * Without ground truth, only the response shows an execution. If all executions get the same response and replays are
- * not marked, a target that ignores keys looks like a correct one.
+ * Checks whether responses alone could reveal a second execution when effects cannot be read. If all executions get the
+ * same response and replays are not marked, a service that ignores keys looks correct.
  */
 
 import type { History } from "../../../model/run/history.ts";
@@ -12,8 +12,8 @@ import { endpointOf, isMarkedReplay, isSuccess, type RecordedResponse, withinRet
 import { idsIn } from "./result-ids.ts";
 
 /**
- * Do responses distinguish a replay from a second execution? Null: there was nothing to compare, or the ground truth
- * shows it.
+ * Whether responses distinguish a replay from a second execution. Null if there was nothing to compare, or if effects
+ * are counted directly.
  */
 export function tellsReplays(history: History): boolean | null {
   const downstream = history.run.books.downstream || history.run.dependencies !== undefined;

@@ -1,6 +1,6 @@
 /**
- * Compares two responses. Different bytes break only a promise of verbatim replays. Only different content shows two
- * executions or two records, because a store that keeps JSON as a value may serialize it differently.
+ * Compares two responses. Different bytes violate only a promise of verbatim replays, because a store may serialize the
+ * same JSON differently. Only different content indicates two executions or two key records.
  */
 
 import { isMap, parseJson, pointerTo, valueAt } from "../../../core/json.ts";
@@ -12,13 +12,16 @@ export interface Difference {
   readonly kind: "other-status" | "other-body" | "other-header" | "missing-header" | "other-job";
   /** The name of the header that differs. */
   readonly header?: string;
-  /** Continues "a different …": `status`, `body at /amount`, `header location`. */
+  /** The part that differs, worded to follow "a different": `status`, `body at /amount`, or `header location`. */
   readonly what: string;
   readonly expected: string;
   readonly actual: string;
 }
 
-/** The first difference of two responses in status, body or the headers named, as words; null when equal. */
+/**
+ * Describes the first difference between two responses in their status, body, or listed `headers`. Null if they are
+ * equal.
+ */
 export function difference(
   first: Responded,
   later: Responded,
@@ -76,7 +79,7 @@ export function otherResponse(first: Responded, later: Responded, contract: Cont
 /** True if the bodies are certainly different JSON values, or different texts if they are not JSON. */
 export function sayOther(first: Body, later: Body, contract?: Contract): boolean {
   const [one, other] = [steadyBody(first, contract?.replay.volatile), steadyBody(later, contract?.replay.volatile)];
-  // Only the start of a long body is recorded, and it may differ only in its serialization.
+  // Truncated bodies prove no difference. Only their start is recorded, and it may differ only in serialization.
   const isWhole = one.digest === undefined && other.digest === undefined;
   return !sameBody(one, other) && isWhole && plainText(one.text) !== plainText(other.text);
 }
@@ -87,7 +90,7 @@ export function saySame(one: Body, other: Body): boolean {
   return sameBody(one, other) || (isWhole && plainText(one.text) === plainText(other.text));
 }
 
-/** Equal for two serializations of one JSON value. Returns other text unchanged. */
+/** Returns JSON in canonical form, so that different serializations become equal. Returns other text unchanged. */
 export function plainText(text: string): string {
   return plainest(parseJson(text)) ?? text;
 }
@@ -120,7 +123,7 @@ export function bodyDifference({ text: one }: Body, { text: other }: Body): Diff
   return { kind: "other-body", what, ...aroundDifference(textAt(first, pointer), textAt(second, pointer)) };
 }
 
-/** The first place at which two values differ, as a JSON pointer; null where they do not. */
+/** Returns the JSON pointer of the first difference between two values, or null if they are equal. */
 function firstPointer(one: unknown, other: unknown): string | null {
   if (plainest(one) === plainest(other)) return null;
   if (!(isMap(one) && isMap(other)) && !(Array.isArray(one) && Array.isArray(other))) return "";

@@ -68,12 +68,12 @@ export function contractFor(history: History, recorded: Recorded): Contract {
   return ownContractOf(history, recorded) ?? history.contract;
 }
 
-/** What the attempt's response means. An attempt without a response means nothing. */
+/** Interprets the attempt's response under the contract and the settings of its endpoint. */
 export function meaningIn(history: History, recorded: RecordedResponse): Meaning {
   return meaningOf(contractFor(history, recorded), endpointOf(history, recorded), recorded.outcome);
 }
 
-/** Did the target acknowledge the operation? */
+/** Whether the attempt got a response that counts as a success. */
 export function isSuccess(history: History, recorded: Recorded): recorded is RecordedResponse {
   return recorded.succeededIn?.(history, meansSuccess) ?? meansSuccess(history, recorded);
 }
@@ -85,22 +85,30 @@ function meansSuccess(history: History, recorded: Recorded): boolean {
   return success && !(refused && recorded.attempt.payload.kind === "invalid" && recorded.outcome.status >= 400);
 }
 
-/** Was the attempt told that its duplicate is in flight? */
+/**
+ * Whether the attempt got the contract's "in progress" response, meaning that another request with its key is running.
+ */
 export function isConflict(contract: Contract, recorded: Recorded): recorded is RecordedResponse {
   return hasResponse(recorded) && matchesPromise(contract, contract.inFlight.answers, recorded.outcome);
 }
 
-/** Was the attempt told that its key belongs to another payload? */
+/** Whether the attempt got the contract's response for a key that was used with another payload. */
 export function isMismatch(contract: Contract, recorded: Recorded): recorded is RecordedResponse {
   return hasResponse(recorded) && matchesPromise(contract, contract.mismatch, recorded.outcome);
 }
 
-/** Some APIs report errors with a success status. Their contracts identify these errors by the body. */
+/**
+ * Whether the response is a success and not a payload mismatch. Some APIs report a mismatch with a success status and
+ * an error body.
+ */
 export function isAccepted(history: History, responded: Recorded): boolean {
   return isSuccess(history, responded) && !isMismatch(history.contract, responded);
 }
 
-/** The contract gives this response a meaning for the key, so its status does not have the usual one. */
+/**
+ * Whether the contract defines this response as "in progress" or as a payload mismatch. That overrides the usual
+ * meaning of its status.
+ */
 export function isConflictOrMismatch(contract: Contract, recorded: Recorded): boolean {
   return isConflict(contract, recorded) || isMismatch(contract, recorded);
 }
@@ -109,7 +117,10 @@ export function isServerError(recorded: Recorded): recorded is RecordedResponse 
   return hasResponse(recorded) && meantStatus(recorded.outcome) >= 500;
 }
 
-/** Is this the promised response to a malformed or missing key? It is a refusal, whatever its status. */
+/**
+ * Whether the attempt got the contract's response to a malformed or missing key. That counts as a refusal with any
+ * status.
+ */
 export function isKeyRefused({ key }: Contract, { attempt, outcome }: Recorded): boolean {
   if (outcome.kind !== "responded") return false;
   return (
@@ -122,7 +133,7 @@ function isPromisedBy(answers: Contract["key"]["missing"], outcome: Responded): 
   return typeof answers !== "string" && matchesAny(answers, outcome);
 }
 
-/** Statuses that a login, a rate limit, or a gateway sends instead of the idempotency layer. */
+/** The statuses that come from authentication, a rate limit, or a gateway, and not from the idempotency code. */
 const TURNED_AWAY: readonly number[] = [401, 429, 502, 503, 504];
 
 /** Whether the request was refused before its key was checked. */
@@ -140,19 +151,19 @@ export function isRejected(history: History, recorded: Recorded): recorded is Re
   return conflict || mismatch || refused;
 }
 
-/** Was the request refused for its content? */
+/** Whether the request was rejected as invalid. */
 export function isValidationError(history: History, recorded: Recorded): recorded is RecordedResponse {
   return hasResponse(recorded) && meaningIn(history, recorded).refused;
 }
 
-/** Is the response marked as a replay? Null if the contract names no replay header. */
+/** Whether the response has the contract's replay header. Null if the contract defines no such header. */
 export function isMarkedReplay(contract: Contract, responded: RecordedResponse): boolean | null {
   const { marker } = contract.replay;
   if (marker === null) return null;
   return responded.outcome.headers[marker.header.toLowerCase()]?.toLowerCase() === marker.value.toLowerCase();
 }
 
-/** The earliest acknowledged response of a group, by the time it was received. */
+/** Returns the attempt whose successful response arrived first, or null. */
 export function firstSuccess(history: History, attempts: readonly Recorded[]): RecordedResponse | null {
   let first: RecordedResponse | null = null;
   for (const recorded of attempts) {
@@ -162,8 +173,8 @@ export function firstSuccess(history: History, attempts: readonly Recorded[]): R
 }
 
 /**
- * The attempts of a group that are certainly within the retention of its first one: they finished before the record can
- * have expired. All attempts if the retention is undocumented.
+ * Returns the attempts that finished before the key could expire, measured from the first attempt. Returns all attempts
+ * if the retention is undocumented.
  */
 export function withinRetention(
   contract: Contract,
@@ -179,7 +190,7 @@ export function withinRetention(
   return (group.lastAt ?? Infinity) < earlyEnd ? group.attempts : group.attempts.filter(isWithin);
 }
 
-/** Must an expired key always start a new operation? */
+/** Whether the contract requires that an expired key starts a new operation. */
 export function isAlwaysNewAgain({ afterRetention }: Contract): boolean {
   return afterRetention !== "undocumented" && afterRetention.every((one) => one === "new");
 }

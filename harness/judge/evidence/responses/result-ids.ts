@@ -16,7 +16,7 @@ import { groupsWithOwnKey } from "../keys/key-group.ts";
 import { isSuccess, ownContractOf, type RecordedResponse, withinRetention } from "./responses.ts";
 
 export interface SeveralResults {
-  /** The first success with each result. */
+  /** For each distinct result: the first successful attempt that received it. */
   readonly successes: readonly RecordedResponse[];
   /** The JSON pointer of the field that differs. Empty for the whole body. */
   readonly field: string;
@@ -28,7 +28,7 @@ type Ids = ReadonlyMap<string, string>;
 /** Matches an opaque id, as opposed to a time, an amount, or a word. */
 const OPAQUE = /^(?!.*\d\d:\d\d)(?=.*\d)(?=.*[a-z])\S{8,}$/i;
 
-/** Null: the successes of this key show no more than one result. */
+/** Finds successes of one key that have different result ids. Returns null if there is at most one result. */
 export function severalResults(history: History, group: KeyGroup): SeveralResults | null {
   const all = comparableSuccesses(history, group);
   const [first] = all;
@@ -103,7 +103,7 @@ function resultFields(history: History): ReadonlyMap<string, readonly string[]> 
 }
 
 interface Behaviour {
-  /** The first value under each key. */
+  /** The field's value in the first success of each key. */
   readonly firsts: string[];
   repeats: number;
   changes: number;

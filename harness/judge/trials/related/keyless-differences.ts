@@ -47,12 +47,12 @@ function isDeclaredWithNews(evidence: Evidence, call: Measure, trial: RelatedTri
   if (call.hasDistinctCalls(trial) && !isRightInTurn(evidence, call)) return true;
   const idle = evidence.trials.find(({ kind }) => kind === "idle");
   const ofAnyRun = idle ? call.sizeIn(idle) : 0;
-  // One more run follows a fault or an overlap.
+  // Counts the scheduled runs after the first. A trial with a fault or an overlap ends with one additional run.
   const furtherRuns = trial.sent.length - (trial.kind === "repeat" || trial.kind === "clean" ? 1 : 0);
   return ofAnyRun < call.sizeIn(due) && call.sizeIn(trial) - call.sizeIn(due) <= ofAnyRun * furtherRuns;
 }
 
-/** Each surplus row records an attempt that failed or lost, such as a payment with the status `failed`. */
+/** Whether every extra row only records a failed attempt or a lost race, such as a payment with the status `failed`. */
 function hasOnlyFailedSurplus(measure: Measure, trial: RelatedTrial, due: RelatedTrial): boolean {
   if (measure.source !== "table" || measure.kind !== "count" || measure.isNeverDue) return false;
   return measure.columns.some((column) => {
@@ -82,7 +82,7 @@ export function isCutAtCall(evidence: Evidence, measure: Measure, trial: Related
   const isMore = measure.isLarger(trial, due);
   if (measure.source !== "call") return isBeside && !isMore && !measure.hasAmount;
   if (!isPlain(measure)) return false;
-  // One failed item is no reason to repeat the others.
+  // In a batch, a failed call for one item does not excuse repeating the calls for the other items.
   if (isMore) return !measure.has("at-most-once") && (fault.id !== "call-failed" || evidence.kind === "once");
   return fault.id === "call-failed" ? measure.has("at-most-once") : fault.id === "kill" && isBeside;
 }
@@ -139,7 +139,7 @@ function doubtOfWrite(evidence: Evidence, measure: Measure, trial: RelatedTrial,
   if (isText) return "state-name";
   if (!measure.isLarger(trial, due)) return "plain-name";
   if (isRightInTurn(evidence, measure)) return trial.fault && measure.kind !== "count" ? "quantity-name" : "plain-name";
-  // A service that guards its other effects may count or log each request here.
+  // If the service deduplicates its other effects, this write may only be a request counter or a log.
   const hasGuard =
     evidence.refuses || evidence.measures.some((one) => isAdded(evidence, one) && isRightInTurn(evidence, one));
   return hasGuard || (measure.inOrder[0] !== 0 && measure.kind === "count") ? "quantity-name" : "plain-name";

@@ -28,7 +28,7 @@ export class GroupEvidence {
   /** The service recognises and refuses a repeat or a race loser. */
   readonly refuses: boolean;
   readonly hasWaited: boolean;
-  /** The measures that the messages change, without the texts of calls. */
+  /** The measured values that the messages change, excluding the payloads of calls. */
   readonly changed: readonly Measure[];
   /** The `changed` measures that the target file does not ignore. */
   readonly measures: readonly Measure[];
@@ -65,7 +65,10 @@ export class GroupEvidence {
     return site;
   }
 
-  /** Only the roles `effect` and `unclear` are compared. */
+  /**
+   * Classifies a measure as an effect, a log, and so on, with the reason in `seen`. Only `effect` and `unclear` are
+   * compared with the baseline.
+   */
   roleOf(measure: Measure): { readonly role: Role; readonly seen: string } {
     if (!this.measures.includes(measure)) return { role: "ignored", seen: "ignored by the file" };
     const excuse = measure.isCounted ? null : this.#excuseOf(measure);
@@ -94,7 +97,7 @@ export class GroupEvidence {
       : undefined;
   }
 
-  /** Does the trial have some effect that this member has in the declared order? */
+  /** Whether the trial has any of the effects that the message `member` has in the baseline. */
   hasTrace(member: string, trial: RelatedTrial): boolean {
     const earlier = this.kind !== "inOrder" ? [] : this.members.slice(0, this.members.indexOf(member));
     const [before, after] = [this.clean(earlier), this.clean([...earlier, member])];
@@ -104,7 +107,7 @@ export class GroupEvidence {
     return traces.some((one) => this.roleOf(one).role === "effect" && !this.mayBeLog(one.rows ?? one));
   }
 
-  /** Did the trial make any call to the dependency of this route? */
+  /** Whether the trial made any call to the dependency that `route` belongs to. */
   hasCallBeside(route: Measure, trial: RelatedTrial): boolean {
     const dependencyOf = (one: Measure): string => routeAt(this.siteOf(one).place).dependency;
     const calls = this.measures.filter((one) => one.source === "call" && one.isWrittenIn(trial));
@@ -122,14 +125,14 @@ export class GroupEvidence {
     return values.flatMap(([name, value]) => (this.#standards.noise.has(name) ? [] : Math.abs(Number(value))));
   }
 
-  /** Could a log or an inbox look like this? */
+  /** Whether the measure behaves like a log, or like an inbox table of received messages. */
   mayBeLog(measure: Measure): boolean {
     if (measure.isCounted || measure.holdsState) return false;
     if (measure.kind !== "count") return measure.has("envelope");
     return measure.has("message-id") || measure.has("consumed") || (measure.has("late") && !measure.has("named"));
   }
 
-  /** Does another table, call, or query show what the members do? */
+  /** Whether another table, call, or query shows an effect of the group's messages. */
   hasOtherEffect(measure: Measure): boolean {
     const others = this.#elsewhere(measure).map((one) => one.rows ?? one);
     return others.some((rows) => !this.#isBareInbox(rows) && !this.#isWrittenByAnyEvent(rows));
@@ -174,7 +177,7 @@ export class GroupEvidence {
   #isWrittenByUnknownType(measure: Measure): boolean {
     const writers = this.trials.filter((trial) => trial.kind === "unknown-type" && measure.sizeIn(trial) > 0);
     const all = this.clean(this.members);
-    // A log has a row for each event. One row for several events belongs to their object.
+    // A single row for several events is the object's own data, because a log would have one row per event.
     if (measure.isCounted || (measure.kind === "count" && writers.length > 1 && all && measure.sizeIn(all) === 1))
       return false;
     const others = this.#elsewhere(measure).filter((one) => !one.isVarying && !one.has("envelope"));

@@ -71,7 +71,7 @@ export function groupObstacles(group: RelatedGroup): readonly string[] {
   return isRouteGroup(group) ? [] : obstaclesOf(evidenceOf(group));
 }
 
-/** Why the trials of a group cannot show a pass. */
+/** Lists the reasons that prevent a group's trials from passing. */
 function obstaclesOf(stories: ReturnType<typeof evidenceOf>): readonly string[] {
   const [main] = stories;
   const { kind, obstacles, isQuiet, tables } = main.group;

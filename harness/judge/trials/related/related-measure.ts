@@ -49,7 +49,7 @@ export class Measure {
   readonly #site: Site;
   readonly #all: ReadonlyMap<string, Measure>;
 
-  /** `all`: the measures of the group, by name. */
+  /** `all` has every measure of the group, by name. */
   constructor(site: Site, group: RelatedGroup, standards: Standards, all: ReadonlyMap<string, Measure>) {
     const { rules, trials } = group;
     const { source, kind, name, place: table, column } = site;
@@ -61,7 +61,8 @@ export class Measure {
     this.isCounted = source !== "table" || isIn(rules.count);
     this.isCountedColumn = isColumnIn(rules.count);
     this.isIgnored = isIn(rules.ignore);
-    // A row that is only sometimes there must still have the right values.
+    // A column is optional only if it is listed by name. An optional row must still have the correct values when it
+    // exists.
     this.isSometimes = (kind === "value" ? isColumnIn : isIn)(rules.sometimes) || site.traits.includes("optional");
     this.isVarying = standards.varying.has(name);
     const found = trials.flatMap((trial) => (trial.kind === "idle" ? [] : [this.valueIn(trial)]));
@@ -81,7 +82,7 @@ export class Measure {
     return this.#site.traits.includes(trait) && !(trait === "envelope" && this.isTypeOrState);
   }
 
-  /** For a `value`: the count of its rows. */
+  /** For a column value: the measure that counts the rows of its table. */
   get rows(): Measure | undefined {
     return this.kind === "value" ? this.#all.get(this.#site.place) : undefined;
   }
@@ -133,12 +134,12 @@ export class Measure {
     return values[this.#site.name] ?? (this.kind === "value" ? undefined : 0);
   }
 
-  /** How much the messages of a trial have added or taken. */
+  /** The absolute amount by which the trial's messages changed the value since the setup. */
   sizeIn(trial: RelatedTrial): number {
     return Math.abs(minus(this.valueIn(trial), this.inOrder[0]));
   }
 
-  /** Have the messages of the trial changed what the setup left? */
+  /** Whether the trial's messages changed the value since the setup. */
   isWrittenIn(trial: RelatedTrial): boolean {
     return this.valueIn(trial) !== this.inOrder[0];
   }
@@ -177,7 +178,7 @@ export class Measure {
   }
 }
 
-/** A history holds only the hash of a text that may be personal or secret. */
+/** Whether the value is a hash, which the history stores instead of a text that may be personal or secret. */
 export function isHashed(value: Value): boolean {
   return typeof value === "string" && /^#[0-9a-f]{8}$/.test(value);
 }

@@ -28,7 +28,8 @@ export function isProof(evidence: GroupEvidence, measure: Measure, trial: Relate
   if (measure.isVarying && (measure.isCountedColumn || (isOwners && measure.kind !== "value"))) return true;
   if (mayBeRare(evidence, measure)) return isOwners || (measure.has("money") && !measure.isVarying);
   if (trial.fault && measure.kind === "count" && measure.isLarger(found.due, trial)) {
-    // Missing rows can be a best-effort log only if the handler has done its other work.
+    // Missing rows are a failure if they are the handler's only effect. They may be a best-effort log only if its other
+    // work is done.
     if (!evidence.hasOtherEffect(measure)) return true;
     const mayBeLog = !measure.isCounted && senseOfTable(evidence.siteOf(measure).place) === "maybe-log";
     if (mayBeLog && evidence.hasTrace(trial.fault.member, trial)) return false;
@@ -38,7 +39,7 @@ export function isProof(evidence: GroupEvidence, measure: Measure, trial: Relate
   if (measure.hasAmount && !evidence.mayBeLog(measure)) return true;
   if (measure.source === "call") return measure.isLarger(trial, found.due);
   if (found.needs === "answer" || measure.source === "read") return false;
-  // A column may only say which worker did the work.
+  // A varying column must be named like a state or a quantity, because it might only record which worker ran.
   return isNamedAsEffect(evidence, measure, measure.kind === "value" ? { ...found, needs: "state-name" } : found);
 }
 
@@ -87,7 +88,7 @@ function mayBePerDelivery(evidence: Evidence, measure: Measure, trial: RelatedTr
 function isNamedAsEffect(evidence: GroupEvidence, measure: Measure, { needs, columns = [] }: Difference): boolean {
   const nameOf = (one: Measure): string => evidence.siteOf(one).column ?? "";
   const table = senseOfTable(evidence.siteOf(measure).place);
-  // The amount in a copy of the message does not make an inbox an effect.
+  // Ignores columns that copy the message, so that an amount in them does not make an inbox table count as an effect.
   const own = measure.columns.filter((one) => !one.has("envelope"));
   const isQuantity = table === "effect" || own.some((one) => senseOfColumn(nameOf(one)) === "quantity");
   if (isNamedAsBookkeeping(evidence, measure) || columns.some((one) => SORT.test(nameOf(one)))) return false;

@@ -139,7 +139,7 @@ function doubtOfOrder(evidence: Evidence, measure: Measure, trial: RelatedTrial,
   }
   // No baseline shows the result of the accepted messages without the refused one.
   if (due.sent.length > doneIn(evidence, trial).length && hasFailedAttempt(trial) && !isMore) return "answer";
-  // The rows may be a log of conflicts, or belong to an event that was rightly skipped.
+  // Asks the user, because the rows may log conflicts or belong to a stale event that was correctly skipped.
   const isSkipped = shorterRuns(evidence, trial, due).some((one) => measure.isEqual(one, trial));
   if (measure.kind === "count" && (isSkipped || measure.isNeverDue)) return "answer";
   if (measure.rows?.grows && (hasStaleEvents(evidence, trial) || !measure.hasAmount)) return "answer";
@@ -155,7 +155,7 @@ function doubtOfOrder(evidence: Evidence, measure: Measure, trial: RelatedTrial,
 function mayNameWriter({ members, sameFacts }: Evidence, measure: Measure, trial: RelatedTrial): boolean {
   if (!sameFacts || measure.kind !== "value" || measure.has("hours") || measure.hasAmount) return false;
   const writer = members[measure.inOrder.findIndex((value) => value !== undefined) - 1];
-  // Another message about the same fact may have done the work, with other details.
+  // Checks whether another message about the same fact could have done the work and written different details.
   const hasRival = sameFacts.some((pair) => pair.includes(writer ?? "") && !pair.includes(members[0] ?? ""));
   const isDue = writer !== undefined && writer !== members[0] && (trial.kind === "early" || !hasRival);
   const isSetOnce = new Set(measure.inOrder.filter((value) => value !== undefined)).size < 2;

@@ -126,12 +126,13 @@ function withoutRepeatedFact(evidence: Evidence, measure: Measure, trial: Relate
   const last = trial.sent.length - 1;
   const areOneFact = (earlier: number, later: number): boolean =>
     sameFacts.some(([one, other]) => one === members[earlier] && other === members[later]);
-  // A hash may stand for a sum, and shows only that it changed.
+  // A hashed value may contain a sum. Its size is unknown, so each change counts as a step of 1.
   const isHash = isHashed(inOrder[last + 1]) && measure.source === "table";
   const steps = measure.steps.map((step, at) => (isHash ? Number(inOrder[at] !== inOrder[at + 1]) : step));
   const due = evidence.clean(members.slice(0, last));
   if (!due || !steps[last] || !steps.some((step, at) => step === steps[last] && areOneFact(at, last))) return [];
-  // A version or a history grows with messages about several facts, or with each of several messages.
+  // Detects a version or a history, which correctly grows with each event: messages about different facts change it, or
+  // all messages do.
   const writers = steps.flatMap((step, at) => (step === 0 ? [] : at));
   const isOfSeveralFacts = writers.some((one) => writers.some((at) => one < at && !areOneFact(one, at)));
   const countsEvents = measure.grows && (isOfSeveralFacts || writers.length >= Math.max(3, members.length));

@@ -51,7 +51,7 @@ export function isJudged(evidence: GroupEvidence, trial: RelatedTrial): boolean 
   return hasOneFactTwice(evidence, trial) || evidence.measures.some((one) => twinDifference(evidence, one, trial));
 }
 
-/** The lines that answer a question about a measure. */
+/** The target file lines with which the user can answer a question about this table, column, or route. */
 export function answersFor(evidence: GroupEvidence, measure: Measure): Question["choices"] {
   const { name, rules, ignoredFields, countedFields = [] } = evidence.group;
   const site = evidence.siteOf(measure);
@@ -140,7 +140,7 @@ function twinDifference(evidence: GroupEvidence, measure: Measure, trial: Relate
   return due && measure.isComparable(due, trial) && !measure.isEqual(due, trial) ? { due, needs: "answer" } : null;
 }
 
-/** A write in `tables.sometimes` may be missing. */
+/** Finds the trial's difference from its baseline. A missing write does not count if `tables.sometimes` lists it. */
 function unallowedDifference(evidence: GroupEvidence, measure: Measure, trial: RelatedTrial): Difference | null {
   const isRuled = trial.kind !== "clean" || hasOneFactTwice(evidence, trial);
   const found = (isRuled ? differenceOf(evidence, measure, trial) : null) ?? twinDifference(evidence, measure, trial);
@@ -157,7 +157,10 @@ function unallowedDifference(evidence: GroupEvidence, measure: Measure, trial: R
   return whole && measure.sizeIn(whole) !== 0 ? null : { due: least, needs: "answer" };
 }
 
-/** A state has no surplus: it is either right or wrong. */
+/**
+ * Classifies a difference as too much or too little. A wrong state, such as a status, is always `lacking`, because it
+ * is not a quantity.
+ */
 function comparisonOf(evidence: GroupEvidence, measure: Measure, trial: RelatedTrial, found: Difference): Comparison {
   const [gain, unit] = [measure.sizeIn(trial), measure.sizeIn(found.due)];
   const isAgain = trial.sent.length > found.due.sent.length && (measure.kind !== "value" || trial.kind === "at-once");

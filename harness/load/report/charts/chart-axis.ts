@@ -6,7 +6,7 @@ export interface Axis {
   readonly min: number;
   readonly max: number;
   readonly isLog?: boolean;
-  /** About this many ticks, or fewer. */
+  /** Returns about `count` tick values, or fewer. */
   ticks(count: number): readonly number[];
   text(value: number): string;
 }
@@ -24,7 +24,10 @@ export function linearAxis(values: readonly number[], text: Axis["text"] = short
   return { min: 0, max: scale.domain()[1] ?? 1, ticks: (count) => scale.ticks(count), text };
 }
 
-/** If the slowest value is this many times the fastest, a linear axis shows the fast ones as zero. */
+/**
+ * Uses a log scale if the slowest value is this many times the fastest. A linear axis would show the fast values as
+ * zero.
+ */
 const LOG_RATIO_MIN = 50;
 
 /** An axis in milliseconds. It is linear, unless overload makes the range so wide that it needs a log scale. */
@@ -51,14 +54,14 @@ export function timeAxis(endMs: number): Axis {
   return { min: 0, max, ticks, text: (ms) => (ms === 0 ? "0" : clockText(ms)) };
 }
 
-/** `0.25 ms`, `120 ms`, `1.5 s` */
+/** Formats a latency, such as `0.25 ms`, `120 ms`, or `1.5 s`. */
 export function durationText(ms: number): string {
   if (ms === 0) return "0";
   const rounded = Number(ms.toPrecision(ms < 1 ? 2 : 3));
   return rounded < 1000 ? `${rounded} ms` : `${Number((ms / 1000).toPrecision(3))} s`;
 }
 
-/** `2.5 s`, `1 min 30 s`, `2 h 15 min` */
+/** Formats an elapsed time, such as `2.5 s`, `1 min 30 s`, or `2 h 15 min`. */
 export function clockText(ms: number): string {
   if (ms < 59_950) return `${Number((ms / 1000).toFixed(1))} s`;
   const seconds = Math.round(ms / 1000);

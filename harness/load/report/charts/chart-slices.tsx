@@ -1,4 +1,4 @@
-/** Turns slices of time into the points of a line, and into areas that show their figures under the pointer. */
+/** Converts time intervals (slices) to the points of a chart line, and to hover areas with tooltips. */
 import type { VNode } from "preact";
 import type { Frame, Point } from "./chart.tsx";
 import { clockText } from "./chart-axis.ts";
@@ -13,7 +13,10 @@ export function endOf(slices: readonly Slice[]): number {
   return atMs + durationMs;
 }
 
-/** Each value is in the middle of its slice. The line continues to the start of the first and the end of the last. */
+/**
+ * Plots each value at the middle of its time slice. Extends the line to the start of the first slice and the end of the
+ * last.
+ */
 export function pointsOf<One extends Slice>(slices: readonly One[], read: (slice: One) => number | null): Point[] {
   const [first, last] = [slices[0], slices.at(-1)];
   if (first === undefined || last === undefined) return [];

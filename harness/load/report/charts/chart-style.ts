@@ -1,4 +1,4 @@
-/** What the pages of `bench` and `load` add to the style of report.html. Red still means harm and nothing else. */
+/** Extra CSS for the HTML reports of `bench` and `load`. As in report.html, red is used only for harm. */
 export const CHART_STYLE = `h1 { -webkit-line-clamp: 4; }
 .verdict.missed svg, .verdict.interrupted svg, .verdict.shard svg { fill: var(--fault); }
 .next.charts { grid-template-columns: minmax(0, 760fr) minmax(0, 400fr); margin-top: 20px; }

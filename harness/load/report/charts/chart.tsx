@@ -13,7 +13,7 @@ export interface Line {
   readonly points: readonly Point[];
 }
 
-/** The place of the plot inside its drawing, for marks that a page adds. */
+/** The scales and edges of the plot area inside the SVG. Pages use them to position their own marks. */
 export interface Frame {
   readonly x: Scale;
   readonly y: Scale;
@@ -32,7 +32,7 @@ export interface ChartProps {
   readonly x: Axis;
   readonly y: Axis;
   readonly lines: readonly Line[];
-  /** Room for the labels of the lines. With 0, both drawings have a legend or no labels. */
+  /** The width reserved for the labels at the line ends. With 0, the chart draws neither labels nor its own legend. */
   readonly labelsWidth?: number;
   /** Room above the plot, for marks. */
   readonly headroom?: number;

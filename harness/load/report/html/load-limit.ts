@@ -1,4 +1,7 @@
-/** Finds the rate at which the service broke. Faults and a late generator say nothing about that rate. */
+/**
+ * Finds the lowest rate that the service could not sustain. Ignores steps that failed during a fault, or because the
+ * load generator fell behind.
+ */
 
 import type { LoadReport, LoadStep } from "../load-report.ts";
 import { isLate } from "../load-steps.ts";
@@ -8,13 +11,13 @@ export const RATE_KINDS: readonly LoadStep["kind"][] = ["rate", "search", "confi
 
 export interface Limit {
   readonly held: LoadStep | null;
-  /** The lowest rate above `held` that the service did not hold. */
+  /** The step with the lowest rate above `held` that the service could not sustain. */
   readonly broken: LoadStep | null;
   /** Set instead of `broken` if the generator fell behind at this rate. */
   readonly late: LoadStep | null;
 }
 
-/** The steps that offered a rate without a fault, the lowest rate first. */
+/** The steps that test a rate, lowest rate first. Omits steps that failed during a fault. */
 export function rateSteps({ steps, disruptions }: LoadReport): LoadStep[] {
   const faults = disruptions.filter(({ id }) => id !== "overload");
   const hasFault = ({ atMs, durationMs }: LoadStep): boolean =>

@@ -137,7 +137,7 @@ function HarmMarks({ report, frame: { x, top, right } }: MarksProps): VNode | nu
   const text = judged.duplicated > 0 ? counted(judged.duplicated, "duplicate") : counted(total, "violation");
   const width = widthOf(text, "bold") + 14;
   const isBefore = first >= width;
-  // Without room on either side, the text replaces the first marks.
+  // Puts the label after the marks if it does not fit before them. If neither side has room, it replaces some marks.
   const isAfter = !isBefore && last + width <= right;
   const shown = isBefore || isAfter ? places : places.filter((place) => place === first || place > first + width + 8);
   return (

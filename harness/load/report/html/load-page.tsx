@@ -88,7 +88,7 @@ export function loadPage(given: LoadReport): string {
   return documentOf(`${report.headline.join(" ")} · ${target}`, content, CHART_STYLE);
 }
 
-/** Text that begins with a threshold or an id keeps its spelling. */
+/** Formats text as a sentence, unless it starts with a threshold or an id, which must not be capitalised. */
 function asSentence(text: string): string {
   return /^[a-z]+ [a-z`]/.test(text) ? sentence(text) : text;
 }

@@ -1,4 +1,4 @@
-/** The latency of a load with one rate, which has no curve against the rate. */
+/** A bar chart of latency percentiles. It replaces the chart of latency by rate if the load had only one rate. */
 import type { VNode } from "preact";
 import type { LoadReport } from "../load-report.ts";
 import { latencyMs, latencyText } from "./load-texts.ts";

@@ -195,7 +195,10 @@ export function Requests({ report }: Props): VNode {
   );
 }
 
-/** The operations that Idemproof sends outside the measurement are checked too. */
+/**
+ * Formats the number of checked operations. It can exceed `started`, because operations before and after the
+ * measurement are checked too.
+ */
 function checkedText(checked: number, started: number): string {
   if (checked <= started) return countOf(checked);
   return `${countOf(checked)}, with ${countOf(checked - started)} sent before or after the measurement`;

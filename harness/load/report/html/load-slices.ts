@@ -1,4 +1,4 @@
-/** The parts of a load that the charts over time draw. */
+/** Selects the data points for the time charts of a load. */
 
 import type { Point } from "../charts/chart.tsx";
 import { endOf, pointsOf } from "../charts/chart-slices.tsx";
@@ -10,7 +10,7 @@ export function wholePoints({ timeline }: LoadReport): readonly LoadPoint[] {
   return timeline.filter(({ durationMs }) => durationMs >= fullMs / 2);
 }
 
-/** A chart over time needs more than one point. */
+/** Whether the load has enough data for a chart over time, which needs at least two points. */
 export function hasCourse(report: LoadReport): boolean {
   return wholePoints(report).length > 1;
 }
@@ -19,12 +19,12 @@ function pointsIn(step: LoadStep, report: LoadReport): readonly LoadPoint[] {
   return wholePoints(report).filter((point) => step.atMs <= point.atMs && endOf([point]) <= endOf([step]));
 }
 
-/** A step of a closed loop with fewer points is drawn as one level. */
+/** A closed-loop step with fewer timeline points is drawn as one horizontal line. */
 const STEP_POINTS_MIN = 6;
 
 /**
- * Each segment is one unbroken line. A search and a closed loop pause between their steps, and the plain timeline would
- * show each pause as a drop. So each trial of a search is one level, and each step of a closed loop is a segment.
+ * Splits the timeline into segments, each drawn as one unbroken line. Otherwise the pauses between steps would look
+ * like drops. Each rate that a search tries is one horizontal line, and each step of a closed loop is one segment.
  */
 export function segmentsOf(report: LoadReport): readonly (readonly LoadFigures[])[] {
   const { load, steps } = report;

@@ -157,7 +157,7 @@ function KeyFigures({ report }: { report: LoadReport }): VNode {
   );
 }
 
-/** The worst recovery. */
+/** Shows the worst recovery after any fault or overload. */
 function recoveryOf({ disruptions, stillDown }: LoadReport): VNode | null {
   if (stillDown !== null) return <strong class="warn">still down at the end</strong>;
   const slowestMs = largest(disruptions.map(({ recoveryMs }) => recoveryMs ?? 0));

@@ -11,7 +11,7 @@ import { HarmMark } from "./load-marks.tsx";
 import { hasViolation } from "./load-slices.ts";
 import { latencyMs, latencyText, perSecond } from "./load-texts.ts";
 
-/** With fewer rates there is no curve. */
+/** The chart of latency by rate needs at least this many measured rates. */
 const RATES_MIN = 3;
 
 function measuredSteps(report: LoadReport): readonly LoadStep[] {
@@ -67,7 +67,10 @@ export function ThroughputChart({ report, height }: { report: LoadReport; height
   );
 }
 
-/** Connects the rates up to the one that was held, the one that broke, and the overload. Other trials lie between them. */
+/**
+ * The points that the line connects: the rates up to the highest sustained one, the lowest failed rate, and the
+ * overload. Other steps appear only as dots.
+ */
 function curveOf(steps: readonly LoadStep[], report: LoadReport): Point[] {
   const { held, broken } = limitOf(report);
   return steps

@@ -8,7 +8,7 @@ import type { LoadReport, LoadViolation } from "../load-report.ts";
 import { isOfSums } from "../load-steps.ts";
 import { NOTHING } from "../load-words.ts";
 
-/** A retry storm can send many requests for one key. The history has all of them. */
+/** The most requests shown per violation. A retry storm can send many for one key, and the history has them all. */
 const ATTEMPTS_SHOWN_MAX = 12;
 const BAR_WIDTH = 360;
 
@@ -88,7 +88,7 @@ function Violation({ violation, number, hasTime }: ViolationProps): VNode {
   );
 }
 
-/** Always a path relative to the report, whatever the text is. */
+/** Encodes a path as a link relative to the report, so that no text can become an absolute URL. */
 function hrefOf(path: string): string {
   return `./${path.split(/[/\\]/).map(encodeURIComponent).join("/")}`;
 }

@@ -118,8 +118,8 @@ function calledTogether(incident: Incident): Evidence | null {
 }
 
 /**
- * A call after the response belongs to no attempt, so this compares calls with retries. A background job that repeats
- * by itself would not follow the retries.
+ * Detects a call that is repeated after each retry. A call after the response cannot be attributed to an attempt, so
+ * this compares the numbers of calls and retries. A job that repeats by itself would not match the number of retries.
  */
 function afterEachRetry(
   incident: Incident,

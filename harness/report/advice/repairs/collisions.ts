@@ -49,7 +49,7 @@ function metUniqueViolation(incident: Incident): (Evidence & { readonly committe
   for (const loser of witnesses.filter((one) => isServerError(one) || isRejected(history, one))) {
     const winner = successes.find((one) => overlap(one, loser) && isSameRequest(one, loser));
     const write = winner && uniqueViolationOf(incident, loser);
-    // A refusal for another unique value comes from a business rule.
+    // Skips rejections caused by a unique value other than the key, because they come from a business rule.
     if (winner === undefined || write === undefined || !(write.hasKey || isServerError(loser))) continue;
     return {
       facts: [

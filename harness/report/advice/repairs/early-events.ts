@@ -1,4 +1,4 @@
-/** The repair for an event of Stripe that overtakes the request which caused it. */
+/** The repair for a Stripe webhook that arrives before the request that caused it has finished. */
 import { relatedEntriesOf } from "../../../judge/ledger/related-entries.ts";
 import type { Repair } from "../repair.ts";
 

@@ -27,7 +27,7 @@ export const commitWritesTogether: Repair = {
     if (siteOutside(incident) !== undefined) return null;
     const attempts = [first, retry] as const;
     const [retried, missing] = [retryFact(attempts), `${violation.message}.`];
-    // What is missing may be the work of a job that was never enqueued.
+    // If a write after the response is missing, the real cause may be a job that was never enqueued.
     const lacksJob = talliesOf(history, first).some(({ isLate, most }) => isLate && most === 0);
     const rival = lacksJob && { rival: enqueueWithCommit };
     if (invariant === "totals-count-once")

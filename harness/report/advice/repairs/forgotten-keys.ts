@@ -124,7 +124,7 @@ export const keepKeysLonger: Repair = {
   },
 };
 
-/** A service that does not recognise plain retries fails in all of these situations too. */
+/** The repairs whose symptoms also appear in a service that does not recognise plain retries. */
 const SYMPTOMS = [
   atomicClaim,
   releaseOwnClaim,
@@ -253,7 +253,7 @@ function addedWithoutKey(incident: Incident): Evidence | null {
   if (!attempts.every((one) => isSameRequest(first, one))) return null;
   const retry = successes.find((one) => isBefore(first, one) && !isElsewhere([first, one]));
   if (retry === undefined || !successes.includes(first)) return null;
-  // A service without keys may still know a retry by its payload, and skip the main write.
+  // Rules out a service that recognises a retry by its payload and skips the main write, even without keys.
   const main = talliesOf(history, first).find(({ isMain }) => isMain);
   if (isSameResponse(first, retry) && (main?.most ?? 1) < 2) return null;
   const facts = [`${violation.message}.`, NO_KEY];

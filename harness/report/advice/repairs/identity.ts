@@ -136,7 +136,7 @@ function sharedScope(incident: Incident, scopeOf: (one: Recorded) => string): Ev
   };
 }
 
-/** A success, and a later one that differs from it in its payload alone. */
+/** Returns a successful attempt and a later one that succeeded with the same key but a different payload. */
 function changedPayload({ successes, witnesses, faults, attempts, history, controls }: Incident): Pair | null {
   // The contract lets the service replay any payload, so it need not compare them.
   if (history.contract.fingerprint === "none") return null;
@@ -151,15 +151,15 @@ function changedPayload({ successes, witnesses, faults, attempts, history, contr
     return null;
   const other = successes.find((one) => witnesses.includes(one) && one.attempt.fingerprint !== fingerprint);
   if (other === undefined) return null;
-  // The service has compared this payload, and refused it.
+  // If the service refused this payload earlier, it does compare payloads, so the repair does not apply.
   const isRefused = (one: Recorded): boolean => isSameRequest(one, other) && isMismatch(history.contract, one);
   if (attempts.some((one) => isBefore(one, other) && isRefused(one))) return null;
-  // A replica that never finds the key has nothing to compare.
+  // Requires evidence that the replica found the key. Otherwise it had no stored payload to compare.
   const isAtOwner = (one: Recorded): boolean =>
     isSameRequest(one, other) && isBefore(owner, one) && one.attempt.replica === owner.attempt.replica;
   const hasFoundKey = successes.some(isAtOwner) || (isSameResponse(owner, other) && isOfOneKey(history, owner));
   if (!hasFoundKey && !controls.harmlessRetry(endpoint, true)) return null;
-  // Concurrent successes with different responses show a race, whatever the service compares.
+  // Rules out a race. Concurrent successes with different responses say nothing about how payloads are compared.
   const hasRaced = successes.some((one) => overlap(owner, one) && !isSameResponse(owner, one));
   return hasRaced || !isBefore(owner, other) ? null : [owner, other];
 }

@@ -68,7 +68,7 @@ export const commitKeyWithEffect: Repair = {
     } = incident;
     if (wrongSitesOf(incident).some(isFile)) return null;
     const commit = keyCommitOf(incident);
-    // The effect was committed before the key could refuse the request.
+    // True if the effect was already committed when the key check refused the request.
     const isTooLate = violation.kind === "effect-of-refused-request" && commit.when === "after";
     const isRefused = isRefusedForKey(incident) || isRefusedForOwnEffect(incident);
     if (violation.kind === "effect-of-refused-request" && !(isTooLate && isRefused)) return null;
@@ -88,7 +88,7 @@ export const commitKeyWithEffect: Repair = {
       return isLost && commit.when === "after" ? null : { ...found, facts: [...found.facts, commit.fact] };
     const states = records.known ? (records.value.get(last.attempt.key ?? "") ?? []) : [];
     const isCompleted = states.some((state) => run.completedStates.includes(state));
-    // The retry got a replay, so the failed request had stored its response.
+    // A replayed response proves that the failed request stored its response.
     const isStored = found.attempts.some((one) => hasResponse(one) && isMarkedReplay(run.contract, one));
     if (!isLost || commit.when !== "unknown" || !isCompleted || !isStored) return null;
     return {
@@ -111,11 +111,12 @@ export const confirmAfterCommit: Repair = {
       (one) => ["error", "crash"].includes(triggerOfFault(one)) && one.fault !== "processor" && one.link !== "client",
     );
     if (fault === undefined || !successes.includes(first) || hasLostStore(incident)) return null;
-    // A retry may have made the effect that the first response promised, under another id.
+    // The first request's effect can be lost even if an effect exists, because a retry may have created one with
+    // another id.
     const isOwnLost = violation.kind === "missing-effect" && witnesses.every((one) => one === first);
     const isPartLost = violation.harm === "lost" && isWorkFault(fault.fault);
     if (effects?.length !== 0 && !isOwnLost && !isPartLost) return null;
-    // The success may be the replay of another payload.
+    // If different payloads succeeded, the success may be a replay for another payload, which is a different defect.
     if (successes.some(({ attempt }) => attempt.fingerprint !== first.attempt.fingerprint)) return null;
     return {
       facts: [
@@ -134,7 +135,8 @@ function repeatedAlone(incident: Incident): Evidence | null {
   // Retries that are referred to the first request's job start no new work.
   const hasOneJob = history.jobs.some((job) => fresh.every(({ attempt }) => job.attempts.includes(attempt.id)));
   const idle = hasOneJob || nameOneEffect(incident) ? fresh.slice(1) : [];
-  // A request that raced can have executed before it sent a replay.
+  // Lists the attempts that may have executed. That includes concurrent ones that got a replay, because they may have
+  // executed first.
   const able = attempts.filter((one) =>
     successes.includes(one)
       ? (fresh.includes(one) && !idle.includes(one)) || overlap(first, one) || one === first
@@ -144,7 +146,7 @@ function repeatedAlone(incident: Incident): Evidence | null {
   const isTwice = isPart ? incident.violation.harm === "twice" : (effects?.length ?? 0) > 1;
   // Without a fault, or for a secondary write, a replay may have written too. Those cases need a single attempt.
   const isAlone = attempts.length === 1;
-  // A job has repairs of its own.
+  // Skips writes of background jobs, which have their own repairs in work.ts.
   if (isAlone && isOfJob(incident)) return null;
   if (able.length !== 1 || !isTwice || ((faults.length === 0 || isPart) && !isAlone)) return null;
   const others =
@@ -174,7 +176,8 @@ function perTryText(incident: Incident): Pick<Evidence, "text"> | null {
 function failedAndRepeated(incident: Incident): Evidence | null {
   const pair = repeatedAfterFailure(incident);
   if (pair === null || incident.controls.repeatsWithoutFault() || (incident.effects?.length ?? 0) < 2) return null;
-  // A store that lost a completed key leaves the same evidence.
+  // After a data loss, requires proof of separate commits, because a store that lost a completed key shows the same
+  // symptoms.
   if (hasLostStore(incident) && !("fact" in keyCommitOf(incident))) return null;
   return { facts: [retryFact(pair), effectsFact(incident)], attempts: pair };
 }
@@ -210,7 +213,7 @@ export function failedAndSkipped(incident: Incident): Evidence | null {
   } = incident;
   const hasFailed = hasUnknownOutcome(first) || isRejected(incident.history, first);
   if (retry === undefined || !hasFailed || effects?.length !== 0 || mayFinishLater(incident)) return null;
-  // The retry may have done the work and lost it to a fault of its own.
+  // Rules out a retry that did the work and then lost it to a second fault.
   const hasOwnFault = faults.some(
     (one) => isDuring(one, retry) && (one.firedAt > retry.invokedAt || (one.operation === null && !destroysState(one))),
   );

@@ -77,7 +77,7 @@ export const commitStateWithEffect: Repair = {
     const [first] = entry?.use.attempts ?? [];
     if (entry === undefined || first === undefined || entry.trial.fault?.id === "call-failed") return null;
     const isOfTables = wrongMeasures(entry).every(({ source }) => source !== "call");
-    // A call cannot be part of the transaction, and a success may hide the error.
+    // One transaction may not be enough if the action calls a dependency, or reported success despite the error.
     const mayNeedMore =
       hasSucceeded(incident.history, first) ||
       Object.values(entry.group.measures).some(({ source }) => source === "call");

@@ -45,7 +45,8 @@ export const restartTransaction: Repair = {
         attempts: [first],
       };
     }
-    // Without a trace, a success that lost its writes shows that the service went on.
+    // Without traced statements, a success with lost writes is the evidence that the service continued after the
+    // deadlock.
     const struck = faults.find(({ fault }) => fault === "deadlock")?.struck;
     if (steps.length > 0 || violation.harm !== "lost" || !successes.includes(first)) return null;
     if (struck === undefined || !/ in mysql(\.\w+)?$/.test(struck)) return null;

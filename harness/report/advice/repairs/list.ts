@@ -1,4 +1,4 @@
-/** The repairs that a violation of each invariant can have. The first one whose facts hold is shown. */
+/** Lists the candidate repairs for each invariant. The report shows the first one that the evidence supports. */
 
 import type { InvariantId } from "../../../model/run/invariant.ts";
 import type { Repair } from "../repair.ts";

@@ -1,4 +1,4 @@
-/** The repair for a write to Redis, a file, or a second database, which does not follow the main transaction. */
+/** The repair for a write outside the main transaction: to Redis, a file, or a second database. */
 import { isPattern } from "../../../model/run/writes.ts";
 import { hasUnknownOutcome } from "../attempts.ts";
 import type { Repair } from "../repair.ts";

@@ -22,7 +22,7 @@ export const keepKeysUnderOverload: Repair = {
     const { history, faults, attempts, effects } = incident;
     if (!isUnderLoad(history.scenario) || history.faults.length + faults.length > 0 || (effects?.length ?? 0) < 2)
       return null;
-    // An effect before a server error is another defect.
+    // Skips operations with a server error. An effect that such an error leaves behind is a different defect.
     if (attempts.some(isServerError)) return null;
     const shed = shedCount(history);
     if (shed < history.attemptCount * SHED_SHARE_MIN) return null;

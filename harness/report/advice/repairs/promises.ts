@@ -34,7 +34,7 @@ function repeatedOrLeft(incident: Incident): Evidence | null {
   if (faults.length === 0 && hasOnlySideWrite(incident))
     return { facts: [`${violation.message}.`], attempts: provingAttempts(incident) };
   if (violation.harm !== "twice" || faults.length > 0 || (recipe && !fits(recipe, { without: ["fault"] }))) return null;
-  // A job that runs twice repeats its writes without any retry.
+  // Skips background jobs unless the failure was minimised, because a job can run twice without any retry.
   if (recipe === null && isOfJob(incident)) return null;
   const write = isOfJob(incident) ? undefined : repeatedWriteOf(incident);
   const fact = write === undefined ? `${violation.message}.` : `A duplicate ran ${quoted(write)} again.`;

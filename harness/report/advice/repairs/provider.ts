@@ -27,7 +27,8 @@ export const askTheProvider: Repair = {
   evidence(incident) {
     const { calls, faults } = incident;
     if (calls.length < 2 || !hasOneKey(incident) || faults.length === 0) return null;
-    // A provider that refuses the second call has recognised it.
+    // The repair does not apply if the service did query the provider, or if the provider recognised and refused the
+    // second call.
     if (hasAsked(incident) || calls.some(({ result }) => result === "mismatch")) return null;
     return {
       facts: [callsFact(incident), "All calls had the same provider key."],

@@ -98,7 +98,8 @@ export const atomicTakeover: Repair = {
     const { first } = incident;
     const pair = raced(incident);
     if (pair === null || pair.includes(first) || !hasUnknownOutcome(first) || !isBefore(first, pair[0])) return null;
-    // With equal responses, the failed request may have made one of the effects.
+    // Unless the responses prove two executions, one effect may come from the failed request instead of a second
+    // takeover.
     if (executions(incident).length === 0 && first.attempt.condition !== "fails") return null;
     return { facts: [`${name(first)} failed.`, ...raceFacts(incident, pair)], attempts: [first, ...pair] };
   },
@@ -119,13 +120,13 @@ export const atomicClaim: Repair = {
     const pair = raced(incident) ?? lostRace(incident);
     if (pair === null || faults.length > 0 || attempts.some((one) => hasUnknownOutcome(one) && isBefore(one, pair[0])))
       return null;
-    // Another credential or another version can hide a key without any race.
+    // Skips changed credentials, restarts, and deployments, which can make the service miss a key without any race.
     if (history.scenario.id === CREDENTIAL_SCENARIO || history.faults.some(destroysState)) return null;
     if ((incident.recipe === null && incident.controls.repeatsWithoutFault()) || cameBetween(incident)) return null;
     const { leaseMs } = history.contract;
     const { fact, ...text } = gapOf(incident);
     const found = { facts: [...(fact ? [fact] : []), ...raceFacts(incident, pair)], attempts: pair, ...text };
-    // A claim whose lease ends before the key is completed lets a duplicate in too.
+    // Names an alternative repair, because a lease that expires before the key is completed also admits a duplicate.
     if (completesClaimLate(incident)) return { ...found, rival: commitKeyWithEffect };
     if (leaseMs === "undocumented") return found;
     if (pair[1].invokedAt - pair[0].invokedAt > leaseMs * 1_000) return null;
@@ -186,7 +187,7 @@ function whoOf({ by }: Passage): string {
   return by === undefined ? "A request" : name(by);
 }
 
-/** A request can do the work, and then fail or replay when it finds that the key is taken. */
+/** Detects a race whose loser did the work, and only then failed or replayed because the key was taken. */
 function lostRace(incident: Incident): Pair | null {
   const { attempts, effects } = incident;
   const [winner] = freshSuccesses(incident);

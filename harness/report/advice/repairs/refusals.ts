@@ -12,7 +12,7 @@ export function refusedForProvider({ history, faults, first, last, successes }: 
   const calls = callsOf(history, first.attempt.reference);
   if (fault === undefined || successes.length > 0 || isInvalid(first) || !isRejected(history, last)) return null;
   if (calls.length === 0 || calls.some(({ result }) => result === "declined" || result === "mismatch")) return null;
-  // A retry that calls again was refused for another reason.
+  // If the retry called the provider again, the first failed call did not cause its refusal.
   if (first !== last && calls.some(({ at }) => at > last.invokedAt)) return null;
   return {
     facts: [
@@ -28,7 +28,7 @@ export function failedAndRefused(incident: Incident): Evidence | null {
   const failed = witnesses.find((one) => hasUnknownOutcome(one) && isBefore(one, last));
   if (failed === undefined || successes.length > 0 || isInvalid(failed) || !isRejected(history, last)) return null;
   if (faults.length === 0 && failed.attempt.condition !== "fails") return null;
-  // The operation is complete, and its retry would be refused without the fault too.
+  // Does not blame the fault if the service refuses retries of completed operations even without faults.
   if (incident.violation.harm === "wrong-answer" && incident.controls.refusesPlainRetries()) return null;
   return {
     facts: [

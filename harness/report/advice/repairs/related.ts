@@ -6,7 +6,7 @@ import { fitsOneTransaction, readsWithoutLock } from "../preconditions.ts";
 import type { Evidence, Repair } from "../repair.ts";
 import { areInOneDatabase } from "./stores.ts";
 
-/** More attempts prove nothing more, and take longer to read. */
+/** The most attempts to show as evidence. More would only lengthen the report. */
 const ATTEMPTS_MAX = 4;
 
 export const lockTheObject: Repair = {

@@ -28,7 +28,10 @@ export const replayFirstResponse: Repair = {
   },
 };
 
-/** Many services use one status for a mismatch or a conflict and for a business rule. Only the body tells them apart. */
+/**
+ * Matches the body of a refusal by a business rule. Many services use the same status for key conflicts and mismatches,
+ * so only the body tells them apart.
+ */
 const BUSINESS_RULE = /funds|balance|quota|limit|stock|credit|already.exists/i;
 const KEY_RULE = /idempoten|key|progress|flight|duplicate(?!.*already.exists)/i;
 
@@ -123,7 +126,7 @@ function refusedAtFirst({ history, attempts, first, last, successes, faults }: I
   };
 }
 
-/** Two successes of one request that took effect once. */
+/** Returns the original attempt and its retry, if both succeeded and the operation took effect once. */
 function replayed({ witnesses: [first], last, successes, effects, faults }: Incident): Pair | null {
   if (first === undefined || first === last || effects?.length !== 1 || faults.length > 0) return null;
   return successes.includes(first) && successes.includes(last) && isSameRequest(first, last) ? [first, last] : null;

@@ -50,7 +50,7 @@ function confused(incident: Incident, likeness: Likeness, words: string): Eviden
       keysAlike(one.attempt.key, last.attempt.key) === likeness && isBefore(one, last) && isSuccess(history, one),
   );
   if (twin === undefined) return null;
-  // Funds or a quota that ran out refuse every later key too.
+  // Checks that a later key succeeded. Otherwise exhausted funds or quota may explain the refusal.
   const hasGoneOn = history.groups.some(({ attempts: [one] }) => one && isBefore(last, one) && isSuccess(history, one));
   const isAboutKey = hasGoneOn || /idempoten|key/i.test(bodyOf(last));
   const hasTwinResponse = violation.harm !== undefined && isSameResponse(twin, last);
@@ -71,7 +71,7 @@ function confused(incident: Incident, likeness: Likeness, words: string): Eviden
 function unusable({ first, attempts, history, controls, invariant }: Incident): Evidence | null {
   if (invariant !== "duplicates-cause-no-server-error" || history.faults.length > 0) return null;
   const oddity = attempts.every((one) => statusOf(one) === 500) ? controls.oddityOf(first) : undefined;
-  // A service that has broken down fails for ordinary keys too.
+  // Does not blame the key's format if ordinary keys get server errors too.
   if (oddity === undefined || controls.failsAlone()) return null;
   const fact =
     oddity.is === "too-long"
@@ -84,7 +84,7 @@ function unusable({ first, attempts, history, controls, invariant }: Incident): 
   };
 }
 
-/** A limit below the length of a UUID would break every key. */
+/** The length of a UUID. Only longer keys count as too long, because a lower limit would break every key. */
 const UUID_CHARACTERS = 36;
 
 function missingRecord({ history, first, attempts, faults }: Incident): Evidence | null {

@@ -10,7 +10,7 @@ const REDIS = "Redis";
 const FILE = "a file";
 const DATABASE = "the database";
 
-/** `site`: a table, a column of one, or a pattern of Redis keys or of files. */
+/** Names the store that holds `site`, which is a table, a column, or a pattern of Redis keys or files. */
 export function storeOf(incident: Incident, site: string): string {
   if (isPattern(site)) return isFile(site) ? FILE : REDIS;
   const names = site.split(/[./]/);
@@ -18,7 +18,10 @@ export function storeOf(incident: Incident, site: string): string {
   return write === undefined ? DATABASE : storeOfWrite(incident, write);
 }
 
-/** Can one transaction hold these sites? The database of a site is unknown if no request was seen to write it. */
+/**
+ * Whether one transaction can write all these tables or columns (`sites`). Ignores those without an observed write,
+ * whose database is unknown.
+ */
 export function areInOneDatabase(incident: Incident, sites: readonly string[]): boolean {
   const known = sites.map((site) => storeOf(incident, site)).filter((store) => store !== DATABASE);
   return !sites.some(isPattern) && new Set(known).size <= 1;
@@ -38,7 +41,7 @@ export function siteOutside(incident: Incident): string | undefined {
   return wrongSitesOf(incident).find((site) => !areInOneDatabase(incident, [site, ...beside]));
 }
 
-/** How a write to this site becomes safe to repeat without a transaction. */
+/** Returns advice on making a write to `site` idempotent without a shared transaction. */
 export function ownGuardOf(incident: Incident, site: string): string {
   const store = storeOf(incident, site);
   if (store === REDIS) return "Let the script that writes to Redis also check and set a mark of the operation.";

@@ -1,4 +1,7 @@
-/** Repairs for the work after a response. One request started that work, so its key plays no part. */
+/**
+ * Repairs for background jobs that run after the response. A single request starts the job, so its idempotency key does
+ * not matter.
+ */
 import { callsOf, usualSiteOf } from "../../../judge/evidence/calls/calls-of.ts";
 import { endpointOf, name } from "../../../judge/evidence/responses/responses.ts";
 import { isPattern } from "../../../model/run/writes.ts";
@@ -110,7 +113,7 @@ function refusedInJob(incident: Incident, harm: "lost" | "twice"): Evidence | nu
   if (violation.harm !== harm || successes[0] !== first || !isOfJob(incident) || isLostByLateCommit(incident))
     return null;
   const tallies = talliesOf(history, first);
-  // A second enqueue explains a second job.
+  // If the request's own writes were duplicated, it may have enqueued the job twice, so the job is not to blame.
   if (tallies.some(({ isLate, least }) => !isLate && least > 1)) return null;
   const isWrittenByJob = (table: string): boolean => tallies.some(({ site, isLate }) => site === table && isLate);
   const fault = history.faults.find(
@@ -135,7 +138,7 @@ function byTwoWorkers(incident: Incident): Evidence | null {
 function afterOwnFault(harm: "lost" | "twice", faults: readonly string[]): Repair["evidence"] {
   return (incident) => {
     const { history, violation, attempts, successes, first } = incident;
-    // Later requests only got a replay.
+    // True if the first request succeeded before any other began, so that later requests only got a replay.
     const isAlone = successes[0] === first && attempts.every((one) => one === first || isBefore(first, one));
     if (violation.harm !== harm || !isAlone || (harm === "twice" && attempts.length > 1)) return null;
     if (isLostByLateCommit(incident)) return null;

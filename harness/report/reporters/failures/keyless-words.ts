@@ -60,7 +60,7 @@ const WORDS: Readonly<Record<ReportedAction["kind"], Partial<Record<Symptom, Wor
   },
 };
 
-/** Undefined for any other violation. */
+/** Returns the headline and title for a failed action without a key, or undefined for any other violation. */
 export function keylessWords({ action }: ReportedViolation): Words | undefined {
   return action?.symptom && WORDS[action.kind][action.symptom];
 }

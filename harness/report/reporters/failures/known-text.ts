@@ -17,7 +17,7 @@ export function resultOf({
   return failsOnLimits ? "fail" : (known?.result ?? verdict);
 }
 
-/** The verdict of a scenario or an invariant. `known`: it failed, and none of its violations is new. */
+/** Returns the verdict of a scenario or an invariant, or `known` if it failed only with known violations. */
 export function stateOf(
   { known }: Report,
   verdict: Report["verdict"],

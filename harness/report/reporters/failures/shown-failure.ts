@@ -47,7 +47,7 @@ export function commandLines({ id, repeat, replay }: ReportedViolation, target: 
   ];
 }
 
-/** The one command that a failure offers: it shows whether a repair has worked. */
+/** Returns the main command to show with a failure. The user runs it to check a repair. */
 export function mainCommandOf({ route, repeat, replay }: ReportedViolation): Line {
   return route || replay === "" ? ["rerun", repeat] : ["replay", replay];
 }

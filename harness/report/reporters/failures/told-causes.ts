@@ -1,4 +1,4 @@
-/** What is wrong, in the order in which people should read it: harm, then broken promises, then recommendations. */
+/** Prepares a report's causes for display, in reading order: harm, then contract violations, then recommendations. */
 
 import { blockedText } from "../../../core/span-text.ts";
 import { HARMS, type Harm } from "../../../model/target/harm.ts";
@@ -25,7 +25,7 @@ export interface ToldCause extends Minimising {
    * The target name to pass to `again`. Null if `again` cannot be used, since it keeps only failures that fail a run.
    */
   readonly target: string | null;
-  /** Only for a target file with several parts. */
+  /** The part that found this cause, such as `deliveries`. Set only for a target file with several parts. */
   readonly part?: string;
 }
 
@@ -94,30 +94,32 @@ export function isKnown({ known }: Report, violation: ReportedViolation): boolea
   return known?.new.every((one) => one.invariant !== invariant || one.scenario !== scenario) ?? false;
 }
 
-/** Follows the title of a cause that does not fail the run. */
+/** Returns the title suffix that says why a cause does not fail the run, or an empty string. */
 export function standingText(cause: ToldCause): string {
   return cause.isAdvice ? " (a recommendation)" : cause.isKnown ? " (known)" : "";
 }
 
-/** Precedes the headline of a cause. */
+/** Returns the headline prefix that names the cause's part, such as `[deliveries] `. */
 export function partPrefix({ part }: ToldCause): string {
   return part === undefined ? "" : `[${part}] `;
 }
 
-/** The headline of a cause that has no story, such as that of a client. */
+/** Returns the headline for a cause without recorded request details (a story), as in a client test. */
 export function plainHeadline({ title, lead, recipe }: ToldCause): string {
   if (lead.rule !== undefined) return `The rule ${lead.rule.name} was broken`;
   return keylessWords(recipe?.failure ?? lead)?.headline ?? (lead.harm === undefined ? sentence(lead.message) : title);
 }
 
-/** Reports of the first release have no causes. */
+/**
+ * Makes one cause per violated invariant. This is the fallback for reports of the first release, which have no causes.
+ */
 function byInvariant({ invariants }: Report): NonNullable<Report["causes"]> {
   return invariants.flatMap(({ violations: [first, ...others] }) =>
     first === undefined ? [] : [{ violation: first.id, consequences: others.map(({ id }) => id) }],
   );
 }
 
-/** The line that permits the behaviour, as advice; empty if there is none. */
+/** Suggests the target file line that permits this behaviour. Returns an empty string if there is none. */
 export function permitText({ permit }: ReportedViolation): string {
   return permit === undefined ? "" : `if this is intended, set ${permit} in the target file`;
 }

@@ -7,7 +7,7 @@ import type { ReportedTrace, TraceRow } from "../../reported-trace.ts";
 import { counted } from "../counted.ts";
 
 export interface NumberedRow extends TraceRow {
-  /** From 1. Other rows refer to it. */
+  /** The row number, starting at 1. The texts of other rows refer to it. */
   readonly number: number;
 }
 
@@ -71,7 +71,7 @@ export function traceLines(trace: ReportedTrace, paint: Paint = PLAIN): readonly
   return [...lines, ...trace.omissions.map((omission) => paint.dim(`  ${omission}`))];
 }
 
-/** A long statement loses its lists of columns first. */
+/** Returns a row's text. Shortens a long SQL statement, starting with its column lists. */
 export function shortText({ kind, text, mark, notes, isOfKey, about }: TraceRow): string {
   const isSql = kind === "statement" || kind === "missing";
   const { wanted, most } = mark || notes || isOfKey ? MARKED_CHARACTERS : STATEMENT_CHARACTERS;

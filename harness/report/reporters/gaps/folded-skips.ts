@@ -1,4 +1,4 @@
-/** Skipped scenarios as one line that names the entries of the target file that would enable most of them. */
+/** Summarises skipped scenarios in one line, with the target file settings that would enable most of them. */
 import type { Report } from "../../report.ts";
 import { counted } from "../counted.ts";
 import { GAP_TOPICS, LEFT_OUT } from "./gap-topics.ts";
@@ -9,7 +9,7 @@ const ENTRIES_MAX = 3;
 export function foldedSkips({ scenarios, starts, watched }: Report): readonly string[] {
   const skipped = scenarios.filter(({ verdict }) => verdict === "skip");
   if (starts !== undefined) {
-    // A client has few scenarios, and no target file.
+    // For a client test, lists every skipped scenario, because there are few and there is no target file to change.
     const why = [...new Set(skipped.map(({ reasons }) => reasons[0]))];
     return why.map(
       (reason) => `${skipped.flatMap(({ id, reasons }) => (reasons[0] === reason ? id : [])).join(", ")}: ${reason}`,

@@ -1,11 +1,11 @@
-/** Names what a skipped check would have tested. For a kind without a topic, the reports print the skip's sentence. */
+/** Maps each kind of skip to what the check would have tested. For other kinds, reports print the skip's own reason. */
 import { missesWrites } from "../../older-report.ts";
 import type { Report } from "../../report.ts";
 import { actingNameIn, type Evidence, keyTableIn, seesStatements, usesOtherDatabase } from "./gap-evidence.ts";
 
 export type SkipKind = NonNullable<Report["scenarios"][number]["skipKind"]>;
 
-/** How much a gap matters. The three highest become the next steps of a run. */
+/** The importance of a coverage gap. The report suggests the three highest-ranked gaps as next steps. */
 export const RANKS = {
   /** The run saw behaviour that is harmful unless the user intends it. */
   suspect: 7,
@@ -32,17 +32,19 @@ interface GapTopic {
   readonly topic: string;
   /** The flag or the target file line that adds the check. Absent if the check does not apply to this service. */
   readonly fix?: string;
-  /** What adds the check to a run with `--url`. */
+  /** The flag that enables the check in a `--url` run, which has no target file. */
   readonly flag?: string;
-  /** The entry of the target file that enables scenarios. */
+  /** The name of the target file setting that enables the skipped scenarios. */
   readonly entry?: string;
   /** Default: `RANKS.optional`. */
   readonly rank?: number;
-  /** Another rank, or more exact words, if the run has evidence for them. */
+  /** Overrides the rank or the texts, based on what the run observed about the service. */
   readonly seen?: (evidence: Evidence) => Partial<Pick<GapTopic, "topic" | "fix" | "rank">> | undefined;
 }
 
-/** Within a rank, the gaps that can hide the worst harm come first. */
+/**
+ * The description of each coverage gap. Order matters: within a rank, the gaps that can hide the worst harm come first.
+ */
 export const GAP_TOPICS: Readonly<Partial<Record<SkipKind, GapTopic>>> = {
   "no-effects": {
     topic: "effects in the database",

@@ -21,13 +21,13 @@ export interface Gap {
 type SkipClass = "quick" | "leftOut" | "inapplicable" | "undescribed" | "impossible";
 
 export interface Gaps {
-  /** Checks that ran, or should have run, and prove nothing. Each reason appears once. */
+  /** The inconclusive checks as text, with one entry per reason. */
   readonly inconclusive: readonly string[];
   /** The gaps, most important first. */
   readonly ranked: readonly Gap[];
   /** The `ranked` gaps as text, each with the line that adds the check. */
   readonly unchecked: readonly string[];
-  /** Short names, such as `signatures`. */
+  /** The short names of the checks that do not apply to this service, such as `signatures`. */
   readonly inapplicable: readonly string[];
   /** How many scenarios were skipped for each kind of reason. */
   readonly skips: Readonly<Record<SkipClass, number>>;
@@ -44,13 +44,14 @@ const MEASURES = /\b[\d.]+ (?:s|ms|µs)\b|\b\d+ of \d+\b|\b\d+ (attempt|burst|fa
 export function gapsOf(checks: Checks): Gaps {
   if (isJoined(checks)) return gapsOfParts(checks);
   const { scenarios, invariants, watched } = checks;
-  // A scenario that passed has a reason only if it skipped its main check.
+  // Also counts a passed scenario that has a reason, which means that it skipped its main check.
   const skipped = withoutImplied(
     scenarios.filter(({ verdict, reasons }) => verdict === "skip" || (verdict === "pass" && reasons.length > 0)),
   );
   const idle = invariants.filter(({ verdict }) => verdict === "skip");
   const found = new Set<string | undefined>([...skipped, ...idle].map(({ skipKind }) => skipKind));
-  // Watched tables show effects and sums without a query. An interrupted run has not read them.
+  // Missing `effects` and `totals` queries are not gaps if tables were watched, or if the run was interrupted before it
+  // read them.
   if (watched?.tables.length || checks.ending === "interrupted")
     for (const kind of ["no-effects", "no-totals"]) found.delete(kind);
   const topics = Object.entries(GAP_TOPICS)
@@ -88,7 +89,7 @@ export function gapsOf(checks: Checks): Gaps {
   };
 }
 
-/** Each part has its own reasons to skip. */
+/** Computes the gaps of each part separately and merges them, because each part skips checks for its own reasons. */
 function gapsOfParts(report: JoinedReport): Gaps {
   const all = reportsIn(report).map(gapsOf);
   const ranked = fromParts(report, (part) => gapsOf(part).ranked, gapIn).toSorted(
@@ -123,7 +124,7 @@ function isOther({ skipKind = "other" }: Judged): boolean {
   return GAP_TOPICS[skipKind] === undefined;
 }
 
-/** `named`: the skips that no other skip implies. */
+/** Classifies why a scenario was skipped. `named` lists the skips that do not follow from another skip. */
 function classOf(one: Judged, named: readonly Judged[], checks: Checks): SkipClass {
   const { skipKind = "other" } = one;
   if (LEFT_OUT.includes(skipKind)) return skipKind === "quick" ? "quick" : "leftOut";
@@ -136,7 +137,10 @@ function has(skipped: readonly Judged[], kind: SkipKind): boolean {
   return skipped.some(({ skipKind }) => skipKind === kind);
 }
 
-/** Without `start`, the stores of a service are unknown. Without Redis, a skipped Redis failover is not a gap. */
+/**
+ * Drops skips that follow from another skip. Without `start`, the service's stores are unknown. Without Redis, a
+ * skipped Redis failover is not a gap.
+ */
 function withoutImplied(skipped: readonly Judged[]): readonly Judged[] {
   const without = (...kinds: readonly SkipKind[]): readonly Judged[] =>
     skipped.filter(({ skipKind = "other" }) => !kinds.includes(skipKind));
@@ -145,7 +149,7 @@ function withoutImplied(skipped: readonly Judged[]): readonly Judged[] {
   return has(skipped, "no-redis") || has(skipped, "no-store") ? without("no-failover") : skipped;
 }
 
-/** Reasons that differ only in what was measured are one reason. */
+/** Returns one line per reason. Reasons that differ only in durations or counts are merged. */
 function byReason(judged: readonly Judged[]): readonly string[] {
   return [...grouped(judged, (one) => reasonOf(one).replace(MEASURES, "#$1")).values()]
     .sort((one, other) => other.length - one.length)

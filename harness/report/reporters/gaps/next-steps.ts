@@ -28,7 +28,7 @@ const RACE: Gap = {
 };
 const LOAD: Gap = { topic: "many objects at once", fix: "idemproof load <this target file>", rank: RANKS.possible };
 
-/** `isNarrowed`: the user chose only some scenarios. */
+/** `isNarrowed` is true if the user selected scenarios with `--only` or `--except`. */
 export function nextSteps(report: Report, isNarrowed = false): readonly string[] {
   const narrowed = { topic: "the other scenarios", fix: "run without --only and --except", rank: RANKS.leftOut };
   const proposed = fromParts(report, (part) => PROPOSALS.flatMap((of) => of(part)), gapIn);

@@ -1,4 +1,4 @@
-/** The reasons of inconclusive scenarios that the scorecard and the obstacles of its routes do not give. */
+/** Lists the reasons for inconclusive results that the scorecard and its routes do not already show. */
 import { textsFromParts } from "../../parts/report-parts.ts";
 import type { Report } from "../../report.ts";
 import { isSaidIn, scorecardOf } from "../scorecard.ts";
@@ -8,7 +8,8 @@ export function openBesideScorecard(report: Report): readonly string[] {
   const card = scorecardOf(report);
   return textsFromParts(report, (part) => {
     const obstacles = (part.routes ?? []).flatMap((one) => one.obstacles ?? []);
-    // The reason of a scenario may begin with the id of a check, and a footnote with that of the scenario.
+    // Whether the reason is already shown. Strips its leading check id, because a footnote starts with the scenario id
+    // instead.
     const isSaid = (reason = ""): boolean =>
       isSaidIn(card, reason.replace(/^[\w-]+: /, "")) || obstacles.some((one) => reason.includes(one));
     const open = part.scenarios.filter(({ verdict }) => verdict === "inconclusive");
@@ -17,7 +18,10 @@ export function openBesideScorecard(report: Report): readonly string[] {
   });
 }
 
-/** An obstacle names its route and its reason, and may go on with a fix. If a footnote has the reason, only the fix is left. */
+/**
+ * Lists why routes are inconclusive (obstacles). If a scorecard footnote already gives the reason, keeps only the
+ * suggested fix.
+ */
 export function obstaclesBesideScorecard({ routes = [] }: Report): readonly string[] {
   const unsaid = routes.flatMap(({ route, cells = [], obstacles = [] }) =>
     obstacles.flatMap((obstacle) => {

@@ -1,4 +1,7 @@
-/** Hints name entries of `operations`. A receiver of webhooks or messages has `deliveries`, which take fewer keys. */
+/**
+ * Adapts hints about `operations` settings for receivers of webhooks or messages. Those use `deliveries`, which has
+ * fewer settings.
+ */
 
 const SHARED = /^operations(?=\.<name>\.(slow|fails)\b|: )/;
 const ONLY_FOR_CLIENTS = /^(operations|callers)\b/;

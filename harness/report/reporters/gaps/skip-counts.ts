@@ -3,7 +3,9 @@ import type { Report } from "../../report.ts";
 import { counted } from "../counted.ts";
 import { gapsOf } from "./gaps.ts";
 
-/** Such as `skipped 46 scenarios: 24 left out by --quick, 13 do not apply to this service`. None if all ran. */
+/**
+ * Returns a line such as `skipped 46 scenarios: 24 because of --quick, 22 that could not run`, or no line if all ran.
+ */
 export function skipCountLines(report: Report): readonly string[] {
   const { quick, leftOut, inapplicable, undescribed, impossible } = gapsOf(report).skips;
   const parts = [

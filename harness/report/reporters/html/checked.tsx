@@ -1,4 +1,7 @@
-/** What was checked, what was not, and what would add it. Folded, since most readers come for the failure. */
+/**
+ * The page section on what was and was not checked, and how to add checks. It is collapsed, because most readers want
+ * the failure.
+ */
 
 import type { VNode } from "preact";
 import { isKeylessRun } from "../../parts/report-parts.ts";

@@ -47,7 +47,7 @@ export function Coverage({ report, gaps = [] }: { report: Report; gaps?: readonl
   );
 }
 
-/** `isGapShown`: the page has already said what was left out. */
+/** Shows the run's remarks and notes. `isGapShown` omits the coverage gaps, if the page already lists them. */
 export function Remarks({ report, isGapShown }: { report: Report; isGapShown?: boolean }): VNode | null {
   const remarks = remarksOf(report).filter((one) => !(isGapShown && isGap(one)));
   const { serverErrors, others } = notesOfRoutes(report);

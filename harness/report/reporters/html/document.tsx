@@ -1,4 +1,6 @@
-/** The frame of every page: its style, its script, and a policy that allows nothing else. */
+/**
+ * The HTML document around every page: its style, its script, and a Content Security Policy that allows nothing else.
+ */
 import { createHash } from "node:crypto";
 import type { VNode } from "preact";
 import { renderToString } from "preact-render-to-string";
@@ -25,7 +27,7 @@ export function documentOf(title: string, content: VNode, moreStyle = ""): strin
   return `<!doctype html>\n${withCode(renderToString(page))}\n`;
 }
 
-/** An element whose text must stay as it is, a tag, or the text between tags. */
+/** Splits HTML into elements whose content must not change, tags, and the text between tags. */
 const PARTS = /<(pre|code|style|script|svg|title)\b.*?<\/\1>|<(?:[^>"]|"[^"]*")*>|[^<]+/gs;
 
 /** Converts backticks in messages to `<code>` elements. The text is already escaped. */

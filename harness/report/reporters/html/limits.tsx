@@ -1,4 +1,7 @@
-/** Harm that happened and that the publisher documents. It does not fail the run, and users should know of it. */
+/**
+ * Lists harms that the service's publisher documents as limitations. They do not fail the run, but users should know
+ * about them.
+ */
 import type { VNode } from "preact";
 import type { Report } from "../../report.ts";
 import { limitText } from "../failures/told-causes.ts";

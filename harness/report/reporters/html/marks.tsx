@@ -2,12 +2,12 @@
 import { symbol, symbolSquare } from "d3-shape";
 import type { VNode } from "preact";
 
-/** d3 measures symbols by their area. Turned by 45 degrees, a square is a diamond. */
+/** The path of a square, which becomes a diamond when rotated by 45 degrees. d3 takes the size as an area. */
 const FILLED = symbol(symbolSquare, 90)() ?? "";
 const RING = symbol(symbolSquare, 240)() ?? "";
 const TURNED = "rotate(45)";
 
-/** `excess`: one effect too many. */
+/** Draws a diamond for one effect. A duplicate effect (`excess`) also gets a ring. */
 export function MarkShape({ kind, x, y }: { kind: "effect" | "excess"; x: number; y: number }): VNode {
   return (
     <g transform={`translate(${Math.round(x)} ${y})`}>

@@ -3,17 +3,17 @@ import type { Story } from "../../failures/story.ts";
 
 const PAID = /charge|payment|refund|transfer|payout|deposit/;
 
-/** The verb that people use for this resource. */
+/** Chooses the natural verb for a resource: a payment is "made", and an order is "created". */
 export function madeOf(thing: string): string {
   return PAID.test(thing) ? "made" : thing === "operation" ? "carried out" : "created";
 }
 
-/** An order is charged. A charge or a refund is made. */
+/** Chooses the verb for a payment: an order is "charged", but a charge or a refund is "made". */
 export function chargedOf(thing: string): string {
   return PAID.test(thing) ? "made" : "charged";
 }
 
-/** What one stored effect is called. A message or an operation is not stored itself. */
+/** Returns the noun for one stored effect. Uses "effect" if the resource itself is not stored, as with a message. */
 export function storedOf({ thing, otherTable, isMessage }: Story): string {
   return otherTable !== undefined || isMessage || thing === "operation" ? "effect" : thing;
 }

@@ -43,7 +43,7 @@ export function ResultTop({ result, name, kind, links }: TopProps): VNode {
   );
 }
 
-/** Further reasons are folded, so that the charts stay on the first screen. */
+/** The most reasons to show. The rest are collapsed, so that the charts stay on the first screen. */
 const REASONS_SHOWN_MAX = 3;
 
 export function Reasons({ reasons }: { reasons: readonly string[] }): VNode | null {
@@ -74,7 +74,7 @@ export function Notes({ notes }: { notes: readonly string[] }): VNode | null {
 }
 
 interface TableProps {
-  /** Must be unique in the page. */
+  /** The table's accessible label, which must be unique on the page. */
   readonly label: string;
   readonly head: readonly string[];
   readonly rows: readonly (readonly ComponentChildren[])[];
@@ -171,7 +171,7 @@ export function sentence(text: string): string {
   return `${capitalized(text)}${/[.!?]$/.test(text) ? "" : "."}`;
 }
 
-/** `2026-12-18 19:00 UTC` */
+/** Formats an ISO timestamp as `2026-12-18 19:00 UTC`. */
 export function dateText(iso: string): string {
   return `${iso.slice(0, 16).replace("T", " ")} UTC`;
 }

@@ -1,12 +1,15 @@
 /**
- * Makes all text of a report fit to be shown. Characters that are invisible or change the direction of text become
- * visible, so that no response can look like something else. Long text is cut, and says how much was left out.
+ * Sanitises all text of a report for display. Escapes invisible and bidirectional characters, so that a response cannot
+ * disguise its content. Truncates long text, and says how much was removed.
  */
 
 /** Matches invisible characters. Keeps zero-width joiners, which some languages and emoji need. */
 const HIDDEN = /[\p{Cs}\p{Co}\p{Cn}\u2028\u2029]|(?![\u200c\u200d])\p{Cf}|(?![\t\n])\p{Cc}/gu;
 
-/** A response may have thousands of headers. Our own objects are much smaller. */
+/**
+ * The most entries to keep per object. A response may have thousands of headers, while the report's own objects stay
+ * well below this limit.
+ */
 const ENTRIES_MAX = 100;
 
 export function readable<Value>(value: Value, charactersMax: number): Value {

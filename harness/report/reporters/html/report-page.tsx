@@ -21,7 +21,7 @@ import { Reasons } from "./summary.tsx";
 import { Top } from "./top.tsx";
 import { VerdictSection } from "./verdict-section.tsx";
 
-/** Longer texts are cut. The history has the full texts. If the page is still too large, all texts are cut shorter. */
+/** Text length limits, tried in order until the page fits `PAGE_BYTES_MAX`. The history has the full texts. */
 const TEXT_CHARACTERS_MAX = [4_000, 400, 80];
 const PAGE_BYTES_MAX = 2_000_000;
 

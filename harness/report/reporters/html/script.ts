@@ -1,4 +1,7 @@
-/** Copy buttons, the keys j and k, and links into folded parts. The page is complete without it. */
+/**
+ * The page's optional script. It adds copy buttons and j/k navigation, and expands a collapsed section when a link
+ * points into it.
+ */
 export const SCRIPT = `const copy = async (text) => {
   try { await navigator.clipboard.writeText(text); return true; } catch { return false; }
 };

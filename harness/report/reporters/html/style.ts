@@ -1,4 +1,4 @@
-/** The look of the page. Colours are tokens, so that dark mode, forced colours, and paper change only those. */
+/** The page's CSS. Colours are variables, so that dark mode, forced colours, and print need to override only those. */
 export const STYLE = `:root {
 color-scheme: light dark;
 --bg: #ffffff; --raised: #f5f6f8; --line: #dde1e6; --edge: #7d8792;

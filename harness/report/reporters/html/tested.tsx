@@ -1,4 +1,4 @@
-/** What a run has tested, beside what it has not. A pass says nothing about the second column. */
+/** Shows two columns: what the run tested, and what it did not test. */
 
 import type { VNode } from "preact";
 import { isJourneyRun, textsFromParts } from "../../parts/report-parts.ts";

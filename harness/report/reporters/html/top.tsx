@@ -17,7 +17,7 @@ export const SHAPES = {
 export function Top({ report }: { report: Report }): VNode {
   const { target } = report;
   const result = resultOf(report);
-  // A shard cannot pass for the whole run, so it gets the neutral mark.
+  // A passing shard gets the neutral mark, because it does not prove that the whole run passes.
   const shard = result === "pass" ? report.shard : undefined;
   const verdict = shard ? "skip" : result;
   const causes = toldCauses(report);

@@ -28,7 +28,10 @@ export function causeMarkdown(cause: ToldCause): readonly string[] {
   ];
 }
 
-/** The fence is longer than any run of backticks in the text, which may come from the service. */
+/**
+ * Builds a fenced code block. The text may come from the service, so the fence is longer than any sequence of backticks
+ * in it.
+ */
 function block(language: string, given: readonly string[]): readonly string[] {
   if (given.length === 0) return [];
   const runs = given.flatMap((line) => line.match(/`+/g) ?? []).map(({ length }) => length);

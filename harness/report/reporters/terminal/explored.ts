@@ -24,7 +24,7 @@ export function exploredReport(given: Report, options: TerminalOptions): string 
     colors.bold(`idemproof explore ${report.target}`),
     ...report.notes.map((note) => colors.yellow(`note: ${note}`)),
   ];
-  // If the first pair of requests cannot use the store proxy, the other pairs cannot use it either.
+  // If all scenarios were skipped, shows only the first reason, because an unusable store proxy affects them all.
   const [why] = report.scenarios.every(({ verdict }) => verdict === "skip") ? (report.scenarios[0]?.reasons ?? []) : [];
   if (why !== undefined)
     return `${[...head, lastLine(report, exitCode, `no interleaving was run: ${why}`, colors)].join("\n")}\n`;

@@ -131,7 +131,7 @@ function noted(notes: Lines, colors: Colors): Lines {
   return notes.map((note) => `${colors.yellow("note:")} ${note}`);
 }
 
-/** The most important list comes first. */
+/** Returns the report's remarks as lists of lines, most important list first. */
 function remarkLists(
   report: Report,
   result: Report["verdict"],

@@ -5,7 +5,7 @@ import { MEANINGS, type Scorecard, type ScoreRow } from "../scorecard.ts";
 import { type Colors, mark } from "./terminal-style.ts";
 import { fits, hanging, LINE_CHARACTERS_MAX, wrapped } from "./wrapped.ts";
 
-/** The indent, the mark of the route, and a space. */
+/** The width before a route's name: the indent, its result mark, and a space. */
 const MARGIN = 4;
 /**
  * How many characters a route name may extend under the first column heading. There is room because the marks are
@@ -28,7 +28,7 @@ const TIGHTEST: Layout = { gap: 1, repeat: "short" };
 /** The first layout that fits the line width is used. */
 const LAYOUTS: readonly Layout[] = [{ gap: 2, repeat: "words" }, { gap: 1, repeat: "words" }, TIGHTEST];
 
-/** A name that is too long for any layout gets a line of its own, above its marks. */
+/** Formats the scorecard grid. A route name that is too long for any layout goes on its own line, above its marks. */
 export function gridLines(card: Scorecard, colors: Colors, isBrief = false): readonly string[] {
   const { rows, columns, folded } = card;
   if (rows.length === 0) return [];

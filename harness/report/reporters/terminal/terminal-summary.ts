@@ -71,7 +71,7 @@ export function obstacleLines(report: Report): readonly string[] {
   return obstaclesBesideScorecard(report).map((one) => `inconclusive: ${one}`);
 }
 
-/** One inconclusive scenario makes a run inconclusive, even if no invariant is. */
+/** Explains an inconclusive run that has no overall reason, by naming an inconclusive scenario or check. */
 export function inconclusiveReason(
   report: Report,
   result: Verdict,
@@ -140,7 +140,7 @@ function checkFigures(report: Report, result: Verdict): string {
   const violated = broken.filter(({ id }) => stateOf(report, "fail", "invariant", id) === "fail").length;
   const advised = count("fail") - broken.length;
   const advice = advised === 0 ? "" : `, ${advised} not as recommended`;
-  // A scenario or the run itself can be inconclusive while no invariant is.
+  // Omits "0 inconclusive" if the run is inconclusive for a reason outside the invariants.
   const isElsewhere = result === "inconclusive" && count("inconclusive") === 0;
   const undecided = isElsewhere ? "" : `, ${count("inconclusive")} inconclusive`;
   const held = count("pass") === 1 ? "1 check holds" : `${count("pass")} checks hold`;

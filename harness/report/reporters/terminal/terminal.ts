@@ -31,14 +31,14 @@ import {
   titleLine,
 } from "./terminal-summary.ts";
 
-/** A longer reason is shown once, and later lines refer to the first scenario that has it. */
+/** A reason longer than this is printed only once. Later lines refer to the first scenario that has it. */
 const REPEATED_CHARACTERS_MAX = 80;
 
 export interface TerminalOptions extends CauseOptions, Ending {
   readonly color: boolean;
   /** The result that determines the exit code. Default: the verdict after applying `--known`. */
   readonly result?: Report["verdict"] | undefined;
-  /** The user chose only some scenarios. */
+  /** True if the user selected scenarios with `--only` or `--except`. */
   readonly isNarrowed?: boolean;
 }
 

@@ -18,7 +18,9 @@ import { withoutLogs } from "./file-changes.ts";
 /** How long to wait after a response, because a handler may write its log right after it. */
 const AFTER_RESPONSE_MS = 5;
 const LOOK_EVERY_MS = 50;
-/** Limit for one wait. A worker may take one job every two seconds. */
+/**
+ * The longest wait for background work to stop. It is long, because a worker may take only one job every two seconds.
+ */
 const QUIET_WITHIN_MS = 120_000;
 /** Work that names no object and lasts this long is the service's background activity. */
 const BACKGROUND_MS = 6_000;
@@ -31,7 +33,7 @@ const SHARED_FROM = 5;
 /** A span of time that lasts until the next window begins. */
 interface Window {
   readonly trial: Trial | null;
-  /** What is in flight. */
+  /** Which requests are in flight during this window: the setup's, the group's messages, or none. */
   readonly phase: "setup" | "members" | "nothing";
   /** The position of each change log when the window began. */
   readonly positions: readonly bigint[];
@@ -46,7 +48,7 @@ export interface Booking {
   readonly isLate: boolean;
   /** The write came after its trial had ended. */
   readonly isOverdue: boolean;
-  /** By the clock of `performance.now`. */
+  /** The `performance.now` time of the write. */
   readonly at: number;
 }
 
@@ -68,15 +70,15 @@ export class Bookings {
   /** The changes that were ignored because of `takesAll`. */
   readonly ofLaterRuns = new WeakSet<RowChange>();
   readonly #stage: Stage;
-  /** How many commits of each database came before the group. */
+  /** For each database, the number of commits before this group began. Those commits are skipped. */
   readonly #earlier: readonly number[];
   readonly #trials: Trial[] = [];
   readonly #windows: Window[] = [];
   readonly #firstCall: number;
   readonly #seen = new WeakSet<object>();
-  /** When a change or a call last named an object. */
+  /** The time of the latest change or call that contained an object's marker or id. */
   #namedAt = 0;
-  /** The last result of `activity`, and how much it had seen. */
+  /** The cached result of `activity`. `size` counts its inputs, and shows when the cache is out of date. */
   #known: { readonly size: number; readonly activity: readonly Activity[] } = { size: 0, activity: [] };
 
   static async begin(stage: Stage): Promise<Bookings> {
@@ -109,7 +111,7 @@ export class Bookings {
     return value;
   }
 
-  /** Nothing that happens during `work` is booked. */
+  /** Runs `work` without attributing its writes to a trial by their time. */
   async outside(work: () => Promise<void>): Promise<void> {
     await this.#open(null, "members");
     await work();
@@ -120,7 +122,7 @@ export class Bookings {
     return sleep(AFTER_RESPONSE_MS);
   }
 
-  /** From now on, only a name ties a change to an object. */
+  /** Ends the current trial's time window. Later changes are attributed only by the marker or id that they contain. */
   idle(): Promise<void> {
     return this.#open(null, "nothing");
   }
@@ -159,7 +161,7 @@ export class Bookings {
     return all;
   }
 
-  /** The tables and routes that were written since the last look. */
+  /** Returns the tables and dependency routes that were written since the previous call of this method or `newWork`. */
   async newPlaces(): Promise<readonly string[]> {
     return (await this.newWork()).map(({ place }) => place);
   }
@@ -209,7 +211,7 @@ export class Bookings {
     return withoutLogs(all, target.file.tables?.count ?? [], state.tables?.lost ?? []);
   }
 
-  /** The calls that asked for an effect. */
+  /** Returns the outgoing calls that write, each with its trial. */
   calls(): readonly BookedCall[] {
     const named = this.#trials.flatMap((trial) => {
       const texts = [trial.marker, ...Object.values(trial.values), ...trial.messages.map(({ id }) => id)];

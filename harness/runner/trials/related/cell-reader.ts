@@ -8,9 +8,11 @@ import type { Trial } from "../trial.ts";
 import { valuesIn } from "./envelope.ts";
 
 const HOUR_MS = 3_600_000;
-/** A number in this range around now is a time, such as the end of a subscription. */
+/**
+ * A number is read as a timestamp if it lies in this range around the current time, such as the end of a subscription.
+ */
 const TIME_RANGE_MS = { before: 24 * HOUR_MS, after: 800 * 24 * HOUR_MS };
-/** Such a text is a state, such as `past_due`. Any other may be personal data. */
+/** Matches short texts that are safe to show, such as the status `past_due`. Other texts may be personal data. */
 const PLAIN_WORD = /^[\w .:<>-]{0,32}$/;
 /** The minimum length of a setup value that identifies an object. A shorter one can appear in a text by chance. */
 const NAME_CHARACTERS_MIN = 8;
@@ -34,7 +36,7 @@ export class CellReader {
   readonly #envelope: ReadonlySet<string>;
   readonly #content: ReadonlySet<string>;
 
-  /** `nowMs`: when the group began. */
+  /** `nowMs` is the time at which the group began. Timestamps in cells are read relative to it. */
   constructor(
     stage: Pick<Stage, "secrets" | "target">,
     trial: Pick<Trial, "marker" | "values" | "messages">,

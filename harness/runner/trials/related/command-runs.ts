@@ -6,7 +6,10 @@ import { redacted } from "../../../model/target/secrets.ts";
 import type { Stage } from "../../stage.ts";
 import type { Member } from "../group.ts";
 
-/** The first call waits at most this long for the other run, which may wait for a lock. */
+/**
+ * How long to hold one run's first outgoing call for the other run. The wait is limited, because the other run may be
+ * blocked by a lock.
+ */
 const MEETING_MS = 2_000;
 
 /** Throws unless the first or the second run succeeds. */

@@ -19,7 +19,7 @@ export function isTypeHeader(name: string): boolean {
   return TYPE_HEADER.test(name);
 }
 
-/** Pointers to the times of the event, also within the object that it carries. */
+/** Returns JSON pointers to the event's timestamp fields, including those of nested objects. */
 export function timeFieldsIn(body: unknown, depth = 1): readonly string[] {
   return entriesOf(body).flatMap(([name, value]) => {
     if (typeof value !== "object") return TIME.test(name) ? pointerTo(name) : [];
@@ -27,7 +27,7 @@ export function timeFieldsIn(body: unknown, depth = 1): readonly string[] {
   });
 }
 
-/** The values of a message: those of its envelope, and all others. */
+/** Splits a message's values into its envelope (event type and timestamps) and its content (the rest). */
 export function valuesIn(text: string): { readonly envelope: readonly string[]; readonly content: readonly string[] } {
   const body = parseJson(text);
   const fields = [typeFieldIn(body) ?? [], timeFieldsIn(body)].flat();

@@ -85,7 +85,7 @@ async function faultTrialsOf(runner: ObjectRunner, faulted: Faulted): Promise<re
   ];
 }
 
-/** The first kill of each handler comes before the second kill of any. */
+/** Sorts the kill trials round-robin by handler, so that a limit on kills is spread over all handlers. */
 function spread(kills: readonly TrialPlan[]): readonly TrialPlan[] {
   const rankOf = (plan: TrialPlan): number =>
     kills.filter((one) => faultOf(one)?.member === faultOf(plan)?.member).indexOf(plan);

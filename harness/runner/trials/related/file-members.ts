@@ -1,4 +1,4 @@
-/** Turns the operations and deliveries of a target file into the members of a group. */
+/** Builds the messages ("members") of a group from the `operations` and `deliveries` of a target file. */
 import { randomUUID } from "node:crypto";
 import { parseJson, valueAt } from "../../../core/json.ts";
 import { withValue } from "../../../core/payload-text.ts";

@@ -1,4 +1,4 @@
-/** The groups that a run sends: those of the target file, and the pairs of its scheduled operations. */
+/** Builds the groups of related messages to test: those in the target file, plus pairs of scheduled operations. */
 import { randomUUID } from "node:crypto";
 import { type GroupFile, type GroupOutline, kindOfGroup, memberNamesOf } from "../../../model/target/related.ts";
 import type { Setup } from "../../../model/target/setup.ts";

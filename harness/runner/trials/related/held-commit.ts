@@ -5,13 +5,13 @@ import type { StoreProxy } from "../../../store-proxy/store-proxy.ts";
 
 /** Which commit to hold. A write outside a transaction also counts as a commit. */
 type Hold = Exclude<HoldPoint, "call"> & {
-  /** Commits count only while this is true. */
+  /** Commits are counted, and can be held, only while this function returns true. */
   isDue(): boolean;
   /** Runs while the commit is held. */
   meanwhile(): Promise<void>;
 };
 
-/** Resolves to how many commits counted while `work` ran. */
+/** Runs `work` and holds the chosen commit. Resolves to the number of matching commits seen. */
 export async function holdingCommit(proxy: StoreProxy, hold: Hold, work: () => Promise<unknown>): Promise<number> {
   let [count, isHolding] = [0, false];
   const wait = async (): Promise<"go"> => {

@@ -1,4 +1,4 @@
-/** Runs one interleaving of the statements of two members of an object. */
+/** Sends two messages about the same object, and runs their statements in one planned interleaving. */
 
 import type { ObjectStep } from "../../../model/run/trial-plan.ts";
 import { isCommand } from "../../../model/target/command.ts";

@@ -1,4 +1,7 @@
-/** Searches the interleavings of each race of a group, those with the fewest switches first. Each interleaving is a trial. */
+/**
+ * Explores the interleavings of each pair of concurrent messages in a group, with one trial for each. Those with the
+ * fewest switches between the messages run first.
+ */
 
 import { FLOOR_SWITCHES } from "../../../model/run/interleaving.ts";
 import type { TrialPlan } from "../../../model/run/trial-plan.ts";
@@ -10,7 +13,10 @@ import { touchesOldItems } from "./due-items.ts";
 import { type Interleave, interleave, pairInWords, type SchedulerParts } from "./interleave.ts";
 import type { ObjectRunner } from "./object-runner.ts";
 
-/** Limit for the interleavings with one switch of one pair. The report says how many were left. */
+/**
+ * The time limit per pair for interleavings with one switch. The report says how many did not run. `growing` applies to
+ * a job that gets slower with each run.
+ */
 const FLOOR_MS = { usual: 60_000, growing: 3_000 };
 /**
  * After `ms`, a quick run stops searching a pair that has had `played` interleavings, as many as a request with a key
@@ -26,7 +32,7 @@ interface Limits {
 
 type Parts = Omit<SchedulerParts, "isHarmless">;
 
-/** `races`: each has one step that delivers two members at once. */
+/** Each plan in `races` must have one step that delivers two messages concurrently. */
 export async function playInterleavings(
   runner: ObjectRunner,
   races: readonly TrialPlan[],

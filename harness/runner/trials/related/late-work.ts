@@ -1,4 +1,6 @@
-/** Finds out whether a service works after its responses, and how long a pause in that work can be. */
+/**
+ * Detects background work that continues after a service's responses, and measures the longest pause within that work.
+ */
 import { setTimeout as sleep } from "node:timers/promises";
 import { EFFECT_WITHIN_MS } from "../../../model/run/tolerances.ts";
 import type { TargetFile } from "../../../model/target/target.ts";
@@ -32,7 +34,8 @@ export async function settle(bookings: Bookings, firstAt: number): Promise<Laten
   if ((await overdueIn(bookings)).length === 0) return { quietMs: 0, isUnnamed: false, isOfSetup: false, isQuiet };
   isQuiet &&= await bookings.untilQuiet(EFFECT_WITHIN_MS);
   const work = await overdueIn(bookings);
-  // Work without a name is known to be late only after the last trial.
+  // If no write identifies its object, measure from the end of the last trial. Only then can such a write be recognised
+  // as late.
   const from = work.some(({ isNamed }) => isNamed) ? respondedAt : idleAt;
   const times = [
     from,

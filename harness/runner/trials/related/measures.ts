@@ -4,7 +4,9 @@ import { USUAL_TRIALS_MIN } from "../../../model/run/tolerances.ts";
 import type { Trial } from "../trial.ts";
 import type { Cell } from "./cell-reader.ts";
 
-/** A double has 15 reliable digits. Rounding removes the noise of a sum. */
+/**
+ * A sum is rounded to this many significant digits to remove floating-point errors. A double has 15 reliable digits.
+ */
 const DIGITS = 12;
 const BY_ROW = " by row";
 const SHARED = " in two rows";
@@ -15,7 +17,7 @@ export type Traits = Readonly<Partial<Record<RelatedTrait, boolean>>>;
 export class Measures {
   readonly #sites = new Map<string, Site & { readonly traits: Set<RelatedTrait> }>();
   readonly #values = new Map<Trial, Map<string, (number | string)[]>>();
-  /** For each column with the name of a secret: its numbers, by their hashes. */
+  /** For each column whose name suggests a secret, a map from each hash to the original number. */
   readonly #hidden = new Map<string, Map<number | string, number>>();
 
   readonly #countsShared: boolean;
@@ -25,7 +27,7 @@ export class Measures {
     this.#countsShared = countsShared;
   }
 
-  /** A null value only notes the traits. */
+  /** Records a measured value for a trial. If `value` is null, only the traits are recorded. */
   add(trial: Trial, site: Site, value: number | string | null, traits: Traits = {}): void {
     const name = measureName(site);
     const known = this.#sites.get(name) ?? { ...site, traits: new Set() };
@@ -36,7 +38,7 @@ export class Measures {
     if (value !== null) this.#values.set(trial, own.set(name, [...(own.get(name) ?? []), value]));
   }
 
-  /** One row of a table or a query, or one item of a list. */
+  /** Counts one row of a table or query, or one item of a list, and records its values. */
   addRow(
     trial: Trial,
     site: Pick<Site, "source" | "place">,
@@ -68,7 +70,10 @@ export class Measures {
     return Object.fromEntries(all);
   }
 
-  /** Numbers are added up. Texts are listed, whatever the order of their rows. */
+  /**
+   * Combines a trial's values for each measure. Numbers are summed. Texts are sorted and joined, so that row order does
+   * not matter.
+   */
   valuesOf(trial: Trial): RelatedTrial["values"] {
     const joined = (values: readonly (number | string)[]): number | string =>
       values.every((one) => typeof one === "number")

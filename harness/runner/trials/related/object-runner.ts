@@ -1,4 +1,7 @@
-/** Runs the trials of one group at a given pace. Each gets a fresh object. */
+/**
+ * Runs the trials of one group of related messages, with the waits that `Pace` sets. Each trial gets a new object, such
+ * as an order.
+ */
 import { setTimeout as sleep } from "node:timers/promises";
 import { Failure } from "../../../core/fail.ts";
 import type { ObjectStep, TrialPlan } from "../../../model/run/trial-plan.ts";
@@ -12,7 +15,7 @@ import { ObjectSteps, REDELIVERY_MS } from "./object-steps.ts";
 /** How long the service must be idle before the next step. 0 means no wait. */
 export interface Pace {
   readonly afterSetupMs: number;
-  /** After the request that begins a flow. */
+  /** The wait after the request that starts a Stripe payment flow. */
   readonly afterOpeningMs: number;
   readonly afterMessageMs: number;
   /** The trials run in lockstep to share the waits. Late work can then be attributed only by ids, not by time. */
@@ -28,7 +31,7 @@ export class ObjectRunner {
   readonly group: Group;
   readonly bookings: Bookings;
   pace: Pace;
-  /** Called between two trials. It may play trials itself. */
+  /** A callback that runs after each trial. It may run further trials. */
   afterTrial: (() => Promise<void>) | undefined;
   readonly #steps: ObjectSteps;
 
@@ -58,7 +61,7 @@ export class ObjectRunner {
     }
   }
 
-  /** `work` takes the place of the plan's steps. If it resolves to false, the trial is not judged. */
+  /** Runs a trial with `work` instead of the plan's steps. If `work` resolves to false, the trial is not judged. */
   async playOwn(plan: TrialPlan, work: (trial: Trial) => Promise<unknown>): Promise<void> {
     const trial = await this.#setUp(plan);
     if (!this.pace.isInStep && this.group.hasSetup) await this.pause("afterSetupMs");

@@ -1,4 +1,7 @@
-/** Takes one step of a trial: a delivery, a delivery that is held while others arrive, or one with a fault. */
+/**
+ * Executes one step of a trial: delivers a message, pauses its handler while other messages arrive, or delivers it with
+ * a fault.
+ */
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { withTimeLimit } from "../../../burst/time-limit.ts";
@@ -13,7 +16,7 @@ import { interleaveAgain } from "./interleave.ts";
 
 /** The pauses before each redelivery of a refused message. */
 export const REDELIVERY_MS = [0, 50, 250];
-/** Limits for holding a call or a commit. The held request must not run into a timeout of its own. */
+/** The shortest and longest time to pause a call or commit. The paused request must not time out. */
 const HOLD_MS = { least: 250, most: 2_000 };
 
 type Hold = Extract<ObjectStep, { do: "hold" }>;
@@ -26,7 +29,10 @@ export class ObjectSteps {
   readonly #pauseMs: () => number;
   /** How long the first delivery of each member took. */
   readonly #tookMs = new Map<Member, number>();
-  /** How many commits a handler had, for trials that differ only in the commit that they hold. */
+  /**
+   * The number of commits that a handler made, keyed by the trial's steps without the commit number. Trials that would
+   * hold a later commit are skipped.
+   */
   readonly #commits = new Map<string, number>();
   #turn = 0;
 
@@ -37,7 +43,7 @@ export class ObjectSteps {
     this.#pauseMs = pauseMs;
   }
 
-  /** The replicas take turns. */
+  /** Chooses replicas round-robin. */
   nextReplica(): number {
     return this.#turn++;
   }
@@ -48,7 +54,7 @@ export class ObjectSteps {
     return step.at.commit <= (this.#commits.get(seriesOf(steps)) ?? Infinity);
   }
 
-  /** Resolves to whether the work of a message may still follow. */
+  /** Executes the step. Resolves to true if it sent a message whose background work may still follow. */
   async run(trial: Trial, step: ObjectStep): Promise<boolean> {
     const names = "members" in step ? step.members : [step.member];
     const members = names.flatMap((name) => this.memberOf(trial, name) ?? []);
@@ -71,7 +77,7 @@ export class ObjectSteps {
   }
 
   async #afterOpening(trial: Trial, request: Member): Promise<void> {
-    // A client retries a server error.
+    // Retry once after a server error, as a real client would.
     if (trial.plan.withheld === undefined && trial.open.includes(request)) await trial.sendAgain(request, 0);
     if (trial.isRefusedAtStart) {
       // Discard the trial if an event was withheld, because the operation may rightly refuse to run without it.

@@ -1,4 +1,7 @@
-/** Measures each object outside the change streams: its calls, its rows in the user's queries, and its read request. */
+/**
+ * Measures each trial's effects outside the watched tables: its outgoing calls, its rows in the user's queries, and the
+ * response to its `read` request.
+ */
 
 import { parseJson, pointerTo } from "../../../core/json.ts";
 import { covers } from "../../../environment/dependencies/declared-routes.ts";
@@ -18,7 +21,10 @@ type Readers = ReadonlyMap<Trial, CellReader>;
 
 const READ_BYTES_MAX = 1024 * 1024;
 
-/** Returns the routes whose calls were repeated under a key that the file does not declare. Those repeats are not counted. */
+/**
+ * Counts each trial's outgoing calls. A call that repeats an idempotency key which the target file does not declare is
+ * not counted. Returns the routes of such calls.
+ */
 export function measureCalls(
   { running, target }: Stage,
   bookings: Bookings,
@@ -53,7 +59,10 @@ export function measureCalls(
   return [...open.values()];
 }
 
-/** Resolves to the queries that show an object, or to why they cannot be read. */
+/**
+ * Measures each trial's rows in `effects` and `totals`. Resolves to the names of the queries that had such rows, or to
+ * an error message.
+ */
 export async function measureQueries(
   stage: Stage,
   measures: Measures,
@@ -92,7 +101,10 @@ function ownersAmong(trials: readonly Trial[]): (name: string) => Trial | undefi
   return (name) => trials.find(({ marker }) => name.includes(marker)) ?? byValue.get(name);
 }
 
-/** Resolves to why the responses cannot be compared, or to null. */
+/**
+ * Sends the `read` request for each trial and measures the response. Resolves to an error message, or to null on
+ * success.
+ */
 export async function measureReads(
   stage: Stage,
   read: Read,

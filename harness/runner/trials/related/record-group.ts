@@ -1,4 +1,4 @@
-/** Waits for the last work of a group, and records what each of its trials has left behind. */
+/** Waits for a group's remaining background work, and records the effects of each of its trials. */
 import { counted } from "../../../core/counted.ts";
 import { routeLine, siteOf } from "../../../model/run/outbound.ts";
 import { ACCEPTED, type RelatedGroup } from "../../../model/run/related.ts";

@@ -1,4 +1,4 @@
-/** Runs the groups of one kind that the target file declares. */
+/** Runs the target file's groups of related messages that have the kind `step.kind`, such as `inOrder`. */
 
 import { isScheduledPair } from "../../../model/run/related.ts";
 import { meantStatus } from "../../../model/target/inner-error.ts";

@@ -1,4 +1,7 @@
-/** A server error does not change the verdict on a group, but one that only a burst causes is worth a note. */
+/**
+ * Adds a report note about server errors that only concurrent requests got. These errors do not change the group's
+ * verdict.
+ */
 import { counted } from "../../../core/counted.ts";
 import { excerpt } from "../../../model/target/operation.ts";
 

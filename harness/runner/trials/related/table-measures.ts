@@ -1,4 +1,4 @@
-/** Measures what the tables hold of each object: its own rows as they are in the end, and what it added to shared rows. */
+/** Measures each trial's effect on the tables: the final state of its own rows, and its increments to shared rows. */
 
 import { grouped } from "../../../core/grouped.ts";
 import { isFile } from "../../../model/run/writes.ts";
@@ -72,7 +72,7 @@ function cellsIn({ table }: RowChange, values: Values, reader: CellReader): Read
     const [column = ""] = path.split("/");
     const cell = reader.read(path, text, column in table.references);
     const isSerial = table.primaryKey.join() === column && typeof cell.value === "number";
-    // A document with the id of a message is a copy of that message.
+    // Treat a JSON column that contains a message's id as a stored copy of that message, not as business data.
     const isCopy = path !== column && reader.hasMessageId(values[column] ?? "");
     return [
       [

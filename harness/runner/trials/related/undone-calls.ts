@@ -1,4 +1,7 @@
-/** In a race, a loser may be charged and then refunded. Such a pair of calls leaves nothing behind. */
+/**
+ * Finds calls that cancel each other out, as when the loser of a race is charged and then refunded. Such a pair is not
+ * an effect.
+ */
 import { grouped } from "../../../core/grouped.ts";
 import { namesInText } from "../../../environment/dependencies/names.ts";
 import type { SeenCall } from "../../../environment/dependencies/seen-call.ts";

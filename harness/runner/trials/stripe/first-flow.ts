@@ -1,4 +1,7 @@
-/** Sends an operation and its events once in their order, before any trial. That shows which messages it has. */
+/**
+ * Sends an operation and its Stripe events once, in order, before any trial. This shows which events the operation
+ * causes.
+ */
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { Failure } from "../../../core/fail.ts";
@@ -15,7 +18,7 @@ import { SETUP } from "./mailbox.ts";
 
 /** The pauses before each redelivery of a refused message. A worker may still be busy with an earlier message. */
 const REDELIVERY_MS = [0, 0, 100, 500];
-/** A worker makes the calls of an operation within this time. */
+/** How long to wait for a worker to make an operation's calls to Stripe. */
 const LATE_CALLS_MS = 5_000;
 
 export interface FirstFlow {
@@ -30,9 +33,9 @@ export interface FirstFlow {
   readonly ofSetup: readonly string[];
   /** The last response to each message that was never accepted, and to the request if it was refused. */
   readonly refused: readonly Refusal[];
-  /** How long the operation must wait for the work that follows its setup. */
+  /** How long to wait between the setup and the operation, so that the setup's background work can finish. */
   readonly afterSetupMs: number;
-  /** The customer had to pay a Checkout Session. */
+  /** True if the operation created a Checkout Session for the customer to pay. */
   readonly hasSession: boolean;
   readonly hasSubscription: boolean;
 }

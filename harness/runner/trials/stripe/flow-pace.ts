@@ -9,19 +9,22 @@ import type { Bookings } from "../related/bookings.ts";
 import type { ObjectRunner, Pace } from "../related/object-runner.ts";
 
 const LOOK_EVERY_MS = 25;
-/** The first look for late work is short, because most services have none. */
+/** The first wait for writes after a response. It is short, because most services have no background work. */
 const GLANCE_MS = 100;
 const PAUSE_MS = { least: 150, most: 5_000 };
-/** A service that never stops writing must not block the run. */
+/** The longest time to watch for writes, in case a service never stops writing. */
 const WATCH_MS_MAX = 10_000;
 
 type Delays = Pick<Pace, "afterOpeningMs" | "afterMessageMs">;
 
-/** `sent`: the request and its messages. `isLate`: work is known to come after a response. */
+/**
+ * Chooses the waits between a trial's steps. `sent` names the request and its events. `isLate` is true if background
+ * work has already been seen.
+ */
 export async function paceOf(runner: ObjectRunner, sent: readonly string[], isLate: boolean): Promise<Pace> {
   const [glance] = isLate ? [] : [await delaysOf(runner, sent, GLANCE_MS)];
   if (glance?.afterMessageMs === 0 && glance.afterOpeningMs === 0) return runner.pace;
-  // This also finds the tables that change all the time.
+  // Wait for earlier work to end. The wait also detects tables that change constantly.
   await runner.bookings.untilQuiet(PAUSE_MS.least);
   const samples = [await delaysOf(runner, sent, EFFECT_WITHIN_MS), await delaysOf(runner, sent, EFFECT_WITHIN_MS)];
   const pauseFor = (delayMs: number): number => Math.min(Math.max(2 * delayMs, PAUSE_MS.least), PAUSE_MS.most);

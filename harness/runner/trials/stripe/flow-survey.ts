@@ -1,6 +1,6 @@
 /**
- * Finds out, in trials that are not judged, which messages the target acts on. Most receivers ignore most types, and trials
- * with those would only cost time.
+ * Finds out which Stripe events the target acts on, using trials that are not judged. Most receivers ignore most event
+ * types, and testing those would waste time.
  */
 import type { ObjectStep, TrialPlan } from "../../../model/run/trial-plan.ts";
 import { cleanTrial, type FlowShape, type Story, storyTrial } from "../../../plan/trials/flow-trials.ts";
@@ -12,7 +12,10 @@ import type { FirstFlow } from "./first-flow.ts";
 import { type Flow, STRANGER } from "./flow.ts";
 import { STORIES } from "./mailbox.ts";
 
-/** A message that takes longer probably waits for a lock of the held request. */
+/**
+ * How long to wait for an event's handler while the request is paused. A slower handler is probably blocked by that
+ * request's lock.
+ */
 const HEARD_WITHIN_MS = 200;
 
 export interface Survey {
@@ -65,7 +68,7 @@ export async function surveyOf(flow: Flow, first: FirstFlow, runner: ObjectRunne
   return { stories, shape, omitted: listener.refusals };
 }
 
-/** Takes steps, and notes the tables and routes that each message writes. */
+/** Runs trial steps, and records the tables and dependency routes that each message's handler writes to. */
 class Listener {
   readonly refusals: string[] = [];
   readonly #flow: Flow;
@@ -82,7 +85,7 @@ class Listener {
     return [...(this.#places.get(member) ?? [])].filter((place) => !this.#places.get(STRANGER)?.has(place));
   }
 
-  /** Only the event of an unknown type is judged. */
+  /** Runs a plan to observe its writes. The trial is judged only if it sends the event of an unknown type. */
   play(plan: TrialPlan): Promise<void> {
     return this.#runner.playOwn(plan, async (trial) => {
       await this.#take(trial, plan.steps);
@@ -107,7 +110,10 @@ class Listener {
     });
   }
 
-  /** Resolves to the story's own messages that the target accepts. */
+  /**
+   * Runs one course of a payment ("story"), such as a renewal. Resolves to the names of its events that the target
+   * accepts.
+   */
   async playStory(story: Story): Promise<readonly string[]> {
     const plan = storyTrial(story, "clean", []);
     let accepted: readonly string[] = [];

@@ -1,4 +1,7 @@
-/** One operation and what follows it at Stripe, as a group: its events, the customer's payment, and the browser's return. */
+/**
+ * Models an operation and its consequences at Stripe as one group: the webhook events, the customer's payment, and the
+ * browser's visit to the return page.
+ */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { News } from "../../../environment/dependencies/news-feed.ts";
 import { newId } from "../../../environment/dependencies/preset.ts";

@@ -13,9 +13,9 @@ export const STORIES = {
   /** The subscription is cancelled after a renewal. */
   cancellation: "cancellation",
   unpaid: "unpaid session",
-  /** The request came twice at once, and made two Checkout Sessions. The customer pays one. */
+  /** Two concurrent requests create two Checkout Sessions, and the customer pays only one. */
   otherSession: "other session",
-  /** The customer gets a subscription that the service has not asked for. */
+  /** A subscription is created in Stripe's dashboard, without a call from the service. */
   dashboard: "subscription from the dashboard",
 } as const;
 
@@ -29,7 +29,7 @@ export class Mailbox {
   readonly messages = new Map<string, { readonly of: string | undefined; readonly message: () => Message }>();
   readonly payments: OpenPayment[] = [];
   readonly sequels: Sequel[] = [];
-  /** The ids of Stripe's objects, which tie rows and calls to the trial. */
+  /** The ids of the trial's Stripe objects. Rows and calls that contain one are attributed to the trial. */
   readonly ids: Record<string, string> = {};
   firstEvent: StripeEvent | undefined;
 
@@ -44,7 +44,7 @@ export class Mailbox {
     return this.#add(event.type, of, () => ({ id: event.id, request: event.request() }));
   }
 
-  /** The customer acts on the open payments. */
+  /** Simulates the customer, who pays or abandons the open payments depending on `story`. */
   goOn(story: string | undefined, visit: Visit): void {
     const response = visit.response?.kind === "responded" ? visit.response.body.text : "";
     const open = this.payments.splice(0);

@@ -21,7 +21,7 @@ const UNHELD = "no commit was held for an event, because no store proxy sees the
 
 interface Played {
   readonly group: RelatedGroup;
-  /** No event had a visible effect, so the trials show only what the request and the return do. */
+  /** True if no event had a visible effect. The trials then test only the request and the return page. */
   readonly isIgnored: boolean;
 }
 

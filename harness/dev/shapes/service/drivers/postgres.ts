@@ -37,7 +37,8 @@ export function open(url: string): Driver {
       const [row] = (await query(`select pg_xact_status(?::xid8) as status, ${STARTED} as started`, id)).rows;
       if (row?.["status"] === "in progress") return undefined;
       if (row?.["status"] === "aborted") return "aborted";
-      // After a crash, another transaction can get the id of one that never reached the disk.
+      // After a restart the outcome is unknown, because PostgreSQL may reuse the id of a transaction that never reached
+      // the disk.
       return row?.["started"] === started ? "committed" : "unknown";
     },
     [Symbol.asyncDispose]: () => pool.end(),

@@ -17,9 +17,9 @@ export function open(file: string): Driver {
   };
   let free = Promise.resolve();
   return {
-    /** Requests take turns on the one connection. */
+    /** There is only one connection, so wait until the previous request has released it. */
     async connect() {
-      // Without a pause, a request would never overlap with another, and no fault could fall between its transactions.
+      // Pause, so that requests can interleave and a fault can occur between two transactions of a request.
       await sleep(5);
       const previous = free;
       let release = (): void => {};

@@ -1,4 +1,7 @@
-/** The table of the axis KEYLESS. `../keyless.ts` has its routes. */
+/**
+ * Defines the `{bills}` table for the axis KEYLESS (actions without an idempotency key). The routes are in
+ * `../keyless.ts`.
+ */
 import type { Part } from "../part.ts";
 import type { Tables } from "../tables.ts";
 

@@ -1,4 +1,7 @@
-/** The axis CLUTTER: writes outside the database that are not effects. The service ignores their failures. */
+/**
+ * The axis CLUTTER: harmless writes outside the database, such as a cache or a log file. The service ignores their
+ * failures.
+ */
 import { appendFileSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import type { Axes } from "../../axes.ts";

@@ -1,4 +1,4 @@
-/** The axis FAILURES: where a service records an attempt that ended with an error. Such a row is not an effect. */
+/** The axis FAILURES: where a service logs a failed attempt. Such a row does not count as a business effect. */
 import type { Axes } from "../../axes.ts";
 import type { Order, Part, Query } from "../part.ts";
 import type { Tables } from "../tables.ts";

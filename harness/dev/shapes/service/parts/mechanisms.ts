@@ -110,7 +110,7 @@ async function find(query: Query, { scopedKey }: Order): Promise<KeyRecord | und
     "select {fingerprint} as fingerprint, {response} as response from {idempotency_keys} where {idempotency_key} = ?";
   const [row] = (await query(sql, scopedKey)).rows;
   if (!row) return undefined;
-  // Only some drivers parse JSON.
+  // Some drivers return a JSON column as a string, so parse it here.
   const response = (typeof row["response"] === "string" ? JSON.parse(row["response"]) : row["response"]) as {
     id: Id;
   } | null;

@@ -1,4 +1,4 @@
-/** The axis NOISE: writes that are not effects. */
+/** The axis NOISE: harmless database writes, such as audit logs, which do not count as business effects. */
 import type { Axes } from "../../axes.ts";
 import type { Id, Order, Part, Query } from "../part.ts";
 import type { Tables } from "../tables.ts";
@@ -7,7 +7,7 @@ import type { Shape } from "./shapes.ts";
 export interface Noise extends Part {
   beforeRequest?(query: Query, order: Order): Promise<unknown>;
   inTransaction?(query: Query): Promise<unknown>;
-  /** The service ignores a failure of this write, and of `afterRequest`. */
+  /** Runs after the commit. The service ignores errors from this hook and from `afterRequest`. */
   afterCommit?(query: Query, id: Id): Promise<unknown>;
   afterRequest?(query: Query, order: Order, status: number): Promise<unknown>;
 }
@@ -48,7 +48,7 @@ export const NOISES: Record<Axes["NOISE"], (tables: Tables, shape: Shape) => Noi
       ),
   }),
 
-  /** Invoice numbers without gaps. */
+  /** Each order increments a counter, as services do for gapless invoice numbers. */
   invoice: ({ create, fill }) => ({
     schema: [create("{counters}", "{last_invoice} integer"), fill("{counters}", "{last_invoice}", 1, () => "1000")],
     inTransaction: (query) => query("update {counters} set {last_invoice} = {last_invoice} + 1"),
@@ -72,7 +72,7 @@ export const NOISES: Record<Axes["NOISE"], (tables: Tables, shape: Shape) => Noi
     },
   }),
 
-  /** A best-effort timestamp, which a fault may leave out. */
+  /** Sets a timestamp after the commit. The write is best-effort, so a fault may leave the column empty. */
   stamp: ({ dialect }, { table }) => ({
     logs: [`${table}.{notified_at}`],
     schema: [`alter table ${table} add {notified_at} ${dialect.types.time}`],

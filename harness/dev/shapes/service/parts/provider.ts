@@ -7,7 +7,7 @@ import { createHash } from "node:crypto";
 import type { Second, Writer } from "../outside.ts";
 import { KeyTaken, type Order, Refusal } from "../part.ts";
 
-/** The fields that make an order fail after its charge. */
+/** An order with these body fields is charged, and then rejected as sold out. */
 export const SOLD_OUT = { currency: "chf" };
 
 const TIMEOUT_MS = 5000;

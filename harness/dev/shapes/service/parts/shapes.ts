@@ -7,7 +7,10 @@ import { POLL_MS, relayOf, type Tables, uuidOf } from "../tables.ts";
 export interface Shape extends Part {
   /** The table of the effect, or an empty string if there is none. */
   readonly table: string;
-  /** Returns the id for the response. `keyColumns` go into the row, if the mechanism keeps the key there. */
+  /**
+   * Writes the effect, and returns the id for the response. With MECHANISM=column, `keyColumns` holds the idempotency
+   * key to store in the row.
+   */
   apply(query: Query, order: Order, keyColumns: Row): Promise<Id>;
   /** The resource that a `setup` request creates with `POST path`. The order then goes to `path/id/action`. */
   readonly resource?: {
@@ -17,7 +20,7 @@ export interface Shape extends Part {
   };
 }
 
-/** More vouchers or seats than one environment of a run can use. */
+/** The initial number of vouchers or seats in a database. It is more than a run can consume. */
 const STOCK = 3000;
 const CALLERS = 2;
 
@@ -153,7 +156,7 @@ export const SHAPES: Record<Axes["SHAPE"], (tables: Tables) => Shape> = {
     },
   }),
 
-  /** An outbox without a table. */
+  /** Implements an outbox with PostgreSQL's logical decoding messages instead of a table. */
   message: ({ money }) => ({
     table: "",
     effects: ["{charges}"],
@@ -165,7 +168,7 @@ export const SHAPES: Record<Axes["SHAPE"], (tables: Tables) => Shape> = {
     },
   }),
 
-  /** A payment can be captured in parts, so its state does not stop a second capture. */
+  /** Partial captures are allowed, so the payment's status does not prevent a duplicate capture. */
   capture: ({ create, insert, money, createdAt }) => ({
     table: "{payments}",
     effects: ["{payments}"],
@@ -187,7 +190,10 @@ export const SHAPES: Record<Axes["SHAPE"], (tables: Tables) => Shape> = {
     },
   }),
 
-  /** A voucher can be redeemed once, so a defect shows as a refusal of an order that took effect. */
+  /**
+   * A voucher can be redeemed only once. So a defect causes no duplicate, but an error response for an order that took
+   * effect.
+   */
   redeem: ({ create, insert }) => ({
     table: "{vouchers}",
     effects: ["{vouchers}"],

@@ -1,4 +1,4 @@
-/** The axis SIDE: a secondary business write that belongs to each order exactly once. */
+/** The axis SIDE: a secondary business write, such as a fee, that must happen exactly once per order. */
 import { randomInt } from "node:crypto";
 import type { Axes } from "../../axes.ts";
 import type { Id, Order, Part, Query } from "../part.ts";

@@ -1,6 +1,6 @@
 /**
- * The axis WORKER: a table is polled as a queue, and the job of each order writes a parcel and then an invoice. The
- * defects of a worker are here; those of the enqueueing are in the handler.
+ * The axis WORKER: a worker polls a table as its queue. The job of each order writes a parcel and then an invoice. This
+ * file implements the worker's defects. `../handler.ts` implements the defects in enqueueing.
  */
 import { randomUUID } from "node:crypto";
 import type { BusinessWrite } from "../../tally.ts";
@@ -16,7 +16,7 @@ export interface Worker extends Part {
 interface Task {
   readonly id: Id;
   readonly operation: string;
-  /** What each step writes. */
+  /** The row that each step of the task inserts into its table. */
   readonly row: Row;
 }
 

@@ -1,4 +1,7 @@
-/** One cause: the harm, the trace that shows it, its recipe, what to repair, and how to see it fail again. */
+/**
+ * The page section for one cause: the harm, its trace, the steps that reproduce it, the repair, and the commands to
+ * rerun it.
+ */
 import type { VNode } from "preact";
 import type { Story } from "../../../failures/story.ts";
 import type { Report } from "../../../report.ts";
@@ -20,7 +23,7 @@ export interface CauseProps {
   readonly story: Story | null;
   readonly report: Report;
   readonly isFirst: boolean;
-  /** The cause that follows, for the line at the end of this one. */
+  /** The next cause, which this section links to at its end. */
   readonly next: { readonly id: string; readonly headline: string } | null;
 }
 

@@ -42,7 +42,7 @@ function headerLines(headers: StoryRequest["headers"]): readonly string[] {
 }
 
 function Response({ request, other }: { request: StoryRequest; other: StoryRequest | undefined }): VNode {
-  // Responses of different kinds differ everywhere, so marking the differences would not help.
+  // Highlights differing lines only if the statuses are equal. Otherwise nearly every line would differ.
   const isAlike = other?.answer.status === request.answer.status;
   const others = new Set(isAlike && other !== undefined ? linesOf(other) : linesOf(request));
   const Status = isAlike || other === undefined ? "span" : "mark";

@@ -1,4 +1,4 @@
-/** Describes what the clients sent, what they got, and what the ground truth shows. It never says why. */
+/** Describes what the clients sent, what they got, and what the service stored. It never guesses the cause. */
 
 import type { ComponentChildren } from "preact";
 import { changedFields } from "../../../failures/request-difference.ts";
@@ -11,7 +11,9 @@ import { capitalized, durationText, responseText } from "../words.ts";
 import { callEnding } from "./call-words.ts";
 import { nameOf, senderOf } from "./sender.tsx";
 
-/** The sentence after the requests. Null: use the message of the violation. */
+/**
+ * Builds the closing sentence after the description of the requests. Null means that the violation's message is used.
+ */
 type Ending = ((violation: ReportedViolation, story: Story) => string | null) | null;
 
 const ENDINGS: Readonly<Record<InvariantId, Ending>> = {

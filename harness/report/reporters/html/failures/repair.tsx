@@ -1,4 +1,4 @@
-/** The repair of a cause with the facts that support it, or the statement that the history proves none. */
+/** Shows the repair for a cause with its evidence, or says that the history supports no repair. */
 import type { VNode } from "preact";
 import type { ReportedViolation } from "../../../report.ts";
 import { NO_DIAGNOSIS } from "../../failures/advice-lines.ts";

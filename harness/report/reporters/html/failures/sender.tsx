@@ -7,7 +7,7 @@ export function nameOf({ method, path }: StoryRequest): VNode {
   return <code>{`${method} ${path}`}</code>;
 }
 
-/** Targets without callers, such as receivers of webhooks, get a general name for the sender. */
+/** Names the sender of a request. Uses a generic word if the service has no users, as for a webhook receiver. */
 export function senderOf({ caller }: StoryRequest, { isMessage }: Story): string {
   return isMessage ? "The sender’s" : caller === "anyone" ? "The client’s" : `${capitalized(caller)}’s`;
 }

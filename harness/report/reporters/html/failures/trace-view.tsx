@@ -8,7 +8,7 @@ import { foldText, makerOf, type NumberedRow, rowGroups, shortText } from "../..
 /** More bars would leave too little room for the text. */
 const BARS_MAX = 6;
 
-/** The numbers of the first and the last row of a request. */
+/** A vertical bar that shows when a request was in flight, from its first row number to its last. */
 interface Bar {
   readonly label: string;
   readonly from: number;
@@ -110,7 +110,7 @@ function Fold({ rows, bars }: { rows: readonly NumberedRow[]; bars: readonly Bar
   );
 }
 
-/** A step gets a dot only on the bar of the one request that made it. */
+/** Draws one row's section of the request bars. The bar of the request that executed the step gets a dot. */
 function Bars({ bars, number, by }: { bars: readonly Bar[]; number: number; by: string }): VNode {
   return (
     <span class="bars" aria-hidden="true">
@@ -122,7 +122,7 @@ function Bars({ bars, number, by }: { bars: readonly Bar[]; number: number; by: 
   );
 }
 
-/** A count of rows stays on one line with its arrow. */
+/** Uses non-breaking spaces in a result such as `→ 2 rows`, so that it stays on one line. */
 function unbroken(result: string): string {
   return /^→ \w+ rows?$/.test(result) ? result.replaceAll(" ", "\u00a0") : result;
 }
