@@ -34,6 +34,7 @@ test("no route that misleads its client passes", LIMIT, async () => {
     ]),
   );
   expect(output).toContain("the client got the final refusal 402, but POST /charges at bank took effect");
+  expect(output).toContain("build the response of a retry from the stored row");
   expect(output).not.toMatch(/other-id.*runs again/);
 });
 

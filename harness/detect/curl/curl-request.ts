@@ -2,6 +2,7 @@
 
 import { unescape as percentDecoded } from "node:querystring";
 import { Failure } from "../../core/fail.ts";
+import { warn } from "../../core/warning.ts";
 import { checkDepth } from "../body-depth.ts";
 import { MULTIPART_TYPE, multipartText } from "../multipart.ts";
 import type { Sample } from "../sample.ts";
@@ -103,6 +104,8 @@ function headersOf(options: readonly CurlOption[], url: URL): Record<string, str
     const [, given = "", sign, value = ""] = /^\s*([^\s:;]+)\s*([:;])\s*(.*?)\s*$/s.exec(line) ?? [];
     const name = given.toLowerCase();
     // `Name:` removes a header, and `Name;` sends it empty.
+    if (sign === ":" && value === "" && name === "user-agent")
+      warn("the curl command removes its User-Agent, but Idemproof sends its own. To choose one, use -A");
     if (sign === ":" && value === "") delete headers[name];
     else if (sign !== undefined && !OWN_HEADERS.test(name)) written.set(name, joined(name, written.get(name), value));
   }

@@ -45,7 +45,14 @@ import {
   unguardedRepeat,
   unrecordedRequest,
 } from "./repairs/repeats.ts";
-import { misleadingReplay, storedRefusal, unknownAsDecline, unlockedByLoser, unstoredId } from "./repairs/responses.ts";
+import {
+  misleadingReplay,
+  regeneratedResult,
+  storedRefusal,
+  unknownAsDecline,
+  unlockedByLoser,
+  unstoredId,
+} from "./repairs/responses.ts";
 import type { Repair, Seen } from "./repairs/seen.ts";
 import { lastTakeover, takeoverByOtherPayload } from "./repairs/takeovers.ts";
 
@@ -104,7 +111,13 @@ const RULES: Readonly<Record<FailedTrial["route"]["disturbance"], readonly Rule[
 const OF_FINAL_REPEAT: readonly Rule[] = [deletedKey, ignoredKeyError, keyInRedis, keyAfterWork];
 
 /** The rules whose pattern may show in any kind of trial. */
-const OF_RESPONSES: readonly Rule[] = [storedRefusal, unknownAsDecline, unstoredId, misleadingReplay];
+const OF_RESPONSES: readonly Rule[] = [
+  storedRefusal,
+  unknownAsDecline,
+  unstoredId,
+  misleadingReplay,
+  regeneratedResult,
+];
 
 /** The rules for fuzzed sequences. The other fault rules assume that only the first request had a fault. */
 const OF_SEQUENCE: readonly Rule[] = [

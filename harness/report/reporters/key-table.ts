@@ -123,7 +123,7 @@ function identityRows(routes: NonNullable<Report["routes"]>, isBrief: boolean): 
 /** A response such as "waits" sounds safe, so the row also says if the trials of that situation have found harm. */
 function withHarm(got: string, column: string | undefined, cells: readonly ScoreCell[]): string {
   const hasFailed = cells.some(({ situation, state }) => situation === column && state === "fail");
-  return hasFailed ? `${got}, but "${column?.replace("-", " ")}" fails` : got;
+  return hasFailed ? `${got}, but a trial found harm` : got;
 }
 
 /**

@@ -104,6 +104,19 @@ export function misleadingReplay(seen: Seen): Repair | undefined {
   };
 }
 
+/** Detects a plain retry that writes nothing, and responds with another value than the first request did. */
+export function regeneratedResult({ violation, trial, wrong }: Seen): Repair | undefined {
+  if (violation.kind !== "several-results" || trial.end.identity?.family !== "repeat" || wrong.length > 0)
+    return undefined;
+  return {
+    id: "use-stored-id",
+    about: undefined,
+    title: "build the response of a retry from the stored row",
+    text: "If the key is known, read each value of the response from what the first request has stored. Drop the values that this attempt has generated.",
+    facts: ["The stored data is right, and the retry still gets another result."],
+  };
+}
+
 function isOfRefused({ makers }: Statement): boolean {
   return makers.some(({ outcome }) => outcome.kind === "responded" && outcome.status >= 400 && outcome.status < 500);
 }
