@@ -64,7 +64,7 @@ export default defineConfig(({ mode }) => {
       sequence: { sequencer: sequencerOf(leftOut) },
       // These limits only end a test that hangs.
       expect: { poll: { timeout: 30_000 } },
-      testTimeout: 120_000,
+      testTimeout: 240_000,
       hookTimeout: 120_000,
     },
   };

@@ -46,7 +46,8 @@ test(
       /extensions, members.paid_until is <in 4 h>/,
       /topups with its duplicate .* members.balance is 160/,
       /refunds .*room for one more/,
-      /cards .*then a repeat, the number of new rows in cards is 2/,
+      /cards with another amount, two successes for one key differ/,
+      /cards .*the number of new rows in cards is 2/,
       /vouchers paused for 600 s .* new rows in cards is 2/,
     ])
       expect(messages).toContainEqual(expect.stringMatching(cause));

@@ -80,8 +80,9 @@ export const defectiveRoutes: Routes = {
   "POST /comments": async ({ body, response }) => {
     await transaction(async (query) => {
       await query(`select id from @@members ${LOCK}`);
-      if (!isFixed || !(await query("select id from @@comments where @token = $1", body["_token"])))
-        await query("insert into @@comments (@token, @words) values ($1, $2)", body["_token"], body["words"]);
+      const form = [body["_token"], body["words"]];
+      if (!isFixed || !(await query("select id from @@comments where @token = $1 and @words = $2", ...form)))
+        await query("insert into @@comments (@token, @words) values ($1, $2)", ...form);
     });
     response.writeHead(303, { location: "/comments" }).end();
   },
