@@ -84,7 +84,9 @@ test("a process id, an expiring key, and a short link cost no route, and races c
   expect(routes[0]?.notCompared).toEqual(["changes.process"]);
   expect(output).toMatch(/only some of several equal requests write these keys, which expire: \S*prices/);
   expect(output).not.toContain("only on the replica that was recorded");
-  expect(stderr.lastIndexOf("races on two objects: "), output).toBeLessThan(stderr.indexOf("errors: "));
+  expect(stderr.lastIndexOf("races on two objects: "), output).toBeLessThan(stderr.lastIndexOf("errors: "));
+  // Each route gets its most telling error early. Only the other errors wait for all races.
+  expect(stderr, output).toMatch(/errors: .*races on two objects: /s);
 }, 240_000);
 
 test("that noise hides no race", async () => {

@@ -21,8 +21,10 @@ test("a pass shows each route and its report, and --verbose has the lists and th
       .trimEnd()
       .split("\n")
       .filter((line) => !line.startsWith("  ✓")).length,
-  ).toBeLessThanOrEqual(10);
-  expect(stdout).toMatch(/\nreport: out\/report.html\nPASS {2}\d+ checks hold, .* s\n$/);
+  ).toBeLessThanOrEqual(11);
+  expect(stdout).toMatch(
+    /\nreport: out\/report.html\nto measure what the keys cost .* bench\nPASS {2}\d+ checks hold, .* s\n$/,
+  );
   expect(stdout).not.toContain("\nChecks\n");
   const verbose = await check("pass", "--verbose");
   expect(verbose.stdout).toContain("\nChecks\n");

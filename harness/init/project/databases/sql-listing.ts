@@ -1,6 +1,8 @@
 /** Builds a shell command that lists numbered migration files in order, including files that are added later. */
+
 import { spawnSync } from "node:child_process";
 import { basename, dirname } from "node:path";
+import { TOOL_LIMIT } from "../../../environment/machine/program.ts";
 import { hasOwnFolder, UNDO_NAME, versionOf } from "../../../environment/start/migration-files.ts";
 
 /**
@@ -26,5 +28,5 @@ export function listingOf(migrations: readonly string[], directory: string): str
 }
 
 function linesOf(command: string, cwd: string): readonly string[] {
-  return (spawnSync("sh", ["-c", command], { cwd, encoding: "utf8" }).stdout ?? "").split("\n");
+  return (spawnSync("sh", ["-c", command], { cwd, encoding: "utf8", ...TOOL_LIMIT }).stdout ?? "").split("\n");
 }
