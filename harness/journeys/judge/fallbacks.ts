@@ -6,7 +6,7 @@ import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import type { StateDifference } from "../../model/run/state-changes.ts";
 import { hasSuccess } from "./right-ends.ts";
 import { isPayment } from "./roles/calls.ts";
-import { amountOfCall, isOtherQuantity } from "./roles/quantities.ts";
+import { amountSentBy, isOtherQuantity } from "./roles/quantities.ts";
 import { roleOf } from "./roles/roles.ts";
 import type { Comparison } from "./violation.ts";
 
@@ -23,9 +23,7 @@ export function fallbackIn({ group, trial, clean, differences }: Comparison): "o
   const effects = differences.filter((one) => !roleOf(group, one));
   const calls = effects.filter(({ change }) => change.kind === "call");
   const amountsOf = (side: string) =>
-    calls.flatMap((one) =>
-      one.side === side && isPayment(group, one) ? one.change.cells[amountOfCall(one.change) ?? ""] : [],
-    );
+    calls.flatMap((one) => (one.side === side && isPayment(group, one) ? amountSentBy(one.change) : []));
   // A second provider may take the place of the first, for the same amount.
   if (String(amountsOf("missing")) !== String(amountsOf("extra"))) return undefined;
   const isFailedPayment = clean.end.changes.some(

@@ -7,7 +7,7 @@ import { differencesBetween, siteOfDifference } from "../../../model/run/state-c
 import { isListedIn, varyingIn } from "../differences.ts";
 import { hasSuccess, writesOfRequest, writesOnce } from "../right-ends.ts";
 import { isPayment } from "../roles/calls.ts";
-import { amountOfCall, movesAmount, quantitiesIn } from "../roles/quantities.ts";
+import { amountSentBy, movesAmount, quantitiesIn } from "../roles/quantities.ts";
 import { isCounted, isRecord } from "../roles/roles.ts";
 import type { ClientView } from "./operation.ts";
 
@@ -34,9 +34,7 @@ export function workAfterRefusal(group: RouteGroup, trial: RouteTrial): ClientVi
   );
   if (payment && !isUndone(group, left, payment.change)) return { words: `${payment.change.place} took effect` };
   const bookings = done.filter((one) => movedBy(group, one) !== undefined);
-  const price = work.flatMap(({ change }) =>
-    change.kind === "call" ? Number(change.cells[amountOfCall(change) ?? ""]) : [],
-  );
+  const price = work.flatMap(({ change }) => (change.kind === "call" ? Number(amountSentBy(change)) : []));
   const money = bookings.find((one) => price.some((size) => [size, size / 100].includes(movedBy(group, one) ?? 0)));
   const booking = money ?? bookings[0];
   // A shop may keep the stock of an unpaid order for a while. It has no such reason to keep the money.
@@ -60,14 +58,13 @@ export function isTrulyReversed(group: RouteGroup, trial: RouteTrial): boolean {
 
 /** Whether each such payment has one call that undoes it: an unusual call to the same provider, with no other amount. */
 function isUndone(group: RouteGroup, changes: Changes, payment: StateChange): boolean {
-  const amountOf = (call: StateChange) => call.cells[amountOfCall(call) ?? ""];
   const undoing = changes
     .filter(
       ({ kind, place }) =>
         kind === "call" && UNDOES.test(place) && writesOnce(group).every((one) => one.place !== place),
     )
     .filter(({ place }) => routeAt(place).dependency === routeAt(payment.place).dependency)
-    .filter((call) => [undefined, amountOf(payment)].includes(amountOf(call)));
+    .filter((call) => [undefined, amountSentBy(payment)].includes(amountSentBy(call)));
   return undoing.length > 0 && undoing.length === changes.filter(({ place }) => place === payment.place).length;
 }
 

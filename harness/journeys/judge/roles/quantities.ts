@@ -74,6 +74,11 @@ export function amountOfCall({ cells }: StateChange): string | undefined {
   return Object.keys(cells).find(isAmount);
 }
 
+/** The value in the amount field of a call. */
+export function amountSentBy(call: StateChange): string | null | undefined {
+  return call.cells[amountOfCall(call) ?? ""];
+}
+
 /** Whether the actual and expected values are both numbers, in a column that the schema does not mark as an id. */
 export function isOtherNumber({ facts }: RouteGroup, difference: StateDifference): boolean {
   if (difference.side !== "other" || !isNumeric(difference.actual) || !isNumeric(difference.expected)) return false;
