@@ -48,7 +48,7 @@ export default defineConfig(({ mode }) => {
       // Most failing runs are about something else than their recipes. A test of those sets "".
       env: { IDEMPROOF_TEST_SUITE: suite, IDEMPROOF_VERBOSE: "1", IDEMPROOF_NO_MINIMISE: "1" },
       tags: Object.keys(NEEDS).map((name) => (missing.has(name) ? { name, skip: true } : { name })),
-      setupFiles: ["retry-guard", "fresh-secrets"].map((name) =>
+      setupFiles: ["retry-guard", "fresh-process"].map((name) =>
         join(import.meta.dirname, `dist/harness/dev/ci/${name}.js`),
       ),
       reporters: [
