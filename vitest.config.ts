@@ -4,8 +4,8 @@ import { BaseSequencer, type TestSpecification } from "vitest/node";
 import { missingNeeds, NEEDS } from "./harness/dev/ci/needs.ts";
 import { CI_SEED } from "./harness/dev/ci/part.ts";
 import { closingReporter, costReporter } from "./harness/dev/ci/reporter.ts";
-import { readCosts, sumOf } from "./harness/dev/ci/test-costs.ts";
-import { type LeftOut, leftOutOf, patternWithout } from "./harness/dev/ci/test-turns.ts";
+import { readCosts } from "./harness/dev/ci/test-costs.ts";
+import { type LeftOut, leftOutOf, patternWithout, runningSeconds } from "./harness/dev/ci/test-turns.ts";
 
 const costs = readCosts(import.meta.dirname);
 
@@ -17,28 +17,27 @@ function sequencerOf(leftOut: LeftOut): typeof BaseSequencer {
         const path = relative(this.ctx.config.root, file.moduleId);
         const names = leftOut.get(path) ?? [];
         if (names.length > 0) Object.assign(file, { testNamePattern: patternWithout(names) });
-        const running = Object.entries(costs[path] ?? {}).filter(([name]) => !names.includes(name));
-        return { file, seconds: sumOf(running.map(([, seconds]) => seconds)) };
+        return { file, seconds: runningSeconds(costs, leftOut, path) };
       });
       return timed.sort((one, other) => other.seconds - one.seconds).map(({ file }) => file);
     }
   };
 }
 
+// The invariants run again here, on all of their random histories.
+const INTEGRATION = ["dist/**/*.integration.test.js", "dist/harness/judge/invariants/*.test.js"];
+const LONG = ["dist/**/*.long.test.js"];
 const SUITES = {
   fast: { include: ["dist/**/*.test.js"], exclude: ["dist/**/*.{integration,long}.test.js"] },
-  // The invariants run again here, on all of their random histories.
-  integration: {
-    include: ["dist/**/*.integration.test.js", "dist/harness/judge/invariants/*.test.js"],
-    exclude: ["dist/**/*.long.test.js"],
-  },
-  long: { include: ["dist/**/*.long.test.js"], exclude: [] },
+  integration: { include: INTEGRATION, exclude: LONG },
+  long: { include: LONG, exclude: [] },
+  live: { include: [...INTEGRATION, ...LONG], exclude: [] },
 };
 const missing = missingNeeds();
 
 /** Tests run as built: what is tested is what ships, and processes that tests start are the real ones. */
 export default defineConfig(({ mode }) => {
-  const suite = mode === "integration" || mode === "long" ? mode : "fast";
+  const suite = mode === "integration" || mode === "long" || mode === "live" ? mode : "fast";
   const leftOut = leftOutOf(costs, suite === "fast" ? null : CI_SEED);
   const recordsCosts = suite !== "fast" && process.env["IDEMPROOF_TEST_COSTS"] === "record";
   return {

@@ -20,8 +20,8 @@ jobs:
         job:
           - { os: ubuntu, steps: check python test, minutes: 15 }
           - { os: macos, steps: test, minutes: 15 }
-          - { os: ubuntu, steps: integration, minutes: 30 }
-          - { os: ubuntu, steps: long, minutes: 35 }
+          - { os: ubuntu, steps: integration, minutes: 90 }
+          - { os: ubuntu, steps: long, minutes: 60 }
           - { os: ubuntu, steps: zoo clients shapes, minutes: 45 }
           - { os: ubuntu, steps: journeys, minutes: 45 }
           - { os: ubuntu, steps: mutants, minutes: 60 }

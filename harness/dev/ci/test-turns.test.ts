@@ -1,29 +1,70 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
 import { expect, test } from "vitest";
 import { PROJECT } from "../testing/command.ts";
-import { costsOf, readCosts, sumOf } from "./test-costs.ts";
-import { leftOutOf, patternWithout, TURN_SECONDS, turnsOf } from "./test-turns.ts";
+import { ALWAYS } from "./always.ts";
+import { costsOf, readCosts, sumOf, type TestCosts } from "./test-costs.ts";
+import { leftOutOf, patternWithout, runningSeconds, testsOf } from "./test-turns.ts";
+
+/** `.ci/run` may take 45 minutes. The rest is for new tests, which have no cost yet, and for a slow day. */
+const LIMIT_SECONDS = 43 * 60;
+/** The steps without live tests, on two cores. */
+const OTHER_STEPS_SECONDS = 680;
+/** The worker time for the files without a cost, and for the imports of all files. */
+const FAST_FILES_SECONDS = 600;
+const WORKERS = 3;
 
 const costs = readCosts(PROJECT);
-const week = Array.from({ length: 7 }, (_, day) => leftOutOf(costs, 20_000 + day));
+const tests = testsOf(costs);
+const WEEK = [0, 1, 2, 3, 4, 5, 6];
 
-test("each test with a cost runs within a week, and a nightly one does not", () => {
-  for (const [path, tests] of Object.entries(costs)) {
-    const names = Object.keys(tests);
-    const unrun = names.filter((name) => week.every((leftOut) => leftOut.get(path)?.includes(name)));
-    expect(unrun, path).toEqual(names.filter((name) => tests[name] === null));
-  }
+/** Returns each test with the days on which it runs, in the week that begins with `firstSeed`. */
+function scheduleOf(some: TestCosts, firstSeed = 0) {
+  const week = WEEK.map((day) => leftOutOf(some, firstSeed + day));
+  return testsOf(some).map((one) => ({
+    ...one,
+    days: WEEK.filter((day) => !week[day]?.get(one.path)?.includes(one.name)),
+  }));
+}
+
+test("each test runs within any seven consecutive seeds", () => {
+  for (const day of WEEK) expect(scheduleOf(costs, 20_000 + day).filter(({ days }) => days.length === 0)).toEqual([]);
 });
 
-test("each turn keeps its budget, also with twice as many tests", () => {
-  const copies = Object.fromEntries(Object.entries(costs).map(([path, tests]) => [`copy/${path}`, tests]));
-  for (const turn of [...turnsOf(costs), ...turnsOf({ ...costs, ...copies })])
-    expect(sumOf(turn.map(({ seconds }) => seconds))).toBeLessThan(TURN_SECONDS * 1.02);
+test("each cost is a number, and belongs to a file that exists", () => {
+  expect(tests.filter(({ seconds }) => !Number.isFinite(seconds) || seconds < 0)).toEqual([]);
+  expect(Object.keys(costs).filter((path) => !existsSync(join(PROJECT, path)))).toEqual([]);
 });
 
-test("the tests of users' data, of secrets, and of earlier releases always run", () => {
-  const paths = week.flatMap((leftOut) => [...leftOut].filter(([, names]) => names.length > 0).map(([path]) => path));
-  expect(paths.filter((path) => /safety|sandbox|secret|release|project-copy/.test(path))).toEqual([]);
-  expect(leftOutOf({ file: { "it hides secrets": null, other: null } }, 1).get("file")).toEqual(["other"]);
+test.each(WEEK)("the estimated time of CI at seed %i is within its limit", (seed) => {
+  const leftOut = leftOutOf(costs, seed);
+  const files = Object.keys(costs).map((path) => runningSeconds(costs, leftOut, path));
+  const live = Math.max((sumOf(files) + FAST_FILES_SECONDS) / WORKERS, ...files);
+  expect(OTHER_STEPS_SECONDS + live, "narrow, merge, or delete slow tests").toBeLessThan(LIMIT_SECONDS);
+});
+
+test.each([/no broken route passes/, /a correct service passes on each route/, /harness\/faults\/|released-runs/])(
+  "the tests that match %s run at every seed",
+  (pattern) => {
+    const guards = scheduleOf(costs).filter(({ path, name }) => pattern.test(`${path} ${name}`));
+    expect(new Set(guards.map(({ days }) => days.length))).toEqual(new Set([WEEK.length]));
+  },
+);
+
+test("each entry of always.ts matches a test, so a renamed guard cannot begin to take turns", () => {
+  const stale = ALWAYS.filter(({ path, names }) => {
+    const recorded = costs[path];
+    if (recorded === undefined) return !existsSync(join(PROJECT, path));
+    return !names.every((words) => Object.keys(recorded).some((name) => name.includes(words)));
+  });
+  expect(stale).toEqual([]);
+});
+
+test("a new slow test leaves most of the work in its turn", () => {
+  const after = scheduleOf({ ...costs, added: { slow: 60 } });
+  const before = scheduleOf(costs);
+  const moved = before.filter(({ days }, index) => days.join() !== after[index]?.days.join());
+  expect(sumOf(moved.map(({ seconds }) => seconds))).toBeLessThan(sumOf(tests.map(({ seconds }) => seconds)) / 20);
 });
 
 test("without a seed, nothing is left out", () => {
@@ -36,8 +77,8 @@ test("only a whole name is left out, so a new or renamed test runs", () => {
   expect(names.filter((name) => pattern.test(name))).toEqual(["b again", "new b"]);
 });
 
-test("a recording shares the time of a file, keeps nightly and unmeasured tests, and drops deleted ones", () => {
-  const tests = [{ name: "new", seconds: 30 }, { name: "nightly", seconds: 10 }, { name: "left" }, { name: "failed" }];
-  const before = { nightly: null, left: 7, deleted: 9 };
-  expect(costsOf({ path: "", seconds: 20, tests }, before)).toEqual({ new: 15, nightly: null, left: 7 });
+test("a recording shares the time of a file, keeps unmeasured tests, and drops deleted ones", () => {
+  const timed = [{ name: "new", seconds: 30 }, { name: "old", seconds: 10 }, { name: "left" }, { name: "failed" }];
+  const before = { old: 1, left: 7, deleted: 9 };
+  expect(costsOf({ path: "", seconds: 20, tests: timed }, before)).toEqual({ new: 15, old: 5, left: 7 });
 });
