@@ -551,3 +551,11 @@ test("code that selects its settings by NODE_ENV gets a mode, and a port that it
   });
   expect(env).toMatchObject({ NODE_ENV: "development", NODE_OPTIONS: "--require ${files}/mysql-port.cjs" });
 });
+
+test("a broker without a driver gets a mock, so that a failed publish is tested", async () => {
+  const { env } = await proposed({
+    "package.json": manifest(["express"]),
+    "server.js": "fetch(process.env.BROKER_URL)",
+  });
+  expect(env["BROKER_URL"]).toBe("${dependency.broker}");
+});

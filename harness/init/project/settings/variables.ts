@@ -98,10 +98,17 @@ export function variablesFor(
       return { name, value: "1000000", why: "a run sends many requests" };
     const named = storeValue(nameInFamily(upper.name.replace(STAGE, ""), byName, usual), value, usual, drivers);
     const lacksDriver = named !== undefined && !hasDriver(named, drivers);
-    if (lacksDriver && !isInherited) return [];
+    // Without a driver, the service can reach a `BROKER_URL` only by HTTP. Unset, its calls would fail unseen.
+    const isHttp =
+      lacksDriver &&
+      known.read !== undefined &&
+      value === "" &&
+      /^(\w+_)?(BROKER|QUEUE)_URL$/.test(upper.name) &&
+      !/REDIS|AMQP|RABBIT|CELERY/.test(upper.name);
+    if (lacksDriver && !isInherited && !isHttp) return [];
     // Starts no store for a variable that the code does not read and has no driver for. The developer's address is
     // still replaced below.
-    const store = lacksDriver && reads.length > 0 && known.read === undefined ? undefined : named;
+    const store = isHttp || (lacksDriver && reads.length > 0 && known.read === undefined) ? undefined : named;
     const safe = store ?? stripeValue(upper) ?? smtpValue(upper) ?? otherValue(upper);
     if (safe === undefined) return plainVariable(known, loadsEnvFiles);
     // An empty value in a sample file, or a default in the code, marks an optional feature.
