@@ -1,8 +1,13 @@
 /** Adds the keys with a path, such as `tables.count`, to the schema of a target file. See `target-file/schema/dotted-keys.ts`. */
+
 import { grouped } from "../../core/grouped.ts";
+import { BOUND_KINDS } from "../../model/run/effect-bound.ts";
 import type { Json } from "../../target-file/file-value.ts";
 import { DOTTED_ROOTS } from "../../target-file/schema/dotted-keys.ts";
 import type { Form } from "../../target-file/schema/form.ts";
+
+/** The maps whose keys are routes, which may have any character. */
+const BY_ROUTE = ["routes", "respond", "differentRequest", ...Object.keys(BOUND_KINDS)];
 
 interface Place {
   /** The regular expression for the dotted key. */
@@ -32,7 +37,11 @@ function placesBelow({ anyOf = [], properties = {}, additionalProperties: values
     ...anyOf.flatMap((option, index) => placesBelow(option, { ...at, $ref: `${at.$ref}/anyOf/${index}` })),
     ...Object.entries(properties).flatMap(([name, form]) => from(form, name, `properties/${name}`)),
     ...(typeof values === "object"
-      ? from(values, /(routes|respond)$/.test(at.pattern) ? ".+" : String.raw`\w[\w-]*`, "additionalProperties")
+      ? from(
+          values,
+          BY_ROUTE.some((name) => at.pattern.endsWith(name)) ? ".+" : String.raw`\w[\w-]*`,
+          "additionalProperties",
+        )
       : []),
   ];
 }

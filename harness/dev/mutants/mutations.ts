@@ -62,3 +62,28 @@ function unusedId(kind: string, text: string, used: ReadonlySet<string>): string
   const id = `${kind}-${hashOf(text).toString(16).slice(-4)}`;
   return used.has(id) ? unusedId(kind, `${text} again`, used) : id;
 }
+
+/** Makes the mutation that a `service.yaml` spells out. Such a service lacks an idea, which no operator can remove. */
+export function writtenMutation(
+  id: string,
+  { does, edits }: { readonly does: string; readonly edits: Readonly<Record<string, string>> },
+  path: string,
+  text: string,
+): Mutation {
+  const [first = ""] = Object.keys(edits);
+  return {
+    id,
+    path,
+    line: text.slice(0, text.indexOf(first)).split("\n").length,
+    does,
+    text: withTexts(text, edits, path),
+  };
+}
+
+/** Replaces the first occurrence of each old text with its new one. */
+export function withTexts(code: string, edits: Readonly<Record<string, string>>, path: string): string {
+  return Object.entries(edits).reduce((result, [old, text]) => {
+    if (!result.includes(old)) throw new Error(`found no \`${old}\` in ${path}. Correct that text in service.yaml`);
+    return result.replace(old, () => text);
+  }, code);
+}

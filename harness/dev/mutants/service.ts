@@ -1,10 +1,11 @@
 /** A correct service that gets mutated: a folder with its code, `smoke.mjs`, and `service.yaml`. */
+
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { basename, join, relative, resolve } from "node:path";
 import { parse } from "yaml";
 import { z } from "zod";
 import { PROJECT } from "../testing/command.ts";
-import { type Mutation, mutationsOf } from "./mutations.ts";
+import { type Mutation, mutationsOf, writtenMutation } from "./mutations.ts";
 
 /** The text of each file, by its path. */
 export type Files = Readonly<Record<string, string>>;
@@ -24,6 +25,7 @@ const MANIFEST = z.strictObject({
   answers: z.record(z.string(), z.unknown()).default({}),
   effects: z.array(z.string()).default([]),
   variations: z.record(z.string(), z.record(z.string(), TEXTS)).default({}),
+  defects: z.record(z.string(), z.strictObject({ does: z.string(), edits: TEXTS })).optional(),
   harmless: TEXTS.default({}),
   unrelated: TEXTS.default({}),
   missed: TEXTS.default({}),
@@ -57,7 +59,11 @@ export function readService(given: string): Service {
   const files: Files = { ...CLIENT, ...Object.fromEntries(texts) };
   const absent = ["smoke.mjs", ...manifest.mutate].find((one) => files[one] === undefined);
   if (absent) throw new Error(`found no ${absent} in ${folder}. Add the file, or name it under \`copy\``);
-  const mutations = manifest.mutate.flatMap((one) => mutationsOf(one, files[one] ?? ""));
+  const { defects, mutate } = manifest;
+  const [main = ""] = mutate;
+  const mutations = defects
+    ? Object.entries(defects).map(([id, defect]) => writtenMutation(id, defect, main, files[main] ?? ""))
+    : mutate.flatMap((one) => mutationsOf(one, files[one] ?? ""));
   return { ...manifest, name: basename(folder), files, mutations };
 }
 

@@ -1,4 +1,5 @@
 /** Harmless changes to a service. They must not make a correct service fail, or a broken service pass. */
+import { withTexts } from "./mutations.ts";
 import { isSchema } from "./operators/guards.ts";
 import { edited, type Language, languageOf, sourceOf, stringsOf } from "./operators/source.ts";
 import type { Files, Service } from "./service.ts";
@@ -93,6 +94,8 @@ const GENERAL: Readonly<Record<string, Variation>> = {
 export function variationsOf(service: Service): readonly string[] {
   const isFitting = (name: string): boolean =>
     JSON.stringify(varied(service, service.files, [name])) !== JSON.stringify(service.files);
+  // The answers of such a service name its routes, and its defects rest on the meaning of its states.
+  if (service.defects) return Object.keys(service.variations);
   return Object.keys({ ...service.variations, ...GENERAL }).filter(isFitting);
 }
 
@@ -105,13 +108,7 @@ export function varied(service: Service, files: Files, names: readonly string[])
 }
 
 function withEdits(files: Files, edits: Service["variations"][string]): Files {
-  return mapped(files, (code, path) =>
-    Object.entries(edits[path] ?? {}).reduce((result, [old, text]) => {
-      if (!result.includes(old))
-        throw new Error(`found no \`${old}\` in ${path}. Correct \`variations\` in service.yaml`);
-      return result.replace(old, () => text);
-    }, code),
-  );
+  return mapped(files, (code, path) => withTexts(code, edits[path] ?? {}, path));
 }
 
 /** Appends statements to the schema. They run only at the first start: a SQL type called `name` marks them as done. */

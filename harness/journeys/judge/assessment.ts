@@ -4,6 +4,7 @@ import { byRanks } from "../../core/by-ranks.ts";
 import type { TrialReview } from "../../model/run/route-facts.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import type { StateDifference } from "../../model/run/state-changes.ts";
+import { breachIn } from "./bounds.ts";
 import { misledClientIn } from "./client/views.ts";
 import { afterFinalFailure } from "./final-failures.ts";
 import { type Level, type Weight, weightOf } from "./policy.ts";
@@ -51,6 +52,10 @@ export function assess(group: RouteGroup, trial: RouteTrial): Assessment | undef
 
 export function weighed(comparison: Comparison): Assessment {
   const { clean, trial } = comparison;
+  if (trial.end.bound) {
+    const response = rated(breachIn(trial), { ...comparison, differences: [] }, false);
+    return { clean, changes: trial.end.changes, differences: [], response };
+  }
   const differences = comparison.differences.map((difference) => ({ difference, ...weightOf(difference, comparison) }));
   const isRight = differences.every(({ level }) => level !== "failure");
   return { clean, changes: trial.end.changes, differences, response: wrongResponseIn(comparison, isRight) };

@@ -1,23 +1,23 @@
 /** Asks whether a route may acknowledge a different request with the first one's object. No experiment can tell. */
+
 import { grouped } from "../../core/grouped.ts";
+import { answerLine } from "../../model/run/answer-line.ts";
 import type { Question } from "../../model/run/footprint.ts";
 import type { RouteGroup } from "../../model/run/route-group.ts";
 
 export function identityQuestions(groups: readonly RouteGroup[]): readonly Question[] {
   const asked = groups.map(({ facts }) => facts).filter(({ identity }) => identity?.ignored);
-  return [...grouped(asked, ({ journey, route }) => `journeys.${journey}.differentRequest.${route}`)].map(
-    ([setting, [{ route, identity }]]): Question => {
-      const key = /: |[^\w ./:-]/.test(setting) ? JSON.stringify(setting) : setting;
-      const fields = identity?.ignored?.map((field) => `\`${field}\``).join(" or ");
-      return {
-        name: `a different request to ${route}`,
-        harms: ["lost"],
-        message: `${route} ignores a second request without a key that has another ${fields}, and reports a success`,
-        choices: [
-          { when: "if it must run or be refused", line: `${key}: runs` },
-          { when: "if it is the same operation", line: `${key}: ignored` },
-        ],
-      };
-    },
-  );
+  return [...grouped(asked, ({ journey, route }) => `${journey} ${route}`)].map(([, [facts]]): Question => {
+    const { route, identity } = facts;
+    const fields = identity?.ignored?.map((field) => `\`${field}\``).join(" or ");
+    return {
+      name: `a different request to ${route}`,
+      harms: ["lost"],
+      message: `${route} ignores a second request without a key that has another ${fields}, and reports a success`,
+      choices: [
+        { when: "if it must run or be refused", line: answerLine(facts, "differentRequest", "runs") },
+        { when: "if it is the same operation", line: answerLine(facts, "differentRequest", "ignored") },
+      ],
+    };
+  });
 }

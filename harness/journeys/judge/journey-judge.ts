@@ -21,6 +21,7 @@ import { extended } from "../../judge/extended.ts";
 import type { JourneyHistory, JourneyJudge } from "../../judge/journey-judge.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";
 import { hasRoutes } from "../../model/run/route-group.ts";
+import { boundQuestions } from "./bounds.ts";
 import { identityQuestions } from "./identity-questions.ts";
 import { keyLifeQuestions } from "./key-life-questions.ts";
 import { providerQuestions } from "./provider-doubts.ts";
@@ -50,7 +51,7 @@ const journeyJudge: JourneyJudge = {
   repeatQuestions: routeQuestions,
   callQuestions: (group) => [...callQuestions(group), ...providerQuestions(group)],
   recoveryQuestions,
-  keyLifeQuestions: (groups) => [...keyLifeQuestions(groups), ...identityQuestions(groups)],
+  keyLifeQuestions: (groups) => [...keyLifeQuestions(groups), ...identityQuestions(groups), ...boundQuestions(groups)],
   places: routePlaces,
 };
 

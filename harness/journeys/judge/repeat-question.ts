@@ -35,7 +35,8 @@ export function questionedRepeat(group: RouteGroup): StateDifference | undefined
   const worst =
     again.find(isCallOrBalance) ??
     again.find((one) => movesAmount(group, one) || isSentTwiceInUse(one)) ??
-    again.find(removesRow);
+    again.find(removesRow) ??
+    again.find((one) => isExtraRow(one) && one.change.place === facts.uniqueRow?.place);
   return worst && mainDifference(worst, again);
 }
 
@@ -57,7 +58,8 @@ export function routeQuestions(group: RouteGroup): readonly Question[] {
   const amount = quantity === undefined ? "" : `, with the ${quantity} ${again.change.cells[quantity]}`;
   const repeat = facts.hasFormToken ? "a double click on" : "a repeat of";
   const key = facts.unusedKey ? ` with the same ${facts.unusedKey}` : "";
-  const message = `${repeat} ${facts.route}${key} runs again: ${differenceInWords(again)}${amount}${code}`;
+  const sign = facts.uniqueRow ? `, and ${facts.uniqueRow.because}` : "";
+  const message = `${repeat} ${facts.route}${key} runs again: ${differenceInWords(again)}${amount}${sign}${code}`;
   const column = again.side === "other" && siteOfDifference(again);
   return [{ name: facts.route, ...(column && { column }), harms: ["twice"], message, choices }];
 }

@@ -5,6 +5,7 @@ import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import type { RouteJudge } from "../../model/run/route-judge.ts";
 import { type StateDifference, siteOfDifference } from "../../model/run/state-changes.ts";
 import { type Assessment, assess, levelOf, weighed } from "./assessment.ts";
+import { bookingsIn } from "./bounds.ts";
 import { isListedIn, isSurplus } from "./differences.ts";
 import { questionedRepeat } from "./repeat-question.ts";
 import { cleanOf, isOfEachTry, isOnlyPlace, sequencesFor, writesOfRequest, writesOnce } from "./right-ends.ts";
@@ -25,6 +26,7 @@ export const routeJudge: RouteJudge = {
     ...writesOnce(group).flatMap(({ place }) => (isOfEachTry(group, place) ? place : [])),
   ],
   questionedChange: (group) => questionedRepeat(group)?.change,
+  bookingsIn,
 };
 
 export function reviewTrial(group: RouteGroup, trial: RouteTrial): TrialReview {

@@ -6,6 +6,7 @@
 import { grouped } from "../../core/grouped.ts";
 import { onceFor } from "../../core/once-for.ts";
 import { WEIGHTS } from "../../judge/ledger/harm.ts";
+import { answerLine } from "../../model/run/answer-line.ts";
 import type { Question } from "../../model/run/footprint.ts";
 import { routeAt } from "../../model/run/outbound.ts";
 import { plainPlaces } from "../../model/run/plain-places.ts";
@@ -61,9 +62,8 @@ function downgradedToQuestion(group: RouteGroup, trial: RouteTrial, assessment: 
   return { ...assessment, differences: serious.map((one) => ({ ...one, level: "question" })) };
 }
 
-export function routeLineOf({ facts: { journey, route } }: RouteGroup, answer: RouteAnswer): string {
-  const key = `journeys.${journey}.routes.${route}`;
-  return `${/: |[^\w ./:-]/.test(key) ? JSON.stringify(key) : key}: ${answer}`;
+export function routeLineOf({ facts }: RouteGroup, answer: RouteAnswer): string {
+  return answerLine(facts, "routes", answer);
 }
 
 export function choicesAt(group: RouteGroup, difference: StateDifference): Question["choices"] {

@@ -3,6 +3,7 @@
  * Unlike a trial's description, this name never changes between releases.
  */
 
+import { BOUND_KINDS } from "../../model/run/effect-bound.ts";
 import { FAULT_FORMS } from "../../model/run/fault-form.ts";
 import { hasNewKey, hasSecondCredential, type KeyUse, keyUseIn } from "../../model/run/key-use.ts";
 import { olderMemberFacts } from "../../model/run/older-files.ts";
@@ -27,6 +28,11 @@ export function identityOf(plan: TrialPlan, facts: Pick<RouteFacts, "route" | "r
   const sent = steps.flatMap(membersIn);
   const routeOf = (member: string): string => (facts.requests?.[member] ?? olderMemberFacts(member)).route;
   const partner = sent.map(routeOf).find((route) => route !== facts.route);
+  if (plan.bound)
+    return {
+      family: plan.bound.kind === "lostWebhook" ? "order" : "late-repeat",
+      name: BOUND_KINDS[plan.bound.kind].name,
+    };
   const form = formIn({ sent });
   if (form && kind === "repeat") return { family: "late-repeat", name: `a repeat ${FORMS[form]}` };
   if (form) return { family: "other-request", name: `a second request ${FORMS[form]}` };

@@ -116,7 +116,8 @@ export function hasKill({ steps }: TrialPlan): boolean {
 }
 
 /** The key under which similar trials are grouped. Races with different requests get different keys. */
-function familyOf({ plan: { kind, steps }, identity }: NamedPlan): string {
+function familyOf({ plan: { kind, steps, bound }, identity }: NamedPlan): string {
+  if (bound) return bound.kind;
   const members = kind === "variation" ? [] : [...new Set(steps.flatMap(membersIn))].sort();
   return JSON.stringify([identity.family, kind === "repeat", members]);
 }

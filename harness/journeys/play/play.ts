@@ -119,6 +119,7 @@ export class Play {
       plan,
     );
     this.end = { responses: [], changes: [], ...(plan.expects && { expects: plan.expects }) };
+    if (plan.bound) this.end.bound = plan.bound;
     trialPlans.set(this.trial.marker, plan);
   }
 

@@ -16,6 +16,7 @@ import { membersIn } from "../../plan/trials/trial-steps.ts";
 import { PlayLines } from "../../runner/trace/play-lines.ts";
 import { generatedIdentity } from "../plans/generated-plans.ts";
 import { identityOf } from "../plans/identify-trial.ts";
+import type { ObservedStep } from "../plans/route-plans.ts";
 import { LATE_WRITE_MS } from "./background/stray-writes.ts";
 import { control } from "./clean/control.ts";
 import { isWrong } from "./ending/ending.ts";
@@ -27,6 +28,7 @@ import { learnLookup } from "./follow-up/lookup-experiment.ts";
 import { type FixedRequest, type Play, TOO_MANY_REQUESTS } from "./play.ts";
 import { groupOf, type RouteSoFar } from "./recorded-group.ts";
 import type { RestoreOptions } from "./service/restorable-target.ts";
+import { takeBoundSteps } from "./steps/bound-steps.ts";
 import { takeGeneratedSteps } from "./steps/generated-steps.ts";
 import { callsAfterPauses } from "./steps/paused-calls.ts";
 import { takeSteps } from "./steps/play-steps.ts";
@@ -74,7 +76,7 @@ export class TrialPlayer {
     const played = await this.#play(plan, isSecond, options);
     const guesses = played?.play.guesses ?? [];
     const guess = guesses.find(({ parameter }) => parameter === undefined) ?? guesses[0];
-    if (played === null || guess === undefined) return played;
+    if (played === null || guess === undefined || played.play.end.hasLookedUp) return played;
     // An object that a lookup has hidden matters only if the trial then goes wrong.
     if (guess.parameter !== undefined && !isWrong(await this.reviewInFull(played))) return played;
     const play = async (other: TrialPlan) => {
@@ -93,7 +95,8 @@ export class TrialPlayer {
 
   async #play(plan: TrialPlan, isSecond: boolean, options: RestoreOptions = {}): Promise<Played | null> {
     const { name, plays, facts, findings } = this.route;
-    const paused = callsAfterPauses(plan, (await plays.of([name])).points);
+    const { points } = await plays.of([name]);
+    const paused = callsAfterPauses(plan, points);
     await prepareRepeats(plan, plays);
     const play = await plays.begin(plan, options);
     this.#lastPlay = play;
@@ -105,11 +108,12 @@ export class TrialPlayer {
     play.end.situation = this.situationOf(plan);
     if (isSecond) play.end.isSecondPlay = true;
     using _ = isSecond ? PlayLines.of(plays.tools.stage)?.during(play.trial.marker) : undefined;
-    const isReached = await (isGenerated(plan) ? takeGeneratedSteps(play, plan.steps) : takeSteps(play, 0));
+    const isReached = await takeAllSteps(play, points);
     this.missedPlay = isReached ? undefined : play;
     // A rate limit may refuse the request before its breakpoint. A restart resets one that counts in memory.
     if (!isReached && play.hasMetRateLimit && !options.restarts) return this.#play(plan, isSecond, { restarts: true });
     if (!isReached) return null;
+    if (play.end.hasLookedUp) return { play, review: this.review(play) };
     const isRepeated = facts.isScheduled && facts.repeat?.effect !== "runs-again";
     const review = await playToTheEnd({
       play,
@@ -220,4 +224,10 @@ export class TrialPlayer {
   review(play: Play): TrialReview {
     return this.route.judge.review(groupOf(this.route), play.record());
   }
+}
+
+function takeAllSteps(play: Play, usual: readonly ObservedStep[]): Promise<boolean> {
+  const { plan } = play.trial;
+  if (plan.bound) return takeBoundSteps(play, usual);
+  return isGenerated(plan) ? takeGeneratedSteps(play, plan.steps) : takeSteps(play, 0);
 }

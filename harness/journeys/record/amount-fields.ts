@@ -4,9 +4,8 @@ import { bodyFields } from "../../model/client/request-fields.ts";
 import { wholeText } from "../../model/run/response-values.ts";
 import { isNumeric, type StateChange } from "../../model/run/state-changes.ts";
 import { SMALL_NUMBER_MAX } from "../../model/run/tolerances.ts";
-import { senseOfColumn } from "../../model/run/usual-names.ts";
+import { isNamedAsQuantity } from "../../model/run/usual-names.ts";
 import type { HttpRequest, Responded } from "../../model/target/operation.ts";
-import { snakeCased } from "../../model/target/secret-names.ts";
 import { ID_FIELD } from "../play/responses/readings.ts";
 import { fieldsOf } from "./exact-request.ts";
 
@@ -27,11 +26,9 @@ export function amountFieldsOf(
   const isAmount = (field: string, value: string): boolean => {
     const isEcho = sent.some(([name, other]) => field.endsWith(name) && other === value);
     if (!isNumeric(value)) return isEcho && CURRENCY.test(value);
-    const isNamed = snakeCased(field)
-      .split(/[\W_]/)
-      .some((word) => senseOfColumn(word) === "quantity");
+
     const size = Math.abs(Number(value));
-    return isEcho || isNamed || (size > SMALL_NUMBER_MAX && known.has(size) && !NO_AMOUNT.test(value));
+    return isEcho || isNamedAsQuantity(field) || (size > SMALL_NUMBER_MAX && known.has(size) && !NO_AMOUNT.test(value));
   };
   return [...bodyFields(wholeText(body) ?? body.text, "")]
     .flatMap(([field, value]) => (!ID_FIELD.test(field) && isAmount(field, value.replaceAll('"', "")) ? field : []))

@@ -51,7 +51,8 @@ export function failedTrialOf(history: History, violation: Violation): FailedTri
   const assessment = assessmentsOf(group).get(trial);
   if (assessment === undefined) return undefined;
   const { wrong, kept, state, got, details } = factsOfFailure(group, trial, assessment);
-  const places = [...new Set([...wrong.map(({ change }) => change.place), ...kept])];
+  const bounded = trial.end.bound?.effects.map(({ place }) => place) ?? [];
+  const places = [...new Set([...wrong.map(({ change }) => change.place), ...kept, ...bounded])];
   const { route: name, formerRoute } = group.facts;
   const sent = trial.sent.map((member) => group.facts.requests?.[member] ?? olderMemberFacts(member));
   const partners = [...new Set(sent.map(({ route }) => route))].filter((other) => other !== name);

@@ -3,6 +3,7 @@
 import { isGenerated } from "../../model/run/generated-plan.ts";
 import { fittedToStatements } from "../../report/advice/without-sql.ts";
 import type { FailedTrial } from "./failed-trial.ts";
+import { boundRepair } from "./repairs/bounds.ts";
 import {
   blindRetry,
   ignoredLookupError,
@@ -131,6 +132,7 @@ const OF_SEQUENCE: readonly Rule[] = [
 
 export function repairOf(seen: Seen): Repair | undefined {
   const { history } = seen;
+  if (seen.trial.end.bound) return boundRepair(seen, seen.trial.end.bound);
   if (history.trace === undefined || history.trace.isCut) return undefined;
   const matched = rulesFor(seen).reduce<Repair | undefined>((earlier, rule) => earlier ?? rule(seen), undefined);
   const repair = withWholeClaim(seen, matched);

@@ -49,6 +49,7 @@ const OF_SECOND_CALLS = [
 export function problemOf(outcome: Outcome): string {
   const { trial, assessment, kind, worst } = outcome;
   const { name } = trial.end.identity ?? {};
+  if (trial.end.bound && assessment.response) return assessment.response.actual;
   if (assessment.response?.isHeadline) return `${occasionOf(outcome)}, ${assessment.response.actual}`;
   if (name === RETRY_AT_LIMIT.name && !worst)
     return "the request took effect and used up a limit, so its retry was refused";

@@ -31,6 +31,7 @@ export function routeScript(failures: readonly [FailedTrial, ...FailedTrial[]]):
 
 function obstacleOf({ trial: { fault, plan, end } }: FailedTrial): NoScript | undefined {
   const [start = {}, steps = []] = [plan?.start, plan?.steps];
+  if (end.bound) return { whyNot: "the responses do not show this failure" };
   if (fault || "hasCrashed" in start || steps.some((step) => step.do === "fail")) return NEEDS_FAULT;
   if (steps.some((step) => step.do !== "deliver") && !end.withoutHolding?.failed) return NEEDS_DELAY;
   return [start, ...steps].some((one) => "agedMs" in one) ? { whyNot: "this failure needs time to pass" } : undefined;

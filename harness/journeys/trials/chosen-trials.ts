@@ -8,6 +8,7 @@ import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import { membersIn } from "../../plan/trials/trial-steps.ts";
 import type { Stage } from "../../runner/stage.ts";
 import type { RelatedStep } from "../../runner/trials/related/group-run.ts";
+import { prepareBound } from "./bounds/bound-trials.ts";
 import { type JourneyRoute, join } from "./journey-route.ts";
 import { prepareKeyTrials } from "./key-trials.ts";
 import { agedAnew } from "./life/aged-key.ts";
@@ -64,7 +65,8 @@ export async function prepare(route: JourneyRoute, plans: readonly TrialPlan[]):
   };
   for (const plan of plans) {
     const { start, story, steps, expects = [] } = plan;
-    if (plan.kind === "variation" || (plan.kind === "repeat" && !start))
+    if (plan.bound) await prepareBound(route, plan.bound);
+    else if (plan.kind === "variation" || (plan.kind === "repeat" && !start))
       await prepareKeyTrials(route, steps.flatMap(membersIn));
     if (plan.kind === "variation" && steps.flatMap(membersIn).some((one) => !run.plays.requests.has(one)))
       await secondOperationPlans(route);

@@ -132,7 +132,7 @@ async function tryLateEvent({ run }: JourneyRoute, other: JourneyRequest): Promi
  * Whether the webhook `event` is about this request's outgoing call:
  * it contains an id that first appeared during the request.
  */
-function triggersWebhook(request: JourneyRequest, event: JourneyRequest): boolean {
+export function triggersWebhook(request: JourneyRequest, event: JourneyRequest): boolean {
   if (event.onceBy !== "event" || !request.changes.some(({ kind }) => kind === "call")) return false;
   const isNew = (value: string) =>
     value.length >= ID_CHARACTERS_MIN && holds(request.after, value) && !holds(request.before, value);

@@ -17,6 +17,7 @@
 
 import { isChosen, type ScenarioChoice } from "../../model/run/route-choice.ts";
 import type { SituationId } from "../../model/run/scorecard.ts";
+import { tryBounds, tryLostWebhook } from "./bounds/bound-trials.ts";
 import { tryFinishedJob } from "./finished-job.ts";
 import { tryDifferentOperations } from "./identity/different-operations.ts";
 import { tryOtherForms } from "./identity/other-forms.ts";
@@ -181,6 +182,7 @@ const DUPLICATES: readonly ListedPhase[] = [
     needsFirstEnvironment: true,
     isBasic: true,
   },
+  { title: "related operations in turn", situation: "retry", play: tryBounds, plays: 1, scenarios: ["same-fact"] },
   { title: "finished jobs", situation: "retry", play: tryFinishedJob, scenarios: ["work-paused"] },
   { title: "checks of the key", situation: "retry", ...keyChecks(false) },
 ];
@@ -204,6 +206,7 @@ const RACES: readonly ListedPhase[] = [
   },
   { title: "races after a first request", situation: "races", play: tryLaterRace, scenarios: ["race"] },
   { title: "races on two objects", situation: "races", play: tryOtherObjects, scenarios: ["race"] },
+  { title: "lost webhooks", situation: "races", play: tryLostWebhook, plays: 0, scenarios: ["out-of-order"] },
 ];
 
 const ERRORS: readonly ListedPhase[] = [

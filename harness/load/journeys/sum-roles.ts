@@ -2,12 +2,14 @@
  * Decides which sums a load checks, and how serious a wrong sum is. It applies the table roles and the policy of `run`
  * to the recorded writes that change each sum.
  */
+
 import type { Weight } from "../../journeys/judge/policy.ts";
-import { isNamedAsAmount, isNamedAsQuantity } from "../../journeys/judge/roles/names.ts";
+import { isNamedAsAmount } from "../../journeys/judge/roles/names.ts";
 import { isKnownQuantity, isOtherNumber } from "../../journeys/judge/roles/quantities.ts";
 import { isCounted, type Role, roleOf } from "../../journeys/judge/roles/roles.ts";
 import type { RouteGroup } from "../../model/run/route-group.ts";
 import { differencesBetween, type StateChange, type StateDifference } from "../../model/run/state-changes.ts";
+import { isNamedAsQuantity } from "../../model/run/usual-names.ts";
 import type { Journey, JourneyStep } from "./journey.ts";
 import { groupOf, type WritingStep, weightOfRetry } from "./step-group.ts";
 import { isNamedIn, type Site } from "./sums.ts";

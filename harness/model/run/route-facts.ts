@@ -2,6 +2,7 @@
 
 import type { Source } from "../../core/source-line.ts";
 import type { RepeatEffect, RouteAnswer } from "../target/journeys.ts";
+import type { EffectBound } from "./effect-bound.ts";
 import type { RouteKey } from "./key-checks.ts";
 import type { KeyLife } from "./key-life.ts";
 import type { RoleEvidence } from "./role-evidence.ts";
@@ -112,6 +113,8 @@ export interface RouteFacts {
   readonly identity?: RouteIdentity;
   /** A field that is named like an idempotency key, although no experiment has shown that the service uses it. */
   readonly unusedKey?: string;
+  /** A table in which a repeat without a key inserts its row again, and why that row seems to be unique. */
+  readonly uniqueRow?: { readonly place: string; readonly because: string };
   /** False if the request reads nothing and only inserts rows, so that no race can affect it. Absent in older histories. */
   readonly mayRace?: boolean;
   /** The journey's snapshot file, if any, and the tables that it lists as logs. Earlier releases wrote no `logs`. */
@@ -245,6 +248,10 @@ export interface TrialEnd {
   readonly hasLateFault?: true;
   /** Copied from the plan: the request sequences whose baselines the trial may match. */
   readonly expects?: readonly (readonly string[])[];
+  /** Copied from the plan: judges the trial in place of a baseline. */
+  readonly bound?: EffectBound;
+  /** For a trial with a bound: the service has made more lookups at providers than in its baseline. */
+  readonly hasLookedUp?: true;
   /** The trial's breakpoint was in background work, after the response. */
   readonly isInJob?: true;
   /** When the paused first request was resumed, in microseconds. */

@@ -1,5 +1,6 @@
 /** The part of the judge that `journeys/play/` may call during a run. */
 
+import type { EffectPattern } from "./effect-bound.ts";
 import type { TrialReview } from "./route-facts.ts";
 import type { RouteGroup, RouteTrial } from "./route-group.ts";
 import type { StateChange } from "./state-changes.ts";
@@ -17,4 +18,6 @@ export interface RouteJudge {
   sideTablesOf(group: RouteGroup): readonly string[];
   /** The change that a duplicate makes again, if the report will ask the user whether that is intended. */
   questionedChange(group: RouteGroup): StateChange | undefined;
+  /** The calls and the booked amounts among these changes, the most harmful first. */
+  bookingsIn(group: RouteGroup, changes: readonly StateChange[]): readonly EffectPattern[];
 }

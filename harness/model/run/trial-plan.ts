@@ -1,6 +1,7 @@
 /** The plan of a trial as plain data. Journeys, groups of related messages, and Stripe flows share these steps. */
 
 import type { SqliteWrite } from "./controls.ts";
+import type { EffectBound } from "./effect-bound.ts";
 import type { FaultForm } from "./fault-form.ts";
 import type { RelatedTrial, TrialKind } from "./related.ts";
 
@@ -43,6 +44,8 @@ export interface TrialPlan {
   readonly isIntermittent?: true;
   /** Journeys only: the request sequences whose baselines the trial may match. Default: those that fit its responses. */
   readonly expects?: readonly (readonly string[])[];
+  /** Journeys only: judges the trial in place of a baseline. */
+  readonly bound?: EffectBound;
 }
 
 /**

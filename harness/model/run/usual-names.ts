@@ -2,6 +2,7 @@
  * Classifies tables and columns by common naming conventions. The judges of operations, journeys, and loads each decide
  * how far to rely on a name.
  */
+import { snakeCased } from "../target/secret-names.ts";
 import { baseNameOf, FILE_TABLE, isFile } from "./writes.ts";
 
 const words = (alternatives: string): RegExp => new RegExp(`(^|_)(${alternatives})(s|es)?($|_)`);
@@ -57,4 +58,10 @@ export function isRecordTable(table: string): boolean {
 
 export function isNamedAsBookkeeping(table: string): boolean {
   return ["keys", "log", "housekeeping"].includes(senseOfTable(table));
+}
+
+export function isNamedAsQuantity(name: string): boolean {
+  return snakeCased(name)
+    .split(/[\W_]/)
+    .some((word) => senseOfColumn(word) === "quantity");
 }

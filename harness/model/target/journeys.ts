@@ -109,6 +109,36 @@ export const journey = z.strictObject({
     .describe(
       "For each route: what may happen to a second request that has no key and differs in a field. `runs`: it must run or be refused. `ignored`: it may get the first result",
     ),
+  secondUse: z
+    .record(z.string(), z.enum(["once", "allowed"]))
+    .optional()
+    .describe(
+      "For each route: whether a new key, event id, user, or route may book an object again that the request has finished. `once`: it must not. `allowed`: it may",
+    ),
+  equalEffects: z
+    .record(z.string(), z.enum(["once", "allowed"]))
+    .optional()
+    .describe(
+      "For each route: whether one request may make two equal calls or bookings. `once`: it must not. `allowed`: it may",
+    ),
+  afterUndo: z
+    .record(z.string(), z.enum(["runs", "ignored"]))
+    .optional()
+    .describe(
+      "For each route: what may happen to a new request after another request has undone the first one. `runs`: it must take effect or be refused. `ignored`: it may get a success without an effect",
+    ),
+  otherSender: z
+    .record(z.string(), z.enum(["runs", "ignored"]))
+    .optional()
+    .describe(
+      "For each route: what may happen to an event with an id that another sender has used. `runs`: it must run or be refused. `ignored`: it may count as a repeat",
+    ),
+  lostWebhook: z
+    .record(z.string(), z.enum(["recovers", "waits"]))
+    .optional()
+    .describe(
+      "For each route: what must happen if the webhook about its call never arrives. `recovers`: the service must ask the provider, or end the wait, within four hours. `waits`: it may keep waiting. Default: it may, and a full run says so",
+    ),
   checksContract: z
     .boolean()
     .optional()

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { BOUND_KINDS } from "../../model/run/effect-bound.ts";
 import { parseTarget } from "../target-file.ts";
 import { withDottedKeys } from "./dotted-keys.ts";
 
@@ -32,3 +33,13 @@ test("the answer about a field that a group reads keeps the rest of the group", 
 test("a misspelt key in such a line is refused", () => {
   expect(() => parsed({ "tables.cuont": ["fees"] })).toThrow(/cuont/);
 });
+
+test.each(["routes", "differentRequest", ...Object.keys(BOUND_KINDS)])(
+  "the answer %s for a route can be pasted",
+  (setting) => {
+    const route = "POST /v1.2/orders/:id/routes.json";
+    expect(withDottedKeys({ [`journeys.smoke.${setting}.${route}`]: "x" })).toEqual({
+      journeys: { smoke: { [setting]: { [route]: "x" } } },
+    });
+  },
+);

@@ -8,6 +8,9 @@ export const DOTTED_ROOTS = ["tables", "contract", "related", "journeys", "depen
 const DOTTED = new RegExp(String.raw`^(${DOTTED_ROOTS.join("|")})(\.\w[\w-]*)+$`);
 /** Matches the key of the user's decision for one route, as in `journeys.smoke.routes.POST /v1.2/orders: once`. */
 export const ROUTE_KEY = /^journeys\.(.+?)\.routes\.(.+)$/;
+/** Matches any setting of a journey for one route, as in `journeys.smoke.secondUse.POST /pay: once`. */
+const ROUTE_SETTING_KEY = /^journeys\.(.+?)\.(\w+)\.([a-z-]+\s+\/.*)$/i;
+
 /** Matches the key of a mock response, as in `dependencies.bank.respond.GET /v1.2/charges: { body: [] }`. */
 const RESPONSE_KEY = /^dependencies\.(\w+)\.respond\.([A-Z]+ .+)$/;
 
@@ -20,12 +23,14 @@ export function withDottedKeys(input: unknown): unknown {
 }
 
 export function isDottedKey(key: string): boolean {
-  return DOTTED.test(key) || ROUTE_KEY.test(key) || RESPONSE_KEY.test(key);
+  return [DOTTED, ROUTE_KEY, ROUTE_SETTING_KEY, RESPONSE_KEY].some((form) => form.test(key));
 }
 
 function pathOf(key: string): readonly string[] {
   const [, dependency, call] = RESPONSE_KEY.exec(key) ?? [];
   if (dependency && call) return ["dependencies", dependency, "respond", call];
+  const ofRoute = ROUTE_SETTING_KEY.exec(key);
+  if (ofRoute) return ["journeys", ...ofRoute.slice(1)];
   const [, journey, route] = ROUTE_KEY.exec(key) ?? [];
   return journey && route ? ["journeys", journey, "routes", route] : key.split(".");
 }

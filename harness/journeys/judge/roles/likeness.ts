@@ -10,14 +10,13 @@ import {
   type StateDifference,
   siteOfDifference,
 } from "../../../model/run/state-changes.ts";
-import { senseOfColumn, senseOfTable } from "../../../model/run/usual-names.ts";
+import { isNamedAsQuantity, senseOfColumn, senseOfTable } from "../../../model/run/usual-names.ts";
 import { differencesFrom, isExtraRow } from "../differences.ts";
 import { isOfEachTry, playsFor, writesOfRepeat, writesOfRequest, writesOnce } from "../right-ends.ts";
 import type { Comparison } from "../violation.ts";
 import {
   isBookkeeping,
   isCountOfRequests,
-  isNamedAsQuantity,
   isNamedAsRecord,
   isOtherAmount,
   isState,

@@ -5,7 +5,7 @@
  */
 
 import { isNumeric, type StateChange, type StateDifference, type Varying } from "../../../model/run/state-changes.ts";
-import { isRecordTable, senseOfColumn, senseOfTable } from "../../../model/run/usual-names.ts";
+import { isNamedAsQuantity, isRecordTable, senseOfTable } from "../../../model/run/usual-names.ts";
 import { snakeCased } from "../../../model/target/secret-names.ts";
 
 const RETRY_METADATA =
@@ -27,12 +27,6 @@ export function isState(column: string): boolean {
 /** Whether the column's name suggests an id, an enum, or a flag, such as `user_id`, `level`, or `is_paid`. */
 export function isNamedAsCode(column: string): boolean {
   return ID_OR_ENUM.test(snakeCased(column));
-}
-
-export function isNamedAsQuantity(name: string): boolean {
-  return snakeCased(name)
-    .split(/[\W_]/)
-    .some((word) => senseOfColumn(word) === "quantity");
 }
 
 export function isNamedAsAmount(column: string): boolean {

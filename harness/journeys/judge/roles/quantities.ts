@@ -12,8 +12,9 @@ import {
   siteOfDifference,
 } from "../../../model/run/state-changes.ts";
 import { QUANTITY_DIGITS_MAX, SMALL_NUMBER_MAX } from "../../../model/run/tolerances.ts";
+import { isNamedAsQuantity } from "../../../model/run/usual-names.ts";
 import { writesOnce } from "../right-ends.ts";
-import { isBookkeeping, isNamedAsCode, isNamedAsQuantity } from "./names.ts";
+import { isBookkeeping, isNamedAsCode } from "./names.ts";
 
 type Sense = "quantity" | "unclear" | "none";
 

@@ -1,8 +1,10 @@
 /** Chooses which difference and which amount a message names. Neither choice changes a verdict. */
+
 import type { RouteGroup } from "../../../model/run/route-group.ts";
 import type { StateDifference } from "../../../model/run/state-changes.ts";
+import { isNamedAsQuantity } from "../../../model/run/usual-names.ts";
 import { isExtraRow } from "../differences.ts";
-import { isNamedAsCode, isNamedAsQuantity, isState } from "./names.ts";
+import { isNamedAsCode, isState } from "./names.ts";
 import { hasClearQuantity, isKnownQuantity, quantitiesIn } from "./quantities.ts";
 import { amountIn } from "./rank.ts";
 

@@ -41,6 +41,11 @@ export function clientIdsOf({
     .filter(({ value }, at) => ids.findIndex((one) => one.value === value) === at);
 }
 
+/** The new ids in the fields of a request. The id of a new customer does not count, because each later request has it too. */
+export function objectIdsOf(request: JourneyRequest): readonly RequestPart[] {
+  return clientIdsOf(request).filter(({ place, name }) => place === "field" && !OF_CALLER.test(name));
+}
+
 /** A short id is in any store by chance. So `request_id: 5` names an object only if a table of requests has that row. */
 function namesStoredObject({ name, value }: RequestPart, before: Checkpoint): boolean {
   const text = String(value);

@@ -1,4 +1,7 @@
 /** Splits a request into the parts that an experiment can change: headers, fields, and ids in the path. */
+
+import { isNumeric } from "../../../model/run/state-changes.ts";
+import { isNamedAsQuantity } from "../../../model/run/usual-names.ts";
 import type { HttpRequest } from "../../../model/target/operation.ts";
 import { type BodyField, bodyFieldsOf, partFieldsOf, queryFieldsOf } from "../body-fields.ts";
 import { changed, headersOf, withReplaced } from "../exact-request.ts";
@@ -75,4 +78,11 @@ function pathParts(request: HttpRequest, route: string): readonly RequestPart[] 
       changed(copy, { path: copy.path.replace(/^[^?]*/, () => segmentsOf(copy).with(at, String(other)).join("/")) });
     return { place: "path", name: names[at - 1] ?? "", value, setIn };
   });
+}
+
+/** The numbers in the fields of a request that are named as an amount or a count. */
+export function quantitiesOf({ request }: { readonly request: HttpRequest }): readonly number[] {
+  return fieldParts(request).flatMap(({ name, value }) =>
+    isNumeric(String(value)) && isNamedAsQuantity(name) ? Number(value) : [],
+  );
 }

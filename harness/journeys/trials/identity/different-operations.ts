@@ -1,7 +1,7 @@
 /** Checks that a different request takes effect when no idempotency key says that it is a repeat. */
+
 import { FORMS } from "../../../model/run/route-identity.ts";
 import type { TrialPlan } from "../../../model/run/trial-plan.ts";
-import { plainRoute } from "../../../model/target/journeys.ts";
 import { sameBody } from "../../../model/target/operation.ts";
 import { sequenceTrial } from "../../plans/route-plans.ts";
 import type { FixedRequest } from "../../play/play.ts";
@@ -9,9 +9,10 @@ import { clientIdsOf, freshId, suggestsKey } from "../../record/identity/client-
 import type { Probe } from "../../record/identity/probe.ts";
 import { withId } from "../../record/identity/request-parts.ts";
 import { isSealed } from "../../record/identity/signers.ts";
+import { answerOf } from "../bounds/bound-plan.ts";
 import { hasOwnKey, type JourneyRoute, join, type Phase } from "../journey-route.ts";
 import { withKey } from "../keys/key-place.ts";
-import { noteQuestion, settingsOf } from "../life/key-life.ts";
+import { noteQuestion } from "../life/key-life.ts";
 import { tryAll } from "../own-trials.ts";
 import { otherFieldsOf } from "../requests/other-fields.ts";
 import { copyOf, withNewKey } from "../requests/variants.ts";
@@ -95,8 +96,7 @@ async function getsFirstObject(route: JourneyRoute, other: FixedRequest): Promis
 /** Asks about the ignored requests, unless `differentRequest` in the target file has the answer. */
 function asAnswered(route: JourneyRoute, first: FixedRequest, ignored: readonly FixedRequest[]): readonly TrialPlan[] {
   if (ignored.length === 0) return [];
-  const answers = Object.entries(settingsOf(route).differentRequest ?? {});
-  const [, answer] = answers.find(([name]) => plainRoute(name) === plainRoute(route.request.route)) ?? [];
+  const answer = answerOf(route, "differentRequest");
   if (answer === "runs") return ignored.slice(0, 1).map((other) => planOf(route, first, other));
   const fields = ignored.flatMap(({ otherField }) => otherField ?? []);
   const reason = `a request without a key is ignored if only ${fields.join(" or ")} differs`;

@@ -46,6 +46,10 @@ export function nameOneRow(one: Naming, other: Naming): boolean {
   return pairsOf(one, other).some(({ ours, theirs }) => ours.id === theirs.id && (ours.isChanged || theirs.isChanged));
 }
 
+export function namesChangedRow(one: Naming, place: string): boolean {
+  return namedRows(one).some(({ site, isChanged }) => isChanged && site.startsWith(`${place}.`));
+}
+
 /** Pairs the rows of one table, first those that both requests change. */
 function pairsOf(one: Naming, other: Naming) {
   const pairs = namedRows(other).flatMap((theirs) =>

@@ -15,7 +15,7 @@ import { aimedAt, asOtherUsers, copyOf, withCredentialsOf, withNewKey } from "./
 /** Limits the ids of an event that get new values, because each one rewrites the body. */
 const IDS_MAX = 20;
 /** The number of a new key that neither a series of requests nor a counting client has used. */
-const UNUSED_KEY = 99;
+export const UNUSED_KEY = 99;
 
 /** Returns further operations of the route itself: one with a new key or new ids, and one of another user. */
 export async function ownRivalsOf(route: JourneyRoute): Promise<readonly FixedRequest[]> {

@@ -25,6 +25,7 @@ import { isInstallerOrSignIn, type JourneyRoute, laterThan } from "../journey-ro
 import { placeInWords } from "../keys/key-place.ts";
 import { learnRepeat } from "../own-trials.ts";
 import { NOT_BEGUN } from "../phases.ts";
+import { noteUniqueRow } from "../unique-rows.ts";
 import type { Agenda } from "./agenda.ts";
 import { lostRoutesOf } from "./lost-routes.ts";
 import { compareWithSnapshot } from "./saved-repeats.ts";
@@ -283,7 +284,7 @@ export class JourneyRun {
     // Rerun the concurrent duplicates, because the self-check needs a trial from the new recording to plant its defects in.
     if (earlier) this.agenda.doneOn(request.name).delete("bursts");
     this.routes.set(request.name, route);
-    if (problem === undefined) await learnRepeat(run);
+    if (problem === undefined) await learnRepeat(run).then(() => noteUniqueRow(route));
     if (problem === undefined && plays.replicas < this.tools.stage.running.urls.length)
       run.omitted.add(
         "some routes work only on the replica that was recorded, so their duplicates went to one process",

@@ -1,0 +1,129 @@
+// A gym with invoices, memberships, and classes. Each route keeps related operations apart, or counts them once.
+import { createServer } from "node:http";
+import { json } from "node:stream/consumers";
+import { setTimeout as sleep } from "node:timers/promises";
+import pg from "pg";
+
+const refusal = (status, message) => Object.assign(new Error(message), { status });
+const pool = new pg.Pool({ connectionString: process.env.DATABASE_URL });
+pool.on("error", () => undefined).on("connect", (client) => client.on("error", () => undefined));
+await pool.query(`
+  select pg_advisory_xact_lock(1);
+  create table if not exists members (id int primary key, credit int, status text default 'active', changes int default 10);
+  create table if not exists invoices (id int primary key, total int, status text default 'open');
+  create table if not exists request_keys (key text primary key, path text);
+  create table if not exists inbox (provider text, event_id text, primary key (provider, event_id));
+  create table if not exists deposits (id serial primary key, payment text unique, amount int);
+  create table if not exists seats (id serial primary key, class_id int, member_id int, unique (class_id, member_id));
+  create table if not exists passes (id int primary key, payment text, status text default 'pending', made_at timestamptz default now());
+  insert into members (id, credit) values (1, 90000) on conflict do nothing;
+  insert into invoices (id, total) values (1, 4900), (2, 1500) on conflict do nothing`);
+
+async function transaction(work) {
+  const db = await pool.connect();
+  try {
+    await db.query("begin");
+    const result = await work(db);
+    await db.query("commit");
+    db.release();
+    return result;
+  } catch (error) {
+    db.release(true);
+    throw error;
+  }
+}
+
+
+async function billing(path, key, body) {
+  const headers = { "content-type": "application/json", "idempotency-key": key };
+  const response = await fetch(process.env.BILLING_URL + path, key && { method: "POST", headers, body: JSON.stringify(body) });
+  if (!response.ok) throw refusal(502, "try again");
+  return response.json();
+}
+
+async function payInvoice(db, { id, key, path }) {
+  if (!key) throw refusal(400, "expected a key");
+  const claim = await db.query("insert into request_keys values ($1, $2) on conflict do nothing", [key, path]);
+  const [used] = (await db.query("select path from request_keys where key = $1", [key])).rows;
+  if (used.path !== path) throw refusal(422, "this key belongs to another request");
+  if (claim.rowCount === 0) return;
+  const paid = await db.query("update invoices set status = 'paid' where id = $1 and status = 'open' returning total", [id]);
+  if (paid.rowCount === 0) throw refusal(409, "this invoice is not open");
+  await db.query("update members set credit = credit - $1", [paid.rows[0].total]);
+}
+
+async function collectInvoice(db, { id }) {
+  const [invoice] = (await db.query("select * from invoices where id = $1 for update", [id])).rows;
+  if (invoice?.status !== "open") throw refusal(409, "this invoice is not open");
+  await db.query("update invoices set status = 'paid' where id = $1", [id]);
+  await db.query("update members set credit = credit - $1", [invoice.total]);
+}
+
+async function setStatus(db, id, status) {
+  const { rows } = await db.query("update members set status = $2, changes = changes + 1 where id = $1 and status <> $2 returning changes", [id, status]);
+  for (const { changes } of rows) await billing("/plans", `${id}-${status}-${changes}`, { member: id, status });
+}
+
+async function deposit(db, { body: { id, provider, data } }) {
+  const claim = await db.query("insert into inbox values ($1, $2) on conflict do nothing", [provider, id]);
+  if (claim.rowCount === 0) return;
+  const made = await db.query("insert into deposits (payment, amount) values ($1, $2) on conflict do nothing", [data.payment, data.amount]);
+  if (made.rowCount === 0) return;
+  await db.query("update members set credit = credit + $1", [data.amount]);
+}
+
+async function buyPass(db, { id }) {
+  const made = await db.query("insert into passes (id) values ($1) on conflict do nothing", [id]);
+  if (made.rowCount === 0) throw refusal(409, "this member has a pass");
+  const payment = await billing("/payments", `pass-${id}`, { amount: 2500 });
+  await db.query("update passes set payment = $2 where id = $1", [id, payment.id]);
+  return { payment: payment.id };
+}
+
+async function activatePass(db, payment) {
+  const { rowCount } = await db.query("update passes set status = 'valid' where payment = $1", [payment]);
+  if (rowCount === 0) throw refusal(503, "this payment is not stored yet");
+}
+
+async function reconcile() {
+  const { rows } = await pool.query("select payment from passes where status = 'pending' and made_at < now() - interval '1 hour'");
+  for (const { payment } of rows) if ((await billing(`/payments/${payment}`)).status === "succeeded") await activatePass(pool, payment);
+}
+
+async function takeSeat(db, { id, body }) {
+  await db.query("insert into seats (class_id, member_id) values ($1, $2) on conflict do nothing", [id, body.memberId]);
+}
+
+const ROUTES = {
+  "/invoices/:id/pay": payInvoice,
+  "/invoices/:id/collect": collectInvoice,
+  "/members/:id/pause": (db, { id }) => setStatus(db, id, "paused"),
+  "/members/:id/resume": (db, { id }) => setStatus(db, id, "active"),
+  "/members/:id/pass": buyPass,
+  "/classes/:id/seats": takeSeat,
+  "/webhooks/deposits": deposit,
+  "/webhooks/passes": (db, { body }) => activatePass(db, body.data.payment),
+};
+
+async function handle(request) {
+  const { url: path, headers } = request;
+  if (path === "/health") return {};
+  const route = ROUTES[path.replace(/\d+/, ":id")];
+  if (route === undefined) throw refusal(404, "no such route");
+  const input = { path, id: /\d+/.exec(path)?.[0], key: headers["idempotency-key"], body: await json(request) };
+  return (await transaction((db) => route(db, input))) ?? {};
+}
+
+createServer((request, response) => {
+  const respond = (status, body) =>
+    response.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(body));
+  handle(request).then(
+    (body) => respond(200, body),
+    (error) => respond(error.status ?? 500, { error: error.message }),
+  );
+}).listen(Number(process.env.PORT), "127.0.0.1");
+
+for (;;) {
+  await reconcile().catch((error) => console.error(error.message));
+  await sleep(100);
+}

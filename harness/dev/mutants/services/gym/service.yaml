@@ -1,0 +1,31 @@
+# The kinds of the census that need no race and no fault, in Node.js.
+mutate: [server.mjs]
+start: exec node server.mjs
+env: { BILLING_URL: "${dependency.billing}" }
+answers:
+  journeys.smoke.lostWebhook: { "POST /members/:id/pass": recovers }
+defects:
+  same-fact-key:
+    does: pays a paid invoice again under a new key
+    edits: { " and status = 'open' returning": " returning" }
+  same-fact-event:
+    does: books one payment for each of its events
+    edits: { "payment text unique": "payment text" }
+  keyless-row:
+    does: gives a member two seats in one class
+    edits: { ", unique (class_id, member_id)": "" }
+  wrong-alone-amount:
+    does: credits a deposit twice
+    edits: { 'await db.query("update members set credit = credit +': 'for (const _ of [1, 2]) await db.query("update members set credit = credit +' }
+  wrong-alone-call:
+    does: charges a pass twice
+    edits: { "const payment =": 'await billing("/payments", `first-${id}`, { amount: 2500 }); const payment =' }
+  false-duplicate-undo:
+    does: sends each pause of a member with the same provider key
+    edits: { "-${changes}": "" }
+  false-duplicate-sender:
+    does: knows an event only by its id, whoever sent it
+    edits: { "primary key (provider, event_id)": "primary key (event_id)" }
+  missing-step:
+    does: never asks about a payment whose webhook is missing
+    edits: { "await reconcile()": "await Promise.resolve()" }

@@ -1,0 +1,13 @@
+import { randomUUID } from "node:crypto";
+import { send } from "./client.mjs";
+
+const event = (provider, data) => ({ id: `evt_${randomUUID()}`, type: "payment.succeeded", provider, data });
+
+await send("/invoices/1/pay", {}, { hasKey: true });
+await send("/invoices/2/collect", {});
+await send("/members/1/pause", {});
+await send("/members/1/resume", {});
+await send("/classes/3/seats", { memberId: 1 });
+await send("/webhooks/deposits", event("bank", { payment: randomUUID(), amount: 3000 }));
+await send("/webhooks/deposits", event("card", { payment: randomUUID(), amount: 700 }));
+await send("/webhooks/passes", event("card", await send("/members/1/pass", {})));

@@ -1,0 +1,27 @@
+/** Executes a trial that has a bound. Each step waits for its jobs, because the bound may hold only until they run. */
+
+import { until } from "../../../environment/until.ts";
+import type { ObservedStep } from "../../plans/route-plans.ts";
+import type { Play } from "../play.ts";
+import { POLL_MS_MAX } from "../service/restorable-target.ts";
+
+/** `usual` has the steps of the request's baseline. The trial ends at the first further lookup after a time skip. */
+export async function takeBoundSteps(play: Play, usual: readonly ObservedStep[]): Promise<boolean> {
+  const { target, quietMs } = play.setting;
+  // A job may ask a mock about an open payment for ever, so the service would never settle.
+  const hasLookedUp = (): boolean =>
+    play.end.agedMs !== undefined && lookupsIn(target.gate.observed) > lookupsIn(usual);
+  for (const step of play.trial.plan.steps) {
+    if (step.do !== "deliver") throw new Error("a trial with a bound only delivers requests");
+    if (step.agedMs === undefined) await play.send(step.members, 0);
+    else await play.ageTo(step.agedMs);
+    await until(() => hasLookedUp() || target.isSettled(quietMs, POLL_MS_MAX), 3 * (quietMs + POLL_MS_MAX));
+    if (!hasLookedUp()) await target.drain(quietMs);
+  }
+  if (hasLookedUp()) play.end.hasLookedUp = true;
+  return true;
+}
+
+function lookupsIn(steps: readonly ObservedStep[]): number {
+  return steps.filter(({ at }) => at.kind === "lookup").length;
+}

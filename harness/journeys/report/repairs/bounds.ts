@@ -1,0 +1,40 @@
+/** Suggests fixes for defects that need neither a race nor a fault. */
+
+import type { EffectBound } from "../../../model/run/effect-bound.ts";
+import { isAt, isLasting } from "../../../report/trace/timeline.ts";
+import type { Repair, Seen } from "./seen.ts";
+
+const REPAIRS = {
+  secondUse: {
+    id: "finish-object-once",
+    title: "let the object, and not the key, decide whether the work is done",
+    text: "Update the object only where it still has its old state, or store its id under a unique index.\nBook and call only if that has changed a row, on each route that finishes the object.",
+  },
+  equalEffects: {
+    id: "remove-second-step",
+    title: "do this step once in each request",
+    text: "Two paths of the handler do the same work. Remove one of them, or remove the duplicates from the list that the handler walks.",
+  },
+  afterUndo: {
+    id: "key-each-change",
+    title: "give each change of the object a key of its own",
+    text: "A key from only the object and the action is the same after an undo. Add the id of the request or event, or a version that each change raises.",
+  },
+  otherSender: {
+    id: "scope-event-by-sender",
+    title: "store the id of an event with its sender",
+    text: "Put the sender into the unique index of the event ids, and into each lookup of an id.",
+  },
+  lostWebhook: {
+    id: "reconcile-open-work",
+    title: "ask the provider about work that stays open",
+    text: "Let a job select the rows that have waited too long, look up each at the provider, and run the code of the webhook for it.",
+  },
+};
+
+export function boundRepair({ deeds, statements }: Seen, { kind, effects }: EffectBound): Repair {
+  const places = effects.map(({ place }) => place);
+  const deed =
+    deeds.findLast((one) => isLasting(one) && isAt(one, places)) ?? statements.find(({ step }) => step.hasKey);
+  return { ...REPAIRS[kind], about: deed?.step, facts: ["It needs no race and no error."] };
+}

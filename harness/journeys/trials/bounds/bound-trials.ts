@@ -1,0 +1,97 @@
+/**
+ * Finds defects that requests have even one after another, so that each baseline has them too.
+ *
+ * Take `POST /invoices/7/pay`, which sets the invoice to `paid` and charges a card. second-use.ts plans the same request
+ * with a new key, and the bound "no such charge". If the service charges again, the run asks whether that is intended.
+ * After the answer `once`, the trial fails.
+ */
+
+import { answerLine } from "../../../model/run/answer-line.ts";
+import type { AskedGap, BoundKind, EffectBound } from "../../../model/run/effect-bound.ts";
+import { BOUND_KINDS, breachOf } from "../../../model/run/effect-bound.ts";
+import { redacted } from "../../../model/target/secrets.ts";
+import type { JourneyRoute, Phase } from "../journey-route.ts";
+import type { BoundPlan } from "./bound-plan.ts";
+import { answerOf, isStrict } from "./bound-plan.ts";
+import { equalEffectPlans } from "./equal-effects.ts";
+import { afterUndoPlans, otherSenderPlans } from "./false-duplicates.ts";
+import { lostWebhookPlans } from "./lost-webhook.ts";
+import { secondUsePlans } from "./second-use.ts";
+
+const PLANNERS: Readonly<Record<BoundKind, (route: JourneyRoute) => Promise<readonly BoundPlan[]>>> = {
+  equalEffects: equalEffectPlans,
+  secondUse: secondUsePlans,
+  afterUndo: afterUndoPlans,
+  otherSender: otherSenderPlans,
+  lostWebhook: lostWebhookPlans,
+};
+
+export const tryBounds: Phase = async (route) => {
+  for (const kind of ["equalEffects", "secondUse", "afterUndo", "otherSender"] as const) await tryKind(route, kind);
+};
+
+export const tryLostWebhook: Phase = async (route, { isQuick }) => {
+  if (!isQuick || isStrict(route, "lostWebhook")) await tryKind(route, "lostWebhook");
+};
+
+/** Recreates the requests and checkpoints of a saved trial. */
+export async function prepareBound(route: JourneyRoute, { kind }: EffectBound): Promise<void> {
+  await PLANNERS[kind](route);
+}
+
+async function tryKind(route: JourneyRoute, kind: BoundKind): Promise<void> {
+  const { run } = route;
+  // A later checkpoint does not bring back the state that the service keeps in its memory.
+  if (run.plays.restoring.restarts && kind !== "equalEffects") {
+    if (isStrict(route, kind))
+      run.noteGap("retry", "limit", `${kind} was not tested, because the service keeps its state in memory`);
+    return;
+  }
+  if (answerOf(route, kind) === BOUND_KINDS[kind].lenient) return;
+  const plans = await PLANNERS[kind](route);
+  if (plans.length === 0 && kind !== "equalEffects" && isStrict(route, kind))
+    run.noteGap("retry", "partial", `the test has no requests for ${BOUND_KINDS[kind].name}`);
+  for (const { byDefault, ...plan } of plans) {
+    const level = isStrict(route, kind) ? "failure" : byDefault;
+    const isBroken =
+      level === "failure" ? (await run.try(plan))?.review.level === "failure" : await notesBreach(route, plan, level);
+    if (isBroken) return;
+  }
+}
+
+/** Plays a trial that must not fail the route. If two plays break its bound, notes that in the scorecard. */
+async function notesBreach(
+  { run }: JourneyRoute,
+  plan: Omit<BoundPlan, "byDefault">,
+  level: "question" | "note",
+): Promise<boolean> {
+  const { player, plays, facts } = run;
+  await plays.of([], plan);
+  let played = await player.play(plan, false);
+  if (played?.review.level === "failure") played = await player.play(plan, true);
+  if (played?.review.level !== "failure") {
+    // A trial that can give only a footnote must not keep the run from passing.
+    if (level === "note") return false;
+    if (played === null) run.noteMissed(plan);
+    else run.trials.push(played.play.record());
+    return false;
+  }
+  const [{ kind }, situation] = [plan.bound, player.situationOf(plan)];
+  const { changes, beforeRepeat = changes } = played.play.end;
+  const breach = redacted(
+    breachOf(plan.bound, changes) ?? breachOf(plan.bound, beforeRepeat) ?? plan.words,
+    plays.tools.stage.secrets,
+  );
+  const { name, strict } = BOUND_KINDS[kind];
+  const gap: AskedGap =
+    level === "note"
+      ? { situation, kind: "partial", reason: `${breach}. To fail that, add \`${answerLine(facts, kind, strict)}\`` }
+      : {
+          situation,
+          kind: facts.acceptsQuestions ? "limit" : "undecided",
+          reason: `${name} may be wrong: answer the question`,
+          asked: { kind, breach },
+        };
+  run.gaps.push(gap);
+  return true;
+}

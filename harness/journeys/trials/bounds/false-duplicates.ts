@@ -1,0 +1,94 @@
+/** Plans new operations that look like an earlier one, so that the service or its provider may drop them as repeats. */
+
+import type { EffectPattern } from "../../../model/run/effect-bound.ts";
+import { EFFECT } from "../../../model/run/effect-bound.ts";
+import { routeAt } from "../../../model/run/outbound.ts";
+import { snakeCased } from "../../../model/target/secret-names.ts";
+import { RANDOM_ID } from "../../play/state/row-cells.ts";
+import { partsOf } from "../../record/identity/request-parts.ts";
+import { isSealed } from "../../record/identity/signers.ts";
+import type { JourneyRequest } from "../../record/journey-requests.ts";
+import type { JourneyRoute } from "../journey-route.ts";
+import { laterThan } from "../journey-route.ts";
+import { sharesRow } from "../pair-trials.ts";
+import { UNUSED_KEY } from "../requests/rivals.ts";
+import { withKey, withNewKey } from "../requests/variants.ts";
+import type { BoundPlan } from "./bound-plan.ts";
+import { boundPlan, isStrict } from "./bound-plan.ts";
+import { isSameCell, stateInWords, transitionsIn } from "./transitions.ts";
+
+/** An event with such a field may rightly be dropped as outdated. */
+const ORDERS_EVENTS = /version|revision|seq|time|date|created|(_a|A)t$/;
+/** The header or top-level field by which one route tells its senders apart. */
+const SENDER = /^(x_\w*?)?(source|provider|sender|tenant|project|store|shop|platform|gateway)(_(id|domain))?$/;
+
+/** Sends the request as a new operation after a later one has undone it, as in "cancel, resume, cancel". */
+export async function afterUndoPlans(route: JourneyRoute): Promise<readonly BoundPlan[]> {
+  const { request, run } = route;
+  const made = transitionsIn(route, request.changes);
+  const [first] = made;
+  const isNew = request.onceBy === undefined || (request.key !== undefined && !isSealed(request));
+  const isOrdered = partsOf(request.request, request.route).some(
+    ({ place, name }) => place === "field" && ORDERS_EVENTS.test(name),
+  );
+  if (first === undefined || !isNew || request.isScheduled || (request.onceBy === "event" && isOrdered)) return [];
+  const undo = laterThan(route).find((other) => {
+    const theirs = sharesRow(request, other) ? transitionsIn(route, other.changes) : [];
+    return made.every((one) => theirs.some((back) => isSameCell(one, back) && back.to === one.from));
+  });
+  if (undo === undefined) return [];
+  const again = withNewKey(request, UNUSED_KEY);
+  const planOf = (effects: readonly EffectPattern[], result: string): BoundPlan => {
+    const words = `after ${undo.route} has undone it, a new request gets a success, but ${result}`;
+    return boundPlan(route, again, { kind: "afterUndo", effects, least: 1, words }, undo);
+  };
+  const ofState = planOf([{ place: first.place, column: first.column }], stateInWords(first, first.from));
+  // If the undo has reached a provider, that provider now needs the new call too.
+  const told = undo.changes.flatMap(({ kind, place }) => (kind === "call" ? routeAt(place).dependency : []));
+  if (told.length === 0) return [ofState];
+  const { points } = await run.plays.of([again.name], ofState, { isPatient: true });
+  const calls = run.judge
+    .bookingsIn(run.record(), request.changes)
+    .filter(
+      ({ place }) =>
+        points.some(({ at }) => at.kind === "call" && at.place === place) && told.includes(routeAt(place).dependency),
+    );
+  const ofCalls = planOf(
+    calls.map(({ place }) => ({ place })),
+    `its call to ${EFFECT} has the key of the first one, and no effect`,
+  );
+  // A service may rightly charge a period only once, so only a call without an amount fails at once.
+  const hasAmount = calls.some(({ cells = {} }) => Object.keys(cells).length > 0);
+  return calls.length === 0 ? [ofState] : [ofState, { ...ofCalls, byDefault: hasAmount ? "question" : "failure" }];
+}
+
+/** Gives a later event of another sender the id of this event. */
+export async function otherSenderPlans(route: JourneyRoute): Promise<readonly BoundPlan[]> {
+  const { request, run } = route;
+  const { key } = request;
+  if (request.onceBy !== "event" || key === undefined || run.facts.repeat?.effect === "runs-again") return [];
+  // One sender may use several paths. A random id is unique among all of them.
+  const senderOf = (one: JourneyRequest): string =>
+    JSON.stringify([
+      key.match(RANDOM_ID) && !isStrict(route, "otherSender") ? "" : one.request.path.split("?")[0],
+      partsOf(one.request, one.route).flatMap(({ name, value }) =>
+        SENDER.test(snakeCased(name).replace(/s$/, "")) ? [value] : [],
+      ),
+    ]);
+  const other = laterThan(route).find(
+    (one) =>
+      one.onceBy === "event" &&
+      one.key &&
+      one.changes.length > 0 &&
+      !isSealed(one) &&
+      one.answer !== "untested" &&
+      senderOf(one) !== senderOf(request),
+  );
+  const earlier = other && route.all[route.all.indexOf(other) - 1];
+  if (other === undefined || earlier === undefined) return [];
+  const ofEachTry = run.judge.sideTablesOf(run.record());
+  const effects = other.changes.flatMap(({ place }) => (ofEachTry.includes(place) ? [] : { place }));
+  const words = `an event of another sender with the same id gets a success, but has no effect on ${EFFECT}`;
+  const copy = withKey(other, `with the id of ${request.name}`, key);
+  return [boundPlan(route, copy, { kind: "otherSender", effects, least: 1, words }, earlier)];
+}
