@@ -310,7 +310,8 @@ describe("the command", () => {
     const { stdout, stderr } = await idemproof(["bench", ...args, ...ANY, "--json"]);
     const report = benchSchema.parse(JSON.parse(stdout || expect.fail(stderr)));
     expect(report.targets[0]).toMatchObject({ verdict: "pass", booksNote: null, price: { key: { statements: 2 } } });
-    expect(classIn(report, "first-use")).toMatchObject({ samples: 20, strayed: 0 });
+    // First uses, replays, and conflicts share the 40 requests.
+    expect(classIn(report, "first-use")).toMatchObject({ samples: 13, strayed: 0 });
   });
 
   test("writes its history, its figures, and its plots", async () => {
