@@ -46,7 +46,7 @@ test("explore passes a correct service, and says what is left when its time is o
   expect(stdout).toMatch(
     /create-order, a fresh key: (all interleavings with at most \d+ switch(es)?; \d+ left|\d+ of \d+ interleavings)/,
   );
-}, 60_000);
+});
 
 test("a service that Idemproof did not start has no interleaving to run, which says why", async () => {
   const args = ["explore", "targets/reference/compose.yaml", "--report-dir", join(directory, "urls")];

@@ -55,4 +55,4 @@ test("after `known --save`, the same failure passes, and another one with the sa
 
   await rm(join(directory, "known.json"));
   expect(await run("waiter")).toMatchObject({ code: 2, stderr: expect.stringContaining("Restore the file") });
-}, 120_000);
+});

@@ -49,7 +49,7 @@ test("a failure names the line in the user's source, also with --bail, in its an
   expect(stdout).toMatch(line);
   expect(stderr).toContain("::error file=server.ts,line=3,title=");
   expect((await idemproof(["check", "reports/latest"], { directory })).stdout).toMatch(line);
-}, 90_000);
+});
 
 test("a service that does not start with the hook runs without, and the run says so", async () => {
   const { code, stdout, stderr } = await run({ command: 'test -z "$IDEMPROOF_LINES" && node server.cjs' });
@@ -57,7 +57,7 @@ test("a service that does not start with the hook runs without, and the run says
   expect(stderr).toContain("did not start with the hook that finds lines of code, so it runs without");
   expect(stdout).toContain("insert into payments");
   expect(stdout).not.toContain("server.ts");
-}, 90_000);
+});
 
 test("a failure with SQLite shows its statements with their lines and results, and without their values", async () => {
   const { directory, stdout } = await run({ command: "python3 server.py" }, SQLITE);
@@ -65,7 +65,7 @@ test("a failure with SQLite shows its statements with their lines and results, a
   expect(stdout).toMatch(/code +server\.py:10/);
   expect(stdout).not.toContain("SQLite is not shown");
   expect(await readFile(join(directory, "reports/latest/history.ndjson"), "utf8")).not.toContain("hidden-");
-}, 90_000);
+});
 
 test.each([
   ["names its line", true, /runs again: .*\(server\.py:10\)/],

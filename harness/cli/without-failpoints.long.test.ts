@@ -35,22 +35,18 @@ async function runOf(folder: string, scenario: string) {
   return { code, violated: invariants.filter(({ verdict }) => verdict === "fail").map(({ id }) => id) };
 }
 
-const TIMEOUT_MS = 120_000;
-
-test("a success for a commit that failed is found without failpoints", { timeout: TIMEOUT_MS }, async () => {
+test("a success for a commit that failed is found without failpoints", async () => {
   const { code, violated } = await runOf("zoo/success-forgotten", "acknowledged-once");
   expect(violated).toContain("acknowledged-effect-exists");
   expect(code).toBe(1);
 });
 
-test("a record completed outside of the effect's transaction is found without failpoints", {
-  timeout: TIMEOUT_MS,
-}, async () => {
+test("a record completed outside of the effect's transaction is found without failpoints", async () => {
   const { code, violated } = await runOf("zoo/record-outside-transaction", "acknowledged-once");
   expect(violated).toContain("acknowledged-effect-exists");
   expect(code).toBe(1);
 });
 
-test("the reference passes without failpoints", { timeout: TIMEOUT_MS }, async () => {
+test("the reference passes without failpoints", async () => {
   expect(await runOf("reference", "acknowledged-once")).toEqual({ code: 0, violated: [] });
 });

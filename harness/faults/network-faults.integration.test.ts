@@ -96,7 +96,7 @@ test.each(NETWORK_FAULTS)("%s does what its name says, until it is healed", asyn
       if (expected.end === "silence") void sleep(SILENCE_MS).then(() => resolve("silence"));
     });
     const endedAt = performance.now();
-    await expect.poll(() => now.arrived, { timeout: 10_000 }).toBe(expected.arrived);
+    await expect.poll(() => now.arrived).toBe(expected.arrived);
     socket.destroy();
     const closeMs = end === "whole" ? (await now.closed) - endedAt : 0;
     expect({

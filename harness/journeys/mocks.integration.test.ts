@@ -51,7 +51,7 @@ async function teamsBank(payoutsMax: number): Promise<object> {
   return { forward: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, key: { header: "Idempotency-Key" } };
 }
 
-test("a test that fails on a guessed response gets lines with which it passes", { timeout: 120_000 }, async () => {
+test("a test that fails on a guessed response gets lines with which it passes", async () => {
   const { code, output } = await runWith({ respond: { "POST /*": { body: { id: "${id}" } } } });
   expect(code, output).toBe(2);
   expect(output).toContain(
@@ -61,7 +61,7 @@ test("a test that fails on a guessed response gets lines with which it passes", 
   expect(await runWith(bank, {}, "--route", "POST /notes")).toMatchObject({ code: 0 });
 });
 
-test("a service that passes its key on to the team's own mock passes", { timeout: 120_000 }, async () => {
+test("a service that passes its key on to the team's own mock passes", async () => {
   const { code, output } = await runWith(await teamsBank(Infinity), {}, "--route", "POST /payouts");
   expect(code, output).toBe(0);
 });

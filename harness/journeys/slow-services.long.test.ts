@@ -60,7 +60,7 @@ test("the delayed job of an earlier request is not blamed on a trial", async () 
       "the user got a success, but the payment was not stored after a database error (0 new rows in payments, not 1, amount 5)",
     "POST /archive": "but it adds a row to events",
   });
-}, 180_000);
+});
 
 test("an interrupted journey keeps its failures", async () => {
   const directory = await project(["/payments", "/archive"]);

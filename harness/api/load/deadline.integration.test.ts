@@ -46,7 +46,7 @@ async function loaded(env: Record<string, string>, given: Partial<LoadChoices> =
   };
 }
 
-describe.concurrent("the deadline of a load", { timeout: 120_000 }, () => {
+describe.concurrent("the deadline of a load", () => {
   test("takes no effect for lost that waits in a queue without limit", async () => {
     const { report, gaps, lines } = await loaded({ ...QUEUES, DEFECT: "responds-early" });
     expect(report).toMatchObject({ result: "inconclusive", ending: "done", violations: [] });

@@ -36,4 +36,4 @@ test("a failure of a group gets a recipe, a control, and a trace, and `replay` p
 
   const replay = await idemproof(["replay", "found/report.json", violation, "--times", "1", "--json"], { directory });
   expect(JSON.parse(replay.stdout)).toMatchObject({ played: "recipe", failed: 1 });
-}, 180_000);
+});

@@ -10,4 +10,4 @@ test("the benchmark says how many interleavings there are and how long one takes
   expect(stdout).toMatch(
     /^orders-of-equal-requests create-order fresh: [1-9]\d* interleavings, 0 left, [\d.]+ s, median [\d.]+ ms$/m,
   );
-}, 120_000);
+});

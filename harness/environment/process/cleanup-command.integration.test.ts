@@ -64,6 +64,6 @@ test("the harness cleans up for a keeper that was killed", { tags: "ps" }, async
   await reaper.runAtEnd(cleanup(`echo done > ${place}/out`));
   const pid = await startSleeping(reaper);
   process.kill(Number(execFileSync("ps", ["-o", "ppid=", "-p", String(pid)]).toString()), "SIGKILL");
-  await expect.poll(() => written("out"), { timeout: 10_000 }).toBe("done\n");
+  await expect.poll(() => written("out")).toBe("done\n");
   await reaper[Symbol.asyncDispose]();
 });

@@ -67,13 +67,13 @@ describe.concurrent("a lab", () => {
       returned: (replica) => seen.push(`${replica} returned`),
     });
     await expect(order()).rejects.toThrow();
-    await vi.waitUntil(() => seen.includes("0 returned"), { timeout: 10_000 });
+    await vi.waitUntil(() => seen.includes("0 returned"), { timeout: 30_000 });
     await lab.target.supervision?.settled();
     expect(lab.target.ended()).toBeNull();
     expect((await fetch(new URL("/health", url))).status).toBe(200);
     isDisturbed = false;
     await expect(order()).rejects.toThrow();
-    await vi.waitUntil(() => lab.target.ended() !== null, { timeout: 10_000 });
+    await vi.waitUntil(() => lab.target.ended() !== null, { timeout: 30_000 });
     expect(lab.target.ended()).toContain("replica 0 ended with exit code 3");
     expect(seen).toEqual(["0 ended", "0 returned"]);
   });
@@ -86,7 +86,7 @@ describe.concurrent("a lab", () => {
     const ended = vi.fn();
     const unfollow = supervision?.follow({ isDisturbed: () => true, ended, returned: () => undefined });
     await expect(fetch(new URL("/orders", urls[0]), { method: "POST", body: "{}" })).rejects.toThrow();
-    await vi.waitUntil(() => ended.mock.calls.length > 0, { timeout: 10_000 });
+    await vi.waitUntil(() => ended.mock.calls.length > 0, { timeout: 30_000 });
     unfollow?.();
     await supervision?.settled();
     expect(lab.target.ended()).toContain("replica 0 ended with exit code 4");

@@ -14,7 +14,7 @@ const BILL = {
   command: "node bill.js",
 };
 
-test("a partial file whose only operation is a command is completed", { timeout: 60_000 }, async () => {
+test("a partial file whose only operation is a command is completed", async () => {
   const start = { command: "exec node server.js", env: { DATA: "${scratch}/app.db" } };
   const directory = await temporaryFiles({
     "package.json": "{}",

@@ -108,17 +108,17 @@ test("a place that was not seen to work is not written, and nothing is promised 
   expect(parse(text).contract).toEqual({ extends: "neutral" });
   expect(text).not.toContain("FOUND");
   expect(text).toContain("No header and no field was seen to stop a retry");
-}, 30_000);
+});
 
 test("if nothing stops a retry, a field with a UUID of the client gets the key", async () => {
   const service = await explored([keyed(() => undefined)], { attemptId: "5d1f0c1e-3b7a-4e0b-8f55-6a2c9d4e7b01" });
   expect((await withKeyFound(await service.draft(), null)).key.placement).toEqual({ body: "/attemptId" });
-}, 30_000);
+});
 
 test("a field that the service only sends back is not taken for the key", async () => {
   const { key } = await withKeyFound(await (await explored([(body) => [200, body]], { order_no: "1" })).draft(), null);
   expect(key.placement).toEqual(HEADER);
-}, 30_000);
+});
 
 test("the value of a setup is the one of its response that the service accepts", async () => {
   const handle: Handler = (body, _, path) => {
@@ -163,7 +163,7 @@ test("a recorded step that fills a guest's basket moves to the checkout, which r
   expect([callers, operations.orders.setup, contract]).toEqual([undefined, setup, { extends: "neutral" }]);
   expect(proposal.findings).toEqual([]);
   expect(proposal.notes.join()).toContain('[{"status":400,"pointer":"/basket/0","value":"Your basket is empty."}]');
-}, 60_000);
+});
 
 test("seats that a conflict quotes get the marker, and that conflict is no promise about keys", async () => {
   const taken = new Set(["A1", "A2"]);
@@ -184,4 +184,4 @@ test("seats that a conflict quotes get the marker, and that conflict is no promi
   const { operations, contract } = parse(targetText(service.given, proposal));
   expect(operations.orders.request.body.seats).toEqual(["${operation}", "${operation}-2"]);
   expect([contract.mismatch, contract.inFlight, contract.replay.body]).toEqual([undefined, undefined, "verbatim"]);
-}, 60_000);
+});

@@ -125,7 +125,7 @@ const UNLOGGED: Shape = {
 const OF_UNLOGGED = "select document #>> array['reference'] as operation from sales";
 const user = "reader";
 
-describe.concurrent("as a user without a change stream", { timeout: 120_000 }, () => {
+describe.concurrent("as a user without a change stream", () => {
   test("an outbox, a trail of attempts, and the keys are not the effects", async () => {
     const { file, effects } = await proposalFor(user, BUSY);
     expect(effects?.seen).toContain("found by a search");
@@ -203,7 +203,7 @@ describe.concurrent("as a user without a change stream", { timeout: 120_000 }, (
   });
 });
 
-describe.concurrent("with the change stream", { timeout: 120_000 }, () => {
+describe.concurrent("with the change stream", () => {
   test("the file has no query for the effects, and names the database and the key records", async () => {
     const { file, effects, totals } = await proposalFor("postgres", BUSY);
     expect([effects, totals]).toEqual([undefined, undefined]);

@@ -53,7 +53,7 @@ test("a service whose error names a variable of init starts with the options alo
   expect(start.env, stderr).not.toHaveProperty("SHOP_DB_URL");
   // The recorded test only reads, so there is no route to test.
   expect([code, stderr]).toEqual([2, expect.stringContaining("no route can be tested")]);
-}, 120_000);
+});
 
 test.each([
   ["exec node dist/api/main.js", true],

@@ -45,4 +45,4 @@ test("a curl line starts the project, its rate limit is named, and Ctrl-C leaves
   await once(child, "close");
   expect(stderr).toMatch(/so init starts this project.*with 429.*THROTTLE_HITS.*wrote a draft.*interrupted/s);
   expect(await readFile(join(directory, "target.yaml"), "utf8")).toMatch(/node server\.js.*path: \/orders/s);
-}, 120_000);
+});

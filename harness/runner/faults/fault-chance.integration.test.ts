@@ -57,4 +57,4 @@ test("if requests send other statements than the first did, a repeat finds the p
   ]);
   expect(history?.missedFaults).toEqual([]);
   expect(history?.absentFaults).toEqual([expect.stringMatching(/before-effect~2: .* have no such phase$/)]);
-}, 60_000);
+});

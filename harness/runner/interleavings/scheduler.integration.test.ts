@@ -96,7 +96,7 @@ test.each([
 ])("a statement %s that is running when the store proxy opens gets its response", async (_, handler) => {
   one.proxy.close();
   const responded = handler(one.client);
-  await expect.poll(() => one.proxy.held.length, { timeout: 10_000 }).toBe(1);
+  await expect.poll(() => one.proxy.held.length).toBe(1);
   void one.proxy.held[0]?.session.release();
   one.proxy.reopen();
   await responded;

@@ -64,7 +64,7 @@ async function run(file: object, only: string, defect = "") {
   };
 }
 
-describe("operations with a setup", { timeout: 180_000 }, () => {
+describe("operations with a setup", () => {
   test.each(Object.entries(FILES))("a correct %s passes, and its cookie stays secret", async (_, file) => {
     const { code, stderr, violations, reports } = await run(file, ON_RESOURCES);
     expect({ code, violations }, stderr).toEqual({ code: 0, violations: [] });

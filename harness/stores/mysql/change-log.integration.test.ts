@@ -90,7 +90,7 @@ describe.each([
     ]);
   });
 
-  test("has each change once, across a restart", { timeout: 120_000 }, async () => {
+  test("has each change once, across a restart", async () => {
     await run(`create table ${user}_events (n int)`);
     await using log = await opened(user);
     await run(`insert into ${user}_events values (1)`);

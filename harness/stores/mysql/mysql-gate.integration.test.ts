@@ -191,7 +191,7 @@ test.each([
     { effects: 1, gaps: [] },
   ],
   [`begin not atomic ${BOOK_IF_NEW}; ${CLAIM}; end`, { effects: 1, gaps: ["no switch inside a procedure"] }],
-])("the floor of the batch %j", { timeout: 60_000 }, async (sql, expected) => {
+])("the floor of the batch %j", async (sql, expected) => {
   expect(await floor(batch(sql))).toEqual(expected);
 });
 

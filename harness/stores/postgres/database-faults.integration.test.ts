@@ -161,7 +161,7 @@ test("a write a moment after the response fails too", async () => {
   await takeBack();
 });
 
-test("partitions may be made and dropped while triggers are", { timeout: 60_000 }, async () => {
+test("partitions may be made and dropped while triggers are", async () => {
   let isOver = false;
   const comeAndGo = async (name: string): Promise<void> => {
     while (!isOver) {
@@ -204,7 +204,7 @@ test("a table that becomes a partition while it has triggers can still be writte
   await pool.query("drop table early");
 });
 
-test("the wait for a transaction that never ends is limited", { timeout: 20_000 }, async () => {
+test("the wait for a transaction that never ends is limited", async () => {
   const takeBack = await controls.readyToFail(CONFLICT);
   const client = await pool.connect();
   await client.query("begin");

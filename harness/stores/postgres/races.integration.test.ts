@@ -158,7 +158,7 @@ test.each<[string, Handler]>([
   ],
   ["a procedure with parameters", (pool, key) => pool.query("call place($1)", [key])],
   ["parallel queries", locked((pool, key) => Promise.all([pool.query(SAVE, [key]), pool.query(UNLOCK, [key])]))],
-])("the floor finds the race in %s", { timeout: 60_000 }, async (_, handler) => {
+])("the floor finds the race in %s", async (_, handler) => {
   expect((await floor(handler)).effects).toBe(2);
 });
 
@@ -169,7 +169,7 @@ test.each<[string, Handler]>([
   ["a CTE", batch(`with claimed as (${SAVE} returning key) insert into ledger select key from claimed`)],
   ["a view", locked(inTurn, "select from done where key = $1")],
   ["parallel queries", locked((pool, key) => Promise.all([pool.query(LOOK, [key]), inTurn(pool, key)]))],
-])("the correct twin with %s has one effect, and full coverage", { timeout: 60_000 }, async (_, handler) => {
+])("the correct twin with %s has one effect, and full coverage", async (_, handler) => {
   expect(await floor(handler)).toEqual({ effects: 1, gaps: [] });
 });
 
@@ -177,7 +177,7 @@ test.each([
   ["call place($1)", "a procedure"],
   ["do $$ begin call place($1); end $$", "a procedure"],
   [`${BOOK_IF_NEW}; commit; ${SAVE}`, "a batch"],
-])("what cannot be split is named: %s", { timeout: 60_000 }, async (sql, whole) => {
+])("what cannot be split is named: %s", async (sql, whole) => {
   expect((await floor(batch(sql))).gaps).toEqual([`no switch inside ${whole}`]);
 });
 

@@ -93,11 +93,11 @@ test.each<[string, 2 | 3, Handler]>([
     3,
     checkThen((send, key) => send("eval", "return redis.call('set', ARGV[1], 1)", "0", key)),
   ],
-])("the floor finds the race behind %s", { timeout: 60_000 }, async (_, protocol, handler) => {
+])("the floor finds the race behind %s", async (_, protocol, handler) => {
   expect((await floor(protocol, handler)).effects).toBe(2);
 });
 
-test("the correct twin has one effect", { timeout: 60_000 }, async () => {
+test("the correct twin has one effect", async () => {
   const handler = checkThen((send, key) => send("set", key, "1", "nx"));
   expect(await floor(3, handler)).toEqual({ effects: 1, gaps: [] });
 });

@@ -35,7 +35,7 @@ test.concurrent("a correct command passes its interleavings and its kills, and n
   const history = await read("history.ndjson");
   expect(history).toContain('"reason":"killed"');
   expect(history).not.toContain("kill-replica");
-}, 180_000);
+});
 
 test.concurrent("a command that pays twice fails, and the report says how each of its runs ended", async () => {
   // Avoid `--quick`. On a busy machine, it would stop the failed group before its fault trials.
@@ -55,7 +55,7 @@ test.concurrent("a command that pays twice fails, and the report says how each o
   const { trials }: RelatedGroup = events.find(({ type }) => type === "related").group;
   const killed = trials.filter(({ fault }) => fault?.id === "kill");
   expect(killed.map(({ values }) => values["payouts"])).toEqual([3, 2, 3]);
-}, 180_000);
+});
 
 test.concurrent("--bail ends a group at its first second effect, keeps its trials, and gives no tick", async () => {
   const { code, stdout, stderr, read } = await run("bailed", `${PROGRAM} unguarded`, "--quick", "--bail");
@@ -64,7 +64,7 @@ test.concurrent("--bail ends a group at its first second effect, keeps its trial
   expect(stdout).toMatch(/only the first \d+ trials of payout were judged/);
   expect(stdout).not.toContain("✓");
   expect(await read("history.ndjson")).not.toContain('"type":"fault"');
-}, 180_000);
+});
 
 test.concurrent("a command that always fails ends the run with the end of its output", async () => {
   const { code, stdout, stderr } = await run("missing", "no-such-program", "--quick");
@@ -72,4 +72,4 @@ test.concurrent("a command that always fails ends the run with the end of its ou
   expect(stdout + stderr).toMatch(
     /operations.payout.command \(no-such-program\) failed without any fault \(exit 127\).*no-such-program: .*not found/s,
   );
-}, 180_000);
+});

@@ -33,7 +33,7 @@ test.concurrent.for([
   },
 );
 
-test("two scheduled operations under different locks handle an item twice", { timeout: 180_000 }, async (context) => {
+test("two scheduled operations under different locks handle an item twice", async (context) => {
   const folder = await mkdtemp(join(tmpdir(), "idemproof-due-items-"));
   context.onTestFinished(() => rm(folder, { recursive: true, force: true }));
   await writeTargetFolder(folder, ticketTarget("pair", "races"));

@@ -90,7 +90,7 @@ test.concurrent("correct receivers of one fact pass, and a row for each event ra
   expect(code, stdout).toBe(0);
   expect(report.weakEvidence?.map(({ name }) => name)).toEqual(["paid", "seats"]);
   expect(report.orders?.find(({ endpoint }) => endpoint.includes("page and"))?.played).toBeGreaterThan(2);
-}, 180_000);
+});
 
 test.concurrent("each way to take effect twice is a cause of its own", async () => {
   const groups = ["grant-twice", "job-grant-twice", "balance-twice", "mail-twice"].map(twoEvents);
@@ -103,12 +103,12 @@ test.concurrent("each way to take effect twice is a cause of its own", async () 
     "job-grant-twice: twice one-effect-per-object",
     "mail-twice: twice one-effect-per-object",
   ]);
-}, 180_000);
+});
 
 test.concurrent("late work that names no object is booked to its trial", async () => {
   const { stdout, causes } = await run("unnamed", ["late-balance-once", "late-balance-twice"].map(twoEvents));
   expect(causes, stdout).toEqual(["late-balance-twice: twice one-effect-per-object"]);
-}, 180_000);
+});
 
 test.concurrent("receivers that skip stale events, fetch the object, or refuse an early event pass, with advice on equal timestamps", async () => {
   const groups = ["skip-stale", "job-skip-stale", "fetch"].map((name) => subscription(name));
@@ -118,7 +118,7 @@ test.concurrent("receivers that skip stale events, fetch the object, or refuse a
   expect(report.weakEvidence).toBe(undefined);
   expect(causes).toContain("skip-stale: undefined undefined");
   expect(causes.filter((cause) => cause.startsWith("fetch"))).toEqual([]);
-}, 180_000);
+});
 
 test.concurrent("an old event that wins fails, also in a job, after a delete, and where only a read shows it", async () => {
   const groups = ["overwrite", "job-overwrite", "resurrect"].map((name) => subscription(name));
@@ -130,7 +130,7 @@ test.concurrent("an old event that wins fails, also in a job, after a delete, an
       (name) => `${name}: lost apply-only-newer-events`,
     ),
   );
-}, 180_000);
+});
 
 test.concurrent("a file that relates nothing gets the line proposed, and no pass for the order", async () => {
   const target = await writeTargetFolder(join(folder, "unrelated"), {
@@ -143,4 +143,4 @@ test.concurrent("a file that relates nothing gets the line proposed, and no pass
   expect(stdout).toContain("same: [grant-twice-1, grant-twice-2]");
   const { scenarios }: Report = JSON.parse(await readFile(join(reports, "report.json"), "utf8"));
   expect(scenarios.find(({ id }) => id === "out-of-order")).toMatchObject({ verdict: "skip", skipKind: "no-related" });
-}, 180_000);
+});
