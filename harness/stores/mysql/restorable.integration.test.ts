@@ -1,5 +1,6 @@
 // @module-tag mysql
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { countTrips } from "../../dev/benchmarks/trip-counter.ts";
 import { DAY, testRestoring } from "../../dev/testing/restorable-contract.ts";
 import { Reaper } from "../../environment/process/reaper.ts";
 import type { RestorableStore } from "../../model/run/store-state.ts";
@@ -56,6 +57,23 @@ testRestoring(
   }),
   { isSql: true },
 );
+
+test("a reading takes three round trips however many tables have changed, and a restore takes one more", async () => {
+  const forEach = (sql: string) => run(["a", "b", "c"].map((name) => sql.replace("?", `trips.${name}`)).join(";"));
+  await run("create database trips");
+  onTestFinished(async () => void (await run("drop database trips")));
+  await forEach("create table ? (id serial, note text)");
+  const insert = () => forEach("insert into ? (note) values (concat('it''s', char(59), ' -- '))");
+  await insert();
+  await using own = await openRestorable(Object.assign(new URL(url), { pathname: "trips" }).href, signal);
+  const first = await own.read();
+  await insert();
+  const ofReading = await countTrips(() => own.read());
+  await forEach("delete from ? where id = 1");
+  const ofRestore = await countTrips(() => own.write(first));
+  expect([ofReading.writes, ofRestore.writes]).toEqual([3, 4]);
+  expect(await own.read()).toEqual(first);
+});
 
 test("a further database of the server is restored", async () => {
   await run("create database billing; create table billing.fees (n int); insert into billing.fees values (1)");

@@ -14,7 +14,7 @@ const SETTINGS = `set names utf8mb4, ${SQL_MODE}, time_zone = '+00:00', foreign_
   /*!80003 , information_schema_stats_expiry = 0 */`;
 
 export async function openRestorable(url: string, signal: AbortSignal, logsWrites = false): Promise<RestorableStore> {
-  const session = await MysqlSession.open(url, { signal, isExact: true });
+  const session = await MysqlSession.open(url, { signal, isExact: true, isBatching: true });
   try {
     await session.query(SETTINGS);
     await session.query("set session transaction isolation level repeatable read");
@@ -46,22 +46,21 @@ class RestorableDatabase implements RestorableStore {
     const changed = this.#reader.schema
       .map((table) => ({ ...table, statements: rewriting(table, present, state) }))
       .filter(({ statements }) => statements.length > 0);
+    const ofCounters = [...present.counters].flatMap(([name, now]) => {
+      const next = state.counters.get(name);
+      if ((next ?? 1n) === now) return [];
+      return this.#reader.sequences.has(name)
+        ? `alter sequence ${quoted(name)} restart ${next ?? ""}`
+        : `alter table ${quoted(name)} auto_increment = ${next ?? 1}`;
+    });
     try {
       for (const trigger of changed.flatMap(({ triggers }) => triggers)) await this.#dropTrigger(trigger);
-      await this.#run("begin", ...changed.flatMap(({ statements }) => statements), "commit");
-    } finally {
+      await this.#session.batch(["begin", ...changed.flatMap(({ statements }) => statements), "commit", ...ofCounters]);
+    } catch (error) {
       await this.#run("rollback");
+      throw error;
+    } finally {
       await this.#createTriggers();
-    }
-    for (const [name, now] of present.counters) {
-      const next = state.counters.get(name);
-      if ((next ?? 1n) === now) continue;
-      const isSequence = this.#reader.sequences.has(name);
-      await this.#run(
-        isSequence
-          ? `alter sequence ${quoted(name)} restart ${next ?? ""}`
-          : `alter table ${quoted(name)} auto_increment = ${next ?? 1}`,
-      );
     }
   }
 

@@ -7,6 +7,8 @@ import type { Reading, Row } from "../../probes/reading.ts";
 const CONNECT_MS = 5_000;
 /** The timeout for ending a session, because a hung server never confirms the end. */
 const END_MS = 1_000;
+/** Keeps a batch far below `max_allowed_packet`. A longer statement is sent alone. */
+const BATCH_CHARACTERS = 100_000;
 
 /** With these options, the driver returns times and JSON as the server's own text. */
 export const EXACT_VALUES = { dateStrings: true, jsonStrings: true, timezone: "Z" };
@@ -14,6 +16,8 @@ export const EXACT_VALUES = { dateStrings: true, jsonStrings: true, timezone: "Z
 export interface MysqlSessionOptions {
   /** Whether to use `EXACT_VALUES`. */
   readonly isExact?: boolean;
+  /** Whether the session may use `batch`. Never set this for a session that runs SQL of the user. */
+  readonly isBatching?: boolean;
   readonly connectMs?: number;
   /** The timeout for each statement. Default: none. */
   readonly statementMs?: number;
@@ -40,6 +44,7 @@ export class MysqlSession implements AsyncDisposable {
       connectTimeout: options.connectMs ?? CONNECT_MS,
       // Return numbers above 2^53 as strings, so that they stay exact.
       supportBigNumbers: true,
+      ...(options.isBatching && { multipleStatements: true }),
       ...(options.isExact && EXACT_VALUES),
     });
     // Ignore the event, because queries report a broken connection.
@@ -68,22 +73,38 @@ export class MysqlSession implements AsyncDisposable {
 
   /** Rejects when the server refuses the statement, and when it takes too long. */
   async query(sql: string, check: Check = () => undefined): Promise<Reading> {
+    const results = await this.#send(sql, check);
+    return { columns: results.at(-1)?.columns ?? [], rows: results.flatMap(({ rows }) => rows) };
+  }
+
+  /** Runs the statements in as few round trips as their size allows, and returns the rows of each. An error ends the batch. */
+  async batch(statements: readonly string[]): Promise<readonly (readonly Row[])[]> {
+    const texts: string[] = [];
+    for (const sql of statements)
+      texts.push((texts.at(-1)?.length ?? Infinity) + sql.length < BATCH_CHARACTERS ? `${texts.pop()};${sql}` : sql);
+    const results: Reading[] = [];
+    for (const text of texts) results.push(...(await this.#send(text, () => undefined)));
+    return results.map(({ rows }) => rows);
+  }
+
+  async #send(sql: string, check: Check): Promise<readonly Reading[]> {
     const { statementMs, signal } = this.#options;
-    const over = new AbortController();
     let lost = (_: Error): void => undefined;
+    const abort = (): void => lost(signal?.reason);
     try {
       return await new Promise((resolve, reject) => {
         // Listen for connection errors too, because `mysql2` does not report a lost connection to the query.
         lost = reject;
         this.#connection.on("error", lost);
-        signal?.addEventListener("abort", () => reject(signal.reason), { once: true, signal: over.signal });
-        const rows: Row[] = [];
-        let columns: readonly string[] = [];
+        signal?.addEventListener("abort", abort, { once: true });
+        const results: Reading[] = [];
+        let rows: Row[] = [];
         this.#connection
           .query({ sql, ...(statementMs === undefined ? {} : { timeout: statementMs }) })
           .on("error", reject)
           .on("fields", (fields: FieldPacket[] | undefined) => {
-            columns = (fields ?? []).map(({ name }) => name);
+            rows = [];
+            results.push({ columns: (fields ?? []).map(({ name }) => name), rows });
           })
           .on("result", (row) => {
             rows.push(row as Row);
@@ -94,11 +115,11 @@ export class MysqlSession implements AsyncDisposable {
               reject(error);
             }
           })
-          .on("end", () => resolve({ columns, rows }));
+          .on("end", () => resolve(results));
       });
     } finally {
       this.#connection.off("error", lost);
-      over.abort();
+      signal?.removeEventListener("abort", abort);
     }
   }
 

@@ -4,6 +4,7 @@
  */
 import type { Row, StoreState, TableState } from "../../model/run/store-state.ts";
 import { rowWithKey, tableOf, withRowMap, withRows } from "../../model/run/table-state.ts";
+import type { Reading } from "../../probes/reading.ts";
 import { typesOf } from "../column-types.ts";
 import { SharedRows, SMALL_TABLE_ROWS, worthWatching } from "../restoring.ts";
 import { RowBudget, type TableSize } from "../row-budget.ts";
@@ -13,6 +14,7 @@ import { type LoggedWrites, WriteLog } from "./write-log.ts";
 
 const TABLES = `select table_name as name, table_type as type, auto_increment as next_id from information_schema.tables
   where table_schema = database() and table_type in ('BASE TABLE', 'SYSTEM VERSIONED', 'SEQUENCE') order by 1`;
+const BEGIN = "start transaction with consistent snapshot";
 const SCHEMA_CHANGES = `status where variable_name in
   ('Com_create_table', 'Com_alter_table', 'Com_rename_table', 'Com_create_trigger', 'Com_drop_trigger', 'Com_truncate')`;
 /** Scan twice, because the server counts a schema change when it begins, so the first scan may miss its effect. */
@@ -46,8 +48,12 @@ export class StateReader implements AsyncDisposable {
     const unwatched = this.schema.filter((table) => !this.#watched.has(table));
     const large = worthWatching(unwatched, ({ name }) => this.#known.get(name)?.state.rows.size ?? 0);
     const hasNewTriggers = await this.#log?.watch(large, this.schema);
-    const { rows } = await this.#session.query(TABLES);
-    const ofOthers = (await this.#schemaChanges("global")) - (await this.#schemaChanges("session"));
+    const [rows = [], ofAll = [], ofOwn = []] = await this.#session.batch([
+      TABLES,
+      `show global ${SCHEMA_CHANGES}`,
+      `show session ${SCHEMA_CHANGES}`,
+    ]);
+    const ofOthers = sumOf(ofAll) - sumOf(ofOwn);
     const mark = `${ofOthers} ${rows.map(({ name }) => name)}`;
     if (mark !== this.#schemaMark || hasNewTriggers) await this.#readSchema(mark);
     const counters = new Map<string, bigint>();
@@ -55,8 +61,10 @@ export class StateReader implements AsyncDisposable {
       const next = type === "SEQUENCE" ? await this.#nextOf(String(name)) : next_id;
       if (next !== null) counters.set(String(name), BigInt(String(next)));
     }
-    await this.#session.query("start transaction with consistent snapshot");
-    const written = await this.#readTables().finally(() => this.#session.query("commit"));
+    const written = await this.#readTables().catch(async (error: unknown) => {
+      await this.#session.query("rollback");
+      throw error;
+    });
     await written?.forget();
     return { tables: new Map([...this.#known].map(([name, { state }]) => [name, state])), counters };
   }
@@ -76,11 +84,6 @@ export class StateReader implements AsyncDisposable {
     this.#schemaMark = mark;
   }
 
-  async #schemaChanges(scope: "global" | "session"): Promise<number> {
-    const { rows } = await this.#session.query(`show ${scope} ${SCHEMA_CHANGES}`);
-    return rows.reduce((sum, row) => sum + Number(row["Value"]), 0);
-  }
-
   /** Reads a sequence's next value. This works only after its cache is disabled. */
   async #nextOf(sequence: string): Promise<unknown> {
     if (!this.sequences.has(sequence)) await this.#session.query(`alter sequence ${quoted(sequence)} nocache`);
@@ -88,7 +91,10 @@ export class StateReader implements AsyncDisposable {
     return (await this.#session.query(`select * from ${quoted(sequence)}`)).rows[0]?.["next_not_cached_value"];
   }
 
+  /** Reads in one transaction. Its start and its end share their round trips with other statements. */
   async #readTables(): Promise<LoggedWrites | undefined> {
+    const opening = [BEGIN];
+    if (this.#log?.isMade) await this.#session.batch(opening.splice(0));
     const written = await this.#log?.read(this.schema);
     const isLogged = (table: RestoredTable): boolean =>
       this.#scansDue === 0 &&
@@ -97,40 +103,42 @@ export class StateReader implements AsyncDisposable {
       // A small table is always scanned, because the order of its rows matters.
       (this.#known.get(table.name)?.state.rows.size ?? 0) - (written?.keys.get(table.name)?.length ?? 0) >
         SMALL_TABLE_ROWS;
-    const scanned = await this.#scan(this.schema.filter((table) => !isLogged(table)));
-    const known = new Map<string, Known>();
-    for (const table of this.schema)
-      known.set(table.name, scanned.get(table) ?? (await this.#readWritten(table, written?.keys.get(table.name))));
-    this.#known = known;
+    const marks = await this.#marksOf(
+      this.schema.filter((table) => !isLogged(table)),
+      opening,
+    );
+    const known = new Map(this.#known);
+    for (const table of this.schema.filter(isLogged))
+      known.set(table.name, await this.#readWritten(table, written?.keys.get(table.name)));
+    const changed = [...marks].filter(([{ name }, mark]) => known.get(name)?.mark !== mark);
+    await this.#budget.admit(changed.map(([table, mark]) => this.#sizeOf(table, Number.parseInt(mark, 10))));
+    const fetched = await this.#session.batch([...changed.map(([table]) => selectOf(table, "true")), "commit"]);
+    for (const [at, [table, mark]] of changed.entries())
+      known.set(table.name, { mark, state: this.#stateOf(table, fetched[at] as readonly Row[]) });
+    this.#known = new Map(this.schema.map(({ name }) => [name, known.get(name) as Known]));
     this.#scansDue = Math.max(0, this.#scansDue - 1);
     return written;
   }
 
-  async #scan(tables: readonly RestoredTable[]): Promise<ReadonlyMap<RestoredTable, Known>> {
+  /** Runs the statements of `before`, and returns the checksum of each table. */
+  async #marksOf(
+    tables: readonly RestoredTable[],
+    before: readonly string[],
+  ): Promise<ReadonlyMap<RestoredTable, string>> {
     // For tables that were empty, count the rows first. Most tables of a large schema stay empty, and a count is much
     // cheaper to plan than a checksum.
-    const empty = tables.filter(({ name }) => !this.#known.get(name)?.state.rows.size);
-    const counts = await this.#values(empty, ({ name }) => `select count(*) from ${quoted(name)}`);
-    await this.#budget.admit(empty.map((table) => this.#sizeOf(table, Number(counts.get(table)))));
+    const wasEmpty = ({ name }: RestoredTable): boolean => !this.#known.get(name)?.state.rows.size;
     const marks = await this.#values(
-      tables.filter((table) => counts.get(table) !== "0"),
-      checksumOf,
+      tables,
+      (one) => (wasEmpty(one) ? `select count(*) from ${quoted(one.name)}` : checksumOf(one)),
+      before,
     );
-    const found = new Map<RestoredTable, Known>();
-    for (const table of tables) {
-      const [known, mark = "0"] = [this.#known.get(table.name), marks.get(table)];
-      found.set(
-        table,
-        known?.mark === mark ? known : { mark, state: await this.#readWhole(table, Number.parseInt(mark, 10)) },
-      );
-    }
-    return found;
+    const filled = tables.filter((table) => wasEmpty(table) && marks.get(table) !== "0");
+    await this.#budget.admit(filled.map((table) => this.#sizeOf(table, Number(marks.get(table)))));
+    return new Map([...marks, ...(await this.#values(filled, checksumOf))]);
   }
 
-  async #readWhole(table: RestoredTable, count: number): Promise<TableState> {
-    const { name, key, columns, unique } = table;
-    await this.#budget.admit([this.#sizeOf(table, count)]);
-    const rows = count === 0 ? [] : await this.#fetch(table, "true");
+  #stateOf({ name, key, columns, unique }: RestoredTable, rows: readonly Row[]): TableState {
     const state = tableOf(rows, key, this.#known.get(name)?.state, typesOf(columns), unique);
     return withRowMap(state, this.#shared.of(name, state.rows));
   }
@@ -138,24 +146,14 @@ export class StateReader implements AsyncDisposable {
   async #readWritten(table: RestoredTable, keys: readonly Row[] = []): Promise<Known> {
     const known = this.#known.get(table.name) as Known;
     if (keys.length === 0) return known;
-    let added: readonly Row[] = [];
-    for (const condition of keyConditions(table, keys)) added = added.concat(await this.#fetch(table, condition));
+    const selects = keyConditions(table, keys).map((condition) => selectOf(table, condition));
+    const added = (await this.#session.batch(selects)).flat() as readonly Row[];
     // Remove duplicates, because a collation may match one row for several keys.
     const once = new Map(added.map((row) => [JSON.stringify(table.key.map((column) => row[column])), row]));
     const removed = [...keys, ...added].map((key) => rowWithKey(known.state, key)).filter((row) => row !== undefined);
     const state = withRows(known.state, [...new Set(removed)], [...once.values()]);
     await this.#budget.admit([this.#sizeOf(table, state.rows.size)]);
     return { mark: null, state };
-  }
-
-  async #fetch(table: RestoredTable, condition: string): Promise<readonly Row[]> {
-    const cells = table.columns.map((column) => `${textOf(column)} as ${quoted(column.name)}`);
-    const key = keyColumnsOf(table).map(({ name }) => `t.${quoted(name)}`);
-    const order = key.length > 0 ? `order by ${key}` : "";
-    const { rows } = await this.#session.query(
-      `select ${cells} from ${quoted(table.name)} t where ${condition} ${order}`,
-    );
-    return rows as readonly Row[];
   }
 
   #sizeOf(table: RestoredTable, rows: number): TableSize {
@@ -167,14 +165,23 @@ export class StateReader implements AsyncDisposable {
   async #values(
     tables: readonly RestoredTable[],
     queryOf: (table: RestoredTable) => string,
+    before: readonly string[] = [],
   ): Promise<ReadonlyMap<RestoredTable, string>> {
-    if (tables.length === 0) return new Map();
-    const { rows } = await this.#session.query(
-      `select concat_ws(';', ${tables.map((table) => `(${queryOf(table)})`)}) as list`,
-    );
-    const values = String(rows[0]?.["list"]).split(";");
+    const select = `select concat_ws(';', ${tables.map((table) => `(${queryOf(table)})`)}) as list`;
+    const results = await this.#session.batch(tables.length === 0 ? before : [...before, select]);
+    const values = String(results.at(-1)?.[0]?.["list"]).split(";");
     return new Map(tables.map((table, at) => [table, values[at] ?? ""]));
   }
+}
+
+function sumOf(status: Reading["rows"]): number {
+  return status.reduce((sum, row) => sum + Number(row["Value"]), 0);
+}
+
+function selectOf(table: RestoredTable, condition: string): string {
+  const cells = table.columns.map((column) => `${textOf(column)} as ${quoted(column.name)}`);
+  const key = keyColumnsOf(table).map(({ name }) => `t.${quoted(name)}`);
+  return `select ${cells} from ${quoted(table.name)} t where ${condition} ${key.length > 0 ? `order by ${key}` : ""}`;
 }
 
 function lengthOf({ name, columns }: RestoredTable): string {

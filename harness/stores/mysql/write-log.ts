@@ -36,6 +36,10 @@ export class WriteLog implements AsyncDisposable {
     this.#session = session;
   }
 
+  get isMade(): boolean {
+    return this.#isMade;
+  }
+
   /**
    * Whether all writes to the table are logged. A cascade fires no trigger, so the tables where a cascade can start
    * also need triggers.
