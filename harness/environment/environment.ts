@@ -56,6 +56,8 @@ interface OpenOptions extends EnvironmentOptions {
   readonly preparation?: Preparation;
   /** The target's processes start only after this function has resolved. */
   readonly beforeReplicas?: () => Promise<unknown>;
+  /** No fault needs the links from the replicas, which would add two hops to each statement and to its response. */
+  readonly linksOnlyClients?: boolean;
   readonly onFirstReplica?: () => void;
   readonly sqliteControlsBelow?: (folders: readonly string[]) => Promise<SqliteControls | undefined>;
   readonly sqliteControls?: (path: string, isGuess: boolean) => Promise<SqliteControls | undefined>;
@@ -162,7 +164,7 @@ async function startTarget(
     // Journeys always need a scratch folder, because restoring an SQLite file pauses the replicas through it.
     ...((usedNames(start).has("scratch") || file.journeys) && { scratch: await reaper.makeDirectory(SCRATCH_PREFIX) }),
   };
-  const linked = await replicaRoutes(servers, start.replicas);
+  const linked = options.linksOnlyClients ? [] : await replicaRoutes(servers, start.replicas);
   const { storeProxies, routes } =
     options.usesStoreProxy && start.storeProxy !== false
       ? await proxiedRoutes(linked, servers.databases, start.replicas)

@@ -76,6 +76,7 @@ export async function openEnvironments(
     onStep: progress.step,
     showsChanges: target.file.tables?.watch !== false,
     hasLineHook: target.file.journeys !== undefined,
+    linksOnlyClients: target.file.journeys !== undefined,
   };
   const { usesLinks, needsProxy, usesStoreProxy } = proxiesOf(target, scenarios, isPlain);
   const opening: Promise<Opened>[] = [];

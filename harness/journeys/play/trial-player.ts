@@ -141,20 +141,26 @@ export class TrialPlayer {
   async reviewInFull({ play, review: { sequences } }: Played): Promise<TrialReview> {
     const { plays } = this.route;
     const { plan } = play.trial;
-    const isOpen = (): boolean => isWrong(this.review(play));
-    for (const sequence of sequences) if (this.review(play).level !== "right") await plays.of(sequence, plan);
-    const { nearest } = this.review(play);
-    if (isOpen()) {
+    let review = this.review(play);
+    const reviewAfter = async (learning: Promise<unknown>): Promise<void> => {
+      await learning;
+      review = this.review(play);
+    };
+    for (const sequence of sequences) if (review.level !== "right") await reviewAfter(plays.of(sequence, plan));
+    const { nearest } = review;
+    if (isWrong(review)) {
       const [one, twin] = [await plays.of(nearest, plan), await plays.of(nearest, plan, { skipsIds: true })];
       plays.learnVarying(one.trial.end.changes, twin.trial.end.changes, { members: nearest });
+      review = this.review(play);
     }
-    if (this.review(play).hasOtherValue) await plays.learnFromOtherReplica(nearest, plan);
+    if (review.hasOtherValue) await reviewAfter(plays.learnFromOtherReplica(nearest, plan));
     const hasJobs = plays.target.polls.size > 0;
     for (const sequence of sequences)
-      if (hasJobs && sequence.length > 0 && isOpen()) await plays.of(sequence, plan, { isPatient: true });
+      if (hasJobs && sequence.length > 0 && isWrong(review))
+        await reviewAfter(plays.of(sequence, plan, { isPatient: true }));
     const { agedMs } = play.end;
-    if (agedMs !== undefined && isOpen()) await plays.of(this.review(play).nearest, plan, { agedMs });
-    return this.review(play);
+    if (agedMs !== undefined && isWrong(review)) await reviewAfter(plays.of(review.nearest, plan, { agedMs }));
+    return review;
   }
 
   /**

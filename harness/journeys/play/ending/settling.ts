@@ -14,12 +14,15 @@ export async function settledReview({ play, review }: Ending, leastMs = 0): Prom
   const pollMs = play.end.isSecondPlay ? Math.max(PATIENT_POLL_MS_MAX, comesBackMsOf(play)) : POLL_MS_MAX;
   const from = performance.now();
   await target.drain(quietMs, play.end.isInJob || play.trial.plan.kind === "fault");
+  let last: TrialReview | undefined;
   const isOver = async (): Promise<boolean> => {
     if (!target.isSettled(quietMs)) return false;
     const isSettled = performance.now() - from >= leastMs && target.isSettled(quietMs, pollMs);
     await play.look();
-    return isSettled || review().level === "right";
+    last = review();
+    return isSettled || last.level === "right";
   };
-  if (!(await until(isOver, leastMs + 3 * (quietMs + pollMs), LOOK_EVERY_MS))) await play.look();
+  if ((await until(isOver, leastMs + 3 * (quietMs + pollMs), LOOK_EVERY_MS)) && last) return last;
+  await play.look();
   return review();
 }
