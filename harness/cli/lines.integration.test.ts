@@ -70,10 +70,6 @@ test("a failure with SQLite shows its statements with their lines and results, a
 test.each([
   ["names its line", true, /runs again: .*\(server\.py:10\)/],
   ["has no line with start.lines: false", false, /runs again: (?!.*server\.py)/],
-])(
-  "the question about a repeat %s",
-  async (_, lines, question) => {
-    expect((await run({ command: "python3 server.py", lines }, SQLITE, {})).stdout).toMatch(question);
-  },
-  90_000,
-);
+])("the question about a repeat %s", async (_, lines, question) => {
+  expect((await run({ command: "python3 server.py", lines }, SQLITE, {})).stdout).toMatch(question);
+});

@@ -66,9 +66,7 @@ test("a service that passes its key on to the team's own mock passes", async () 
   expect(code, output).toBe(0);
 });
 
-test("a mock whose balance may hide a second payout leaves only that route undecided", {
-  timeout: 120_000,
-}, async () => {
+test("a mock whose balance may hide a second payout leaves only that route undecided", async () => {
   const { code, output } = await runWith(await teamsBank(2), { BUG: "1" });
   expect(code, output).toBe(3);
   expect(output).toMatch(/a trial of POST \/payouts was not judged: .* its 422 to POST \/v1\/payouts/);

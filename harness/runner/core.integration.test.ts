@@ -13,9 +13,7 @@ function operation(path: string): object {
   return { request: { method: "POST", path, body: { reference: "${operation}" } }, success: [201], outcome: [] };
 }
 
-test("with unknown promises, clients outwait Retry-After, and faults after the effect reach the second operation", {
-  timeout: 180_000,
-}, async () => {
+test("with unknown promises, clients outwait Retry-After, and faults after the effect reach the second operation", async () => {
   const directory = await mkdtemp(join(tmpdir(), "idemproof-core-"));
   onTestFinished(() => rm(directory, { recursive: true }));
   await writeTargetFolder(directory, {

@@ -30,9 +30,7 @@ async function startService(): Promise<string> {
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
-test("a load finds a late second effect of its last plain operation, and so does a check of its history", {
-  timeout: 120_000,
-}, async () => {
+test("a load finds a late second effect of its last plain operation, and so does a check of its history", async () => {
   const request = { method: "POST", path: "/orders", body: { reference: "${operation}" } };
   const file = {
     name: "late",

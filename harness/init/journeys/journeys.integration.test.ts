@@ -22,9 +22,7 @@ process.exit(ok ? 0 : 1);`,
 };
 const INIT = ["init", "--yes", "--skip-database-check"];
 
-test("a test becomes a journey without guessed switches, and a second init changes nothing", {
-  timeout: 120_000,
-}, async () => {
+test("a test becomes a journey without guessed switches, and a second init changes nothing", async () => {
   const directory = await temporaryFiles(PROJECT);
   const path = join(directory, "target.yaml");
   const init = async () => {
@@ -60,9 +58,7 @@ journeys: { smoke: { command: "echo $((6 * 7)) apples; ${end}", timeoutMs: ${mes
   expect(stderr).toMatch(new RegExp(`${message}.*42 apples`, "s"));
 });
 
-test("a test that fails right after a guessed response gets the call and the key to edit", {
-  timeout: 120_000,
-}, async () => {
+test("a test that fails right after a guessed response gets the call and the key to edit", async () => {
   const directory = await temporaryFiles(PROJECT);
   const args = [...INIT, "--env", "DATABASE_URL=", "--record-command"];
   const after = async (end: string) => (await idemproof([...args, `node client.mjs; ${end}`], { directory })).stderr;
@@ -72,7 +68,6 @@ test("a test that fails right after a guessed response gets the call and the key
 
 test("a service that has a driver for SQL and uses only Redis is surveyed step by step", {
   tags: ["linux", "redis"],
-  timeout: 120_000,
 }, async () => {
   const directory = await temporaryFiles({
     "package.json": '{ "dependencies": { "pg": "8" } }',

@@ -8,7 +8,6 @@ import { SANDBOX_TOKEN, type SandboxOptions, startSandbox } from "../../dev/test
 import type { Report } from "../../report/report.ts";
 
 const CAP = 60;
-const TIMEOUT_MS = 120_000;
 
 /** Each run must keep its cap, its bound, and its secret. */
 async function runAt(options: SandboxOptions, ...flags: string[]) {
@@ -30,49 +29,47 @@ async function runAt(options: SandboxOptions, ...flags: string[]) {
   return { ...report, failed, atOnce, truth };
 }
 
-const live = (name: string, work: () => Promise<void>) => test.concurrent(name, work, TIMEOUT_MS);
-
-live("a whole list proves a loss", async () => {
+test.concurrent("a whole list proves a loss", async () => {
   expect((await runAt({ defect: "loses" })).failed).toEqual(["acknowledged-effect-exists"]);
 });
 
-live("a correct sandbox with a lagging list passes within --rate-limit, and the report has its ids", async () => {
+test.concurrent("a correct sandbox with a lagging list passes within --rate-limit, and the report has its ids", async () => {
   const { verdict, spent, truth } = await runAt({ limit: 15, lagMs: 700, paging: "cursor" }, "--rate-limit", "15/s");
   expect([verdict, truth.throttled]).toEqual(["pass", 0]);
   expect(spent?.created?.toSorted()).toEqual(truth.created.toSorted());
 });
 
-live("a service that executes every request fails within the cap, behind a limit that no header names", async () => {
+test.concurrent("a service that executes every request fails within the cap, behind a limit that no header names", async () => {
   const { failed, spent, truth } = await runAt({ defect: "always", limit: 20, bucket: 10 });
   expect(failed).toContain("at-most-one-effect");
   expect(spent?.throttled).toBe(truth.throttled);
 });
 
-live("a 429 for a duplicate in flight is no rate limit, and equal objects of others are no duplicates", async () => {
+test.concurrent("a 429 for a duplicate in flight is no rate limit, and equal objects of others are no duplicates", async () => {
   const { verdict, spent, atOnce } = await runAt({ conflict: 429, hasNoText: true, latencyMs: 60 });
   expect({ verdict, atOnce, ...spent }).toMatchObject({ verdict: "pass", atOnce: "pass", conflictsWith429: true });
 });
 
-live("a hidden race fails without a marker, and a link to another host gets no request", async () => {
+test.concurrent("a hidden race fails without a marker, and a link to another host gets no request", async () => {
   using other = await startSandbox();
   const { atOnce } = await runAt({ defect: "race", hasNoText: true, latencyMs: 60, linksTo: other.url });
   expect([atOnce, other.truth.requests]).toEqual(["fail", 0]);
 });
 
-live("a part of a list proves a duplicate, and no loss", async () => {
+test.concurrent("a part of a list proves a duplicate, and no loss", async () => {
   const part = { paging: "dead-end", oldRows: 0, isOldestFirst: true, latencyMs: 60 } as const;
   const [correct, racing] = await Promise.all([runAt(part), runAt({ ...part, defect: "race" })]);
   expect([correct.verdict, correct.failed, racing.failed]).toEqual(["inconclusive", [], ["at-most-one-effect"]]);
 });
 
-live("an optional key passes with a recommendation, and needs no repeat", async () => {
+test.concurrent("an optional key passes with a recommendation, and needs no repeat", async () => {
   const report = await runAt({}, "--contract", "ietf-07", "--only", "missing-key");
   expect(report.verdict).toBe("pass");
   expect(JSON.stringify(report)).toContain("missing-key-is-rejected.1");
   expect(JSON.stringify(report)).not.toMatch(/(?<!the script )could not run/);
 });
 
-live("a contract that does not fit gets flags as advice, and no repeat", async () => {
+test.concurrent("a contract that does not fit gets flags as advice, and no repeat", async () => {
   const only = ["--only", "other-payload-after-completion,each-field-changed"];
   const text = JSON.stringify(await runAt({}, "--contract", "stripe-v1", ...only));
   expect(text).toContain("that way, use --contract ietf-07");
@@ -80,7 +77,7 @@ live("a contract that does not fit gets flags as advice, and no repeat", async (
   expect(text).not.toMatch(/did not help|a further request could exceed/);
 });
 
-live("a 403 that a fresh request gets only at speed is throttling, and a 503 for a duplicate is not", async () => {
+test.concurrent("a 403 that a fresh request gets only at speed is throttling, and a 503 for a duplicate is not", async () => {
   const limited = await runAt({ limit: 6, bucket: 6, limitStatus: 403, oldRows: 0, latencyMs: 60 });
   expect([limited.failed, limited.spent?.throttlesWith]).toEqual([[], [403]]);
   const { spent, atOnce } = await runAt({ conflict: 503, latencyMs: 60 }, "--only", "duplicates-at-once");
@@ -88,7 +85,7 @@ live("a 403 that a fresh request gets only at speed is throttling, and a 503 for
   expect(atOnce).not.toBe("undecided");
 });
 
-live("neutral accepts a replay with 409, unless the list shows a second object", async () => {
+test.concurrent("neutral accepts a replay with 409, unless the list shows a second object", async () => {
   const respond = (body: object, isReplay: boolean) =>
     isReplay ? { status: 409, body: { error: "created before" } } : { status: 201, body };
   const [correct, broken] = await Promise.all([runAt({ respond }), runAt({ respond, defect: "always" })]);
@@ -96,7 +93,7 @@ live("neutral accepts a replay with 409, unless the list shows a second object",
   expect(broken.failed).toContain("at-most-one-effect");
 });
 
-live("a long replay may have a new trace id under any name, but no new id of its object", async () => {
+test.concurrent("a long replay may have a new trace id under any name, but no new id of its object", async () => {
   const withNew = (name: string) => (body: object, isReplay: boolean) => ({
     status: 201,
     body: { terms: "x".repeat(20_000), ...body, ...((isReplay || name !== "id") && { [name]: randomUUID() }) },

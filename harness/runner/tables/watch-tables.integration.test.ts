@@ -38,9 +38,7 @@ function failuresIn({ invariants }: Report): readonly string[] {
   return invariants.flatMap(({ id, verdict }) => (verdict === "fail" ? id : []));
 }
 
-test("logs, counters, sessions, jobs, and failed orders fail no run, also across a crash of the database", {
-  timeout: 180_000,
-}, async () => {
+test("logs, counters, sessions, jobs, and failed orders fail no run, also across a crash of the database", async () => {
   const only = "retry-after-answer,duplicates-at-once,validation-error,database-crash";
   const { report, directory } = await runAt(["orders"], only);
   expect([report.verdict, failuresIn(report)]).toEqual(["pass", []]);
