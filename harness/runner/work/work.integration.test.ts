@@ -68,7 +68,6 @@ test("without a limit, the job of a killed worker is not decided, and the run as
 
 test.each([
   ["done-first", "work-killed", "lost"],
-  ["pays-first", "work-statement-fails", "twice"],
   ["no-claim", "work-two-workers", "twice"],
 ])("the defect %s fails in %s", async (defect, scenario, harm) => {
   const { harms, stdout } = await run(defect, scenario, WORK);

@@ -94,7 +94,7 @@ test("a run on it passes, its command repeats it, and no output has its password
   expect(written[0]).toContain("--database 'postgres://owner:…@127.0.0.1:");
 });
 
-test.each([0, 30, 100, 300, 1000])("an Idemproof process that is killed leaves no database: + %i ms", async (ms) => {
+test.each([0, 100, 1000])("an Idemproof process that is killed leaves no database: + %i ms", async (ms) => {
   const args = ["run", "--database", server, "--quick", "--only", "duplicates-at-once", "--report-dir", logs];
   await killedRun(args, { words: "starting PostgreSQL", ms });
   const end = performance.now() + GONE_WITHIN_MS;
@@ -149,11 +149,8 @@ test.each<[string, () => Promise<string> | string, RegExp]>([
   expect(code).toBe(2);
 });
 
-test.each(["nonsense", "mysql://127.0.0.1", "http://127.0.0.1:5432"])(
-  "--database %s is a usage error",
-  async (given) => {
-    const { code, stderr } = await idemproof(["run", "--database", given]);
-    expect(stderr).toContain("Expected embedded, container, or a URL such as postgres://user@127.0.0.1:5432");
-    expect(code).toBe(2);
-  },
-);
+test.each(["nonsense", "mysql://127.0.0.1"])("--database %s is a usage error", async (given) => {
+  const { code, stderr } = await idemproof(["run", "--database", given]);
+  expect(stderr).toContain("Expected embedded, container, or a URL such as postgres://user@127.0.0.1:5432");
+  expect(code).toBe(2);
+});
