@@ -8,7 +8,7 @@ import { type FileContext, pathOf, SQLITE_PREFIX, sqliteAccess } from "./sqlite/
 import type { ChangeLogOptions, SqlAccess, Store } from "./store.ts";
 
 export { openFileLog } from "./files/open-log.ts";
-export { keepsBooksOfQueue, namesQueue } from "./redis/queue-keys.ts";
+export { keepsBooksOfQueue, namesQueue, polledListOf } from "./redis/queue-keys.ts";
 export { sqliteLogs } from "./sqlite/file-logs.ts";
 export { sqliteControls, sqliteControlsBelow } from "./sqlite/refused-writes.ts";
 

@@ -3,6 +3,7 @@
  * job or for the workers' timers. Each of them would otherwise cause a question to the user.
  */
 import type { JobState } from "../../model/run/store-state.ts";
+import type { Statement } from "../../store-proxy/statement.ts";
 
 /** In a `job` key, each new row is a new job. */
 type QueueKey = "job" | "bookkeeping";
@@ -99,6 +100,17 @@ export function namesQueue(keys: readonly string[]): boolean {
 export function keepsBooksOfQueue(keys: readonly string[]): boolean {
   const known = new QueueKeys();
   return keys.length > 0 && keys.every((key) => known.kindOf(key, "hash") === "bookkeeping");
+}
+
+/**
+ * The list of waiting jobs that a command may change, if workers poll that list. `isPoll`: the command takes a job.
+ * Of the known queues, only Asynq polls. The others use blocking reads.
+ */
+export function polledListOf({ namesKeys, writes }: Statement): { list: string; isPoll: boolean } | undefined {
+  const list = namesKeys ? writes.find((key) => /^asynq:.*:pending$/.test(key)) : undefined;
+  if (list === undefined) return undefined;
+  const has = (name: string): boolean => writes.includes(list.replace(/pending$/, name));
+  return { list, isPoll: writes.length === 4 && has("paused") && has("active") };
 }
 
 function queueShownBy(key: string, fields: readonly string[], has: (key: string) => boolean): string | undefined {

@@ -4,6 +4,7 @@
  */
 
 import type { Statement } from "../../../store-proxy/statement.ts";
+import { polledListOf } from "../../../stores/list.ts";
 import { Heartbeats } from "./heartbeats.ts";
 
 /** A statement that repeats faster than this is a loop inside a job, and not polling. */
@@ -15,6 +16,8 @@ const LATE = { times: 2, ms: 300 };
 /** A poll that stays away this long after a restart is gone. Its text probably contained the id of the old process. */
 const GONE = { times: 5, ms: 3_000 };
 const GAPS_KEPT = 12;
+/** This many gaps show the interval of a worker that sleeps for a random time. */
+const GAPS_OF_WORKER = 5;
 /** Stands for a write whose tables are not known. */
 export const ANY_TABLE = "*";
 /** The placeholder for any write to Redis, which a poll of a SQL table cannot see. */
@@ -44,6 +47,8 @@ interface Poll {
   readonly tables: readonly string[];
   readonly namesKeys: boolean;
   readonly isOfQueue: boolean;
+  /** Whether long-polls.ts may hold this poll. */
+  readonly isLong: boolean;
   /** Whether the statement was only seen to maintain a queue, which does not show that the service polls for work. */
   isChore: boolean;
   /** The results that the poll returns when there is no work. */
@@ -65,6 +70,8 @@ export class Polls {
   /** The tables of each statement that ran outside a request and matched no rows, as an idle cleanup task does. */
   readonly #fruitless = new Map<string, readonly string[]>();
   #epoch = 0;
+  /** The interval of the long polls, from before the gate first held one. */
+  #workerPace: Pick<Poll, "gapsMs" | "periodMs"> | undefined;
   #startedAt = -Infinity;
   /** When a checkpoint last showed that no queue has a job. */
   #emptyAt = -Infinity;
@@ -88,6 +95,14 @@ export class Polls {
 
   has(name: string): boolean {
     return this.#polls.has(name);
+  }
+
+  /** Whether the gate may hold this poll. The gaps of held polls do not show their interval, so that is learned first. */
+  mayHold(name: string): boolean {
+    const poll = this.#polls.get(name);
+    if (!poll?.isLong) return false;
+    if (poll.gapsMs.length >= GAPS_OF_WORKER) this.#workerPace ??= { gapsMs: poll.gapsMs, periodMs: poll.periodMs };
+    return this.#workerPace !== undefined;
   }
 
   reads(table: string): boolean {
@@ -144,6 +159,7 @@ export class Polls {
         tables: /^(publish|ping)\b/.test(statement.text) ? [] : tablesOf(statement),
         namesKeys: statement.namesKeys === true,
         isOfQueue,
+        isLong: polledListOf(statement)?.isPoll === true,
         isChore,
         idleResults: new Set(),
         periodMs: Infinity,
@@ -156,6 +172,11 @@ export class Polls {
     else if (!poll.idleResults.has(result)) this.#fruitful.add(poll);
     if (recurs || this.#fruitful.has(poll)) poll.isChore = false;
     poll.sentAt = Math.max(poll.sentAt, at);
+    if (poll.isLong && this.#workerPace) {
+      // A queue that had jobs has shown few gaps of its own.
+      if (poll.gapsMs.length < GAPS_OF_WORKER) Object.assign(poll, this.#workerPace);
+      return;
+    }
     if (gapMs < PERIOD_MS_MIN || !poll.idleResults.has(result)) return;
     poll.gapsMs = [...poll.gapsMs, gapMs].slice(-GAPS_KEPT);
     // Take a quantile of the gaps, because one delayed poll makes one gap too long and the next too short.
@@ -172,10 +193,11 @@ export class Polls {
   }
 
   /** Whether some poll with an interval up to `periodMsMax` has yet to run after the latest writes. */
-  isAnyDue(periodMsMax: number): boolean {
+  isAnyDue(periodMsMax: number, mayJobsWait = true): boolean {
     const { areQueuesEmpty } = this;
     return [...this.#polls.values()].some((poll) => {
       if (poll.periodMs > periodMsMax || (poll.isOfQueue && areQueuesEmpty)) return false;
+      if (poll.isLong && this.#workerPace && !mayJobsWait) return false;
       const writtenAt = this.#lastWriteFor(poll);
       const isExpected = performance.now() < writtenAt + LATE.times * poll.periodMs + LATE.ms;
       const isGone =

@@ -15,6 +15,7 @@ import { namesQueue } from "../../../stores/list.ts";
 import type { ObservedStep } from "../../plans/route-plans.ts";
 import { noteStatement, pollNameOf } from "../background/housekeeping.ts";
 import { JobPace, type Process } from "../background/job-pace.ts";
+import { LongPolls } from "../background/long-polls.ts";
 import { FOUND_JOB, kindOf, type TimedStep } from "../background/pauses.ts";
 import { ANY_KEY, type Polls, tablesOf } from "../background/polls.ts";
 import { Sweeps } from "../background/sweeps.ts";
@@ -42,6 +43,7 @@ export class Gate implements Disposable {
   /** How many blocking reads, such as BRPOP, workers have begun in order to wait for a job. */
   waitsForJobs = 0;
   readonly readTables = new Set<string>();
+  readonly longPolls = new LongPolls();
   readonly sweeps = new Sweeps();
   /** A simulated outage: while set, every call to this route of a dependency fails and is counted. */
   outage: { readonly place: string; failed: number } | undefined;
@@ -140,6 +142,7 @@ export class Gate implements Disposable {
 
   [Symbol.dispose](): void {
     this.#stop();
+    this.longPolls.release();
   }
 
   async #beforeStatement(passing: Passing, process: Process): Promise<Action> {
@@ -155,6 +158,7 @@ export class Gate implements Disposable {
     const pollName = pollNameOf(passing);
     const isPoll = this.#polls.has(pollName) || this.#polls.heartbeats.isDue(pollName, process);
     const mayWait = !this.open.locking.has(session) && statement.kind !== "commit" && statement.kind !== "rollback";
+    if (this.#polls.mayHold(pollName)) await this.longPolls.hold();
     // Let processes poll one at a time.
     // If two took the same job by chance, a duplicate would become part of the baseline.
     const turnEnd = performance.now() + TURN_MS;
@@ -188,6 +192,7 @@ export class Gate implements Disposable {
     const flight = this.open.flights.get(session);
     if (flight === undefined) return "go";
     const name = pollNameOf(passing);
+    this.longPolls.note(statement, result.result);
     const written = placeWrittenBy(passing, result);
     if (this.#requests > 0 || this.open.held.size > 0) this.#polls.disturb();
     const isHousekeeping = noteStatement(this.#polls, name, statement, {
@@ -287,11 +292,8 @@ export class Gate implements Disposable {
     if (isCommand && statement) this.#breakpoints.uncount(statement);
   }
 
-  async #pass(
-    source: HeldSession | SeenCall,
-    { statement, outline, process }: Flight,
-    isAfter: boolean,
-  ): Promise<Action> {
+  async #pass(source: HeldSession | SeenCall, flight: Flight, isAfter: boolean): Promise<Action> {
+    const { statement, outline, process } = flight;
     const breakpoint = this.#breakpoints.hitBy({ statement, outline }, isAfter);
     let action: Action = "go";
     if (breakpoint) {
@@ -300,6 +302,8 @@ export class Gate implements Disposable {
         ? this.job.heldDuring(() => breakpoint.onHit(process))
         : breakpoint.onHit(process));
       this.open.held.delete(source);
+      // Our own pause must not count as the interval of a poll, if the service sends the same statement next.
+      flight.at = performance.now();
       this.#polls.disturb();
       this.touch();
     }

@@ -11,7 +11,8 @@ export const STUCK_MS = 2_000;
 /** A statement or call that awaits its result. */
 export interface Flight {
   readonly process: Process;
-  readonly at: number;
+  /** When it was sent, or when a breakpoint let it go on. */
+  at: number;
   /** Undefined for background polling, which is not numbered. */
   readonly statement: Numbered | undefined;
   readonly outline: Numbered | undefined;

@@ -47,7 +47,10 @@ export interface RestoreOptions {
 
 export class RestorableTarget implements AsyncDisposable {
   readonly polls = new Polls();
-  readonly jobs = new QueueJobs(() => this.checkpoint());
+  readonly jobs = new QueueJobs(() => {
+    this.gate.longPolls.startJobs();
+    return this.checkpoint();
+  });
   readonly expiries = new Expiries();
   readonly startWrites = new StartWrites();
   readonly strays = new StrayWrites();
@@ -190,6 +193,7 @@ export class RestorableTarget implements AsyncDisposable {
       this.polls.forgetWrites();
       this.startWrites.forgetPlay();
       this.gate.reset();
+      this.gate.longPolls.reset(jobsIn(checkpoint) === "due");
       return this.checkpoint();
     };
     await this.untilUp();
@@ -258,7 +262,10 @@ export class RestorableTarget implements AsyncDisposable {
 
   isSettled(quietMs: number, pollMsMax = 0): boolean {
     this.#stage.signal.throwIfAborted();
-    return this.gate.isQuiet(quietMs) && !this.polls.isAnyDue(pollMsMax);
+    if (!this.gate.isQuiet(quietMs)) return false;
+    if (pollMsMax === 0) return true;
+    this.gate.longPolls.startJobs();
+    return !this.polls.isAnyDue(pollMsMax, this.gate.longPolls.mayHaveJobs);
   }
 
   async untilUp(): Promise<void> {
