@@ -7,6 +7,11 @@ import { namedStore } from "./named-store.ts";
 export interface DatabaseList extends AsyncDisposable {
   /** The names of the databases, except the URL's own database and the system databases. */
   names(): Promise<readonly string[]>;
+  /**
+   * As of the last call of `names`: a value that changes with each session of another client in this database.
+   * Undefined while such a session is open, or if the server cannot tell.
+   */
+  visitsOf?(name: string): string | undefined;
   /** Opens a database, or returns the reason why it cannot be restored. */
   open(name: string): Promise<RestorableStore | string>;
 }
@@ -58,10 +63,33 @@ export class FurtherDatabases implements RestorableStore {
             .open(name)
             .then(readOnce)
             .catch((error: unknown) => `Idemproof cannot read it (${messageOf(error)})`);
-    if (typeof opened !== "string") return namedStore(`database ${name}`, opened, this.#owners, name);
+    const visits = () => this.#list.visitsOf?.(name);
+    if (typeof opened !== "string")
+      return namedStore(`database ${name}`, unlessUnused(opened, visits), this.#owners, name);
     this.unrestored.push(`the database ${name} is not restored, because ${opened}`);
     return null;
   }
+}
+
+/** Skips a database that has no table, and has had no other session since its last reading, as is usual for `postgres`. */
+function unlessUnused(store: RestorableStore, visitsNow: () => string | undefined): RestorableStore {
+  let empty: { readonly state: StoreState; readonly visits: string } | undefined;
+  const isEmpty = ({ tables, counters }: StoreState): boolean => tables.size + counters.size === 0;
+  const known = () => (empty?.visits === visitsNow() ? empty?.state : undefined);
+  return {
+    read: async () => {
+      const visits = visitsNow();
+      const state = known() ?? (await store.read());
+      empty = visits !== undefined && isEmpty(state) ? { state, visits } : undefined;
+      return state;
+    },
+    write: async (state) => {
+      if (known() && isEmpty(state)) return;
+      empty = undefined;
+      await store.write(state);
+    },
+    [Symbol.asyncDispose]: () => store[Symbol.asyncDispose](),
+  };
 }
 
 /** Reads once to check access, because the main database's user may have no rights in another database. */

@@ -3,8 +3,11 @@ import { countTrips } from "../../dev/benchmarks/trip-counter.ts";
 import { opened } from "../../dev/testing/restorable-contract.ts";
 import { Reaper } from "../../environment/process/reaper.ts";
 import type { RestorableStore } from "../../model/run/store-state.ts";
+import { FurtherDatabases } from "../further-databases.ts";
+import { openDatabaseList } from "./database-list.ts";
 import { startPostgres } from "./postgres.ts";
 import { openRestorable } from "./restorable.ts";
+import { withDatabase } from "./server-session.ts";
 import { PostgresSession } from "./session.ts";
 
 /** Some names are also variables and keywords of the function. */
@@ -58,6 +61,27 @@ test("a reading takes one round trip, and a restore takes one to read and one to
   expect((await countTrips(() => store.read())).queries).toBe(1);
   expect(await store.read()).toEqual(first);
 });
+
+test.each(["open", "closed"])(
+  "an empty further database is skipped until a session writes there and is %s",
+  async (end) => {
+    await using further = new FurtherDatabases(await openDatabaseList(url, signal), new Map());
+    const first = await further.read();
+    await expect.poll(async () => (await countTrips(() => further.read())).queries, { timeout: 30_000 }).toBe(1);
+    expect((await countTrips(() => further.write(first))).queries).toBe(1);
+    const visit = () => PostgresSession.open(withDatabase(url, "postgres"));
+    await using visitor = await visit();
+    await visitor.query("create table fees as select 1 as n");
+    if (end === "closed") await visitor.end();
+    const sessions = async () =>
+      (await service.query("select from pg_stat_activity where datname = 'postgres'")).rowCount;
+    await expect.poll(sessions, { timeout: 30_000 }).toBe(end === "closed" ? 1 : 2);
+    const { tables } = await further.read();
+    await using cleaner = await visit();
+    await cleaner.query("drop table fees");
+    expect(tables.get("fees")?.rows.size).toBe(1);
+  },
+);
 
 test("each kind of change gives the state that a full reading gives", async () => {
   await using store = await warmStore();
