@@ -27,8 +27,12 @@ function later(add: (key: string) => Promise<unknown>) {
   return async ({ key }: Call) => void setTimeout(() => add(key).catch(console.error), 40);
 }
 
+const bookReply = (reply: unknown) => book(String(reply).split("\r\n")[1]);
+const worker = await RedisConnection.open(REDIS_URL);
+const keys = ["pending", "paused", "active", "lease"].map((name) => `asynq:{loads}:${name}`);
+void every(250, async () => bookReply(await worker.ask("EVAL", "return redis.call('rpop', KEYS[1])", "4", ...keys)));
+void every(100, async () => bookReply(await redis.ask("RPOP", LISTS.list)));
 for (const list of Object.values(LISTS)) {
-  void every(100, async () => book(String(await redis.ask("RPOP", list)).split("\r\n")[1]));
   for (const ms of [700, 3_100])
     void every(ms, () => redis.ask("EVAL", SWEEP, "1", `${list}:${ms > 1_000 ? "old" : "late"}`));
 }

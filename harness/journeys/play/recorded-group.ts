@@ -72,6 +72,7 @@ export function trialsApart({ trials }: RouteGroup): readonly RouteTrial[] {
 }
 
 function polledPlacesOf(plays: CleanPlays): readonly string[] {
-  const places = new Set(plays.trials.flatMap(({ end }) => end.changes.map(({ place }) => place)));
+  const places = new Set<string>();
+  for (const { end } of plays.trials) for (const { place } of end.changes) places.add(place);
   return [...places].filter((place) => plays.target.polls.reads(baseNameOf(place)));
 }

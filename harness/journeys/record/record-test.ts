@@ -215,17 +215,22 @@ export function withCheckpoints(
     const responded = await target.checkpoint();
     const way = wayNow();
     const reads = gate.observed.flatMap(({ at, tables }) => (at.kind === "read" ? tables : []));
-    const route = `${request.method} ${withoutIds(request.path)} ${way}`;
+    const route = `${pauseMs} ${request.method} ${withoutIds(request.path)} ${way}`;
     // To save time, do not pause after a GET that wrote nothing. Later replays still find any background work of it.
     const mayWork = pauseMs > 0 && (request.method !== "GET" || changedRows(before, responded).length > 0);
     if (mayWork) {
-      const quietMs = prompt.has(route) ? QUIET_MS : pauseMs;
+      const quietMs = prompt.has(route) || target.promptRoutes.get(route) ? QUIET_MS : pauseMs;
       if (target.jobs.isKnown) await target.drain(quietMs);
       await target.settle(quietMs, POLL_MS_MAX);
       gate.job.noteEnd();
     }
     const settled = mayWork ? await target.checkpoint() : responded;
-    if (changedRows(responded, settled).length === 0) prompt.add(route);
+    const isPrompt = changedRows(responded, settled).length === 0;
+    if (isPrompt) prompt.add(route);
+    // A quick job may have ended before the response, and be slower in the next recording.
+    const isAlwaysPrompt =
+      isPrompt && gate.observed.every(({ at }) => !at.isLate) && target.promptRoutes.get(route) !== false;
+    if (mayWork) target.promptRoutes.set(route, isAlwaysPrompt);
     const ofJobs = gate.observed.flatMap(({ at }) => (at.isLate && at.kind !== "read" ? (at.place ?? []) : []));
     const dependencies = [...new Set(calls.slice(earlierCalls).map(({ dependency }) => dependency))];
     exchanges.push({

@@ -35,6 +35,8 @@ export const POLL_MS_MAX = 3_000;
 const OBSERVE_MS = { least: 1_200, most: 2_400 };
 /** The timeout for a service that never becomes idle. */
 const SETTLE_MS = 5_000;
+/** A wait notices an interrupt within this time. */
+const SLEEP_MS_MAX = 100;
 
 export interface RestoreOptions {
   /** Also restart the processes, for a service that keeps state in memory. */
@@ -58,6 +60,8 @@ export class RestorableTarget implements AsyncDisposable {
   readonly restarts: Restarts;
   /** The nondeterministic tables and columns. All parallel copies of the service share this object. */
   noise: Noise;
+  /** Whether all recorded requests of a route and code path had ended with their responses. The copies share this too. */
+  promptRoutes = new Map<string, boolean>();
   /** Set when some route is not reproducible even after a restart and a new recording. Differing tables are then ignored. */
   isLastResort = false;
   /** Set when a control run has failed even after a restart. No more restarts are tried for control runs on this recording. */
@@ -246,7 +250,8 @@ export class RestorableTarget implements AsyncDisposable {
   /** Waits until the service is idle for `quietMs`, and each poll with an interval up to `pollMsMax` has run. */
   async settle(quietMs: number, pollMsMax = 0): Promise<void> {
     await this.untilUp();
-    await until(() => this.isSettled(quietMs, pollMsMax), SETTLE_MS + 3 * (quietMs + pollMsMax));
+    const untilQuietMs = (): number => Math.min(Math.max(0, Math.ceil(quietMs - this.gate.silentMs)), SLEEP_MS_MAX);
+    await until(() => this.isSettled(quietMs, pollMsMax), SETTLE_MS + 3 * (quietMs + pollMsMax), untilQuietMs);
   }
 
   /**

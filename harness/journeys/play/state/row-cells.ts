@@ -8,13 +8,18 @@ export const RANDOM_ID = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|(?=\d*[a-f])[
 
 /** Gives each value of a JSON column its own cell, even if the JSON is nested in a string. */
 export function cellsOf(row: Row): Row {
+  if (!Object.values(row).some(mayBeJson)) return row;
   const cells: (readonly [string, string | null])[] = [];
   for (const [column, value] of Object.entries(row)) {
-    const inner = value !== null && /^[[{]/.test(value) ? cellsInJson(value) : null;
+    const inner = value !== null && mayBeJson(value) ? cellsInJson(value) : null;
     if (inner === null) cells.push([column, value]);
     else for (const [pointer, text] of inner) cells.push([column + pointer, text]);
   }
   return Object.fromEntries(cells);
+}
+
+function mayBeJson(value: string | null): boolean {
+  return value !== null && /^[[{]/.test(value);
 }
 
 /** The values by their pointers. Null: the text stays one cell. */

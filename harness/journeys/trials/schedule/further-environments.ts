@@ -127,6 +127,7 @@ export class FurtherEnvironments {
     const take = await journey.follow(first);
     const routes: JourneyRoute[] = [];
     first.agenda.costs.environments += 1;
+    first.tools.stage.trialWatch?.tell(`${first.agenda.costs.environments} environments share the trials`);
     onReady();
     const records = () =>
       routes.flatMap((one) =>
@@ -140,12 +141,23 @@ export class FurtherEnvironments {
     const [early = [], all = []] = [BEFORE_KILLS, PHASES].map((some) =>
       some.filter((one) => !one.needsFirstEnvironment),
     );
+    // Errors end with a wait for late writes, so take further routes first, and wait once for all of them.
+    const beforeErrors = early.slice(
+      0,
+      early.findIndex((one) => one.awaitsLateWrites),
+    );
+    const workUntilNewRoute = async (): Promise<JourneyRoute | undefined> => {
+      for (const onlyTelling of [true, false])
+        for (const phases of [beforeErrors, early]) {
+          await runner.run(phases, { onlyTelling, leavesBusy: true });
+          const next = this.#routeToTake(tried, phases, onlyTelling);
+          if (next !== undefined) return next;
+        }
+      return undefined;
+    };
     for (let isOver = false; !isOver; ) {
       tools.stage.signal.throwIfAborted();
-      await runner.run(early, { onlyTelling: true, leavesBusy: true });
-      let next = this.#routeToTake(tried, early, true);
-      if (next === undefined) await runner.run(early, { leavesBusy: true });
-      next ??= this.#routeToTake(tried, early, false);
+      const next = await workUntilNewRoute();
       const route = next && (await take(next));
       if (route) routes.push(route);
       if (next === undefined) await sleep(LOOK_EVERY_MS);

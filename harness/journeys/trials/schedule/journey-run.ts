@@ -160,6 +160,7 @@ export class JourneyRun {
   async follow(first: JourneyRun): Promise<(theirs: JourneyRoute) => Promise<JourneyRoute | undefined>> {
     const { signal } = this.tools.stage;
     this.#pauses = first.#pauses;
+    this.target.promptRoutes = first.target.promptRoutes;
     const all = await this.#recordRequests();
     await until(() => first.#survey !== undefined || signal.aborted, Infinity, LOOK_EVERY_MS);
     // Share the list of noisy tables only after recording.
