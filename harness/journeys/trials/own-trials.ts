@@ -5,6 +5,7 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { grouped } from "../../core/grouped.ts";
+import type { StateDifference } from "../../model/run/state-changes.ts";
 import { isNumeric } from "../../model/run/state-changes.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import { baseNameOf, isPattern } from "../../model/run/writes.ts";
@@ -28,6 +29,7 @@ import { ANY_TABLE } from "../play/background/polls.ts";
 import { type CleanPlay, callCountOf, type Start } from "../play/clean/clean-plays.ts";
 import { isInJob } from "../play/findings.ts";
 import type { RouteRun } from "../play/route-run.ts";
+import { POLL_MS_MAX } from "../play/service/restorable-target.ts";
 import { isObserved, LEFT_BY_QUICK, UNOBSERVED } from "./common-gaps.ts";
 import { tryThirdCopy } from "./third-copy.ts";
 
@@ -49,7 +51,7 @@ export async function learnRepeat(run: RouteRun): Promise<void> {
   await plays.of([]);
   const [once, twice] = [await plays.of([name]), await plays.of([name, name])];
   plays.results.learnFromRepeat(twice.play.outcomes, run.judge.sideTablesOf(run.record()));
-  const effect = effectOf(run, twice);
+  const effect = effectOf(run, await withLateStates(run, once, twice));
   run.facts.repeat = { effect, status: twice.trial.end.responses[1]?.status ?? 0 };
   const again = plays.differences(twice.trial.end.changes, once.trial.end.changes);
   const isReplayed = callCountOf(twice) > callCountOf(once) && !again.some(({ change }) => change.kind === "call");
@@ -58,6 +60,14 @@ export async function learnRepeat(run: RouteRun): Promise<void> {
   const booksReplayAgain = effect === "runs-again" && isReplayed && hasAmount;
   if (booksReplayAgain && !plays.main.onceBy && !run.facts.answer)
     plays.requests.set(name, { ...plays.main, onceBy: "provider" });
+}
+
+/** A job may set its last state after a pause. A baseline that ended before that looks like another result of the repeat. */
+async function withLateStates({ plays, name }: RouteRun, once: CleanPlay, twice: CleanPlay): Promise<CleanPlay> {
+  const differences = plays.differences(twice.trial.end.changes, once.trial.end.changes);
+  const isWord = (one: StateDifference): boolean => one.side === "other" && !/\d/.test(`${one.actual}${one.expected}`);
+  const mayLag = differences.length > 0 && differences.every(isWord) && once.points.some(({ at }) => at.isLate);
+  return mayLag ? plays.of([name, name], {}, { isPatient: true, waitsMs: POLL_MS_MAX }) : twice;
 }
 
 export async function tryRepeat(run: RouteRun): Promise<void> {

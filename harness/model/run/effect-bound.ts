@@ -16,6 +16,7 @@ export const BOUND_KINDS = {
   secondUse: { name: "a second use of its object", strict: "once", lenient: "allowed" },
   equalEffects: { name: "one request alone", strict: "once", lenient: "allowed" },
   afterUndo: { name: "a new request after an undo", strict: "runs", lenient: "ignored" },
+  whileQueued: { name: "a new request before its job has ended", strict: "runs", lenient: "ignored" },
   otherSender: { name: "the event id of another sender", strict: "runs", lenient: "ignored" },
   lostWebhook: { name: "a webhook that never arrives", strict: "recovers", lenient: "waits" },
 } as const;

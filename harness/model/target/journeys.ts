@@ -127,6 +127,12 @@ export const journey = z.strictObject({
     .describe(
       "For each route: what may happen to a new request after another request has undone the first one. `runs`: it must take effect or be refused. `ignored`: it may get a success without an effect",
     ),
+  whileQueued: z
+    .record(z.string(), z.enum(["runs", "ignored"]))
+    .optional()
+    .describe(
+      "For each route: what may happen to a new request that arrives before the job of an earlier one has ended. `runs`: it must have its own effect, or be refused. `ignored`: the two may be merged",
+    ),
   otherSender: z
     .record(z.string(), z.enum(["runs", "ignored"]))
     .optional()

@@ -177,3 +177,17 @@ test("a sharded counter is compared by its sum", () => {
     verdictOf([ok()], { once: [shard("1")], changes: ids.map(shard), facts: { varying: { revenue: "row" } } });
   expect([adding("7"), adding("7", "8"), adding()]).toEqual(["right", "failure", "failure"]);
 });
+
+test("a final retry does not report the failure of the plain repeat again", () => {
+  const other = ok({ ids: { "/id": "b" } });
+  const responses = inTurn([ok(), other]);
+  const twice = played("A201 A201", WORK, { kind: "clean" }, { responses });
+  const identity = { family: "repeat", name: "a repeat" } as const;
+  const failed = played("A201 A201", WORK, { kind: "repeat" }, { responses, identity, isSecondPlay: true });
+  const later = played("A201", WORK, {}, { responses: inTurn([ok()]), repeat: { ...other, follows: 1 } });
+  const kindOf = (trial: typeof later, trials: (typeof later)[]) =>
+    assess(group({ A201: WORK }, { ...KEYED, results: [{ field: "/id" }] }, trials), trial)?.response?.kind;
+  expect(kindOf(later, [twice])).toBe("several-results");
+  expect(kindOf(later, [twice, failed])).toBeUndefined();
+  expect(kindOf(failed, [twice, failed])).toBe("several-results");
+});

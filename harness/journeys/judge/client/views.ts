@@ -1,5 +1,7 @@
 /** Splits a trial into its operations, and collects for each what its client heard and what really happened. */
+
 import type { ReadResponse, ResultField } from "../../../model/run/route-facts.ts";
+import type { RouteGroup } from "../../../model/run/route-group.ts";
 import { byNearness } from "../../../model/run/trace-ids.ts";
 import type { Finding } from "../finding.ts";
 import { cleanOf } from "../right-ends.ts";
@@ -41,7 +43,10 @@ function viewOf(
   const [first, repeat] = twice?.end.responses ?? [];
   if (first?.reading !== "success") return undefined;
   const earlier = own(end.earlier);
-  const later = own([...end.responses, ...(end.repeat ? [end.repeat] : []), ...(end.otherRepeats ?? [])]);
+  // If the plain repeat has run again or given another result, each final retry only shows that same defect.
+  const isKnown = isOwnRoute && end.identity?.family !== "repeat" && hasFailedRepeat(group, first, repeat);
+  const finalRetries = isKnown ? [] : [...(end.repeat ? [end.repeat] : []), ...(end.otherRepeats ?? [])];
+  const later = own([...end.responses, ...finalRetries]);
   const attempts = [
     ...earlier.map((one) => ({ ...one, after: [] })),
     ...later.map((one) => ({ ...one, after: [...earlier, ...own(end.responses.slice(0, one.follows))] })),
@@ -63,6 +68,19 @@ function viewOf(
     isDone: !isRefused && (wasDone || (cleanResponse !== undefined && cleanResponse.status < 400)),
     stays: isAlone && trial.fault && member === name ? workAfterRefusal(group, trial) : undefined,
   };
+}
+
+function hasFailedRepeat(
+  { facts, trials }: RouteGroup,
+  first: ReadResponse,
+  repeat: ReadResponse | undefined,
+): boolean {
+  const confirmed = trials.filter(({ end }) => end.isSecondPlay && end.identity?.family === "repeat");
+  if (facts.repeat?.effect === "runs-again") return confirmed.length > 0;
+  const field = facts.results?.[0]?.field ?? "";
+  const differs = (one?: ReadResponse, other?: ReadResponse): boolean =>
+    new Set([one?.ids?.[field], other?.ids?.[field]].filter(Boolean)).size > 1;
+  return differs(first, repeat) && confirmed.some(({ end }) => differs(end.responses[0], end.responses[1]));
 }
 
 /** For another route, the ids that its clean repeat keeps. Its own trials judge the rest. */

@@ -11,10 +11,12 @@ export async function takeBoundSteps(play: Play, usual: readonly ObservedStep[])
   // A job may ask a mock about an open payment for ever, so the service would never settle.
   const hasLookedUp = (): boolean =>
     play.end.agedMs !== undefined && lookupsIn(target.gate.observed) > lookupsIn(usual);
-  for (const step of play.trial.plan.steps) {
+  const { steps, bound } = play.trial.plan;
+  for (const step of steps) {
     if (step.do !== "deliver") throw new Error("a trial with a bound only delivers requests");
     if (step.agedMs === undefined) await play.send(step.members, 0);
     else await play.ageTo(step.agedMs);
+    if (bound?.kind === "whileQueued" && step !== steps.at(-1)) continue;
     await until(() => hasLookedUp() || target.isSettled(quietMs, POLL_MS_MAX), 3 * (quietMs + POLL_MS_MAX));
     if (!hasLookedUp()) await target.drain(quietMs);
   }

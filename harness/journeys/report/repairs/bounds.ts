@@ -20,6 +20,11 @@ const REPAIRS = {
     title: "give each change of the object a key of its own",
     text: "A key from only the object and the action is the same after an undo. Add the id of the request or event, or a version that each change raises.",
   },
+  whileQueued: {
+    id: "key-job-by-operation",
+    title: "know a job by its operation, and not by its object",
+    text: "The queue takes the new job for the one that is still open. Put the id of the request into the id of the job, or refuse the request with 409.",
+  },
   otherSender: {
     id: "scope-event-by-sender",
     title: "store the id of an event with its sender",

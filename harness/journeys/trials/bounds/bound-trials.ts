@@ -14,7 +14,7 @@ import type { JourneyRoute, Phase } from "../journey-route.ts";
 import type { BoundPlan } from "./bound-plan.ts";
 import { answerOf, isStrict } from "./bound-plan.ts";
 import { equalEffectPlans } from "./equal-effects.ts";
-import { afterUndoPlans, otherSenderPlans } from "./false-duplicates.ts";
+import { afterUndoPlans, otherSenderPlans, whileQueuedPlans } from "./false-duplicates.ts";
 import { lostWebhookPlans } from "./lost-webhook.ts";
 import { secondUsePlans } from "./second-use.ts";
 
@@ -22,12 +22,14 @@ const PLANNERS: Readonly<Record<BoundKind, (route: JourneyRoute) => Promise<read
   equalEffects: equalEffectPlans,
   secondUse: secondUsePlans,
   afterUndo: afterUndoPlans,
+  whileQueued: whileQueuedPlans,
   otherSender: otherSenderPlans,
   lostWebhook: lostWebhookPlans,
 };
 
 export const tryBounds: Phase = async (route) => {
-  for (const kind of ["equalEffects", "secondUse", "afterUndo", "otherSender"] as const) await tryKind(route, kind);
+  for (const kind of ["equalEffects", "secondUse", "afterUndo", "whileQueued", "otherSender"] as const)
+    await tryKind(route, kind);
 };
 
 export const tryLostWebhook: Phase = async (route, { isQuick }) => {

@@ -43,6 +43,7 @@ test("defects without a race or a fault ask, fail after the answers, and pass on
     "secondUse.POST /invoices/:id/collect: once",
     "secondUse.POST /invoices/:id/pay: once",
     "secondUse.POST /webhooks/deposits: once",
+    "whileQueued.POST /members/:id/letters: runs",
   ]);
 
   await appendFile(join(directory, "target.yaml"), answers.join("\n"));
@@ -53,6 +54,7 @@ test("defects without a race or a fault ask, fail after the answers, and pass on
     "twice, by 6000",
     "another sender",
     "/seats",
+    "/letters",
     "is `paid`",
     "the same data/payment",
   ])

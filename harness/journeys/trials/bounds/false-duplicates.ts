@@ -3,18 +3,22 @@
 import type { EffectPattern } from "../../../model/run/effect-bound.ts";
 import { EFFECT } from "../../../model/run/effect-bound.ts";
 import { routeAt } from "../../../model/run/outbound.ts";
+import { baseNameOf } from "../../../model/run/writes.ts";
 import { snakeCased } from "../../../model/target/secret-names.ts";
+import { inTurn, worded } from "../../../plan/trials/trial-steps.ts";
+import type { CleanPlay } from "../../play/clean/clean-plays.ts";
+import type { FixedRequest } from "../../play/play.ts";
 import { RANDOM_ID } from "../../play/state/row-cells.ts";
 import { partsOf } from "../../record/identity/request-parts.ts";
 import { isSealed } from "../../record/identity/signers.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 import type { JourneyRoute } from "../journey-route.ts";
-import { laterThan } from "../journey-route.ts";
+import { join, laterThan } from "../journey-route.ts";
 import { sharesRow } from "../pair-trials.ts";
 import { UNUSED_KEY } from "../requests/rivals.ts";
 import { withKey, withNewKey } from "../requests/variants.ts";
 import type { BoundPlan } from "./bound-plan.ts";
-import { boundPlan, isStrict } from "./bound-plan.ts";
+import { boundPlan, isStrict, startAfter } from "./bound-plan.ts";
 import { isSameCell, stateInWords, transitionsIn } from "./transitions.ts";
 
 /** An event with such a field may rightly be dropped as outdated. */
@@ -60,6 +64,47 @@ export async function afterUndoPlans(route: JourneyRoute): Promise<readonly Boun
   // A service may rightly charge a period only once, so only a call without an amount fails at once.
   const hasAmount = calls.some(({ cells = {} }) => Object.keys(cells).length > 0);
   return calls.length === 0 ? [ofState] : [ofState, { ...ofCalls, byDefault: hasAmount ? "question" : "failure" }];
+}
+
+/** Sends a second operation before the job of the first has ended. It must do what it does after that job. */
+export async function whileQueuedPlans(route: JourneyRoute): Promise<readonly BoundPlan[]> {
+  const { request, run } = route;
+  const once = await run.plays.of([run.name]);
+  if (request.isScheduled || !once.points.some(({ at }) => at.isLate)) return [];
+  const next = laterThan(route).find(({ changes, request: { method } }) => changes.length > 0 && method !== "GET");
+  const hasKey = request.key !== undefined && !isSealed(request);
+  return [
+    ...(hasKey ? await beforeJobPlans(route, once, withNewKey(request, UNUSED_KEY)) : []),
+    ...(next?.route === request.route ? await beforeJobPlans(route, once, next) : []),
+  ];
+}
+
+async function beforeJobPlans(
+  route: JourneyRoute,
+  once: CleanPlay,
+  second: FixedRequest,
+): Promise<readonly BoundPlan[]> {
+  const { request, run } = route;
+  const { plays, name, records } = run;
+  const countIn = ({ trial }: CleanPlay, place: string): number =>
+    trial.end.changes.filter((one) => one.place === place && (one.kind === "insert" || one.kind === "call")).length;
+  // A recorded request may follow reads by which the test has waited for the job.
+  const earlier = route.all.find((_, at) => route.all[at + 1]?.name === second.name) ?? request;
+  const afterJob = await plays.of([join(route, second)], startAfter(route, earlier));
+  const places = [...new Set(once.trial.end.changes.map(({ place }) => place))].filter(
+    (place) => !records.includes(place) && countIn(once, place) > 0 && countIn(afterJob, place) > 0,
+  );
+  // The call of a job comes last, so it is also missing if an earlier row is.
+  const place =
+    places.find((one) => once.points.some(({ at }) => at.isLate && at.kind === "call" && at.place === one)) ??
+    places.findLast((one) => once.points.some(({ at }) => at.isLate && at.place === baseNameOf(one)));
+  if (place === undefined || afterJob.play.open.length > 0) return [];
+  const words = `a new request before the end of the first one's job gets a success, but has no effect on ${EFFECT}`;
+  const least = countIn(once, place) + 1;
+  const plan = boundPlan(route, request, { kind: "whileQueued", effects: [{ place }], least, words });
+  return [
+    { ...plan, steps: inTurn([name, second.name]), ...worded([name, `${second.name} before that job has ended`]) },
+  ];
 }
 
 /** Gives a later event of another sender the id of this event. */

@@ -44,6 +44,11 @@ async function withoutKeyPlans(route: JourneyRoute, probe: Probe): Promise<reado
   const first = await probe.send(bare(request).request, before);
   // If even an equal request runs again, the service keeps no record for a missing key.
   if (!probe.hasRun(first) || probe.hasRun(await probe.send(bare(request).request, first.end))) return [];
+  route.run.noteGap(
+    "payload",
+    "partial",
+    "a second, equal request without a key does not run, even if the client means a new one",
+  );
   const { requests } = await otherFieldsOf(route);
   const lost: { readonly other: FixedRequest; readonly isSuccess: boolean }[] = [];
   let hasRun = false;

@@ -16,6 +16,7 @@ await pool.query(`
   create table if not exists deposits (id serial primary key, payment text unique, amount int);
   create table if not exists seats (id serial primary key, class_id int, member_id int, unique (class_id, member_id));
   create table if not exists passes (id int primary key, payment text, status text default 'pending', made_at timestamptz default now());
+  create table if not exists letters (key text primary key, member_id int, status text default 'queued');
   insert into members (id, credit) values (1, 90000) on conflict do nothing;
   insert into invoices (id, total) values (1, 4900), (2, 1500) on conflict do nothing`);
 
@@ -33,10 +34,12 @@ async function transaction(work) {
   }
 }
 
-
 async function billing(path, key, body) {
   const headers = { "content-type": "application/json", "idempotency-key": key };
-  const response = await fetch(process.env.BILLING_URL + path, key && { method: "POST", headers, body: JSON.stringify(body) });
+  const response = await fetch(
+    process.env.BILLING_URL + path,
+    key && { method: "POST", headers, body: JSON.stringify(body) },
+  );
   if (!response.ok) throw refusal(502, "try again");
   return response.json();
 }
@@ -47,7 +50,9 @@ async function payInvoice(db, { id, key, path }) {
   const [used] = (await db.query("select path from request_keys where key = $1", [key])).rows;
   if (used.path !== path) throw refusal(422, "this key belongs to another request");
   if (claim.rowCount === 0) return;
-  const paid = await db.query("update invoices set status = 'paid' where id = $1 and status = 'open' returning total", [id]);
+  const paid = await db.query("update invoices set status = 'paid' where id = $1 and status = 'open' returning total", [
+    id,
+  ]);
   if (paid.rowCount === 0) throw refusal(409, "this invoice is not open");
   await db.query("update members set credit = credit - $1", [paid.rows[0].total]);
 }
@@ -60,14 +65,20 @@ async function collectInvoice(db, { id }) {
 }
 
 async function setStatus(db, id, status) {
-  const { rows } = await db.query("update members set status = $2, changes = changes + 1 where id = $1 and status <> $2 returning changes", [id, status]);
+  const { rows } = await db.query(
+    "update members set status = $2, changes = changes + 1 where id = $1 and status <> $2 returning changes",
+    [id, status],
+  );
   for (const { changes } of rows) await billing("/plans", `${id}-${status}-${changes}`, { member: id, status });
 }
 
 async function deposit(db, { body: { id, provider, data } }) {
   const claim = await db.query("insert into inbox values ($1, $2) on conflict do nothing", [provider, id]);
   if (claim.rowCount === 0) return;
-  const made = await db.query("insert into deposits (payment, amount) values ($1, $2) on conflict do nothing", [data.payment, data.amount]);
+  const made = await db.query("insert into deposits (payment, amount) values ($1, $2) on conflict do nothing", [
+    data.payment,
+    data.amount,
+  ]);
   if (made.rowCount === 0) return;
   await db.query("update members set credit = credit + $1", [data.amount]);
 }
@@ -86,15 +97,32 @@ async function activatePass(db, payment) {
 }
 
 async function reconcile() {
-  const { rows } = await pool.query("select payment from passes where status = 'pending' and made_at < now() - interval '1 hour'");
-  for (const { payment } of rows) if ((await billing(`/payments/${payment}`)).status === "succeeded") await activatePass(pool, payment);
+  const { rows } = await pool.query(
+    "select payment from passes where status = 'pending' and made_at < now() - interval '1 hour'",
+  );
+  for (const { payment } of rows)
+    if ((await billing(`/payments/${payment}`)).status === "succeeded") await activatePass(pool, payment);
 }
 
 async function takeSeat(db, { id, body }) {
   await db.query("insert into seats (class_id, member_id) values ($1, $2) on conflict do nothing", [id, body.memberId]);
 }
 
+async function orderLetter(db, { id, key }) {
+  if (!key) throw refusal(400, "expected a key");
+  await db.query("insert into letters (key, member_id) select $1, $2 on conflict do nothing", [`${id}:${key}`, id]);
+}
+
+async function sendLetters(db) {
+  const { rows } = await db.query("select key from letters where status = 'queued' for update skip locked");
+  for (const { key } of rows) {
+    await billing("/letters", key, {});
+    await db.query("update letters set status = 'sent' where key = $1", [key]);
+  }
+}
+
 const ROUTES = {
+  "/members/:id/letters": orderLetter,
   "/invoices/:id/pay": payInvoice,
   "/invoices/:id/collect": collectInvoice,
   "/members/:id/pause": (db, { id }) => setStatus(db, id, "paused"),
@@ -125,5 +153,6 @@ createServer((request, response) => {
 
 for (;;) {
   await reconcile().catch((error) => console.error(error.message));
+  await transaction(sendLetters).catch((error) => console.error(error.message));
   await sleep(100);
 }

@@ -16,7 +16,10 @@ defects:
     edits: { ", unique (class_id, member_id)": "" }
   wrong-alone-amount:
     does: credits a deposit twice
-    edits: { 'await db.query("update members set credit = credit +': 'for (const _ of [1, 2]) await db.query("update members set credit = credit +' }
+    edits:
+      {
+        'await db.query("update members set credit = credit +': 'for (const _ of [1, 2]) await db.query("update members set credit = credit +',
+      }
   wrong-alone-call:
     does: charges a pass twice
     edits: { "const payment =": 'await billing("/payments", `first-${id}`, { amount: 2500 }); const payment =' }
@@ -26,6 +29,11 @@ defects:
   false-duplicate-sender:
     does: knows an event only by its id, whoever sent it
     edits: { "primary key (provider, event_id)": "primary key (event_id)" }
+  false-duplicate-job:
+    does: drops a letter while another one is queued
+    edits:
+      "select $1, $2 on": "select $1, $2 where not exists (select from letters where status = 'queued') on"
+      'await billing("/letters"': 'await sleep(150); await billing("/letters"'
   missing-step:
     does: never asks about a payment whose webhook is missing
     edits: { "await reconcile()": "await Promise.resolve()" }

@@ -11,3 +11,5 @@ await send("/classes/3/seats", { memberId: 1 });
 await send("/webhooks/deposits", event("bank", { payment: randomUUID(), amount: 3000 }));
 await send("/webhooks/deposits", event("card", { payment: randomUUID(), amount: 700 }));
 await send("/webhooks/passes", event("card", await send("/members/1/pass", {})));
+
+await send("/members/1/letters", {}, { hasKey: true });

@@ -1,0 +1,30 @@
+/** Picks the calls and the booked amounts out of the changes of a request. */
+
+import type { EffectPattern } from "../../../model/run/effect-bound.ts";
+import type { RouteGroup } from "../../../model/run/route-group.ts";
+import type { StateChange, StateDifference } from "../../../model/run/state-changes.ts";
+import { differencesBetween } from "../../../model/run/state-changes.ts";
+import { isListedIn } from "../differences.ts";
+import { doubtAboutCall } from "./calls.ts";
+import { isNamedAsAmount } from "./names.ts";
+import { amountOfCall, movesAmount, quantitiesIn } from "./quantities.ts";
+import { amountIn, byHarm } from "./rank.ts";
+import { isRecord } from "./roles.ts";
+
+export function bookingsIn(group: RouteGroup, changes: readonly StateChange[]): readonly EffectPattern[] {
+  const isBooking = (one: StateDifference): boolean => {
+    if (isListedIn(group.rules.ignore, one) || isRecord(group, one)) return false;
+    if (one.change.kind === "call") return !doubtAboutCall(group, one);
+    return movesAmount(group, one) && (one.side === "other" || amountIn(group, one) !== undefined);
+  };
+  const bookings = differencesBetween(changes, [], group.facts.varying).filter(isBooking);
+  return byHarm(group, bookings).map(({ change, column }) => {
+    const { place, kind, cells } = change;
+    if (column !== undefined) return { place, column };
+    // A second order without the discount of the first one is another booking. A running balance always differs.
+    const amounts =
+      kind === "call" ? [amountOfCall(change) ?? []].flat() : quantitiesIn(group, change).filter(isNamedAsAmount);
+    const own = amounts.filter((name) => !/balance/i.test(name));
+    return { place, cells: Object.fromEntries(own.map((name) => [name, cells[name] ?? null])) };
+  });
+}
