@@ -94,12 +94,14 @@ function changeOf(
     return { place, kind: table.dependency === undefined ? "insert" : "call", cells: masked(after, columns) };
   }
   const before = cellsOf(row.before);
-  const columns = Object.keys({ ...before, ...after }).filter(
-    (one) =>
-      moved.includes(one) || (before[one] !== after[one] && masked(before, [one])[one] !== masked(after, [one])[one]),
+  const written = Object.keys({ ...before, ...after }).filter(
+    (one) => moved.includes(one) || before[one] !== after[one],
   );
+  const [was, cells] = [masked(before, written), masked(after, written)];
+  const columns = written.filter((one) => moved.includes(one) || was[one] !== cells[one]);
+  const changed = (all: Row): Row => Object.fromEntries(columns.map((one) => [one, all[one] ?? null]));
   if (columns.length === 0) return null;
-  return { place, kind: "update", row: mask("", id), cells: masked(after, columns), was: masked(before, columns) };
+  return { place, kind: "update", row: mask("", id), cells: changed(cells), was: changed(was) };
 }
 
 function hashOfFile(value: string): string {

@@ -5,21 +5,20 @@ import type { ListedPhase } from "../phases.ts";
 const USUAL_PLAYS = { once: 2.5, other: 0.3 };
 
 export class Costs {
-  /** How many environments share the work. */
-  environments = 1;
   readonly #phases = new Map<string, { ms: number; count: number }>();
-  readonly #all = { ms: 0, plays: 0 };
+  readonly #all = { ms: 0, plays: 0, sharedMs: 0 };
 
-  /** Records one slice of a phase. `isDone`: the route has finished the phase with it. */
+  /** Records one slice of a phase. `isDone`: the route has finished the phase with it. `atWork`: the busy environments. */
   note(
     phase: ListedPhase,
     isOnce: boolean,
-    { ms, plays, isDone }: { ms: number; plays: number; isDone: boolean },
+    { ms, plays, isDone, atWork }: { ms: number; plays: number; isDone: boolean; atWork: number },
   ): void {
     const id = `${isOnce} ${phase.title}`;
     const sum = this.#phases.get(id) ?? { ms: 0, count: 0 };
     if (isDone) this.#phases.set(id, { ms: sum.ms + ms, count: sum.count + 1 });
     this.#all.ms += ms;
+    this.#all.sharedMs += ms * atWork;
     this.#all.plays += plays;
   }
 
@@ -31,6 +30,7 @@ export class Costs {
       const { ms, count } = this.#phases.get(`${isOnce} ${title}`) ?? { ms: 0, count: 0 };
       return (ms + plays * playMs) / (count + 1);
     });
-    return each.reduce((sum, ms) => sum + ms, 0) / this.environments;
+    // Only one environment can work on a route, so count those that have had work, and not those that run.
+    return each.reduce((sum, ms) => sum + ms, 0) / Math.max(1, this.#all.sharedMs / Math.max(1, this.#all.ms));
   }
 }

@@ -126,8 +126,6 @@ export class FurtherEnvironments {
     const journey = new JourneyRun(tools, target, first.name, first.file, first.agenda);
     const take = await journey.follow(first);
     const routes: JourneyRoute[] = [];
-    first.agenda.costs.environments += 1;
-    first.tools.stage.trialWatch?.tell(`${first.agenda.costs.environments} environments share the trials`);
     onReady();
     const records = () =>
       routes.flatMap((one) =>
@@ -136,6 +134,7 @@ export class FurtherEnvironments {
           : [],
       );
     this.#records.set(journey, records);
+    first.tools.stage.trialWatch?.tell(`${this.#records.size + 1} environments share the trials`);
     const runner = new PhaseRunner(first, routes, this.#isQuick);
     const tried = new Set<JourneyRoute>();
     const [early = [], all = []] = [BEFORE_KILLS, PHASES].map((some) =>

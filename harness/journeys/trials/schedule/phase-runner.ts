@@ -155,7 +155,7 @@ export class PhaseRunner {
   async #playSlice({ phase, route, isTelling }: Task): Promise<boolean> {
     const [{ run, request }, { title, telling }] = [route, phase];
     const { trialWatch, state } = run.plays.tools.stage;
-    const { slow, costs } = this.#agenda;
+    const { slow, costs, busy } = this.#agenda;
     trialWatch?.tell(`${title}: ${run.name}`, title);
     const before = { at: performance.now(), plays: state.trialPlans.size, trials: run.trials.length };
     const part = isTelling && telling !== true ? telling : undefined;
@@ -171,6 +171,7 @@ export class PhaseRunner {
       ms: performance.now() - before.at,
       plays: state.trialPlans.size - before.plays,
       isDone,
+      atWork: busy.size,
     });
     if (isTelling) this.#agenda.toldOn(run.name).add(run.trials.length > before.trials ? phase.situation : phase);
     else if (!isDone) slow.add(run.name);
