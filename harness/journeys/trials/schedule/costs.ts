@@ -5,6 +5,8 @@ import type { ListedPhase } from "../phases.ts";
 const USUAL_PLAYS = { once: 2.5, other: 0.3 };
 
 export class Costs {
+  /** About how long a killed replica takes to start again. */
+  restartMs = 0;
   readonly #phases = new Map<string, { ms: number; count: number }>();
   readonly #all = { ms: 0, plays: 0, sharedMs: 0 };
 
@@ -25,10 +27,11 @@ export class Costs {
   /** The time that one route still needs for these phases. 0 before the first trial. */
   msOf(phases: readonly ListedPhase[], isOnce: boolean): number {
     const playMs = this.#all.ms / Math.max(1, this.#all.plays);
-    const each = phases.map(({ title, plays = USUAL_PLAYS[isOnce ? "once" : "other"] }) => {
+    const restartMs = isOnce && playMs > 0 ? this.restartMs : 0;
+    const each = phases.map(({ title, restarts, plays = USUAL_PLAYS[isOnce ? "once" : "other"] }) => {
       // The guess counts as one measurement, so that one slow route does not stand for all.
       const { ms, count } = this.#phases.get(`${isOnce} ${title}`) ?? { ms: 0, count: 0 };
-      return (ms + plays * playMs) / (count + 1);
+      return (ms + plays * playMs + (restarts ? restartMs : 0)) / (count + 1);
     });
     // Only one environment can work on a route, so count those that have had work, and not those that run.
     return each.reduce((sum, ms) => sum + ms, 0) / Math.max(1, this.#all.sharedMs / Math.max(1, this.#all.ms));

@@ -55,7 +55,9 @@ export class FurtherEnvironments {
     this.#first = first;
     this.#isQuick = isQuick;
     const { cpuMs, urls } = first.tools.stage.running;
-    this.#startCpuMs = Math.max(1, (cpuMs?.() ?? 0) * urls.length);
+    const ofReplicaMs = cpuMs?.() ?? 0;
+    first.agenda.costs.restartMs = ofReplicaMs;
+    this.#startCpuMs = Math.max(1, ofReplicaMs * urls.length);
   }
 
   /** Starts the environments that the target file asks for, or a second one for many routes. */

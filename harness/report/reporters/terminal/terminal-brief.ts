@@ -60,7 +60,7 @@ export function briefReport(given: Report, options: TerminalOptions): string {
   const card = withFewFootnotes(scorecardOf(report));
   const titles = titleLines(report, card, colors);
   const end = [
-    ...(result === "pass" && report.known?.untested ? [] : obstacleLines(report)).map(colors.yellow),
+    ...(result === "pass" && report.known?.untested ? [] : obstacleLines(report, options)).map(colors.yellow),
     ...(options.page === undefined ? [] : [`report: ${options.page}`]),
     ...summaryLines(report, result, options, colors),
   ];

@@ -61,11 +61,11 @@ export function nextStepLines(report: Report, { isNarrowed }: { isNarrowed?: boo
 }
 
 /** Explains why a journey's routes cannot pass, unless the scorecard already does. */
-export function obstacleLines(report: Report): readonly string[] {
+export function obstacleLines(report: Report, waited: Ending): readonly string[] {
   const { ending, scenarios } = report;
   if (scenarios.some(({ id, skipKind }) => id.endsWith("journey") && skipKind === "no-time"))
     return [
-      `--budget ended the run before each route had all its trials. ${budgetAdvice(report)}, or use --route or --shard`,
+      `--budget ended the run before each route had all its trials. ${budgetAdvice(report, waited)}, or use --route or --shard`,
     ];
   if (ending !== "done" || scenarios.some(({ skipKind }) => skipKind === "bail")) return [];
   return obstaclesBesideScorecard(report).map((one) => `inconclusive: ${one}`);
@@ -163,9 +163,10 @@ function checkFigures(report: Report, result: Verdict): string {
 }
 
 /** Suggests a budget from the estimates of the unfinished routes, with half as much again as a margin. */
-function budgetAdvice({ routes = [], durationMs }: Report): string {
+function budgetAdvice({ routes = [], durationMs }: Report, { waitedMs = durationMs }: Ending): string {
+  // A budget includes the start of the service, and the duration of the report does not.
   const leftMs = routes.reduce((sum, one) => sum + (one.leftMs ?? 0), 0);
   return leftMs === 0
     ? "Give it more time"
-    : `Give it about --budget ${Math.ceil((durationMs + 1.5 * leftMs) / 60_000)}m`;
+    : `Give it about --budget ${Math.ceil((waitedMs + 1.5 * leftMs) / 60_000)}m`;
 }

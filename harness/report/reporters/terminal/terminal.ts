@@ -47,7 +47,7 @@ export function terminalReport(given: Report, options: TerminalOptions): string 
   const colors = pc.createColors(options.color);
   const lines = [
     ...knownLines(report).map((line) => colors.bold(line)),
-    ...head(report, colors),
+    ...head(report, options, colors),
     ...scenarios(report, colors),
     ...invariants(report, colors),
     ...gapLines(report, colors),
@@ -63,7 +63,7 @@ export function terminalReport(given: Report, options: TerminalOptions): string 
   return `${lines.join("\n")}\n`;
 }
 
-function head(report: Report, colors: Colors): string[] {
+function head(report: Report, options: TerminalOptions, colors: Colors): string[] {
   const notes = allNotes(report);
   const card = scorecardOf(report, true);
   const lines = [
@@ -74,7 +74,7 @@ function head(report: Report, colors: Colors): string[] {
     ...(card.legend.length > 0 ? [`    ${legendText(card, colors)}`] : []),
     ...footnoteLines(card),
     ...keyTableLines(keyRows(report), colors),
-    ...obstacleLines(report),
+    ...obstacleLines(report, options),
   ];
   lines.push(...textsFromParts(report, ({ race }) => (race ? [raceLine(race)] : [])));
   lines.push(...remarksOf(report).map(remarkText));
