@@ -64,8 +64,14 @@ test("the target redis-expiry keeps its promises in races, and shows each of its
   ]);
   expect(code, `${stderr}\n${stdout}`).toBe(0);
   expect(skipped).toEqual([]);
-  const shown = [...stdout.matchAll(/documented limit {2}twice, ([a-z-]+): .* seen \d+ times/g)].map(
+  const shown = [...stdout.matchAll(/documented limit {2}twice, ([a-z-]+): .* seen \d+ times?/g)].map(
     ([, when]) => when,
   );
-  expect(shown.sort()).toEqual(["after-crash", "after-eviction", "after-failover", "after-failure", "after-restart"]);
+  expect(shown.sort(), stdout).toEqual([
+    "after-crash",
+    "after-eviction",
+    "after-failover",
+    "after-failure",
+    "after-restart",
+  ]);
 });
