@@ -14,6 +14,7 @@ const VERDICTS: Choice = {
   "journeys/client-view.integration": ALL,
   "journeys/earned-ticks.integration": ALL,
   "journeys/races.integration": ["races fail", "races pass"],
+  "journeys/trials/bounds/bounds.integration": ALL,
   "journeys/trials/identity/identity.integration": ["under any name", "the repaired routes"],
   "runner/remote/hosted.integration": ["proves a", "a correct sandbox", "a hidden race"],
   "dev/testing/simulated-server.integration": ALL,
