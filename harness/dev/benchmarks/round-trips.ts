@@ -11,7 +11,7 @@ import { generatedServer, SCHEMA, TEST } from "./generated-service.ts";
 import { countTrips, type Trips } from "./trip-counter.ts";
 
 /** The benchmark fails above these limits, which are about a third higher than the measured counts. */
-const PER_PLAY_MAX: Trips = { queries: 20, writes: 70 };
+const PER_PLAY_MAX: Trips = { queries: 14, writes: 40 };
 
 const directory = await mkdtemp(join(tmpdir(), "idemproof-round-trips-"));
 try {
