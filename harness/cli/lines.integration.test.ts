@@ -52,8 +52,10 @@ test("a failure names the line in the user's source, also with --bail, in its an
 });
 
 test("a service that does not start with the hook runs without, and the run says so", async () => {
-  const { code, stdout, stderr } = await run({ command: 'test -z "$IDEMPROOF_LINES" && node server.cjs' });
-  expect(code).toBe(1);
+  // The process must load the hook before it fails. Otherwise the hook is no suspect, and there is no second start.
+  const command = `node -e 'process.env.IDEMPROOF_LINES ? process.exit(1) : require("./server.cjs")'`;
+  const { code, stdout, stderr } = await run({ command });
+  expect(code, stderr).toBe(1);
   expect(stderr).toContain("did not start with the hook that finds lines of code, so it runs without");
   expect(stdout).toContain("insert into payments");
   expect(stdout).not.toContain("server.ts");
