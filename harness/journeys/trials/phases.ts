@@ -70,6 +70,8 @@ export interface ListedPhase {
   readonly needsFirstEnvironment?: true;
   /** After all routes have finished this phase, the run waits for delayed writes that its trials may have caused. */
   readonly awaitsLateWrites?: true;
+  /** The phase also injects its faults into the route's job, so its cell must say if `--quick` leaves those out. */
+  readonly hasFaultsInJob?: true;
   /** The phase restarts the service. It must run last, because a restart ends in-memory sessions. */
   readonly restarts?: true;
 }
@@ -217,6 +219,7 @@ const ERRORS: readonly ListedPhase[] = [
     telling: ({ run }, extent) => tryTellingErrors(run, extent),
     plays: 10,
     awaitsLateWrites: true,
+    hasFaultsInJob: true,
     scenarios: [
       ...["each-write-refused", "database-errors", "failure-before-effect", "each-reply-lost"],
       ...["each-call-fails", "calls-one-at-a-time", "late-calls-fail", "work-statement-fails", "acknowledged-once"],
@@ -272,6 +275,7 @@ const KILLS: ListedPhase = {
   title: "kills",
   situation: "crash",
   play: ({ run }, extent) => tryKills(run, extent),
+  hasFaultsInJob: true,
   plays: 10,
   scenarios: ["holder-killed", "holder-lost", "work-killed"],
   restarts: true,

@@ -223,6 +223,8 @@ export class PhaseRunner {
     const { run } = route;
     const extent = { isQuick: this.#isQuick, triesJob: !this.#isQuick || (await this.#isFirstWithJob(phase, route)) };
     await unlessControlIsLost(route, phase.title, () => run.controlled(() => phase.play(route, extent, this.#all)));
+    if (!extent.triesJob && phase.hasFaultsInJob && (await run.plays.of([run.name])).points.some(({ at }) => at.isLate))
+      run.noteGap(phase.situation, "partial", "--quick tests its job only on another route that starts the same job");
   }
 
   async #isFirstWithJob(phase: ListedPhase, route: JourneyRoute): Promise<boolean> {
@@ -231,7 +233,7 @@ export class PhaseRunner {
       0,
       this.#all.findIndex(({ run }) => run.name === route.run.name),
     ))
-      if (!one.run.facts.notTested && (await jobOf(one.run)) === job && this.#gets(phase, one)) return false;
+      if (canTestJob(one) && (await jobOf(one.run)) === job && this.#gets(phase, one)) return false;
     return true;
   }
 }
@@ -252,4 +254,9 @@ async function unlessControlIsLost({ run }: JourneyRoute, title: string, work: (
 
 function fewTrials(route: string): string {
   return `${route} needs a slow restart for its plays, and seems to be an installer or a sign-in. So --quick gave it no errors and kills, and few races`;
+}
+
+/** A failed repeat explains the later failures of its route, and so may hide those of the job. */
+function canTestJob({ run }: JourneyRoute): boolean {
+  return !run.facts.notTested && !run.hasFailed("repeat");
 }
