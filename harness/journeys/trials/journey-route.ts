@@ -1,6 +1,8 @@
 /** A recorded request that changes state, with the context that its trials need. */
+
 import type { Contract } from "../../model/target/contract.ts";
 import { isSecretHeader } from "../../model/target/secret-names.ts";
+import type { Start } from "../play/clean/clean-plays.ts";
 import type { FixedRequest } from "../play/play.ts";
 import type { RouteRun } from "../play/route-run.ts";
 import { isSealed } from "../record/identity/signers.ts";
@@ -29,6 +31,13 @@ export type Phase = (route: JourneyRoute, extent: Extent, routes: readonly Journ
 
 export function laterThan({ request, all }: JourneyRoute): readonly JourneyRequest[] {
   return all.slice(all.indexOf(request) + 1);
+}
+
+/** Registers the state after a recorded request, so that the route's trials can start there. */
+export function startAfterRequest({ run }: JourneyRoute, { name, after }: JourneyRequest): Start {
+  const story = `after ${name}`;
+  run.plays.checkpoints.set(story, after);
+  return { story, start: { after: name } };
 }
 
 /** Registers a request so that the route's trials can send it, and returns its name. */

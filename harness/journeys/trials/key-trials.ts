@@ -9,7 +9,7 @@ import { isSealed, NO_SIGNER } from "../record/identity/signers.ts";
 import { EVENT_ROUTE } from "../record/once-evidence.ts";
 import { differentOperationPlans } from "./identity/different-operations.ts";
 import { otherFormPlans } from "./identity/other-forms.ts";
-import { hasOwnKey, isShared, type JourneyRoute, laterThan, type Phase } from "./journey-route.ts";
+import { hasOwnKey, isShared, type JourneyRoute, laterThan, type Phase, startAfterRequest } from "./journey-route.ts";
 import { objectPlans, payloadPlans, untriedFields, usedKeyPlans } from "./keys/payload-plans.ts";
 import { otherUserPlans, secondCredentialPlans } from "./keys/user-plans.ts";
 import { tryAll } from "./own-trials.ts";
@@ -27,13 +27,14 @@ export const tryLateRepeats: Phase = async (route, { isQuick }) => {
   const near = later
     .filter((one) => !isQuick || sharesRow(request, one))
     .slice(0, LATE_REPEATS_MAX[isQuick ? "quick" : "whole"]);
-  for (const { name, after } of new Set([request, ...near, ...later.slice(-1)])) {
+  for (const earlier of new Set([request, ...near, ...later.slice(-1)])) {
+    const { name, after } = earlier;
     // An id that names an object is free again once the test has deleted that object.
     if (request.mayNameObject && holds(request.after, request.key ?? "") && !holds(after, request.key ?? "")) continue;
-    const story = `after ${name}`;
-    run.plays.checkpoints.set(story, after);
     const words = `${request.name} again, ${name === request.name ? "when its work had ended" : `later than ${name}`}`;
-    await run.try(sequenceTrial("repeat", [request.name], { story, start: { after: name }, expects: [[]], words }));
+    await run.try(
+      sequenceTrial("repeat", [request.name], { ...startAfterRequest(route, earlier), expects: [[]], words }),
+    );
   }
 };
 

@@ -33,12 +33,14 @@ export async function noteUniqueRow(route: JourneyRoute): Promise<void> {
       side === "extra" && change.kind === "insert" && !change.expires ? change.place : [],
     );
   for (const place of new Set(doubled.filter((one) => !records.includes(one)))) {
-    const because = signIn(request, place) ?? (await brokenReader(route, place));
-    if (because !== undefined) facts.uniqueRow ??= { place, because };
+    const because = signOfUniqueRow(request, place) ?? (await brokenReader(route, place));
+    if (because === undefined) continue;
+    facts.uniqueRow = { place, because };
+    return;
   }
 }
 
-function signIn(request: JourneyRequest, place: string): string | undefined {
+function signOfUniqueRow(request: JourneyRequest, place: string): string | undefined {
   const changed = changedRows(request.before, request.settled);
   // A request that updates an object may note that in a history.
   if (changed.some(({ before }) => before !== undefined) && request.request.method !== "POST") return undefined;

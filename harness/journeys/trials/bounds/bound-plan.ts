@@ -5,11 +5,10 @@ import { BOUND_KINDS } from "../../../model/run/effect-bound.ts";
 import type { TrialPlan } from "../../../model/run/trial-plan.ts";
 import { plainRoute } from "../../../model/target/journeys.ts";
 import { inTurn, trialOf } from "../../../plan/trials/trial-steps.ts";
-import type { Start } from "../../play/clean/clean-plays.ts";
 import type { FixedRequest } from "../../play/play.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 import type { JourneyRoute } from "../journey-route.ts";
-import { join } from "../journey-route.ts";
+import { join, startAfterRequest } from "../journey-route.ts";
 import { settingsOf } from "../life/key-life.ts";
 
 export interface BoundPlan extends TrialPlan {
@@ -25,16 +24,10 @@ export function boundPlan(
   bound: EffectBound,
   earlier?: JourneyRequest,
 ): BoundPlan {
-  const start = earlier && startAfter(route, earlier);
+  const start = earlier && startAfterRequest(route, earlier);
   const phrases = earlier ? [earlier.name, request.name] : [`${request.name} alone`];
   const steps = inTurn([join(route, request)]);
   return { ...trialOf("variation", steps, { ...start, phrases, expects: [[]] }), bound, byDefault: "question" };
-}
-
-export function startAfter({ run }: JourneyRoute, { name, after }: JourneyRequest): Start {
-  const story = `after ${name}`;
-  run.plays.checkpoints.set(story, after);
-  return { story, start: { after: name } };
 }
 
 export function answerOf(route: JourneyRoute, setting: BoundKind | "differentRequest"): string | undefined {

@@ -1,5 +1,7 @@
 /** Plans a request alone if it seems to do one step twice: two equal calls or bookings, or twice its amount. */
+
 import { isDeepStrictEqual } from "node:util";
+import { grouped } from "../../../core/grouped.ts";
 
 import type { EffectBound } from "../../../model/run/effect-bound.ts";
 import { EFFECT } from "../../../model/run/effect-bound.ts";
@@ -19,10 +21,15 @@ export async function equalEffectPlans(route: JourneyRoute): Promise<readonly Bo
   const { changes } = trial.end;
   const effects = run.judge.bookingsIn(run.record(), changes);
   const amounts = quantitiesOf(request);
-  const bounds = effects.flatMap(({ place, column }): readonly EffectBound[] => {
+  // An import has thousands of bookings in one table, so search each table only once.
+  const sites = grouped(effects, ({ place, column }) => `${place} ${column}`);
+  const bounds = [...sites.values()].flatMap(([{ place, column }]): readonly EffectBound[] => {
     const own = changes.filter((one) => one.place === place);
     if (column === undefined) {
-      const twin = own.find((one) => own.filter((other) => isDeepStrictEqual(one, other)).length === 2);
+      const alike = [...grouped(own, ({ cells }) => String(Object.entries(cells).sort())).values()];
+      const [twin] = alike.flatMap(
+        (some) => some.find((one) => some.filter((other) => isDeepStrictEqual(one, other)).length === 2) ?? [],
+      );
       if (twin === undefined || !(isStrict(route, "equalEffects") || hasUnaskedTwins(request, place))) return [];
       const words = `one request makes two equal ${twin.kind === "call" ? "calls to" : "rows in"} ${EFFECT}`;
       const cells = Object.entries(twin.cells).filter(([name]) => !(`${place}.${name}` in run.plays.varying));

@@ -13,12 +13,12 @@ import { partsOf } from "../../record/identity/request-parts.ts";
 import { isSealed } from "../../record/identity/signers.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 import type { JourneyRoute } from "../journey-route.ts";
-import { join, laterThan } from "../journey-route.ts";
+import { join, laterThan, startAfterRequest } from "../journey-route.ts";
 import { sharesRow } from "../pair-trials.ts";
 import { UNUSED_KEY } from "../requests/rivals.ts";
 import { withKey, withNewKey } from "../requests/variants.ts";
 import type { BoundPlan } from "./bound-plan.ts";
-import { boundPlan, isStrict, startAfter } from "./bound-plan.ts";
+import { boundPlan, isStrict } from "./bound-plan.ts";
 import { isSameCell, stateInWords, transitionsIn } from "./transitions.ts";
 
 /** An event with such a field may rightly be dropped as outdated. */
@@ -90,7 +90,7 @@ async function beforeJobPlans(
     trial.end.changes.filter((one) => one.place === place && (one.kind === "insert" || one.kind === "call")).length;
   // A recorded request may follow reads by which the test has waited for the job.
   const earlier = route.all.find((_, at) => route.all[at + 1]?.name === second.name) ?? request;
-  const afterJob = await plays.of([join(route, second)], startAfter(route, earlier));
+  const afterJob = await plays.of([join(route, second)], startAfterRequest(route, earlier));
   const places = [...new Set(once.trial.end.changes.map(({ place }) => place))].filter(
     (place) => !records.includes(place) && countIn(once, place) > 0 && countIn(afterJob, place) > 0,
   );
