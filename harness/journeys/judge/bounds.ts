@@ -2,22 +2,40 @@
 
 import { grouped } from "../../core/grouped.ts";
 import { answerLine } from "../../model/run/answer-line.ts";
-import type { AskedGap, BoundKind } from "../../model/run/effect-bound.ts";
+import type { AskedGap, BoundKind, EffectBound } from "../../model/run/effect-bound.ts";
 import { BOUND_KINDS, breachOf } from "../../model/run/effect-bound.ts";
 import type { Question } from "../../model/run/footprint.ts";
+import { routeAt } from "../../model/run/outbound.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
+import type { StateChange } from "../../model/run/state-changes.ts";
 import type { Finding } from "./finding.ts";
 
-/** Describes the breach of a trial's bound. A refused request breaks none, because its client hears of the refusal. */
+/** Describes the breach of a trial's bound. Only a success can lose its work, but any request can do too much. */
 export function breachIn({ end: { bound, responses, changes, hasLookedUp } }: RouteTrial): Finding | null {
-  if (bound === undefined || responses.some(({ reading }) => reading !== "success")) return null;
+  if (bound === undefined) return null;
+  const refusal = responses.find(({ reading }) => reading !== "success");
+  if (refusal && !isSurplusKind(bound.kind)) return null;
   // The mock may report the payment as still open, so the service need only ask for it.
   if (bound.kind === "lostWebhook" && hasLookedUp) return null;
-  const actual = breachOf(bound, changes);
+  const actual = breachOf(bound, refusal ? lastingWorkIn(changes, bound) : changes);
   if (actual === undefined) return null;
   return isSurplusKind(bound.kind)
-    ? { kind: "extra-effect", told: "success", work: "surplus", actual, expected: "one effect" }
+    ? {
+        kind: "extra-effect",
+        told: refusal ? "success-and-refusal" : "success",
+        work: "surplus",
+        actual,
+        expected: "one effect",
+      }
     : { kind: "missing-effect", told: "success", work: "lacking", actual, expected: "the work of the request" };
+}
+
+/** The work of a refused request. A new row may only record the attempt, and another call to a provider may undo the first. */
+function lastingWorkIn(changes: readonly StateChange[], { effects }: EffectBound): readonly StateChange[] {
+  const undoneAt = changes
+    .filter(({ kind, place }) => kind === "call" && effects.every((effect) => effect.place !== place))
+    .map(({ place }) => routeAt(place).dependency);
+  return changes.filter(({ kind, place }) => kind !== "insert" && !undoneAt.includes(routeAt(place).dependency));
 }
 
 export function boundQuestions(groups: readonly RouteGroup[]): readonly Question[] {

@@ -82,7 +82,7 @@ function isEdgeOfPeriod(time: string): boolean {
 }
 
 /** Adds seconds to a timestamp, and keeps its format, fraction, and time zone. */
-function shifted(time: string, seconds: number): string {
+export function shifted(time: string, seconds: number): string {
   if (!time.includes(":")) return `${Number(time.slice(0, SECONDS_DIGITS)) + seconds}${time.slice(SECONDS_DIGITS)}`;
   const moved = new Date(epochMsOf(time.slice(0, DATE_AND_SECONDS)) + seconds * 1000).toISOString();
   return moved.slice(0, DATE_AND_SECONDS).replace("T", time.includes("T") ? "T" : " ") + time.slice(DATE_AND_SECONDS);

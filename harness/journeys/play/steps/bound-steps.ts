@@ -1,6 +1,7 @@
 /** Executes a trial that has a bound. Each step waits for its jobs, because the bound may hold only until they run. */
 
 import { until } from "../../../environment/until.ts";
+import { routeAt } from "../../../model/run/outbound.ts";
 import type { ObservedStep } from "../../plans/route-plans.ts";
 import type { Play } from "../play.ts";
 import { POLL_MS_MAX } from "../service/restorable-target.ts";
@@ -8,9 +9,10 @@ import { POLL_MS_MAX } from "../service/restorable-target.ts";
 /** `usual` has the steps of the request's baseline. The trial ends at the first further lookup after a time skip. */
 export async function takeBoundSteps(play: Play, usual: readonly ObservedStep[]): Promise<boolean> {
   const { target, quietMs } = play.setting;
+  const providers = usual.flatMap(({ at }) => (at.kind === "call" ? routeAt(at.place).dependency : []));
   // A job may ask a mock about an open payment for ever, so the service would never settle.
   const hasLookedUp = (): boolean =>
-    play.end.agedMs !== undefined && lookupsIn(target.gate.observed) > lookupsIn(usual);
+    play.end.agedMs !== undefined && lookupsIn(target.gate.observed, providers) > lookupsIn(usual, providers);
   const { steps, bound } = play.trial.plan;
   for (const step of steps) {
     if (step.do !== "deliver") throw new Error("a trial with a bound only delivers requests");
@@ -24,6 +26,7 @@ export async function takeBoundSteps(play: Play, usual: readonly ObservedStep[])
   return true;
 }
 
-function lookupsIn(steps: readonly ObservedStep[]): number {
-  return steps.filter(({ at }) => at.kind === "lookup").length;
+/** Only a provider that the request has called can know its result. */
+function lookupsIn(steps: readonly ObservedStep[], providers: readonly string[]): number {
+  return steps.filter(({ at }) => at.kind === "lookup" && providers.includes(routeAt(at.place).dependency)).length;
 }

@@ -58,7 +58,16 @@ async function tryKind(route: JourneyRoute, kind: BoundKind): Promise<void> {
     const isBroken =
       level === "failure" ? (await run.try(plan))?.review.level === "failure" : await notesBreach(route, plan, level);
     if (isBroken) return;
+    noteServerError(route, plan);
   }
+}
+
+/** A server error is no refusal, and no success. Its client retries, so the trial cannot say whether work is lost. */
+function noteServerError({ run }: JourneyRoute, plan: Omit<BoundPlan, "byDefault">): void {
+  const trial = run.trials.findLast(({ end }) => end.bound === plan.bound);
+  const error = trial?.end.responses.find(({ status }) => status >= 500);
+  if (error)
+    run.noteGap(run.player.situationOf(plan), "partial", `${BOUND_KINDS[plan.bound.kind].name} gets ${error.status}`);
 }
 
 /** Plays a trial that must not fail the route. If two plays break its bound, notes that in the scorecard. */

@@ -36,6 +36,7 @@ test("defects without a race or a fault ask, fail after the answers, and pass on
   expect(first.stdout).toMatch(/✗ POST \/members\/:id\/pass: .* even after 4 h/);
   const answers = [...new Set(first.stdout.match(/journeys\.smoke\..*: (once|runs)$/gm))].sort();
   expect(answers.map((line) => line.replace("journeys.smoke.", ""))).toEqual([
+    "afterUndo.POST /webhooks/cards: runs",
     "equalEffects.POST /members/:id/pass: once",
     "equalEffects.POST /webhooks/deposits: once",
     "otherSender.POST /webhooks/deposits: runs",
@@ -50,7 +51,8 @@ test("defects without a race or a fault ask, fail after the answers, and pass on
   const answered = await run();
   expect(answered.stdout).not.toContain("question:");
   for (const words of [
-    "two equal calls",
+    "3 equal calls",
+    "cards.status is `usable`",
     "twice, by 6000",
     "another sender",
     "/seats",

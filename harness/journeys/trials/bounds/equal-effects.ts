@@ -1,4 +1,4 @@
-/** Plans a request alone if it seems to do one step twice: two equal calls or bookings, or twice its amount. */
+/** Plans a request alone if it seems to repeat a step: it has equal calls or bookings, or twice its amount. */
 
 import { isDeepStrictEqual } from "node:util";
 import { grouped } from "../../../core/grouped.ts";
@@ -27,11 +27,12 @@ export async function equalEffectPlans(route: JourneyRoute): Promise<readonly Bo
     const own = changes.filter((one) => one.place === place);
     if (column === undefined) {
       const alike = [...grouped(own, ({ cells }) => String(Object.entries(cells).sort())).values()];
-      const [twin] = alike.flatMap(
-        (some) => some.find((one) => some.filter((other) => isDeepStrictEqual(one, other)).length === 2) ?? [],
-      );
-      if (twin === undefined || !(isStrict(route, "equalEffects") || hasUnaskedTwins(request, place))) return [];
-      const words = `one request makes two equal ${twin.kind === "call" ? "calls to" : "rows in"} ${EFFECT}`;
+      const twins = alike.map(equalOnesIn).find(({ length }) => length > 1) ?? [];
+      const [twin] = twins;
+      const isUnasked = (): boolean => !asksFor(request, twins.length) && hasEqualRows(request, place);
+      if (twin === undefined || !(isStrict(route, "equalEffects") || isUnasked())) return [];
+      const count = twins.length === 2 ? "two" : twins.length;
+      const words = `one request makes ${count} equal ${twin.kind === "call" ? "calls to" : "rows in"} ${EFFECT}`;
       const cells = Object.entries(twin.cells).filter(([name]) => !(`${place}.${name}` in run.plays.varying));
       return [{ kind: "equalEffects", effects: [{ place, cells: Object.fromEntries(cells) }], most: 1, words }];
     }
@@ -55,17 +56,26 @@ export async function equalEffectPlans(route: JourneyRoute): Promise<readonly Bo
   return bounds.slice(0, 1).map((bound) => boundPlan(route, request, bound));
 }
 
-/** Whether two new rows differ only in their own ids and times, although the request does not ask for two of a thing. */
-function hasUnaskedTwins({ request, route, before, settled }: JourneyRequest, place: string): boolean {
+function equalOnesIn(changes: readonly StateChange[]): readonly StateChange[] {
+  const twin = changes.find((one) => changes.some((other) => one !== other && isDeepStrictEqual(one, other)));
+  return changes.filter((one) => isDeepStrictEqual(one, twin));
+}
+
+/** Whether the request names this number of a thing, or lists one thing several times. */
+function asksFor({ request, route }: JourneyRequest, count: number): boolean {
   const fields = partsOf(request, route).filter((one) => one.place === "field");
   const items = fields.map(({ name, value }) => `${name.replace(/\d+/g, "")}=${value}`);
-  const asksForTwo =
-    fields.some(({ name, value }) => String(value) === "2" && !/id$/i.test(name)) || new Set(items).size < items.length;
+  const hasCount = fields.some(({ name, value }) => String(value) === String(count) && !/id$/i.test(name));
+  return hasCount || new Set(items).size < items.length;
+}
+
+/** Whether some new rows differ only in their own ids and times. */
+function hasEqualRows({ before, settled }: JourneyRequest, place: string): boolean {
   // The changes mask new ids, so they cannot tell the rows of two new objects apart.
   const rows = changedRows(before, settled)
     .filter((one) => one.place === place && one.before === undefined)
     .map(({ table, after = {} }) =>
       JSON.stringify(Object.entries(after).filter(([name]) => !table.key.includes(name))).replace(TIME, ""),
     );
-  return !asksForTwo && new Set(rows).size < rows.length;
+  return new Set(rows).size < rows.length;
 }

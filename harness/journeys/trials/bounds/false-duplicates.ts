@@ -19,10 +19,9 @@ import { UNUSED_KEY } from "../requests/rivals.ts";
 import { withKey, withNewKey } from "../requests/variants.ts";
 import type { BoundPlan } from "./bound-plan.ts";
 import { boundPlan, isStrict } from "./bound-plan.ts";
+import { newerThan } from "./newer-event.ts";
 import { isSameCell, stateInWords, transitionsIn } from "./transitions.ts";
 
-/** An event with such a field may rightly be dropped as outdated. */
-const ORDERS_EVENTS = /version|revision|seq|time|date|created|(_a|A)t$/;
 /** The header or top-level field by which one route tells its senders apart. */
 const SENDER = /^(x_\w*?)?(source|provider|sender|tenant|project|store|shop|platform|gateway)(_(id|domain))?$/;
 
@@ -32,16 +31,18 @@ export async function afterUndoPlans(route: JourneyRoute): Promise<readonly Boun
   const made = transitionsIn(route, request.changes);
   const [first] = made;
   const isNew = request.onceBy === undefined || (request.key !== undefined && !isSealed(request));
-  const isOrdered = partsOf(request.request, request.route).some(
-    ({ place, name }) => place === "field" && ORDERS_EVENTS.test(name),
-  );
-  if (first === undefined || !isNew || request.isScheduled || (request.onceBy === "event" && isOrdered)) return [];
+
+  if (first === undefined || !isNew || request.isScheduled) return [];
   const undo = laterThan(route).find((other) => {
     const theirs = sharesRow(request, other) ? transitionsIn(route, other.changes) : [];
     return made.every((one) => theirs.some((back) => isSameCell(one, back) && back.to === one.from));
   });
   if (undo === undefined) return [];
-  const again = withNewKey(request, UNUSED_KEY);
+  // A service may rightly drop an event that is older than the undo.
+  const newest = request.onceBy === "event" ? newerThan(request, undo.request) : request.request;
+  const own =
+    newest === request.request ? request : { ...request, name: `${request.name} as the newest event`, request: newest };
+  const again = withNewKey(own, UNUSED_KEY);
   const planOf = (effects: readonly EffectPattern[], result: string): BoundPlan => {
     const words = `after ${undo.route} has undone it, a new request gets a success, but ${result}`;
     return boundPlan(route, again, { kind: "afterUndo", effects, least: 1, words }, undo);

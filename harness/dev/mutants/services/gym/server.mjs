@@ -17,6 +17,8 @@ await pool.query(`
   create table if not exists seats (id serial primary key, class_id int, member_id int, unique (class_id, member_id));
   create table if not exists passes (id int primary key, payment text, status text default 'pending', made_at timestamptz default now());
   create table if not exists letters (key text primary key, member_id int, status text default 'queued');
+  create table if not exists cards (id int primary key, status text default 'usable', rank int default 0);
+  insert into cards (id) values (1) on conflict do nothing;
   insert into members (id, credit) values (1, 90000) on conflict do nothing;
   insert into invoices (id, total) values (1, 4900), (2, 1500) on conflict do nothing`);
 
@@ -83,6 +85,12 @@ async function deposit(db, { body: { id, provider, data } }) {
   await db.query("update members set credit = credit + $1", [data.amount]);
 }
 
+async function updateCard(db, { body: { id, data } }) {
+  const claim = await db.query("insert into inbox values ('cards', $1) on conflict do nothing", [id]);
+  if (claim.rowCount === 0) return;
+  await db.query("update cards set status = $2, rank = $3 where id = $1 and rank < $3", [data.card, data.status, data.rank]);
+}
+
 async function buyPass(db, { id }) {
   const made = await db.query("insert into passes (id) values ($1) on conflict do nothing", [id]);
   if (made.rowCount === 0) throw refusal(409, "this member has a pass");
@@ -130,6 +138,7 @@ const ROUTES = {
   "/members/:id/pass": buyPass,
   "/classes/:id/seats": takeSeat,
   "/webhooks/deposits": deposit,
+"/webhooks/cards": updateCard,
   "/webhooks/passes": (db, { body }) => activatePass(db, body.data.payment),
 };
 

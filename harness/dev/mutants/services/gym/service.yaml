@@ -21,11 +21,14 @@ defects:
         'await db.query("update members set credit = credit +': 'for (const _ of [1, 2]) await db.query("update members set credit = credit +',
       }
   wrong-alone-call:
-    does: charges a pass twice
-    edits: { "const payment =": 'await billing("/payments", `first-${id}`, { amount: 2500 }); const payment =' }
+    does: charges a pass three times
+    edits: { "const payment =": 'for (const n of [1, 2]) await billing("/payments", `${n}-${id}`, { amount: 2500 }); const payment =' }
   false-duplicate-undo:
     does: sends each pause of a member with the same provider key
     edits: { "-${changes}": "" }
+  false-duplicate-event:
+    does: knows an event by its card and status, so a card freezes only once
+    edits: { "('cards', $1) on conflict do nothing\", [id]": "('cards', $1) on conflict do nothing\", [data.card + data.status]" }
   false-duplicate-sender:
     does: knows an event only by its id, whoever sent it
     edits: { "primary key (provider, event_id)": "primary key (event_id)" }

@@ -12,4 +12,6 @@ await send("/webhooks/deposits", event("bank", { payment: randomUUID(), amount: 
 await send("/webhooks/deposits", event("card", { payment: randomUUID(), amount: 700 }));
 await send("/webhooks/passes", event("card", await send("/members/1/pass", {})));
 
+await send("/webhooks/cards", { ...event("card", { card: 1, status: "frozen", rank: 11 }), type: "card.frozen" });
+await send("/webhooks/cards", { ...event("card", { card: 1, status: "usable", rank: 12 }), type: "card.thawed" });
 await send("/members/1/letters", {}, { hasKey: true });

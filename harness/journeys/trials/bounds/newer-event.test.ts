@@ -1,0 +1,17 @@
+import { expect, test } from "vitest";
+import { exactRequest } from "../../record/exact-request.ts";
+import { newerThan } from "./newer-event.ts";
+
+const eventOf = (body: object) => exactRequest("POST", "/hook", [], Buffer.from(JSON.stringify(body)));
+const STEADY = { card: 7, user_id: 1_500_000_000, ends: "9000-01-01T00:00:00Z" };
+
+test.each([
+  [{ n: 4 }, { n: 9 }, { n: 10 }],
+  [{ t: 1_700_000_000 }, { t: 1_700_000_060 }, { t: 1_700_000_061 }],
+  [{ t: 1_700_000_000_500 }, { t: 1_700_000_000_500 }, { t: 1_700_000_001_500 }],
+  [{ paused: "2020-01-01T00:00:00Z" }, { resumed: "2020-02-01T00:00:00Z" }, { paused: "2020-02-01T00:00:01Z" }],
+  [{ id: 55 }, { id: 56 }, { id: 55 }],
+  [STEADY, STEADY, STEADY],
+])("the event %j comes after %j as %j", (own, later, expected) => {
+  expect(JSON.parse(newerThan({ request: eventOf(own), key: "55" }, eventOf(later)).body)).toEqual(expected);
+});
