@@ -53,7 +53,12 @@ const REPORT_DIR = join(".idemproof", "again");
 export function againCommand(): Command {
   const command = new Command("again").argument("[target]", "only the failures of this target, by its name");
   return addEnvironmentOptions(command)
-    .option("--times <number>", "the most replays of each failure", upTo(TIMES_MAX), TIMES)
+    .option(
+      "--times <number>",
+      "the most replays of each failure. One of a journey usually needs only one",
+      upTo(TIMES_MAX),
+      TIMES,
+    )
     .option("--keep [violation]", "keep one failure's service running, and print curl commands")
     .option("--allow-host <host>", "allow requests to this remote host (repeatable)", several)
     .option("--header <line>", "after a run with --url: its header, 'name: value' (repeatable)", collect)

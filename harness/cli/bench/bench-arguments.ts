@@ -43,12 +43,12 @@ export function addBenchOptions(command: Command): Command {
   const withLoad = command
     .option(
       "--rate <number>",
-      "requests per second of all targets together (default: a fifth of the measured capacity, up to 150)",
+      "requests per second of all targets together (default: a fifth of the measured capacity, up to 150; with --url, 10, or 60 % of --rate-limit)",
       upTo(100_000),
     )
     .option(
       "--duration <time>",
-      "how long to measure each route, plus a tenth for the warm-up; a bare number is seconds (default: until the intervals are narrow; with --threshold, 60)",
+      "how long to measure each route, plus a tenth for the warm-up; a bare number is seconds (default: until the intervals are narrow; with --url, 20; with --threshold, 60)",
       seconds,
     )
     .addOption(new Option("--pace <gaps>", "gaps between requests").choices(PACES).default("exponential"))

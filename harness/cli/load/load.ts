@@ -47,7 +47,11 @@ export function loadCommand(): Command {
   const { mix, timeoutMs, latenessMs } = DEFAULTS;
   const command = new Command("load")
     .argument("[target]", "a target file, its folder, or a name from `idemproof list targets` (default: reference)")
-    .option("--rate <number>", "operations or journeys per second (default: find the highest rate)", rateOf)
+    .option(
+      "--rate <number>",
+      "operations or journeys per second (default: find the highest rate, unless --rate-limit or --max-objects is set)",
+      rateOf,
+    )
     .option("--stages <list>", "ramp from rate to rate, such as 30s:100,2m:1000", stagesOf)
     .option("--connections <number>", "concurrent requests, or concurrent users of a journey", upTo(CONNECTIONS_MAX))
     .option(

@@ -65,7 +65,7 @@ export const journey = z.strictObject({
     .max(16)
     .optional()
     .describe(
-      "How many copies of the service share the trials. Default: more while cores are idle and memory is free, up to 8",
+      "How many copies of the service share the trials. Default: more while cores are idle and memory is free, up to 8. A service with a fixed port, no sandbox copy, or a store that cannot be restored gets one",
     ),
   pauseMs: z
     .int()

@@ -41,5 +41,5 @@ export function watchConnections(url: string, database: string): () => string | 
   watch().catch(() => undefined);
   return () =>
     reached &&
-    `PostgreSQL at ${placeOf(url)} had no connection left (${reached}), because up to four environments of the service share it: raise the limit, give the service smaller pools, or leave --database out`;
+    `PostgreSQL at ${placeOf(url)} had no connection left (${reached}), because several environments of the service share it: raise the limit, give the service smaller pools, or leave --database out`;
 }

@@ -1,7 +1,9 @@
 /** Runs the command of a suite once, and ends it if it hangs. */
+
 import { copyFile, mkdir } from "node:fs/promises";
 import { dirname, relative } from "node:path";
 import { counted } from "../../../core/counted.ts";
+import { spanText } from "../../../core/span-text.ts";
 import { exitInWords } from "../../../environment/process/exit-in-words.ts";
 import { logText } from "../../../environment/process/log-excerpt.ts";
 import type { RunningTarget } from "../../../environment/running-target.ts";
@@ -68,6 +70,9 @@ export async function runSuiteCommand(
   const isSilent = () => performance.now() - Math.max(began, hookAt(), database.activeAt) > timeoutMs;
   await until(() => process.exit !== null || signal.aborted || isSilent(), WHOLE_MS, LOOK_EVERY_MS);
   const { exit } = process;
+  const limit = isSilent()
+    ? `${timeoutMs / 1000} s without a request or a statement (if it is only slow, raise its timeoutMs)`
+    : `${spanText(WHOLE_MS)} (let its command run fewer tests)`;
   if (exit === null) await process.signal("SIGKILL");
   await process.exited;
   signal.throwIfAborted();
@@ -83,7 +88,7 @@ export async function runSuiteCommand(
   const [failures, hasPassed] = [failureCountIn(output), exit?.code === 0];
   const end =
     exit === null
-      ? `was ended after ${timeoutMs / 1000} s without a request or a statement (if it is only slow, raise its timeoutMs)`
+      ? `was ended after ${limit}`
       : `ended with ${exitInWords(exit)}${failures > 0 ? ` and ${counted(failures, "failing test")}` : ""}`;
   return {
     log: relative(".", kept),

@@ -43,16 +43,17 @@ export async function prepareBound(route: JourneyRoute, { kind }: EffectBound): 
 
 async function tryKind(route: JourneyRoute, kind: BoundKind): Promise<void> {
   const { run } = route;
+  const situation = kind === "lostWebhook" ? "races" : "retry";
   // A later checkpoint does not bring back the state that the service keeps in its memory.
   if (run.plays.restoring.restarts && kind !== "equalEffects") {
     if (isStrict(route, kind))
-      run.noteGap("retry", "limit", `${kind} was not tested, because the service keeps its state in memory`);
+      run.noteGap(situation, "limit", `${kind} was not tested, because the service keeps its state in memory`);
     return;
   }
   if (answerOf(route, kind) === BOUND_KINDS[kind].lenient) return;
   const plans = await PLANNERS[kind](route);
   if (plans.length === 0 && kind !== "equalEffects" && isStrict(route, kind))
-    run.noteGap("retry", "partial", `the test has no requests for ${BOUND_KINDS[kind].name}`);
+    run.noteGap(situation, "partial", `the test has no requests for ${BOUND_KINDS[kind].name}`);
   for (const { byDefault, ...plan } of plans) {
     const level = isStrict(route, kind) ? "failure" : byDefault;
     const isBroken =
