@@ -12,8 +12,10 @@ import { partsOf } from "../record/identity/request-parts.ts";
 import type { JourneyRequest } from "../record/journey-requests.ts";
 import type { JourneyRoute } from "./journey-route.ts";
 import { join, laterThan } from "./journey-route.ts";
+import { cellsNamedBy } from "./requests/named-rows.ts";
 
 const READERS_MAX = 2;
+const NAME_WORDS_MAX = 2;
 const DATE = /^\d{4}-\d\d-\d\d/;
 
 export async function noteUniqueRow(route: JourneyRoute): Promise<void> {
@@ -50,7 +52,10 @@ function signOfUniqueRow(request: JourneyRequest, place: string): string | undef
   const id = objectIdsOf(request).find((one) => (isNamedAsId(one) || isRandom(one)) && isStored(one));
   if (id) return `both rows have the same ${id.name}`;
   const fields = partsOf(request.request, request.route).filter((one) => one.place === "field");
-  const slot = fields.find(
+  const stored = cellsNamedBy(request).map((one) => ({ name: one.column, value: one.cell }));
+  // A comment on a future event books nothing. A booking has no free text.
+  const hasText = fields.some(({ value }) => String(value).split(" ").length > NAME_WORDS_MAX);
+  const slot = [...fields, ...(hasText ? [] : stored)].find(
     ({ name, value }) =>
       /start|begin|slot|check_?in/i.test(name) && DATE.test(String(value)) && Date.parse(String(value)) > Date.now(),
   );

@@ -1,10 +1,10 @@
 /** Records each journey twice from the same state, and builds the script that the virtual users replay. */
+
 import { readFile } from "node:fs/promises";
 import { resolve } from "node:path";
 import { fieldText } from "../../core/field.ts";
 import { grouped } from "../../core/grouped.ts";
 import { leavesIn } from "../../detect/sample.ts";
-import { isState } from "../../journeys/judge/roles/names.ts";
 import type { RestorableTarget } from "../../journeys/play/service/restorable-target.ts";
 import { type Checkpoint, holds } from "../../journeys/play/state/checkpoint.ts";
 import { withMeasuredKeys } from "../../journeys/record/identity/measured-keys.ts";
@@ -12,6 +12,7 @@ import { type JourneyRequest, requestsOf } from "../../journeys/record/journey-r
 import { recordTest, TestFailure } from "../../journeys/record/record-test.ts";
 import { unreadBodies } from "../../journeys/record/request-content.ts";
 import type { StateChange } from "../../model/run/state-changes.ts";
+import { isState } from "../../model/run/usual-names.ts";
 import { meantStatus } from "../../model/target/inner-error.ts";
 import { type JourneyFile, plainRoute } from "../../model/target/journeys.ts";
 import { scriptOf } from "../../recordings/users/script-writer.ts";

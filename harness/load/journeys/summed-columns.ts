@@ -1,8 +1,10 @@
 /**
  * Decides which columns a load sums (amounts) and groups by (states). It uses the column names and the recorded writes.
  */
+
 import { saysFailed } from "../../journeys/judge/roles/failed-tries.ts";
-import { isNamedAsAmount, isState } from "../../journeys/judge/roles/names.ts";
+import { isNamedAsAmount } from "../../journeys/judge/roles/names.ts";
+import { isState } from "../../model/run/usual-names.ts";
 import type { Journey } from "./journey.ts";
 import type { KindOfColumn } from "./sums.ts";
 

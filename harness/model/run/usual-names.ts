@@ -65,3 +65,9 @@ export function isNamedAsQuantity(name: string): boolean {
     .split(/[\W_]/)
     .some((word) => senseOfColumn(word) === "quantity");
 }
+
+const STATE = /status|state|outcome|result/;
+
+export function isState(column: string): boolean {
+  return STATE.test(snakeCased(column));
+}

@@ -119,7 +119,7 @@ export const journey = z.strictObject({
     .record(z.string(), z.enum(["once", "allowed"]))
     .optional()
     .describe(
-      "For each route: whether one request may make two equal calls or bookings. `once`: it must not. `allowed`: it may",
+      "For each route: whether one request may make equal calls or bookings, or repeat those of an earlier step. `once`: it must not. `allowed`: it may",
     ),
   afterUndo: z
     .record(z.string(), z.enum(["runs", "ignored"]))

@@ -5,11 +5,11 @@
 
 import type { RouteTrial } from "../../../model/run/route-group.ts";
 import type { StateChange, StateDifference } from "../../../model/run/state-changes.ts";
+import { isState } from "../../../model/run/usual-names.ts";
 import { isExtraRow } from "../differences.ts";
 import { writesOnce } from "../right-ends.ts";
 import { isDisturbed, usualRows } from "../signs.ts";
 import type { Comparison } from "../violation.ts";
-import { isState } from "./names.ts";
 import { movesAmount } from "./quantities.ts";
 
 const FAILED =

@@ -10,19 +10,11 @@ import {
   type StateDifference,
   siteOfDifference,
 } from "../../../model/run/state-changes.ts";
-import { isNamedAsQuantity, senseOfColumn, senseOfTable } from "../../../model/run/usual-names.ts";
+import { isNamedAsQuantity, isState, senseOfColumn, senseOfTable } from "../../../model/run/usual-names.ts";
 import { differencesFrom, isExtraRow } from "../differences.ts";
 import { isOfEachTry, playsFor, writesOfRepeat, writesOfRequest, writesOnce } from "../right-ends.ts";
 import type { Comparison } from "../violation.ts";
-import {
-  isBookkeeping,
-  isCountOfRequests,
-  isNamedAsRecord,
-  isOtherAmount,
-  isState,
-  mayBeLog,
-  namedAmountsIn,
-} from "./names.ts";
+import { isBookkeeping, isCountOfRequests, isNamedAsRecord, isOtherAmount, mayBeLog, namedAmountsIn } from "./names.ts";
 
 const FLAG = /(^|_)(flag|flagged|duplicate|ignored|rejected|invalid)$/i;
 

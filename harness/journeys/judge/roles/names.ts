@@ -12,16 +12,11 @@ const RETRY_METADATA =
   /(^|_)(attempt|tries|retry|retries|error|failure|version|revision|lock|lease|(claim|claimed|locked|leased)_(at|by|until|token|id)|fence|epoch|generation|worker|updated|modified|seen|duration|heartbeat|deliveries|delivery_count|duplicate|replay|last_(login|used|active|activity|access|accessed|sign_in)|run_at|run_after)s?($|_)/;
 const SORT_ORDER = /(^|_)(position|sort|order|ordering|lft|rght)$/;
 const ID_OR_ENUM = /(^|_)(id|by|status|state|code|type|kind|flag|level|year|index|number|active|enabled)s?$|^(is|has)_/;
-const STATE = /status|state|outcome|result/;
 
 /** Whether the column's name suggests retry metadata or a sort order. A quantity such as `locked_balance` never does. */
 export function isBookkeeping(column: string): boolean {
   const name = snakeCased(column);
   return !isNamedAsQuantity(name) && (RETRY_METADATA.test(name) || SORT_ORDER.test(name));
-}
-
-export function isState(column: string): boolean {
-  return STATE.test(snakeCased(column));
 }
 
 /** Whether the column's name suggests an id, an enum, or a flag, such as `user_id`, `level`, or `is_paid`. */

@@ -4,9 +4,9 @@ import { byRanks } from "../../../core/by-ranks.ts";
 import { DAMAGES, type Damage } from "../../../model/run/damage.ts";
 import type { RouteGroup } from "../../../model/run/route-group.ts";
 import type { StateDifference } from "../../../model/run/state-changes.ts";
-import { isNamedAsQuantity } from "../../../model/run/usual-names.ts";
+import { isNamedAsQuantity, isState } from "../../../model/run/usual-names.ts";
 import { baseNameOf } from "../../../model/run/writes.ts";
-import { isBookkeeping, isNamedAsCode, isNamedAsRecord, isState, mayBeLog } from "./names.ts";
+import { isBookkeeping, isNamedAsCode, isNamedAsRecord, mayBeLog } from "./names.ts";
 import { amountOfCall, hasClearQuantity, isOtherNumber, quantitiesIn } from "./quantities.ts";
 import { promisesOnce } from "./roles.ts";
 

@@ -2,9 +2,9 @@
 
 import type { RouteGroup } from "../../../model/run/route-group.ts";
 import type { StateDifference } from "../../../model/run/state-changes.ts";
-import { isNamedAsQuantity } from "../../../model/run/usual-names.ts";
+import { isNamedAsQuantity, isState } from "../../../model/run/usual-names.ts";
 import { isExtraRow } from "../differences.ts";
-import { isNamedAsCode, isState } from "./names.ts";
+import { isNamedAsCode } from "./names.ts";
 import { hasClearQuantity, isKnownQuantity, quantitiesIn } from "./quantities.ts";
 import { amountIn } from "./rank.ts";
 

@@ -16,10 +16,11 @@ import { answerOf, isStrict } from "./bound-plan.ts";
 import { equalEffectPlans } from "./equal-effects.ts";
 import { afterUndoPlans, otherSenderPlans, whileQueuedPlans } from "./false-duplicates.ts";
 import { lostWebhookPlans } from "./lost-webhook.ts";
+import { repeatedStepPlans } from "./repeated-step.ts";
 import { secondUsePlans } from "./second-use.ts";
 
 const PLANNERS: Readonly<Record<BoundKind, (route: JourneyRoute) => Promise<readonly BoundPlan[]>>> = {
-  equalEffects: equalEffectPlans,
+  equalEffects: async (route) => [...(await equalEffectPlans(route)), ...repeatedStepPlans(route)],
   secondUse: secondUsePlans,
   afterUndo: afterUndoPlans,
   whileQueued: whileQueuedPlans,

@@ -38,9 +38,13 @@ test("defects without a race or a fault ask, fail after the answers, and pass on
   expect(answers.map((line) => line.replace("journeys.smoke.", ""))).toEqual([
     "afterUndo.POST /webhooks/cards: runs",
     "equalEffects.POST /members/:id/pass: once",
+    "equalEffects.POST /rentals/:id/pickup: once",
+    "equalEffects.POST /webhooks/contracts: once",
     "equalEffects.POST /webhooks/deposits: once",
     "otherSender.POST /webhooks/deposits: runs",
     "routes.POST /classes/:id/seats: once",
+    "routes.POST /games: once",
+    "secondUse.POST /fines/:id/pay: once",
     "secondUse.POST /invoices/:id/collect: once",
     "secondUse.POST /invoices/:id/pay: once",
     "secondUse.POST /webhooks/deposits: once",
@@ -52,6 +56,10 @@ test("defects without a race or a fault ask, fail after the answers, and pass on
   expect(answered.stdout).not.toContain("question:");
   for (const words of [
     "3 equal calls",
+    "fines.total",
+    "towels.stock by -4",
+    "two kinds of event",
+    "/games",
     "cards.status is `usable`",
     "twice, by 6000",
     "another sender",

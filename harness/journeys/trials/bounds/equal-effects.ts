@@ -69,13 +69,19 @@ function asksFor({ request, route }: JourneyRequest, count: number): boolean {
   return hasCount || new Set(items).size < items.length;
 }
 
-/** Whether some new rows differ only in their own ids and times. */
-function hasEqualRows({ before, settled }: JourneyRequest, place: string): boolean {
-  // The changes mask new ids, so they cannot tell the rows of two new objects apart.
-  const rows = changedRows(before, settled)
+function hasEqualRows(request: JourneyRequest, place: string): boolean {
+  const rows = newRowsOf(request, place);
+  return new Set(rows).size < rows.length;
+}
+
+/**
+ * The request's new rows or calls as texts, without their own ids and times. Its `changes` mask all new ids, so they
+ * cannot tell the rows of two new objects apart.
+ */
+export function newRowsOf({ before, settled }: JourneyRequest, place: string): readonly string[] {
+  return changedRows(before, settled)
     .filter((one) => one.place === place && one.before === undefined)
     .map(({ table, after = {} }) =>
       JSON.stringify(Object.entries(after).filter(([name]) => !table.key.includes(name))).replace(TIME, ""),
     );
-  return new Set(rows).size < rows.length;
 }

@@ -5,6 +5,7 @@
 
 import type { EffectPattern } from "../../../model/run/effect-bound.ts";
 import { EFFECT } from "../../../model/run/effect-bound.ts";
+import { isState } from "../../../model/run/usual-names.ts";
 import type { FixedRequest } from "../../play/play.ts";
 import { changedRows } from "../../play/state/checkpoint.ts";
 import { objectIdsOf } from "../../record/identity/client-ids.ts";
@@ -13,7 +14,7 @@ import { isSealed } from "../../record/identity/signers.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 import type { JourneyRoute } from "../journey-route.ts";
 import { join, laterThan } from "../journey-route.ts";
-import { nameOneRow, namesChangedRow } from "../requests/named-rows.ts";
+import { cellsNamedBy, nameOneRow, namesChangedRow } from "../requests/named-rows.ts";
 import { UNUSED_KEY } from "../requests/rivals.ts";
 import { aimedAt, asOtherUsers, withNewKey } from "../requests/variants.ts";
 import type { BoundPlan } from "./bound-plan.ts";
@@ -22,6 +23,7 @@ import type { Transition } from "./transitions.ts";
 import { isSameCell, stateInWords, transitionsIn } from "./transitions.ts";
 
 const OTHER_ROUTES_MAX = 2;
+const OWED = /total|amount/i;
 
 export async function secondUsePlans(route: JourneyRoute): Promise<readonly BoundPlan[]> {
   const { request, run } = route;
@@ -30,8 +32,12 @@ export async function secondUsePlans(route: JourneyRoute): Promise<readonly Boun
   const effects = run.judge.bookingsIn(run.record(), request.changes);
   if (effects.length === 0) return [];
   const finished = transitionsIn(route, request.changes).find((one) => finishesObject(request, one));
-  const id = request.onceBy === "event" ? bookedIdOf(request, effects) : undefined;
-  const although = finished ? `, although ${stateInWords(finished, finished.to)}` : id ? `, for the same ${id}` : "";
+  const same = request.onceBy === "event" ? bookedIdOf(request, effects) : wholeAmountOf(request, effects);
+  const although = finished
+    ? `, although ${stateInWords(finished, finished.to)}`
+    : same
+      ? `, for the same ${same}`
+      : "";
   if (although === "" && !isStrict(route, "secondUse")) return [];
   // A request that changes the state again, or that of another object, is a further step.
   const unless = finished && { unless: { place: finished.place, column: finished.column } };
@@ -75,6 +81,23 @@ function finishesObject(request: JourneyRequest, { place, to }: Transition): boo
   const isFlag = /^(t|f|true|false|0|1|<today>)$/.test(to ?? "");
   const isNamed = namesChangedRow(request, place);
   return to !== null && !extendsPeriod && (isFlag ? isNamed : isWhole);
+}
+
+/**
+ * The column, such as `orders.total`, whose whole amount the request books. That finishes the object, even if its state
+ * waits for a webhook. A row without a state, such as a product with its price, may be booked many times.
+ */
+function wholeAmountOf(request: JourneyRequest, effects: readonly EffectPattern[]): string | undefined {
+  const booked = effects.flatMap(({ cells = {} }) => Object.values(cells).map((value) => Math.abs(Number(value))));
+  const cells = cellsNamedBy(request);
+  const whole = cells.find(
+    ({ place, column, cell }) =>
+      OWED.test(column) &&
+      Number(cell) > 0 &&
+      booked.includes(Number(cell)) &&
+      cells.some((one) => one.place === place && isState(one.column)),
+  );
+  return whole && `${whole.place}.${whole.column}`;
 }
 
 /** The name of an id in the event, such as that of its payment, that the service stores with the booking. */

@@ -1,8 +1,10 @@
 /** Finds the stored rows that a request names by an id, and aims another request at them. */
+
 import { onceFor } from "../../../core/once-for.ts";
 import { isNumeric } from "../../../model/run/state-changes.ts";
 import { baseNameOf } from "../../../model/run/writes.ts";
 import type { HttpRequest } from "../../../model/target/operation.ts";
+import { snakeCased } from "../../../model/target/secret-names.ts";
 import { changedRows, tablesIn } from "../../play/state/checkpoint.ts";
 import { changed, fieldsOf, withReplaced } from "../../record/exact-request.ts";
 import { DISTINCT_CHARACTERS, partsOf } from "../../record/identity/request-parts.ts";
@@ -48,6 +50,20 @@ export function nameOneRow(one: Naming, other: Naming): boolean {
 
 export function namesChangedRow(one: Naming, place: string): boolean {
   return namedRows(one).some(({ site, isChanged }) => isChanged && site.startsWith(`${place}.`));
+}
+
+/** The cells of the stored rows that the request names and reads, each with its table and column. */
+export function cellsNamedBy({ request, route, before, reads }: JourneyRequest) {
+  const parts = partsOf(request, route).filter(({ place }) => place !== "header");
+  const tables = [...tablesIn(before)].filter(([place]) => reads.includes(baseNameOf(place)));
+  return parts.flatMap(({ name, value }) => {
+    const [, noun = "/"] = /([a-z]+?)(?:s|_id)?$/.exec(snakeCased(name)) ?? [];
+    return tables.flatMap(([place, { rows }]) =>
+      storedFormsOf(String(value))
+        .filter((id) => id.length >= DISTINCT_CHARACTERS || place.toLowerCase().includes(noun))
+        .flatMap((id) => Object.entries(rows.get(id) ?? {}).map(([column, cell]) => ({ place, column, cell }))),
+    );
+  });
 }
 
 /** Pairs the rows of one table, first those that both requests change. */

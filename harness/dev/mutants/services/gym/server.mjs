@@ -18,6 +18,16 @@ await pool.query(`
   create table if not exists passes (id int primary key, payment text, status text default 'pending', made_at timestamptz default now());
   create table if not exists letters (key text primary key, member_id int, status text default 'queued');
   create table if not exists cards (id int primary key, status text default 'usable', rank int default 0);
+  create table if not exists towels (id int primary key, stock int);
+  create table if not exists rentals (id int primary key, quantity int, status text default 'booked');
+  create table if not exists fines (id int primary key, total int, status text default 'open');
+  create table if not exists checkouts (key text primary key, fine_id int unique);
+  create table if not exists welcomes (contract text primary key);
+  create table if not exists courts (id int primary key, starts_at timestamptz);
+  create table if not exists games (id serial primary key, court_id int unique, player text);
+  insert into towels values (1, 80000) on conflict do nothing;
+  insert into fines (id, total) values (1, 1200) on conflict do nothing;
+  insert into courts values (1, now() + interval '9 days') on conflict do nothing;
   insert into cards (id) values (1) on conflict do nothing;
   insert into members (id, credit) values (1, 90000) on conflict do nothing;
   insert into invoices (id, total) values (1, 4900), (2, 1500) on conflict do nothing`);
@@ -116,6 +126,38 @@ async function takeSeat(db, { id, body }) {
   await db.query("insert into seats (class_id, member_id) values ($1, $2) on conflict do nothing", [id, body.memberId]);
 }
 
+async function bookCourt(db, { body }) {
+  const court = await db.query("select id from courts where id = $1", [body.courtId]);
+  if (court.rowCount === 0) throw refusal(404, "no such court");
+  const made = await db.query("insert into games (court_id, player) values ($1, $2) on conflict do nothing", [body.courtId, body.player]);
+  if (made.rowCount === 0) throw refusal(409, "this court is taken");
+}
+
+async function rentTowels(db, { id, body: { quantity } }) {
+  const made = await db.query("insert into rentals (id, quantity) values ($1, $2) on conflict do nothing", [id, quantity]);
+  if (made.rowCount === 0) throw refusal(409, "this member has towels");
+  await db.query("update towels set stock = stock - $1", [quantity]);
+}
+
+async function handOut(db, { id }) {
+  const { rows } = await db.query("update rentals set status = 'out' where id = $1 and status = 'booked' returning quantity", [id]);
+  if (rows.length === 0) throw refusal(409, "these towels are not booked");
+}
+
+async function payFine(db, { id, key }) {
+  const [fine] = (await db.query("select total from fines where id = $1", [id])).rows;
+  if (!key || !fine) throw refusal(400, "expected a key and a fine");
+  const made = await db.query("insert into checkouts values ($1, $2) on conflict do nothing", [key, id]);
+  if (made.rowCount === 0) throw refusal(409, "this fine has a payment");
+  await billing("/debits", `fine-${id}`, { amount: fine.total });
+}
+
+async function welcome(db, { body }) {
+  const fact = body.data.contract;
+  const made = await db.query("insert into welcomes values ($1) on conflict do nothing", [fact]);
+  if (made.rowCount === 1) await billing("/welcomes", fact, body.data);
+}
+
 async function orderLetter(db, { id, key }) {
   if (!key) throw refusal(400, "expected a key");
   await db.query("insert into letters (key, member_id) select $1, $2 on conflict do nothing", [`${id}:${key}`, id]);
@@ -137,7 +179,12 @@ const ROUTES = {
   "/members/:id/resume": (db, { id }) => setStatus(db, id, "active"),
   "/members/:id/pass": buyPass,
   "/classes/:id/seats": takeSeat,
-  "/webhooks/deposits": deposit,
+  "/games": bookCourt,
+"/members/:id/towels": rentTowels,
+"/rentals/:id/pickup": handOut,
+"/fines/:id/pay": payFine,
+"/webhooks/contracts": welcome,
+"/webhooks/deposits": deposit,
 "/webhooks/cards": updateCard,
   "/webhooks/passes": (db, { body }) => activatePass(db, body.data.payment),
 };

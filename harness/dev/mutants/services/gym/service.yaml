@@ -11,6 +11,18 @@ defects:
   same-fact-event:
     does: books one payment for each of its events
     edits: { "payment text unique": "payment text" }
+  same-fact-total:
+    does: charges the whole of a fine again under a new key, before its state changes
+    edits: { "fine_id int unique": "fine_id int", "`fine-${id}`": key }
+  same-fact-step:
+    does: takes the stock when it is booked, and again at the pickup
+    edits: { 'are not booked");': 'are not booked"); await db.query("update towels set stock = stock - $1", [rows[0].quantity]);' }
+  same-fact-types:
+    does: sends a welcome for each kind of event about one contract
+    edits: { "fact = body.data.contract": "fact = body.data.contract + body.type" }
+  keyless-row-slot:
+    does: books one court twice
+    edits: { "court_id int unique": "court_id int" }
   keyless-row:
     does: gives a member two seats in one class
     edits: { ", unique (class_id, member_id)": "" }

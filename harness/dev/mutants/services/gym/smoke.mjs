@@ -14,4 +14,13 @@ await send("/webhooks/passes", event("card", await send("/members/1/pass", {})))
 
 await send("/webhooks/cards", { ...event("card", { card: 1, status: "frozen", rank: 11 }), type: "card.frozen" });
 await send("/webhooks/cards", { ...event("card", { card: 1, status: "usable", rank: 12 }), type: "card.thawed" });
+
+await send("/games", { courtId: 1, player: "Ada" });
+await send("/members/1/towels", { quantity: 4 });
+await send("/rentals/1/pickup", {});
+await send("/fines/1/pay", {}, { hasKey: true });
+const contract = randomUUID();
+for (const type of ["contract.signed", "contract.started"])
+  await send("/webhooks/contracts", { ...event("card", { contract }), type });
+
 await send("/members/1/letters", {}, { hasKey: true });
