@@ -16,7 +16,6 @@ import { playRecipe } from "./trials/chosen-trials.ts";
 import { replaySequence } from "./trials/fuzz/replay-sequence.ts";
 import { withQuestionedLines } from "./trials/journey-lines.ts";
 import { KeyChecks } from "./trials/keys/key-checks.ts";
-import { unchosenInWords } from "./trials/phases.ts";
 import { Agenda } from "./trials/schedule/agenda.ts";
 import { orBareRecord } from "./trials/schedule/bare-record.ts";
 import { cellCountOf } from "./trials/schedule/cell-count.ts";
@@ -29,6 +28,7 @@ import { joinedRecords, recordOf } from "./trials/schedule/route-record.ts";
 import { compareWithSnapshot } from "./trials/schedule/saved-repeats.ts";
 import { SpareCapacity } from "./trials/schedule/spare-capacity.ts";
 import { Tiers } from "./trials/schedule/tiers.ts";
+import { unchosenInWords } from "./trials/untested-phases.ts";
 
 export async function runJourneys(step: RelatedStep, tools: TrialTools, first?: FirstRecording): Promise<void> {
   const { only, chosen } = step;

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { gapInWords, phasesUpTo, TIERS } from "./phases.ts";
+import { phasesUpTo, TIERS } from "./phases.ts";
+import { gapInWords } from "./untested-phases.ts";
 
 const titlesUpTo = (tier: number) => phasesUpTo(tier).map(({ title }) => title);
 

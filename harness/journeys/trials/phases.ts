@@ -15,15 +15,12 @@
  * idempotency keys. To add a kind of trial, write a `Phase` and list it here.
  */
 
-import { isChosen, type ScenarioChoice } from "../../model/run/route-choice.ts";
-import type { SituationId } from "../../model/run/scorecard.ts";
 import { tryBounds, tryLostWebhook } from "./bounds/bound-trials.ts";
 import { tryFinishedJob } from "./finished-job.ts";
 import { tryDifferentOperations } from "./identity/different-operations.ts";
 import { tryOtherForms } from "./identity/other-forms.ts";
 import { measureIdentity } from "./identity/route-identity.ts";
 import { noteRepeatLines } from "./journey-lines.ts";
-import type { Phase } from "./journey-route.ts";
 import { tryLateRepeats, tryOtherPayloads, tryOtherUsers, tryUsedKeys } from "./key-trials.ts";
 import { tryExpiredLeases } from "./lease-trials.ts";
 import { tryDeadlocks, tryDeclines, tryDisconnects, tryOutages, tryThrottles } from "./life/failure-trials.ts";
@@ -32,6 +29,7 @@ import { tryDatabaseCrash, tryOtherReplica } from "./life/lost-key-trials.ts";
 import { tryRetention } from "./life/retention-trials.ts";
 import { tryTimeouts } from "./life/timeout-trials.ts";
 import { tryLastAllowed, tryLaterRace, tryOtherObjects } from "./limit-trials.ts";
+import type { ListedPhase } from "./listed-phase.ts";
 import { tryLookups } from "./lookup-trials.ts";
 import {
   tryBursts,
@@ -46,35 +44,6 @@ import { tryPairs } from "./pair-trials.ts";
 import { tryRetryErrors } from "./retry-errors.ts";
 import { tryRetryRaces } from "./retry-races.ts";
 import { trySecondOperation } from "./second-operation.ts";
-
-export interface ListedPhase {
-  readonly title: string;
-  /** The scorecard column of this phase. A phase that runs no trial must give the reason with `run.noteGap`. */
-  readonly situation: SituationId;
-  readonly play: Phase;
-  /** The phase's most telling trials, which come before the other trials of all cells. `true`: its first two. */
-  readonly telling?: Phase | true;
-  /** About how many plays the phase takes on a route, until the run has measured it. Default: a few with a key. */
-  readonly plays?: number;
-  /** The scenario ids by which `--only` and `--except` select this phase. A phase without ids always runs. */
-  readonly scenarios?: readonly string[];
-  /**
-   * Runs the phase on every route. `--quick` skips the other phases for routes that write only logs or caches, and for
-   * installers and sign-ins that need slow restarts.
-   */
-  readonly isBasic?: true;
-  /**
-   * Keeps the phase out of the parallel copies of the service.
-   * Only the first environment has Toxiproxy, and only its trials feed the self-check.
-   */
-  readonly needsFirstEnvironment?: true;
-  /** After all routes have finished this phase, the run waits for delayed writes that its trials may have caused. */
-  readonly awaitsLateWrites?: true;
-  /** The phase also injects its faults into the route's job, so its cell must say if `--quick` leaves those out. */
-  readonly hasFaultsInJob?: true;
-  /** The phase restarts the service. It must run last, because a restart ends in-memory sessions. */
-  readonly restarts?: true;
-}
 
 interface Tier {
   readonly title: string;
@@ -307,45 +276,10 @@ export const BEFORE_KILLS: readonly ListedPhase[] = PHASES.filter(({ restarts })
 /** The phases with telling trials. A race of two requests goes before a race for a limit, which takes long to prepare. */
 export const TELLING = [...DUPLICATES, ...RACES.toReversed(), ...ERRORS].filter(({ telling }) => telling);
 
-export function isPhaseChosen({ scenarios }: ListedPhase, choice: ScenarioChoice | undefined): boolean {
-  return scenarios === undefined || isChosen(scenarios, choice);
-}
-
-/** Describes the phases that `--only` or `--except` excludes, in one sentence. Empty if none is excluded. */
-export function unchosenInWords(choice: ScenarioChoice | undefined): readonly string[] {
-  const titles = (all: readonly { title: string }[]): string => all.map(({ title }) => title).join(", ");
-  const left = PHASES.filter((one) => !isPhaseChosen(one, choice));
-  const chosen = PHASES.filter((one) => one.scenarios && isPhaseChosen(one, choice));
-  if (left.length === 0) return [];
-  return [
-    choice?.only
-      ? `--only left out all trials but ${titles([{ title: "repeats" }, ...chosen])}`
-      : `--except left out ${titles(left)}`,
-  ];
-}
-
 /**
  * Creates a phase for the contract checks, which apply `--only` themselves.
  * They run in one environment, because the history may list each scenario only once.
  */
 function keyChecks(withFaults: boolean): Omit<ListedPhase, "title" | "situation"> {
   return { play: (route) => route.keyChecks.play(route, { withFaults }), isBasic: true, needsFirstEnvironment: true };
-}
-
-export const NOT_BEGUN = "the run ended before its first trial";
-
-/** Describes which phases a route has finished and which it still lacks. Undefined if it has finished all. */
-export function gapInWords(done: ReadonlySet<string>): string | undefined {
-  const isDone = ({ title }: ListedPhase): boolean => done.has(title);
-  if (TIERS.every(({ phases }) => phases.every(isDone))) return undefined;
-  if (done.size === 0) return NOT_BEGUN;
-  const had = TIERS.flatMap(({ title, phases }) =>
-    phases.every(isDone) ? `all ${title}` : phases.filter(isDone).map((one) => one.title),
-  );
-  const lacks = TIERS.flatMap(({ title, phases }) => {
-    const left = phases.filter((one) => !isDone(one));
-    if (left.length <= 1) return left.map((one) => one.title);
-    return left.length < phases.length ? `the other ${title}` : title;
-  });
-  return `no failure in ${had.join(", ")}. Not tested: ${lacks.join(", ")}`;
 }

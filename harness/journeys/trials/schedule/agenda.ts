@@ -4,7 +4,7 @@ import type { ScenarioChoice } from "../../../model/run/route-choice.ts";
 import type { SituationId } from "../../../model/run/scorecard.ts";
 import { Findings } from "../../play/findings.ts";
 import type { KeyChecks } from "../keys/key-checks.ts";
-import type { ListedPhase } from "../phases.ts";
+import type { ListedPhase } from "../listed-phase.ts";
 import { Costs } from "./costs.ts";
 
 export class Agenda {

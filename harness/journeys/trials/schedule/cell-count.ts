@@ -4,7 +4,8 @@ import { grouped } from "../../../core/grouped.ts";
 import { SITUATION_IDS } from "../../../model/run/scorecard.ts";
 import type { CellCount } from "../../../runner/progress.ts";
 import type { JourneyRoute } from "../journey-route.ts";
-import { isPhaseChosen, PHASES } from "../phases.ts";
+import { PHASES } from "../phases.ts";
+import { isPhaseChosen } from "../untested-phases.ts";
 import type { Agenda } from "./agenda.ts";
 import type { JourneyRun } from "./journey-run.ts";
 

@@ -1,5 +1,5 @@
 /** Measures how long the phases take, and estimates the time that the rest of a run needs. */
-import type { ListedPhase } from "../phases.ts";
+import type { ListedPhase } from "../listed-phase.ts";
 
 /** The plays of a phase that states none. Most such phases apply only to a request that promises "once". */
 const USUAL_PLAYS = { once: 2.5, other: 0.3 };

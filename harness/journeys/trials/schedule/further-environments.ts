@@ -13,7 +13,7 @@ import { TrialTraces } from "../../../runner/trace/trial-traces.ts";
 import type { TrialTools } from "../../../runner/trials/trial.ts";
 import { RestorableTarget } from "../../play/service/restorable-target.ts";
 import type { JourneyRoute } from "../journey-route.ts";
-import type { ListedPhase } from "../phases.ts";
+import type { ListedPhase } from "../listed-phase.ts";
 import { BEFORE_KILLS, PHASES } from "../phases.ts";
 import { orBareRecord } from "./bare-record.ts";
 import { cellCountOf } from "./cell-count.ts";

@@ -9,8 +9,10 @@ import { expiredTokenIn } from "../../play/clean/expired-token.ts";
 import { LEFT_BY_QUICK } from "../common-gaps.ts";
 import type { JourneyRoute, Phase } from "../journey-route.ts";
 import { awaitLateWrites, traceLateWrites } from "../late-writes.ts";
+import type { ListedPhase } from "../listed-phase.ts";
 import { jobOf } from "../own-trials.ts";
-import { isPhaseChosen, type ListedPhase, PHASES, TELLING } from "../phases.ts";
+import { PHASES, TELLING } from "../phases.ts";
+import { isPhaseChosen } from "../untested-phases.ts";
 import type { Agenda } from "./agenda.ts";
 import { hasStake } from "./route-order.ts";
 

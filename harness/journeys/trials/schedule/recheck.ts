@@ -9,7 +9,8 @@ import type { SavedFailures, SavedTrial } from "../../../model/run/route-choice.
 import { ControlLost } from "../../play/clean/control.ts";
 import { prepare } from "../chosen-trials.ts";
 import type { JourneyRoute } from "../journey-route.ts";
-import { type ListedPhase, PHASES } from "../phases.ts";
+import type { ListedPhase } from "../listed-phase.ts";
+import { PHASES } from "../phases.ts";
 import { failsAgain } from "../saved-trial.ts";
 import type { JourneyRun } from "./journey-run.ts";
 import { PhaseRunner } from "./phase-runner.ts";

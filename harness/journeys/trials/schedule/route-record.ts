@@ -12,9 +12,10 @@ import { tablesIn } from "../../play/state/checkpoint.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 import { listedCalls } from "../../record/suite/suite-gaps.ts";
 import type { JourneyRoute } from "../journey-route.ts";
-import type { ListedPhase } from "../phases.ts";
-import { gapInWords, PHASES } from "../phases.ts";
+import type { ListedPhase } from "../listed-phase.ts";
+import { PHASES } from "../phases.ts";
 import { withScripts } from "../trial-scripts.ts";
+import { gapInWords } from "../untested-phases.ts";
 import { leftMsOf } from "./cell-count.ts";
 import type { JourneyRun } from "./journey-run.ts";
 
