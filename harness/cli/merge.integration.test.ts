@@ -50,7 +50,13 @@ test("shards add up to the unsharded run, and merge notices one that is missing,
   expect(verdictsOf(all.report)).toEqual(verdictsOf(whole));
   expect(all).toMatchObject({ code: 0, report: { attempts: whole.attempts, shards: { count: 4, incomplete: [] } } });
   const files = await readdir(join(directory, "reports/merged"));
-  expect(files.sort()).toEqual(["junit.xml", "report.html", "report.json", "report.md"]);
+  expect(files.sort()).toEqual([
+    "junit.xml",
+    "report.html",
+    "report.json",
+    "report.md",
+    "reproduce-replay-is-marked-1.mjs",
+  ]);
 
   const missing = await merged("shards/1", "shards/none", "shards/3", "shards/4");
   expect(missing).toMatchObject({ code: 3, stdout: expect.stringContaining("shard 2/4 is missing") });

@@ -20,7 +20,7 @@ test.for([
   ["keys-go", "condition-d8f6", "a retry got the result of a request with another key"],
   ["stripe", "condition-4b97", "a retry got the result of another user"],
   ["wallet", "condition-c875", "the key was used for another object"],
-  ["wallet", "swap-aa0e", "so its retry was refused"],
+  ["wallet", "swap-aa0e", "but its retry got the refusal 402"],
   ["job", "condition-4e30", "its finished job ran again"],
   ["job", "condition-93c2", "was refused as if its key were used"],
   ["keys-go", "key-51cf", "was refused as if its key were used"],
