@@ -7,7 +7,7 @@ import { writeTargetFolder } from "../../../dev/testing/target-folder.ts";
 import type { RelatedGroup } from "../../../model/run/related.ts";
 import type { Report } from "../../../report/report.ts";
 
-const PROGRAM = `${process.execPath} ${join(import.meta.dirname, "..", "..", "..", "dev", "testing", "payout-server.js")}`;
+const PROGRAM = `${process.execPath} ${join(import.meta.dirname, "..", "..", "..", "dev", "testing", "dues-server.js")}`;
 const SETUP = { due: { request: { path: "/dues", body: { note: "${operation}", amount: 1999 } } } };
 
 let folder = "";
