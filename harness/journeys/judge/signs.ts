@@ -5,6 +5,7 @@ import { isNumeric, type StateChange, type StateDifference, siteOfDifference } f
 import { SUM_TOLERANCE } from "../../model/run/tolerances.ts";
 import { isExtraRow } from "./differences.ts";
 import { isOnlyPlace, writesOfRepeat, writesOnce } from "./right-ends.ts";
+import { isCacheFill } from "./roles/likeness.ts";
 import { isAuditOfTry, isHigherCount } from "./roles/marks-of-tries.ts";
 import { hasClearQuantity, isKnownQuantity, isOtherNumber, quantitiesIn } from "./roles/quantities.ts";
 import { countsTries, promisesOnce } from "./roles/roles.ts";
@@ -89,7 +90,7 @@ export function isWrongQuantity({ group, trial, difference }: DifferenceContext)
   // After a fault, a log may describe the work twice. Amounts inside its JSON column are not bookings.
   const isDescribed =
     trial.fault && !promisesOnce(group) && quantitiesIn(group, change).every((one) => one.includes("/"));
-  const isSecondBooking = change.kind === "insert" && isGuarded && !isDescribed;
+  const isSecondBooking = change.kind === "insert" && isGuarded && !isDescribed && !isCacheFill(group, difference);
   if (side === "extra") return isSecondBooking && hasClearQuantity(group, difference);
   if (change.expires || !isOtherNumber(group, difference)) return false;
   return writesOnce(group).some(

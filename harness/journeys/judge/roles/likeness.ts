@@ -14,8 +14,17 @@ import { isNamedAsQuantity, isState, senseOfColumn, senseOfTable } from "../../.
 import { differencesFrom, isExtraRow } from "../differences.ts";
 import { isOfEachTry, playsFor, writesOfRepeat, writesOfRequest, writesOnce } from "../right-ends.ts";
 import type { Comparison } from "../violation.ts";
-import { isBookkeeping, isCountOfRequests, isNamedAsRecord, isOtherAmount, mayBeLog, namedAmountsIn } from "./names.ts";
+import {
+  isBookkeeping,
+  isCountOfRequests,
+  isNamedAsCode,
+  isNamedAsRecord,
+  isOtherAmount,
+  mayBeLog,
+  namedAmountsIn,
+} from "./names.ts";
 
+const CACHE_SECONDS_MAX = 3_600;
 const FLAG = /(^|_)(flag|flagged|duplicate|ignored|rejected|invalid)$/i;
 
 /** Returns a reason why the difference may be harmless, or undefined if there is none. */
@@ -24,6 +33,7 @@ export function likenessOf(difference: StateDifference, comparison: Comparison):
   if (difference.change.kind === "call") return undefined;
   if (isBookkeepingBesideEffect(group, difference)) return "it looks like a count of tries or a sort order";
   if (isCountOfVisits(group, difference)) return "each try counts itself there, and stores its time";
+  if (isCacheFill(group, difference)) return "the row expires soon, and belongs to no object";
   if (isRecordBesideEffect(group, difference)) return "it looks like a log, a cache, or a record of keys";
   return (
     likeFlaggedRepeat(difference, comparison) ??
@@ -113,6 +123,20 @@ function isRecordBesideEffect(group: RouteGroup, difference: StateDifference): b
   const isGuarded = !isTemporary && guardsRepeat(group);
   const needsOtherWrite = !isKeyless || wasSafe || mayBeReservation || isGuarded;
   return !needsOtherWrite || hasLastingWrite(group, change.place);
+}
+
+/** Whether an extra row looks like a cached value, such as an exchange rate. A reservation would name its object or its amount. */
+export function isCacheFill(group: RouteGroup, difference: StateDifference): boolean {
+  const { place, cells, times = {} } = difference.change;
+  const expiresSoon = Object.values(times).some(({ ahead }) => ahead <= CACHE_SECONDS_MAX);
+  const isOfRequest = Object.keys(cells).some((column) => {
+    const { type, fields = [] } = group.facts.evidence?.numbers[`${place}.${column}`] ?? {};
+    return (
+      type === "id" || fields.length > 0 || isNamedAsQuantity(column) || (column !== "id" && isNamedAsCode(column))
+    );
+  });
+  const isJob = group.facts.evidence?.polled.includes(place);
+  return isExtraRow(difference) && expiresSoon && !isOfRequest && !isJob && hasLastingWrite(group, place);
 }
 
 function hasLastingWrite(group: RouteGroup, besides: string): boolean {
