@@ -75,3 +75,10 @@ test.each([
   const route = group({ A201: after("1"), "A201 A201": after("2") }, KEYED);
   expect(levelOf(route, played("A201 A201", after("2"), { kind: "repeat" }))).toBe(level);
 });
+
+test("a late replay that counts a visit is a question too, although its time stays on the same day", () => {
+  const after = (tries: string) => [order(), { ...set("n", "0", tries, "users"), cells: { n: tries, at: "<today>" } }];
+  const route = group({ A201: after("1"), "A201 A201": after("2") }, KEYED);
+  const late = played("A201", [set("n", "1", "2", "users")], { kind: "repeat" }, { expects: [[]] });
+  expect(levelOf(route, late)).toBe("question");
+});

@@ -93,7 +93,9 @@ function isBookkeepingBesideEffect(group: RouteGroup, { change, column = "" }: S
  */
 function isCountOfVisits(group: RouteGroup, difference: StateDifference): boolean {
   const { change, column = "" } = difference;
-  const others = Object.entries(change.cells).filter(([name]) => name !== column);
+  // Times are compared by their day, so only the first request shows that the timestamp changes.
+  const first = writesOnce(group).find(({ place, row }) => place === change.place && row === change.row);
+  const others = Object.entries({ ...first?.cells, ...change.cells }).filter(([name]) => name !== column);
   if (change.kind !== "update" || others.length === 0 || others.some(([, value]) => value !== "<today>")) return false;
   const again = writesOfRepeat(group).find((one) => siteOfDifference(one) === siteOfDifference(difference));
   const isOneMore = again?.side === "other" && Number(again.actual) - Number(again.expected) === 1;
