@@ -13,16 +13,16 @@ import type { Finding } from "./finding.ts";
 /** Describes the breach of a trial's bound. Only a success can lose its work, but any request can do too much. */
 export function breachIn({ end: { bound, responses, changes, hasLookedUp } }: RouteTrial): Finding | null {
   if (bound === undefined) return null;
-  const refusal = responses.find(({ reading }) => reading !== "success");
-  if (refusal && !isSurplusKind(bound.kind)) return null;
+  const hasFailed = responses.some(({ reading }) => reading !== "success");
+  if (hasFailed && !isSurplusKind(bound.kind)) return null;
   // The mock may report the payment as still open, so the service need only ask for it.
   if (bound.kind === "lostWebhook" && hasLookedUp) return null;
-  const actual = breachOf(bound, refusal ? lastingWorkIn(changes, bound) : changes);
+  const actual = breachOf(bound, hasFailed ? lastingWorkIn(changes, bound) : changes);
   if (actual === undefined) return null;
   return isSurplusKind(bound.kind)
     ? {
         kind: "extra-effect",
-        told: refusal ? "success-and-refusal" : "success",
+        told: hasFailed ? "success-and-refusal" : "success",
         work: "surplus",
         actual,
         expected: "one effect",
@@ -30,7 +30,7 @@ export function breachIn({ end: { bound, responses, changes, hasLookedUp } }: Ro
     : { kind: "missing-effect", told: "success", work: "lacking", actual, expected: "the work of the request" };
 }
 
-/** The work of a refused request. A new row may only record the attempt, and another call to a provider may undo the first. */
+/** The work of a request without a success. A new row may only record the attempt, and another call to a provider may undo the first. */
 function lastingWorkIn(changes: readonly StateChange[], { effects }: EffectBound): readonly StateChange[] {
   const undoneAt = changes
     .filter(({ kind, place }) => kind === "call" && effects.every((effect) => effect.place !== place))

@@ -25,3 +25,8 @@ test("a required change must write its column", () => {
     breachOf({ ...BOUND, effects: [{ place: "coupons", column }], least: 1 }, [USED]);
   expect([required("status"), required("owner")]).toEqual([undefined, "coupons.owner again"]);
 });
+
+test("a saved bound no longer holds after a repair of the earlier step", () => {
+  const results = [true, false].map((repeatsStep) => breachOf({ ...BOUND, most: 0, repeatsStep }, [order("500")]));
+  expect(results).toEqual(["orders again", undefined]);
+});

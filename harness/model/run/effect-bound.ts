@@ -38,6 +38,8 @@ export interface EffectBound {
   readonly most?: number;
   /** The bound does not apply if the trial also has such a change. */
   readonly unless?: EffectPattern;
+  /** Set if the bound holds because an earlier request has the same effect. False after a repair has removed that one. */
+  repeatsStep?: boolean;
   /** Describes a breach. `EFFECT` in it stands for the effect that occurred too often, or not at all. */
   readonly words: string;
 }
@@ -51,6 +53,7 @@ export interface AskedGap extends CellGap {
 
 /** Describes how the changes break the bound. Undefined if they keep it. */
 export function breachOf(bound: EffectBound, changes: readonly StateChange[]): string | undefined {
+  if (bound.repeatsStep === false) return undefined;
   const { effects, least = 0, most = Infinity, unless, words } = bound;
   const occurs = (effect: EffectPattern): boolean => changes.some((one) => matches(one, effect));
   const count = changes.filter((one) => effects.some((effect) => matches(one, effect))).length;

@@ -6,6 +6,7 @@ test.each([
   [{ rate: "108" }, 60, "question"],
   [{ rate: "108" }, 86_400, "failure"],
   [{ rate: "108", order_id: "7" }, 60, "failure"],
+  [{ seat: "A12" }, 60, "failure"],
   [{ amount: "108" }, 60, "failure"],
 ])("a second row %j that expires in %d s is a %s", (cells, ahead, level) => {
   const filled = () => ({

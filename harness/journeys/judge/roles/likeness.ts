@@ -127,7 +127,7 @@ function isRecordBesideEffect(group: RouteGroup, difference: StateDifference): b
   return !needsOtherWrite || hasLastingWrite(group, change.place);
 }
 
-/** Whether an extra row looks like a cached value, such as an exchange rate. A reservation would name its object or its amount. */
+/** Whether an extra row looks like a cached number, such as an exchange rate. A reservation would name its object or its amount. */
 export function isCacheFill(group: RouteGroup, difference: StateDifference): boolean {
   const { place, cells, times = {} } = difference.change;
   const expiresSoon = Object.values(times).some(({ ahead }) => ahead <= CACHE_SECONDS_MAX);
@@ -137,8 +137,11 @@ export function isCacheFill(group: RouteGroup, difference: StateDifference): boo
       type === "id" || fields.length > 0 || isNamedAsQuantity(column) || (column !== "id" && isNamedAsCode(column))
     );
   });
+  const hasText = Object.entries(cells).some(
+    ([column, value]) => column !== "id" && !(column in times) && value && value !== "<today>" && !isNumeric(value),
+  );
   const isJob = group.facts.evidence?.polled.includes(place);
-  return isExtraRow(difference) && expiresSoon && !isOfRequest && !isJob && hasLastingWrite(group, place);
+  return isExtraRow(difference) && expiresSoon && !isOfRequest && !hasText && !isJob && hasLastingWrite(group, place);
 }
 
 function hasLastingWrite(group: RouteGroup, besides: string): boolean {

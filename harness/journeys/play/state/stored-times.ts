@@ -7,6 +7,7 @@ import { withRowMap } from "../../../model/run/table-state.ts";
 export const TIME =
   /\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d(?::?\d\d)?)?|(?<![\dA-Za-z.])[12]\d{9}(?:\d{3}){0,3}(?:\.\d+)?(?![\dA-Za-z])/g;
 export const WHOLE_TIME = new RegExp(`^(?:${TIME.source})$`);
+export const WHOLE_DATE = /^\d{4}-\d\d-\d\d$/;
 const TIME_IN_JSON = new RegExp(`(?<=":\\s?"?)(?:${TIME.source})(?="?\\s*[,}])`, "g");
 const DATE_AND_SECONDS = "2000-01-01 00:00:00".length;
 const SECONDS_DIGITS = 10;

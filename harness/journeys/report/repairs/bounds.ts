@@ -37,9 +37,19 @@ const REPAIRS = {
   },
 };
 
-export function boundRepair({ deeds, statements }: Seen, { kind, effects }: EffectBound): Repair {
+const OF_TWO_STEPS = {
+  ...REPAIRS.equalEffects,
+  title: "do this work in only one step of the object",
+  text: "An earlier request has already done this work. Remove it from one of the two handlers, or mark it on the object, and let both check that mark.",
+};
+
+export function boundRepair({ deeds, statements }: Seen, { kind, effects, repeatsStep }: EffectBound): Repair {
   const places = effects.map(({ place }) => place);
   const deed =
     deeds.findLast((one) => isLasting(one) && isAt(one, places)) ?? statements.find(({ step }) => step.hasKey);
-  return { ...REPAIRS[kind], about: deed?.step, facts: ["It needs no race and no error."] };
+  return {
+    ...(repeatsStep ? OF_TWO_STEPS : REPAIRS[kind]),
+    about: deed?.step,
+    facts: ["It needs no race and no error."],
+  };
 }

@@ -38,8 +38,9 @@ export const tryLostWebhook: Phase = async (route, { isQuick }) => {
 };
 
 /** Recreates the requests and checkpoints of a saved trial. */
-export async function prepareBound(route: JourneyRoute, { kind }: EffectBound): Promise<void> {
-  await PLANNERS[kind](route);
+export async function prepareBound(route: JourneyRoute, bound: EffectBound): Promise<void> {
+  const plans = await PLANNERS[bound.kind](route);
+  if (bound.repeatsStep !== undefined) bound.repeatsStep = plans.some((plan) => plan.bound.repeatsStep);
 }
 
 async function tryKind(route: JourneyRoute, kind: BoundKind): Promise<void> {

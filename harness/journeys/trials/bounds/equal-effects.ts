@@ -21,16 +21,16 @@ export async function equalEffectPlans(route: JourneyRoute): Promise<readonly Bo
   const { changes } = trial.end;
   const effects = run.judge.bookingsIn(run.record(), changes);
   const amounts = quantitiesOf(request);
-  // An import has thousands of bookings in one table, so search each table only once.
-  const sites = grouped(effects, ({ place, column }) => `${place} ${column}`);
-  const bounds = [...sites.values()].flatMap(([{ place, column }]): readonly EffectBound[] => {
+  const bounds = onePerSite(effects).flatMap(({ place, column }): readonly EffectBound[] => {
     const own = changes.filter((one) => one.place === place);
     if (column === undefined) {
       const alike = [...grouped(own, ({ cells }) => String(Object.entries(cells).sort())).values()];
-      const twins = alike.map(equalOnesIn).find(({ length }) => length > 1) ?? [];
+      const isOnce = isStrict(route, "equalEffects");
+      // A request often has a 2 by chance, so the answer `once` overrules that sign.
+      const isUnasked = (count: number): boolean => (isOnce && count === 2) || !asksFor(request, count);
+      const twins = alike.map(equalOnesIn).find(({ length }) => length > 1 && isUnasked(length)) ?? [];
       const [twin] = twins;
-      const isUnasked = (): boolean => !asksFor(request, twins.length) && hasEqualRows(request, place);
-      if (twin === undefined || !(isStrict(route, "equalEffects") || isUnasked())) return [];
+      if (twin === undefined || !(isOnce || hasEqualRows(request, place))) return [];
       const count = twins.length === 2 ? "two" : twins.length;
       const words = `one request makes ${count} equal ${twin.kind === "call" ? "calls to" : "rows in"} ${EFFECT}`;
       const cells = Object.entries(twin.cells).filter(([name]) => !(`${place}.${name}` in run.plays.varying));
@@ -54,6 +54,11 @@ export async function equalEffectPlans(route: JourneyRoute): Promise<readonly Bo
     ];
   });
   return bounds.slice(0, 1).map((bound) => boundPlan(route, request, bound));
+}
+
+/** An import has thousands of bookings in one table, so a search takes each table or column only once. */
+export function onePerSite(effects: readonly EffectPattern[]): readonly EffectPattern[] {
+  return [...grouped(effects, ({ place, column }) => `${place} ${column}`).values()].map(([first]) => first);
 }
 
 function equalOnesIn(changes: readonly StateChange[]): readonly StateChange[] {

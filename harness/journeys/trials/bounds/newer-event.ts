@@ -1,13 +1,14 @@
 /** Makes an event newer than a later one, whatever the fields that order them are called. */
 
+import { isState } from "../../../model/run/usual-names.ts";
 import type { HttpRequest } from "../../../model/target/operation.ts";
-import { epochMsOf, shifted, WHOLE_TIME } from "../../play/state/stored-times.ts";
+import { epochMsOf, shifted, WHOLE_DATE, WHOLE_TIME } from "../../play/state/stored-times.ts";
 import type { RequestPart } from "../../record/identity/request-parts.ts";
 import { partsOf } from "../../record/identity/request-parts.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 
 const DAY_MS = 86_400_000;
-const COUNTER = /^\d{1,9}$/;
+const COUNTER = /^v?\d{1,9}$/;
 
 /** Moves each time of the event past the times of `later`, and continues each counter that has grown in `later`. */
 export function newerThan({ request, key }: Pick<JourneyRequest, "request" | "key">, later: HttpRequest): HttpRequest {
@@ -20,14 +21,21 @@ export function newerThan({ request, key }: Pick<JourneyRequest, "request" | "ke
 
 function nextValueOf({ place, name, value }: RequestPart, theirs: readonly RequestPart[]): string | undefined {
   const own = String(value);
+  // An id may look like a counter or a Unix time.
+  if (/id$/i.test(name) || ![COUNTER, WHOLE_DATE, WHOLE_TIME].some((form) => form.test(own))) return undefined;
   const same = theirs.filter((one) => one.place === place && one.name === name);
-
+  const other = String(same[0]?.value);
+  if (WHOLE_DATE.test(own))
+    return Date.parse(other) > Date.parse(own)
+      ? new Date(Date.parse(other) + DAY_MS).toISOString().slice(0, own.length)
+      : undefined;
   if (COUNTER.test(own)) {
-    const other = Number(same[0]?.value);
-    return other > Number(own) ? String(other + 1) : undefined;
+    const [from = 0, to = 0] = [own, other].map((one) => Number(one.replace("v", "")));
+    // A flag changes from 0 to 1.
+    return to > Math.max(from, 1) && !isState(name) ? own.replace(/\d+/, String(to + 1)) : undefined;
   }
-  // An id may look like a Unix time, and a future time is a deadline.
-  if (!WHOLE_TIME.test(own) || /id$/i.test(name) || epochMsOf(own) > Date.now() + DAY_MS) return undefined;
+  // A future time is a deadline. A nested time that both events have, such as the start of a period, describes the object.
+  if (epochMsOf(own) > Date.now() + DAY_MS || (own === other && name.includes("/"))) return undefined;
   // Each kind of event may have its own name for its time, such as `paused_at` and `resumed_at`.
   const times = (same.length > 0 ? same : theirs).map((one) => String(one.value)).filter((one) => WHOLE_TIME.test(one));
   const latestMs = Math.max(...[own, ...times].map(epochMsOf));

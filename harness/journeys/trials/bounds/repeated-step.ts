@@ -7,6 +7,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { EffectBound, EffectPattern } from "../../../model/run/effect-bound.ts";
 import { EFFECT } from "../../../model/run/effect-bound.ts";
 import { changedRows } from "../../play/state/checkpoint.ts";
+import { WHOLE_DATE, WHOLE_TIME } from "../../play/state/stored-times.ts";
 import type { RequestPart } from "../../record/identity/request-parts.ts";
 import { DISTINCT_CHARACTERS, partsOf, quantitiesOf } from "../../record/identity/request-parts.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
@@ -14,7 +15,7 @@ import type { JourneyRoute } from "../journey-route.ts";
 import { laterThan } from "../journey-route.ts";
 import type { BoundPlan } from "./bound-plan.ts";
 import { boundPlan } from "./bound-plan.ts";
-import { newRowsOf } from "./equal-effects.ts";
+import { newRowsOf, onePerSite } from "./equal-effects.ts";
 import { transitionsIn } from "./transitions.ts";
 
 const ALIKE_MAX = 3;
@@ -24,13 +25,14 @@ const LABEL = /^[a-z][a-z_./:-]+$/i;
 
 export function repeatedStepPlans(route: JourneyRoute): readonly BoundPlan[] {
   const { request, run, all } = route;
-  // Later requests with the same kinds of writes have no trials of their own.
+  // Later requests with the same kinds of writes have no trials of their own, so check them here.
   const alike = run.plays.restoring.restarts ? [] : laterThan(route).filter(({ shape }) => shape === request.shape);
   for (const one of [request, ...alike].slice(0, ALIKE_MAX)) {
     const earlier = all.slice(0, all.indexOf(one)).slice(-EARLIER_MAX);
-    for (const effect of run.judge.bookingsIn(run.record(), one.changes)) {
+    for (const effect of onePerSite(run.judge.bookingsIn(run.record(), one.changes))) {
       const bound = repeatedSum(route, one, earlier, effect) ?? repeatedCall(route, one, earlier, effect);
-      if (bound) return [boundPlan(route, one, bound, one === request ? undefined : earlier.at(-1))];
+      if (bound)
+        return [boundPlan(route, one, { ...bound, repeatsStep: true }, one === request ? undefined : earlier.at(-1))];
     }
   }
   return [];
@@ -57,13 +59,13 @@ function repeatedSum(
   // A sum that grows by an amount that no client has sent, such as a flat fee, may rightly count each step.
   const isSent = earlier.some((one) => quantitiesOf(one).includes(size));
   if (!isSent || !movesOf(first).some((one) => isDeepStrictEqual(one, move))) return undefined;
-  const states = transitionsIn(route, request.changes).map((one) => one.place);
-  const objects = changedRows(request.before, request.settled).filter(
-    (one) => one.place !== place && states.includes(one.place),
-  );
-  const isSameObject = changedRows(first.before, first.settled).some((one) =>
-    objects.some((object) => object.place === one.place && object.id === one.id),
-  );
+  const states = new Set(transitionsIn(route, request.changes).map((one) => one.place));
+  const rowsOf = (one: JourneyRequest): readonly string[] =>
+    changedRows(one.before, one.settled).flatMap((row) =>
+      row.place !== place && states.has(row.place) ? `${row.place} ${row.id}` : [],
+    );
+  const objects = new Set(rowsOf(request));
+  const isSameObject = rowsOf(first).some((row) => objects.has(row));
   const words = `${first.route} has changed ${EFFECT} by ${move.by}, and this request does that again for the same object`;
   return isSameObject ? { kind: "equalEffects", effects: [{ place, column }], most: 0, words } : undefined;
 }
@@ -77,11 +79,11 @@ function repeatedCall(
 ): EffectBound | undefined {
   const isCall = event.changes.some(({ kind, place }) => kind === "call" && place === effect.place);
   if (event.onceBy !== "event" || !isCall || transitionsIn(route, event.changes).length > 0) return undefined;
-  const calls = newRowsOf(event, effect.place);
+  const calls = new Set(newRowsOf(event, effect.place));
   const isRepeat = earlier.some(
     (one) =>
       one.onceBy === "event" &&
-      newRowsOf(one, effect.place).some((call) => calls.includes(call)) &&
+      newRowsOf(one, effect.place).some((call) => calls.has(call)) &&
       reportOneObject(one, event),
   );
   const words = `two kinds of event about one object make the same call to ${EFFECT}`;
@@ -99,7 +101,9 @@ function reportOneObject(one: JourneyRequest, other: JourneyRequest): boolean {
     ({ place, name, value }) =>
       place === "field" &&
       (/id$/i.test(name) || String(value).length >= DISTINCT_CHARACTERS) &&
-      /\d/.test(String(value)),
+      /\d/.test(String(value)) &&
+      !WHOLE_TIME.test(String(value)) &&
+      !WHOLE_DATE.test(String(value)),
   );
   return (hasOtherLabel || one.route !== other.route) && ids.some(isShared);
 }

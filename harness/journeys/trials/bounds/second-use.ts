@@ -24,6 +24,7 @@ import { isSameCell, stateInWords, transitionsIn } from "./transitions.ts";
 
 const OTHER_ROUTES_MAX = 2;
 const OWED = /total|amount/i;
+const ON_OFFER = /^(active|available|enabled|published)$/i;
 
 export async function secondUsePlans(route: JourneyRoute): Promise<readonly BoundPlan[]> {
   const { request, run } = route;
@@ -85,7 +86,7 @@ function finishesObject(request: JourneyRequest, { place, to }: Transition): boo
 
 /**
  * The column, such as `orders.total`, whose whole amount the request books. That finishes the object, even if its state
- * waits for a webhook. A row without a state, such as a product with its price, may be booked many times.
+ * waits for a webhook. A row that has no state or is on offer, such as a product, may be booked many times.
  */
 function wholeAmountOf(request: JourneyRequest, effects: readonly EffectPattern[]): string | undefined {
   const booked = effects.flatMap(({ cells = {} }) => Object.values(cells).map((value) => Math.abs(Number(value))));
@@ -95,7 +96,7 @@ function wholeAmountOf(request: JourneyRequest, effects: readonly EffectPattern[
       OWED.test(column) &&
       Number(cell) > 0 &&
       booked.includes(Number(cell)) &&
-      cells.some((one) => one.place === place && isState(one.column)),
+      cells.some((one) => one.place === place && isState(one.column) && !ON_OFFER.test(one.cell ?? "")),
   );
   return whole && `${whole.place}.${whole.column}`;
 }

@@ -98,7 +98,11 @@ async function deposit(db, { body: { id, provider, data } }) {
 async function updateCard(db, { body: { id, data } }) {
   const claim = await db.query("insert into inbox values ('cards', $1) on conflict do nothing", [id]);
   if (claim.rowCount === 0) return;
-  await db.query("update cards set status = $2, rank = $3 where id = $1 and rank < $3", [data.card, data.status, data.rank]);
+  await db.query("update cards set status = $2, rank = $3 where id = $1 and rank < $3", [
+    data.card,
+    data.status,
+    data.rank,
+  ]);
 }
 
 async function buyPass(db, { id }) {
@@ -129,18 +133,27 @@ async function takeSeat(db, { id, body }) {
 async function bookCourt(db, { body }) {
   const court = await db.query("select id from courts where id = $1", [body.courtId]);
   if (court.rowCount === 0) throw refusal(404, "no such court");
-  const made = await db.query("insert into games (court_id, player) values ($1, $2) on conflict do nothing", [body.courtId, body.player]);
+  const made = await db.query("insert into games (court_id, player) values ($1, $2) on conflict do nothing", [
+    body.courtId,
+    body.player,
+  ]);
   if (made.rowCount === 0) throw refusal(409, "this court is taken");
 }
 
 async function rentTowels(db, { id, body: { quantity } }) {
-  const made = await db.query("insert into rentals (id, quantity) values ($1, $2) on conflict do nothing", [id, quantity]);
+  const made = await db.query("insert into rentals (id, quantity) values ($1, $2) on conflict do nothing", [
+    id,
+    quantity,
+  ]);
   if (made.rowCount === 0) throw refusal(409, "this member has towels");
   await db.query("update towels set stock = stock - $1", [quantity]);
 }
 
 async function handOut(db, { id }) {
-  const { rows } = await db.query("update rentals set status = 'out' where id = $1 and status = 'booked' returning quantity", [id]);
+  const { rows } = await db.query(
+    "update rentals set status = 'out' where id = $1 and status = 'booked' returning quantity",
+    [id],
+  );
   if (rows.length === 0) throw refusal(409, "these towels are not booked");
 }
 
@@ -180,12 +193,12 @@ const ROUTES = {
   "/members/:id/pass": buyPass,
   "/classes/:id/seats": takeSeat,
   "/games": bookCourt,
-"/members/:id/towels": rentTowels,
-"/rentals/:id/pickup": handOut,
-"/fines/:id/pay": payFine,
-"/webhooks/contracts": welcome,
-"/webhooks/deposits": deposit,
-"/webhooks/cards": updateCard,
+  "/members/:id/towels": rentTowels,
+  "/rentals/:id/pickup": handOut,
+  "/fines/:id/pay": payFine,
+  "/webhooks/contracts": welcome,
+  "/webhooks/deposits": deposit,
+  "/webhooks/cards": updateCard,
   "/webhooks/passes": (db, { body }) => activatePass(db, body.data.payment),
 };
 

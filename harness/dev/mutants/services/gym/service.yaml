@@ -16,7 +16,10 @@ defects:
     edits: { "fine_id int unique": "fine_id int", "`fine-${id}`": key }
   same-fact-step:
     does: takes the stock when it is booked, and again at the pickup
-    edits: { 'are not booked");': 'are not booked"); await db.query("update towels set stock = stock - $1", [rows[0].quantity]);' }
+    edits:
+      {
+        'are not booked");': 'are not booked"); await db.query("update towels set stock = stock - $1", [rows[0].quantity]);',
+      }
   same-fact-types:
     does: sends a welcome for each kind of event about one contract
     edits: { "fact = body.data.contract": "fact = body.data.contract + body.type" }
@@ -34,13 +37,19 @@ defects:
       }
   wrong-alone-call:
     does: charges a pass three times
-    edits: { "const payment =": 'for (const n of [1, 2]) await billing("/payments", `${n}-${id}`, { amount: 2500 }); const payment =' }
+    edits:
+      {
+        "const payment =": 'for (const n of [1, 2]) await billing("/payments", `${n}-${id}`, { amount: 2500 }); const payment =',
+      }
   false-duplicate-undo:
     does: sends each pause of a member with the same provider key
     edits: { "-${changes}": "" }
   false-duplicate-event:
     does: knows an event by its card and status, so a card freezes only once
-    edits: { "('cards', $1) on conflict do nothing\", [id]": "('cards', $1) on conflict do nothing\", [data.card + data.status]" }
+    edits:
+      {
+        '(''cards'', $1) on conflict do nothing", [id]': '(''cards'', $1) on conflict do nothing", [data.card + data.status]',
+      }
   false-duplicate-sender:
     does: knows an event only by its id, whoever sent it
     edits: { "primary key (provider, event_id)": "primary key (event_id)" }
