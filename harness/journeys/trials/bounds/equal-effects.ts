@@ -3,7 +3,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { grouped } from "../../../core/grouped.ts";
 
-import type { EffectBound } from "../../../model/run/effect-bound.ts";
+import type { EffectBound, EffectPattern } from "../../../model/run/effect-bound.ts";
 import { EFFECT } from "../../../model/run/effect-bound.ts";
 import type { StateChange } from "../../../model/run/state-changes.ts";
 import { baseNameOf } from "../../../model/run/writes.ts";
