@@ -1,6 +1,7 @@
 /** The common format for requests from a HAR file, a Postman collection, an `.http` file, or a live recording. */
 
 import { unescape as percentDecoded } from "node:querystring";
+import type { Reply, Source } from "../actions/offers.ts";
 import { parseJson } from "../core/json.ts";
 import { inLayout } from "../core/payload-text.ts";
 import { isTooDeep, TOO_DEEP } from "../detect/body-depth.ts";
@@ -10,19 +11,6 @@ import type { Upload } from "../model/target/journeys.ts";
 import type { Headers } from "../model/target/operation.ts";
 import { formJson } from "../model/target/payload-form.ts";
 import { type Cookies, cookiesSentIn } from "../runner/sending/cookies.ts";
-
-export interface Reply {
-  readonly status: number;
-  /** The header names are in lower case. */
-  readonly headers: Headers;
-  readonly body: string;
-}
-
-/** The location of a value in a response, in the format of a `setup` step. */
-export interface Source {
-  readonly value?: string;
-  readonly header?: string;
-}
 
 export interface Recorded {
   /** The host with its port. Empty if the request names none. */

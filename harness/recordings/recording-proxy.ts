@@ -1,7 +1,7 @@
 /** A proxy that records requests and responses in the same format as an imported HAR file or collection. */
-import { headersOf as pairsIn, pairsOf } from "../journeys/record/exact-request.ts";
+import { headersOf as pairsIn, pairsOf } from "../actions/request/exact-request.ts";
+import { contentIn, contentOf } from "../actions/request/request-content.ts";
 import { type Around, Recorder } from "../journeys/record/recorder.ts";
-import { contentIn, contentOf } from "../journeys/record/request-content.ts";
 import { headersOf, type Recorded, recorded } from "./recorded.ts";
 import { uploadsIn } from "./uploads.ts";
 

@@ -1,6 +1,6 @@
 /** The recording proxy of a run, without checkpoints. A test sees the same behaviour through it as in a run. */
 
-import { allTextsOf } from "../../journeys/record/exact-request.ts";
+import { allTextsOf } from "../../actions/request/exact-request.ts";
 import { Recorder } from "../../journeys/record/recorder.ts";
 import { type Recorded, recorded } from "../../recordings/recorded.ts";
 import { keepSecretsOf, keepSecretsOfOutcome } from "../../runner/sending/recorded-secrets.ts";

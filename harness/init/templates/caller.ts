@@ -3,6 +3,7 @@
  * before it.
  */
 import { randomUUID } from "node:crypto";
+import { slotsOf } from "../../actions/slots.ts";
 import { namesIn } from "../../core/placeholder.ts";
 import { isCredentialHeader, isKeyHeader } from "../../detect/key-place.ts";
 import { type Sample, type Written, writtenRequest } from "../../detect/sample.ts";
@@ -10,7 +11,6 @@ import { mapOf } from "../../environment/openapi/document.ts";
 import { BEARER_HEADER } from "../../model/target/caller.ts";
 import type { SetupRequest } from "../../model/target/setup.ts";
 import { hasWorked, type Player } from "../../recordings/linking/player.ts";
-import { slotsOf } from "../../recordings/linking/slots.ts";
 import type { Link, Linked, Step } from "../../recordings/linking/step.ts";
 import { variantsOf, withTexts } from "../../recordings/linking/unique-values.ts";
 import { isLogin, isWrite } from "../../recordings/routes.ts";

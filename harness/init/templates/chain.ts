@@ -2,11 +2,12 @@
  * Finds the steps that an operation needs: those that give it a value, and those without which it is refused, such as a
  * deposit before a transfer. Each try uses new users and objects, so that earlier requests do not affect it.
  */
+
+import type { Reply } from "../../actions/offers.ts";
 import { ranked } from "../../detect/sample.ts";
 import { hasWorked, type Player } from "../../recordings/linking/player.ts";
 import type { Linked, Step } from "../../recordings/linking/step.ts";
 import { type Texts, variantsOf, withTexts } from "../../recordings/linking/unique-values.ts";
-import type { Reply } from "../../recordings/recorded.ts";
 import { isAboutAccount, isWrite, lineOf } from "../../recordings/routes.ts";
 import { parentsOf, type Roles } from "./roles.ts";
 

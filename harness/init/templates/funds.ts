@@ -3,10 +3,11 @@
  * funds, so a transfer seems to need no deposit. Spending all funds shows that it needs one, and which recorded write
  * fills the wallet.
  */
+
+import { type Slot, slotsOf, withSlots } from "../../actions/slots.ts";
 import { ranked, type Sample } from "../../detect/sample.ts";
 import { AMOUNT } from "../../recordings/linking/keyed.ts";
 import { hasWorked, type Player } from "../../recordings/linking/player.ts";
-import { type Slot, slotsOf, withSlots } from "../../recordings/linking/slots.ts";
 import type { Step } from "../../recordings/linking/step.ts";
 import { marksOf, variantsOf, withTexts } from "../../recordings/linking/unique-values.ts";
 import { isAboutAccount, isWrite, lineOf } from "../../recordings/routes.ts";

@@ -3,6 +3,7 @@
  * temporary data.
  */
 
+import { slotsOf } from "../../actions/slots.ts";
 import type { Refusal } from "../../core/fail.ts";
 import { parseJson, valueAt } from "../../core/json.ts";
 import { withValue } from "../../core/payload-text.ts";
@@ -15,7 +16,6 @@ import type { Headers } from "../../model/target/operation.ts";
 import { hasKey } from "../../recordings/linking/keyed.ts";
 import { Player } from "../../recordings/linking/player.ts";
 import { isSecretSlot, type Secrets } from "../../recordings/linking/secrets.ts";
-import { slotsOf } from "../../recordings/linking/slots.ts";
 import type { Linked, Step } from "../../recordings/linking/step.ts";
 import type { Recorded, Recording } from "../../recordings/recorded.ts";
 import { isAboutAccount, isLogin, isWrite, lineOf } from "../../recordings/routes.ts";

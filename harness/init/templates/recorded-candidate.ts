@@ -3,13 +3,13 @@
  * each operation.
  */
 import { randomUUID } from "node:crypto";
+import { slotName, withSlots } from "../../actions/slots.ts";
 import { givenCandidate, withoutKey } from "../../detect/given-request.ts";
 import { isKeyHeader, isRequestId, type KeyPlace } from "../../detect/key-place.ts";
 import { type Candidate, leavesIn, type Sample } from "../../detect/sample.ts";
 import { AMOUNT } from "../../recordings/linking/keyed.ts";
 import { isId } from "../../recordings/linking/links.ts";
 import type { Player } from "../../recordings/linking/player.ts";
-import { slotName, withSlots } from "../../recordings/linking/slots.ts";
 import type { Step } from "../../recordings/linking/step.ts";
 import { marksOf, withTexts } from "../../recordings/linking/unique-values.ts";
 import { lineOf, nameOf } from "../../recordings/routes.ts";

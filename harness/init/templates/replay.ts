@@ -3,6 +3,8 @@
  * variants, and again after the others, because a collection may list its login last.
  */
 
+import type { Reply } from "../../actions/offers.ts";
+import { offersIn } from "../../actions/offers.ts";
 import type { Refusal } from "../../core/fail.ts";
 import { shownResponse } from "../../detect/client.ts";
 import { ranked } from "../../detect/sample.ts";
@@ -12,12 +14,11 @@ import type { Variables } from "../../recordings/files/variables.ts";
 import { basesFor, SAME_BASE } from "../../recordings/linking/base-path.ts";
 import { type Known, Linking, type Way } from "../../recordings/linking/linking.ts";
 import { tokenLinks } from "../../recordings/linking/links.ts";
-import { offersIn } from "../../recordings/linking/offers.ts";
 import { hasWorked, type Player, refusesCaller } from "../../recordings/linking/player.ts";
 import type { Secrets } from "../../recordings/linking/secrets.ts";
 import { type Link, type Linked, Names, type Step } from "../../recordings/linking/step.ts";
 import { uniqueValuesOf, variantsOf, withTexts } from "../../recordings/linking/unique-values.ts";
-import type { Recorded, Reply } from "../../recordings/recorded.ts";
+import type { Recorded } from "../../recordings/recorded.ts";
 import { isAboutAccount, isLogin, isWrite, lineOf } from "../../recordings/routes.ts";
 import { switchesIn } from "./switches.ts";
 

@@ -2,14 +2,15 @@
  * Sends each recorded step again, to learn whether it can be repeated for every operation. The other steps run once per
  * caller, such as a login, a sign-up, or creating a user's only wallet.
  */
+
+import { offersIn } from "../../actions/offers.ts";
+import { type Slot, slotName, slotsOf } from "../../actions/slots.ts";
 import { isLasting } from "../../detect/lasting-resources.ts";
 import type { Leaf, Sample } from "../../detect/sample.ts";
 import { hasKey } from "../../recordings/linking/keyed.ts";
 import { isId } from "../../recordings/linking/links.ts";
-import { offersIn } from "../../recordings/linking/offers.ts";
 import { hasWorked, type Player } from "../../recordings/linking/player.ts";
 import { isSecretSlot } from "../../recordings/linking/secrets.ts";
-import { type Slot, slotName, slotsOf } from "../../recordings/linking/slots.ts";
 import type { Linked, Step } from "../../recordings/linking/step.ts";
 import {
   marksOf,

@@ -2,9 +2,10 @@
  * Finds a recorded write that disables what other requests need, such as a user's only wallet. An earlier write must
  * enable it again. That proves the cause of the refusal, and lets the replay continue.
  */
+
+import { slotsOf } from "../../actions/slots.ts";
 import { AMOUNT, hasKey } from "../../recordings/linking/keyed.ts";
 import { hasWorked, type Player } from "../../recordings/linking/player.ts";
-import { slotsOf } from "../../recordings/linking/slots.ts";
 import type { Linked, Step } from "../../recordings/linking/step.ts";
 import { uniqueValuesOf, variantsOf, withTexts } from "../../recordings/linking/unique-values.ts";
 import { isAboutAccount, isWrite, lineOf, pathOf } from "../../recordings/routes.ts";

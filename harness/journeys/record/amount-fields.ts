@@ -1,5 +1,6 @@
 /** Finds the amounts and currencies in a recorded response. The response to a retry must repeat them unchanged. */
 
+import { fieldsOf } from "../../actions/request/exact-request.ts";
 import { bodyFields } from "../../model/client/request-fields.ts";
 import { wholeText } from "../../model/run/response-values.ts";
 import { isNumeric, type StateChange } from "../../model/run/state-changes.ts";
@@ -7,7 +8,6 @@ import { SMALL_NUMBER_MAX } from "../../model/run/tolerances.ts";
 import { isNamedAsQuantity } from "../../model/run/usual-names.ts";
 import type { HttpRequest, Responded } from "../../model/target/operation.ts";
 import { ID_FIELD } from "../play/responses/readings.ts";
-import { fieldsOf } from "./exact-request.ts";
 
 const FIELDS_MAX = 24;
 const CURRENCY = /^[a-z]{3}$/i;

@@ -1,9 +1,9 @@
 import { randomBytes } from "node:crypto";
 import { expect, test } from "vitest";
+import { bodyFieldsOf } from "../../actions/request/body-fields.ts";
+import { allTextsOf, bodyTextOf, exactRequest, fieldsOf, withReplaced } from "../../actions/request/exact-request.ts";
+import { unreadBodies } from "../../actions/request/request-content.ts";
 import type { HttpRequest } from "../../model/target/operation.ts";
-import { bodyFieldsOf } from "./body-fields.ts";
-import { allTextsOf, bodyTextOf, exactRequest, fieldsOf, withReplaced } from "./exact-request.ts";
-import { unreadBodies } from "./request-content.ts";
 
 const post = (type: string, body: string | Buffer) =>
   exactRequest("POST", "/", [["content-type", type]], Buffer.from(body));

@@ -3,13 +3,13 @@
  * event. The promise holds even if the service ignores it. identity/ finds keys with other names by experiment.
  */
 
+import { bodyTextOf, fieldsOf } from "../../actions/request/exact-request.ts";
 import { fieldIn } from "../../core/field.ts";
 import type { OnceBy } from "../../model/run/route-facts.ts";
 import type { Contract } from "../../model/target/contract.ts";
 import type { HttpRequest } from "../../model/target/operation.ts";
 import { snakeCased } from "../../model/target/secret-names.ts";
 import { holds } from "../play/state/checkpoint.ts";
-import { bodyTextOf, fieldsOf } from "./exact-request.ts";
 import type { Exchanged } from "./record-test.ts";
 
 const KEY = /idempoten|dedup|repeatability.request/;

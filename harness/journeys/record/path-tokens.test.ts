@@ -1,8 +1,8 @@
 import { beforeEach, expect, test } from "vitest";
+import { exactRequest } from "../../actions/request/exact-request.ts";
 import { tableOf } from "../../model/run/table-state.ts";
 import { forgetSecrets, redacted } from "../../model/target/secrets.ts";
 import type { Checkpoint } from "../play/state/checkpoint.ts";
-import { exactRequest } from "./exact-request.ts";
 import { PathTokens } from "./path-tokens.ts";
 import { formerIdWords, routeOf } from "./route-names.ts";
 

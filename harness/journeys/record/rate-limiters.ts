@@ -2,12 +2,13 @@
  * Finds the counters of rate limiters by experiment. Such a counter is an expiring Redis key that also grows for a
  * refused request without a body and without credentials. That request has no customer, so the counter is no paid quota.
  */
+
+import { exactRequest, headersOf } from "../../actions/request/exact-request.ts";
 import { grouped } from "../../core/grouped.ts";
 import type { TrialTools } from "../../runner/trials/trial.ts";
 import { sequenceTrial } from "../plans/route-plans.ts";
 import { CleanPlays } from "../play/clean/clean-plays.ts";
 import type { RestorableTarget } from "../play/service/restorable-target.ts";
-import { exactRequest, headersOf } from "./exact-request.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
 
 /** The number of routes to try for each key pattern, because some routes check the credentials before they count. */

@@ -14,7 +14,9 @@
  */
 
 import { readFile, writeFile } from "node:fs/promises";
+import { allTextsOf, bodyTextOf } from "../../actions/request/exact-request.ts";
 import { Failure } from "../../core/fail.ts";
+import { epochMsOf, TIME } from "../../core/timestamps.ts";
 import { adviceOnResponses, type TestRequest } from "../../environment/dependencies/poor-responses.ts";
 import type { SeenCall } from "../../environment/dependencies/seen-call.ts";
 import { exitInWords } from "../../environment/process/exit-in-words.ts";
@@ -30,8 +32,6 @@ import { keepSecretsOf, keepSecretsOfOutcome } from "../../runner/sending/record
 import type { Stage } from "../../runner/stage.ts";
 import { POLL_MS_MAX, QUIET_MS, type RestorableTarget } from "../play/service/restorable-target.ts";
 import { type Checkpoint, changedRows } from "../play/state/checkpoint.ts";
-import { epochMsOf, TIME } from "../play/state/stored-times.ts";
-import { allTextsOf, bodyTextOf } from "./exact-request.ts";
 import { PathTokens } from "./path-tokens.ts";
 import { type Around, Recorder } from "./recorder.ts";
 import { tellingCount } from "./request-count.ts";

@@ -12,10 +12,10 @@ import {
 } from "node:http";
 import { type AddressInfo, connect } from "node:net";
 import { type Duplex, pipeline } from "node:stream";
+import { exactRequest, pairsOf } from "../../actions/request/exact-request.ts";
 import { RESPONSE_BYTES_MAX, ResponseReader, responseHeaders } from "../../burst/response-reader.ts";
 import { Failure, messageOf } from "../../core/fail.ts";
 import type { HttpRequest, Outcome } from "../../model/target/operation.ts";
-import { exactRequest, pairsOf } from "./exact-request.ts";
 import { RecordingLimits } from "./recording-limits.ts";
 
 /** Headers that apply to a single connection, and that a proxy must not forward (RFC 9110 section 7.6.1). */

@@ -1,12 +1,12 @@
 import { brotliCompressSync, deflateRawSync, deflateSync, gunzipSync, gzipSync, inflateRawSync } from "node:zlib";
 import { expect, test } from "vitest";
+import { requestFor } from "../../actions/action.ts";
+import { bodyFieldsOf } from "../../actions/request/body-fields.ts";
+import { exactRequest, fieldsOf, withReplaced } from "../../actions/request/exact-request.ts";
+import { unreadBodies } from "../../actions/request/request-content.ts";
+import { templatesOf } from "../../actions/templates.ts";
 import type { HttpRequest } from "../../model/target/operation.ts";
 import { harRecording } from "../../recordings/files/har.ts";
-import { requestFor } from "../../recordings/users/script.ts";
-import { templatesOf } from "../../recordings/users/templates.ts";
-import { bodyFieldsOf } from "./body-fields.ts";
-import { exactRequest, fieldsOf, withReplaced } from "./exact-request.ts";
-import { unreadBodies } from "./request-content.ts";
 
 const BODY = '{"idempotency_key":"k-17","amount":900}';
 const post = (encoding: string, body: Uint8Array) =>

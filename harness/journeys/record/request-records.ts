@@ -2,6 +2,8 @@
  * Finds what a service writes for every request,
  * such as a request log or a call counter, by experiment and not by table names.
  */
+
+import { changed } from "../../actions/request/exact-request.ts";
 import { grouped } from "../../core/grouped.ts";
 import { differencesBetween, type StateChange, siteOfDifference } from "../../model/run/state-changes.ts";
 import { isSecretHeader } from "../../model/target/secret-names.ts";
@@ -9,7 +11,6 @@ import type { TrialTools } from "../../runner/trials/trial.ts";
 import { sequenceTrial } from "../plans/route-plans.ts";
 import { CleanPlays } from "../play/clean/clean-plays.ts";
 import type { RestorableTarget } from "../play/service/restorable-target.ts";
-import { changed } from "./exact-request.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
 
 /** How many routes must write a table before it may be a request log. A business table has fewer writers. */

@@ -1,5 +1,6 @@
 /** Collects the facts about a recorded request that are needed to judge its trials. */
 
+import { fieldsOf } from "../../actions/request/exact-request.ts";
 import { covers } from "../../environment/dependencies/declared-routes.ts";
 import { firstCallsIn } from "../../model/run/first-calls.ts";
 import { routeAt } from "../../model/run/outbound.ts";
@@ -12,7 +13,6 @@ import type { TrialTools } from "../../runner/trials/trial.ts";
 import type { RestorableTarget } from "../play/service/restorable-target.ts";
 import { holds, tablesIn } from "../play/state/checkpoint.ts";
 import { cachesIn } from "./cache-experiment.ts";
-import { fieldsOf } from "./exact-request.ts";
 import type { Writer } from "./find-writers.ts";
 import { clientIdsOf, suggestsKey } from "./identity/client-ids.ts";
 import type { JourneyRequest } from "./journey-requests.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
+import { exactRequest } from "../../actions/request/exact-request.ts";
 import { tableOf } from "../../model/run/table-state.ts";
 import type { Checkpoint } from "../play/state/checkpoint.ts";
-import { exactRequest } from "./exact-request.ts";
 import { formerIdWords, idWordsOf, itemWordsOf, routeOf } from "./route-names.ts";
 
 function stateOf(rows: Record<string, readonly string[]>, changed = ""): Checkpoint {

@@ -1,7 +1,8 @@
 /** Names the route of a recorded request, in the same way in each run. */
+
+import { fieldsOf } from "../../actions/request/exact-request.ts";
 import type { HttpRequest } from "../../model/target/operation.ts";
 import { type Checkpoint, changedRows, tablesIn } from "../play/state/checkpoint.ts";
-import { fieldsOf } from "./exact-request.ts";
 import type { Exchanged } from "./record-test.ts";
 
 const VERSION = /^(v\d[a-z\d.]{0,8}|\d\.\d|\d{4}-\d\d(-\d\d)?|oauth2|2fa|3ds|s3|i18n|b2[bc])$/;

@@ -1,6 +1,8 @@
 /** Infers from the recorded rows which tables store idempotency keys, and which numeric columns are ids or amounts. */
 
 import { createHash } from "node:crypto";
+import { fieldsOf } from "../../actions/request/exact-request.ts";
+import { WHOLE_TIME } from "../../core/timestamps.ts";
 import { bodyFields, fieldText } from "../../model/client/request-fields.ts";
 import { isLargeCell } from "../../model/run/large-cells.ts";
 import type { NumberEvidence, RoleEvidence } from "../../model/run/role-evidence.ts";
@@ -8,8 +10,6 @@ import { isNumeric } from "../../model/run/state-changes.ts";
 import type { Row } from "../../model/run/store-state.ts";
 import { type ChangedRow, changedRows, tablesIn } from "../play/state/checkpoint.ts";
 import { cellsOf } from "../play/state/row-cells.ts";
-import { WHOLE_TIME } from "../play/state/stored-times.ts";
-import { fieldsOf } from "./exact-request.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
 
 /** An idempotency key shorter than this could appear inside another value by chance. */

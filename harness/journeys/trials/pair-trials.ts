@@ -1,4 +1,6 @@
 /** Races and reorders pairs of recorded requests. The pairs are chosen by the rows that both requests read and write. */
+
+import { fieldsOf } from "../../actions/request/exact-request.ts";
 import { baseNameOf } from "../../model/run/writes.ts";
 import {
   afterFirstEffect,
@@ -10,7 +12,6 @@ import {
 } from "../plans/route-plans.ts";
 import type { FixedRequest } from "../play/play.ts";
 import { changedRows, holds } from "../play/state/checkpoint.ts";
-import { fieldsOf } from "../record/exact-request.ts";
 import { isSealed, NO_SIGNER } from "../record/identity/signers.ts";
 import type { JourneyRequest } from "../record/journey-requests.ts";
 import { type JourneyRoute, join, laterThan, type Phase } from "./journey-route.ts";

@@ -3,8 +3,8 @@
  * each sum (the unit), check that two users add twice as much, and learn the response to a repeat.
  */
 import { setTimeout as sleep } from "node:timers/promises";
+import type { Chosen } from "../../actions/action.ts";
 import { meantStatus } from "../../model/target/inner-error.ts";
-import type { Chosen } from "../../recordings/users/script.ts";
 import type { Transport } from "../traffic/transport.ts";
 import { isRead, type Journey, type JourneyStep, lacksSecret } from "./journey.ts";
 import type { SumReader } from "./sum-reader.ts";

@@ -1,14 +1,14 @@
 /** A journey as a load plays it, with the facts learned from its recordings and baseline runs. */
 
+import type { Action } from "../../actions/action.ts";
 import type { RouteAnswer } from "../../model/target/journeys.ts";
 import type { Responded } from "../../model/target/operation.ts";
-import type { ScriptStep } from "../../recordings/users/script.ts";
 import type { StepEvidence } from "./step-evidence.ts";
 import type { Sums } from "./sums.ts";
 
 export interface JourneyStep {
   readonly route: string;
-  readonly script: ScriptStep;
+  readonly script: Action;
   readonly response: Responded;
   readonly answer: RouteAnswer | undefined;
   /** The names of the request headers that hold the idempotency key. */

@@ -2,6 +2,7 @@
 
 import { readFile } from "node:fs/promises";
 import { resolve } from "node:path";
+import { unreadBodies } from "../../actions/request/request-content.ts";
 import { fieldText } from "../../core/field.ts";
 import { grouped } from "../../core/grouped.ts";
 import { leavesIn } from "../../detect/sample.ts";
@@ -10,7 +11,6 @@ import { type Checkpoint, holds } from "../../journeys/play/state/checkpoint.ts"
 import { withMeasuredKeys } from "../../journeys/record/identity/measured-keys.ts";
 import { type JourneyRequest, requestsOf } from "../../journeys/record/journey-requests.ts";
 import { recordTest, TestFailure } from "../../journeys/record/record-test.ts";
-import { unreadBodies } from "../../journeys/record/request-content.ts";
 import type { StateChange } from "../../model/run/state-changes.ts";
 import { isState } from "../../model/run/usual-names.ts";
 import { meantStatus } from "../../model/target/inner-error.ts";

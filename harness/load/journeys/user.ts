@@ -1,11 +1,11 @@
 /** One virtual user: holds its own values, and classifies its responses. */
 import { setTimeout as sleep } from "node:timers/promises";
+import { requestFor, takeValues, type UserValues } from "../../actions/action.ts";
 import { fieldText } from "../../core/field.ts";
 import { readingOf } from "../../journeys/play/responses/readings.ts";
 import { isShed } from "../../model/run/shed-load.ts";
 import { meantStatus } from "../../model/target/inner-error.ts";
 import { describe, type HttpRequest, type Outcome } from "../../model/target/operation.ts";
-import { requestFor, takeValues, type UserValues } from "../../recordings/users/script.ts";
 import { keepSecretsOfOutcome } from "../../runner/sending/recorded-secrets.ts";
 import type { Transport } from "../traffic/transport.ts";
 import type { JourneyStep } from "./journey.ts";

@@ -1,12 +1,13 @@
 /** Reads a HAR file (HTTP Archive 1.2), as browsers and proxies export it. */
 
 import { unescape as percentDecoded } from "node:querystring";
+import type { Reply } from "../../actions/offers.ts";
+import { contentIn } from "../../actions/request/request-content.ts";
+import { slotsOf } from "../../actions/slots.ts";
 import { valueAt } from "../../core/json.ts";
 import { listOf } from "../../environment/openapi/document.ts";
-import { contentIn } from "../../journeys/record/request-content.ts";
 import { CSRF_NAME } from "../../model/target/secret-names.ts";
-import { slotsOf } from "../linking/slots.ts";
-import { headersOf, type Pairs, type Recorded, type Recording, type Reply, recorded, UPLOADS } from "../recorded.ts";
+import { headersOf, type Pairs, type Recorded, type Recording, recorded, UPLOADS } from "../recorded.ts";
 
 /** Reads a body that was saved beside the HAR file. Returns null if that file is missing. */
 export type Attached = (name: string) => string | null;

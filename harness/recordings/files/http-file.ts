@@ -1,7 +1,8 @@
 /** Reads an `.http` file, in the forms of VS Code's REST Client, JetBrains' HTTP Client, and httpYac. */
 
+import type { Source } from "../../actions/offers.ts";
 import { isCurl } from "../../detect/curl/words.ts";
-import { basic, headersOf, type Pairs, type Recorded, type Recording, recorded, type Source } from "../recorded.ts";
+import { basic, headersOf, type Pairs, type Recorded, type Recording, recorded } from "../recorded.ts";
 import { BETWEEN_REQUESTS, httpyacProblem, NAME, withoutHttpyac } from "./httpyac.ts";
 import { ScriptVariables } from "./script-variables.ts";
 import { capturesIn, namesSetBy, pointerOf } from "./scripts.ts";

@@ -1,6 +1,7 @@
 /** Finds the variables that a Postman or JetBrains script sets from a response. Scripts are never executed. */
+
+import type { Source } from "../../actions/offers.ts";
 import { pointerTo } from "../../core/json.ts";
-import type { Source } from "../recorded.ts";
 
 export const SETTER =
   /(?:(?:pm|client|request)\.(?:environment|collectionVariables|globals?|variables)\.set|postman\.set\w+Variable)/

@@ -4,6 +4,8 @@
  */
 
 import { hash } from "node:crypto";
+import { cookieSource } from "../../actions/offers.ts";
+import { type Slot, withSlots } from "../../actions/slots.ts";
 import { isKeyField, isKeyHeader, isRequestId } from "../../detect/key-place.ts";
 import { MULTIPART_TYPE, multipartText } from "../../detect/multipart.ts";
 import type { Sample } from "../../detect/sample.ts";
@@ -24,9 +26,7 @@ import {
   linkTo,
   tokenLinks,
 } from "./links.ts";
-import { cookieSource } from "./offers.ts";
 import { isSecretSlot, type Secrets } from "./secrets.ts";
-import { type Slot, withSlots } from "./slots.ts";
 import type { Link, Linked, Step } from "./step.ts";
 
 /** What is known from earlier requests when the next one is linked. */

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { type RawRequest, type Reply, recorded } from "../recorded.ts";
+import { offersIn, type Reply, valueIn } from "../../actions/offers.ts";
+import { type RawRequest, recorded } from "../recorded.ts";
 import { SAME_BASE } from "./base-path.ts";
 import { Linking } from "./linking.ts";
 import { linkByScript, linksByName } from "./links.ts";
-import { offersIn, valueIn } from "./offers.ts";
 import { Secrets } from "./secrets.ts";
 import { Names, type Step } from "./step.ts";
 

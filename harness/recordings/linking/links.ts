@@ -3,16 +3,15 @@
  * matching name.
  */
 
+import type { Offer, Source } from "../../actions/offers.ts";
+import { valueIn } from "../../actions/offers.ts";
+import { type Slot, slotsOf } from "../../actions/slots.ts";
 import { fieldIn } from "../../core/field.ts";
 import { stepsOf } from "../../core/json.ts";
 import { isLasting } from "../../detect/lasting-resources.ts";
 import { operationName, ranked } from "../../detect/sample.ts";
 import { CSRF_NAME } from "../../model/target/secret-names.ts";
-import type { Source } from "../recorded.ts";
 import { isAboutAccount, isLogin, isWrite, nameOf } from "../routes.ts";
-import type { Offer } from "./offers.ts";
-import { valueIn } from "./offers.ts";
-import { type Slot, slotsOf } from "./slots.ts";
 import type { Link, Step } from "./step.ts";
 
 interface Offered {

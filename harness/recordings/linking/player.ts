@@ -4,6 +4,8 @@
  */
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
+import type { Reply } from "../../actions/offers.ts";
+import { valueIn } from "../../actions/offers.ts";
 import { lossInWords } from "../../burst/send-once.ts";
 import { fieldIn } from "../../core/field.ts";
 import { parseJson, valueAt } from "../../core/json.ts";
@@ -17,9 +19,7 @@ import type { Headers } from "../../model/target/operation.ts";
 import type { SetupRequest } from "../../model/target/setup.ts";
 import { requestOf } from "../../runner/sending/caller-request.ts";
 import { withEnvironment } from "../../target-file/environment-values.ts";
-import type { Reply } from "../recorded.ts";
 import { isAboutAccount, isLogin, isWrite } from "../routes.ts";
-import { valueIn } from "./offers.ts";
 import type { Link, Linked, Step } from "./step.ts";
 
 /** The responses that links read their values from. A step without an entry uses its response from the replay. */

@@ -3,6 +3,8 @@
  * service refuses that value does the secret become `${env:NAME}`.
  */
 
+import { offersIn } from "../../actions/offers.ts";
+import { type Slot, slotName, slotsOf } from "../../actions/slots.ts";
 import { type Moved, variableFor } from "../../detect/curl/credentials.ts";
 import { isCredentialHeader } from "../../detect/key-place.ts";
 import type { Sample } from "../../detect/sample.ts";
@@ -21,8 +23,6 @@ import {
 } from "../../model/target/secret-names.ts";
 import { keepSecret, SECRET_CHARACTERS_MIN } from "../../model/target/secrets.ts";
 import { basic, type Recording } from "../recorded.ts";
-import { offersIn } from "./offers.ts";
-import { type Slot, slotName, slotsOf } from "./slots.ts";
 
 /** A secret that is safe to replace anywhere. A short text or a plain word could also be part of other values. */
 const DISTINCT = /^(?![a-z]{0,15}$)(?!https?:\/\/[^@?]*$)(?!.*\{\{).{8,}$/s;

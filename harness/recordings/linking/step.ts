@@ -2,9 +2,10 @@
  * A `Step` is a recorded request that `init` replayed successfully. A `Link` is a value that a request takes from an
  * earlier step's response.
  */
+
+import type { Offer, Reply, Source } from "../../actions/offers.ts";
 import type { Sample } from "../../detect/sample.ts";
-import type { Recorded, Reply, Source } from "../recorded.ts";
-import type { Offer } from "./offers.ts";
+import type { Recorded } from "../recorded.ts";
 
 export interface Link {
   readonly step: Step;

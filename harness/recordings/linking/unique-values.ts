@@ -1,16 +1,17 @@
 /** Finds the request values that a service may accept only once, and generates replacements for them. */
+
 import { randomInt, randomUUID } from "node:crypto";
+import { UUID } from "../../actions/fresh-values.ts";
+import { type Slot, slotsOf, withSlots } from "../../actions/slots.ts";
 import { grouped } from "../../core/grouped.ts";
 import { leavesIn, type Sample } from "../../detect/sample.ts";
 import { AMOUNT } from "./keyed.ts";
 import { isId } from "./links.ts";
 import { isSecretSlot } from "./secrets.ts";
-import { type Slot, slotsOf, withSlots } from "./slots.ts";
 
 /** Maps each value to its replacement. */
 export type Texts = ReadonlyMap<string, string>;
 
-export const UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i;
 const UNIQUE_NAME = /mail|name|phone|mobile|login|user|sku|title|label|nonce/i;
 const SHORT = /^\d{1,6}$/;
 /** Matches values that are never replaced: a currency, a constant, a date, an amount, or a placeholder. */

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
+import { takenFrom } from "../../actions/offers.ts";
+import { pageOffers } from "../../actions/page-offers.ts";
 import { recorded } from "../recorded.ts";
 import { clientsOf } from "./clients.ts";
-import { pageOffers } from "./page-offers.ts";
 import { problemOf } from "./play-journey.ts";
-import { takenFrom } from "./step-sender.ts";
 
 const page = (body: string) => ({ status: 200, headers: { "content-type": "text/html" }, body });
 

@@ -3,6 +3,10 @@
  * and keeps the variant of each request that worked.
  */
 
+import type { Reply } from "../../actions/offers.ts";
+import { type Offer, offersIn, takenFrom } from "../../actions/offers.ts";
+import { pageOffers } from "../../actions/page-offers.ts";
+import { type Slot, slotsOf } from "../../actions/slots.ts";
 import { writtenRequest } from "../../detect/sample.ts";
 import type { SavedStep } from "../../model/target/journeys.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
@@ -10,19 +14,16 @@ import type { SetupRequest } from "../../model/target/setup.ts";
 import { SAME_BASE } from "../linking/base-path.ts";
 import { type Known, Linking, type Way } from "../linking/linking.ts";
 import { tokenLinks } from "../linking/links.ts";
-import { type Offer, offersIn } from "../linking/offers.ts";
 import { hasWorked, refusesCaller } from "../linking/player.ts";
 import { Secrets } from "../linking/secrets.ts";
-import { type Slot, slotsOf } from "../linking/slots.ts";
 import { type Link, Names, type Step } from "../linking/step.ts";
-import type { Recorded, Recording, Reply } from "../recorded.ts";
+import type { Recorded, Recording } from "../recorded.ts";
 import { isLogin, isWrite, lineOf } from "../routes.ts";
 import { clientsOf } from "./clients.ts";
 import { hasDates } from "./dates.ts";
-import { pageOffers } from "./page-offers.ts";
 import { problemOf, redirectOf } from "./play-journey.ts";
 import { signedSteps, type Variables } from "./signatures.ts";
-import { StepSender, takenFrom } from "./step-sender.ts";
+import { StepSender } from "./step-sender.ts";
 
 export interface LinkedJourney {
   readonly steps: readonly SavedStep[];

@@ -2,13 +2,15 @@
  * Replays a saved journey, and checks each response against the recorded status. Otherwise later trials might test only
  * requests that the service refuses.
  */
+
+import type { Reply, Source } from "../../actions/offers.ts";
+import { takenFrom } from "../../actions/offers.ts";
 import { Failure } from "../../core/fail.ts";
 import { shownResponse } from "../../detect/client.ts";
 import type { SavedStep } from "../../model/target/journeys.ts";
 import { hasWorked } from "../linking/player.ts";
-import type { Reply, Source } from "../recorded.ts";
 import { lineOf } from "../routes.ts";
-import { StepSender, takenFrom } from "./step-sender.ts";
+import { StepSender } from "./step-sender.ts";
 
 /** Throws a `not-ready` failure at the first step that fails. */
 export async function playJourney(steps: readonly SavedStep[], url: URL): Promise<void> {

@@ -1,9 +1,7 @@
-/** Sends the steps of a journey to one URL, with a separate cookie jar for each client. Does not follow redirects. */
 import { randomUUID } from "node:crypto";
-import { unescape as percentDecoded } from "node:querystring";
 import { setTimeout as sleep } from "node:timers/promises";
+import type { Reply } from "../../actions/offers.ts";
 import { messageOf } from "../../core/fail.ts";
-import { fieldIn } from "../../core/field.ts";
 import { TIMEOUT_MS } from "../../detect/traffic.ts";
 import type { SavedStep, Upload } from "../../model/target/journeys.ts";
 import type { Values } from "../../model/target/payload-format.ts";
@@ -11,8 +9,7 @@ import type { SetupRequest } from "../../model/target/setup.ts";
 import { requestOf } from "../../runner/sending/caller-request.ts";
 import { type Cookies, cookieHeaderOf, cookiesIn, cookiesSentIn } from "../../runner/sending/cookies.ts";
 import { withEnvironment } from "../../target-file/environment-values.ts";
-import { valueIn } from "../linking/offers.ts";
-import { headersOf, type Reply, type Source } from "../recorded.ts";
+import { headersOf } from "../recorded.ts";
 import { MOVES, type Move, movedDate, withDates } from "./dates.ts";
 import { freshSignature, type Variables } from "./signatures.ts";
 
@@ -22,7 +19,6 @@ import { freshSignature, type Variables } from "./signatures.ts";
  */
 const WAITS_MS = [250, 750, 2_000];
 const TOO_EARLY = [404, 409, 423, 425, 429];
-const ENTITIES: Readonly<Record<string, string>> = { amp: "&", quot: '"', lt: "<", gt: ">" };
 
 export class StepSender {
   /** The service's environment variables. */
@@ -107,22 +103,6 @@ export class StepSender {
       return { status: 0, headers: {}, body: `(no response: ${messageOf((error as Error).cause ?? error)})` };
     }
   }
-}
-
-/** Reads a value and decodes it as a browser would. Returns null if the response has no such value. */
-export function takenFrom(reply: Reply, source: Source): string | number | null {
-  const text = valueIn(reply, source);
-  if (text === null) return null;
-  if (source.header !== undefined) return /^(set-cookie|location)$/.test(source.header) ? percentDecoded(text) : text;
-  const field = fieldIn(reply.body, source.value ?? "");
-  if (typeof field === "number") return field;
-  return /html/.test(reply.headers["content-type"] ?? "") ? withoutEntities(text) : text;
-}
-
-function withoutEntities(html: string): string {
-  return html.replaceAll(/&(?:#(x[\da-f]{1,4}|\d{1,4})|(amp|quot|lt|gt));/gi, (whole, code?: string, name = "") =>
-    code === undefined ? (ENTITIES[name] ?? whole) : String.fromCharCode(Number(`0${code}`)),
-  );
 }
 
 function multipartOf(fields: string, uploads: readonly Upload[]): FormData {

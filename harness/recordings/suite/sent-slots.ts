@@ -1,8 +1,8 @@
 /** Reads and replaces the values in a request of a suite. All other bytes stay as the test sent them. */
 import { isUtf8 } from "node:buffer";
+import { type Slot, withSlots } from "../../actions/slots.ts";
 import type { Sample } from "../../detect/sample.ts";
 import type { SentRequest } from "../../model/run/suite-requests.ts";
-import { type Slot, withSlots } from "../linking/slots.ts";
 
 /** Returns the new value, or undefined to keep the old one. */
 type Change = (slot: Slot) => string | undefined;

@@ -1,10 +1,11 @@
 /**
  * Adapts the requests recorded from a test suite to the real service, by replacing their ids, tokens, and signatures.
  */
+
+import { signerOf } from "../../actions/signing/signer.ts";
 import type { SuiteLinker } from "../../model/run/suite-requests.ts";
 import { hasWorked } from "../linking/player.ts";
 import { freshSignature, isSigned, signaturesFor } from "../player/signatures.ts";
-import { signerOf } from "../users/signer.ts";
 import { sampleOf } from "./sent-slots.ts";
 import { SuiteLinks } from "./suite-links.ts";
 

@@ -3,11 +3,12 @@
  * because each starts with an empty database. So a value is linked to the latest response that had it, and not to the
  * first.
  */
+
+import { offersIn, valueIn } from "../../actions/offers.ts";
+import type { Slot } from "../../actions/slots.ts";
 import { grouped } from "../../core/grouped.ts";
 import type { AnsweredRequest, RequestLinks, SentRequest, TextResponse } from "../../model/run/suite-requests.ts";
 import { isId, linkByValue, linksByName, tokenLinks } from "../linking/links.ts";
-import { offersIn, valueIn } from "../linking/offers.ts";
-import type { Slot } from "../linking/slots.ts";
 import { type Link, Names, type Step } from "../linking/step.ts";
 import { isWrite, lineOf } from "../routes.ts";
 import { sampleOf, sentSlotsOf, withSentSlots } from "./sent-slots.ts";

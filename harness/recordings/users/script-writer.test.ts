@@ -1,8 +1,8 @@
 import { createHmac } from "node:crypto";
 import { expect, test } from "vitest";
-import { exactRequest } from "../../journeys/record/exact-request.ts";
+import { requestFor, takeValues } from "../../actions/action.ts";
+import { exactRequest } from "../../actions/request/exact-request.ts";
 import type { Headers, HttpRequest, Responded } from "../../model/target/operation.ts";
-import { requestFor, takeValues } from "./script.ts";
 import { scriptOf } from "./script-writer.ts";
 
 type Test = (run: number) => readonly { request: HttpRequest; response: Responded }[];

@@ -3,20 +3,21 @@
  * differs in the same way, or else the test generated it. For an equal value, only running the script shows whether it
  * must be unique.
  */
+
+import { type Action, type Chosen, type Part, replyOf, type Taken, takenText } from "../../actions/action.ts";
+import { freshText, freshTime, freshWord } from "../../actions/fresh-values.ts";
+import { type Offer, offersIn } from "../../actions/offers.ts";
+import { pageOffers } from "../../actions/page-offers.ts";
+import { wholeBodyOf } from "../../actions/request/exact-request.ts";
+import { signerOf } from "../../actions/signing/signer.ts";
+import type { Slot } from "../../actions/slots.ts";
+import { slotsIn, templatesOf } from "../../actions/templates.ts";
 import { grouped } from "../../core/grouped.ts";
-import { epochMsOf, TIME } from "../../journeys/play/state/stored-times.ts";
-import { wholeBodyOf } from "../../journeys/record/exact-request.ts";
+import { epochMsOf, TIME } from "../../core/timestamps.ts";
 import type { HttpRequest, Responded } from "../../model/target/operation.ts";
 import { AMOUNT } from "../linking/keyed.ts";
 import { isId, linkByValue } from "../linking/links.ts";
-import { type Offer, offersIn } from "../linking/offers.ts";
-import type { Slot } from "../linking/slots.ts";
 import { Names, type Step } from "../linking/step.ts";
-import { pageOffers } from "../player/page-offers.ts";
-import { freshText, freshTime, freshWord } from "./fresh-values.ts";
-import { type Chosen, type Part, replyOf, type ScriptStep, type Taken, takenText } from "./script.ts";
-import { signerOf } from "./signer.ts";
-import { slotsIn, templatesOf } from "./templates.ts";
 
 interface Exchange {
   readonly request: HttpRequest;
@@ -46,14 +47,14 @@ const OF_A_USER = /mail|user|login|customer|account|tenant|member|owner|phone|no
 const NOW_MS = 600_000;
 
 /** `secrets` lists the keys that the test may have used to sign its requests. */
-export function scriptOf(all: readonly Twice[], secrets: readonly string[]): readonly ScriptStep[] {
+export function scriptOf(all: readonly Twice[], secrets: readonly string[]): readonly Action[] {
   const writer = new ScriptWriter(all);
   for (const one of all) writer.add(one, secrets);
   return writer.script;
 }
 
 class ScriptWriter {
-  readonly script: ScriptStep[] = [];
+  readonly script: Action[] = [];
   readonly #steps: Step[] = [];
   readonly #offered: Offered[] = [];
   /** The generated variables, keyed by their values in both recordings. */

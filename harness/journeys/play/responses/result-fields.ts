@@ -4,6 +4,7 @@
  */
 
 import { grouped } from "../../../core/grouped.ts";
+import { WHOLE_TIME } from "../../../core/timestamps.ts";
 import { isLargeCell } from "../../../model/run/large-cells.ts";
 import type { ResultField } from "../../../model/run/route-facts.ts";
 import { hasText } from "../../../model/run/row-search.ts";
@@ -12,7 +13,6 @@ import type { Outcome } from "../../../model/target/operation.ts";
 import type { ChangedRow, Checkpoint } from "../state/checkpoint.ts";
 import { tablesIn } from "../state/checkpoint.ts";
 import { idColumnsOf, LONG_ID_CHARACTERS } from "../state/references.ts";
-import { WHOLE_TIME } from "../state/stored-times.ts";
 import { ID_FIELD, ID_OF_A_TRY, valuesOf } from "./readings.ts";
 
 const FIELDS_MAX = 12;

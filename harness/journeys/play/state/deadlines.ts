@@ -2,11 +2,12 @@
  * Finds the future timestamps that a trial has written, such as the end of a paid period.
  * Other timestamps are compared only by day, which would hide a two-hour extension that was applied twice.
  */
+
+import { epochMsOf, WHOLE_TIME } from "../../../core/timestamps.ts";
 import { type Deadline, FINEST_SECONDS } from "../../../model/run/deadline.ts";
 import { isInRedis } from "../../../model/run/writes.ts";
 import type { ChangedRow, Checkpoint } from "./checkpoint.ts";
 import { cellsOf } from "./row-cells.ts";
-import { epochMsOf, WHOLE_TIME } from "./stored-times.ts";
 
 /** A timestamp less far in the future is a creation time or a short lease, and not a deadline. */
 const AHEAD_SECONDS_MIN = 30;

@@ -1,5 +1,6 @@
 /** Lists the changes between two checkpoints with random ids, times, and secrets masked, so that identical runs compare equal. */
 
+import { epochMsOf, TIME } from "../../../core/timestamps.ts";
 import { isLargeCell } from "../../../model/run/large-cells.ts";
 import { isNumeric, type StateChange } from "../../../model/run/state-changes.ts";
 import type { Row } from "../../../model/run/store-state.ts";
@@ -12,7 +13,6 @@ import { type ChangedRow, type Checkpoint, changedRows, holds } from "./checkpoi
 import type { Deadlines } from "./deadlines.ts";
 import { referencesAmong } from "./references.ts";
 import { cellsOf, RANDOM_ID } from "./row-cells.ts";
-import { epochMsOf, TIME } from "./stored-times.ts";
 
 /** The values that are shown unhashed: a single word, a recent date, or a placeholder. Other text may be personal data. */
 const READABLE = /^([a-z_.-]{0,24}|[A-Z_]{1,24}|<[\w ]+>|20[2-9]\d-\d\d-\d\d)$/;

@@ -4,12 +4,12 @@
  */
 
 import { grouped } from "../../../core/grouped.ts";
+import { WHOLE_TIME } from "../../../core/timestamps.ts";
 import { isLargeCell } from "../../../model/run/large-cells.ts";
 import type { StateChange } from "../../../model/run/state-changes.ts";
 import { isNumeric } from "../../../model/run/state-changes.ts";
 import type { ChangedRow } from "./checkpoint.ts";
 import { cellsOf, RANDOM_ID } from "./row-cells.ts";
-import { WHOLE_TIME } from "./stored-times.ts";
 
 /** A shorter text may equal an id by chance. */
 export const LONG_ID_CHARACTERS = 8;

@@ -1,16 +1,11 @@
 /** Parses and shifts the timestamps in stored values. Backdating a lease makes it expire without a real wait. */
+import { DATE_AND_SECONDS, epochMsOf, SECONDS_DIGITS, TIME, WHOLE_TIME } from "../../../core/timestamps.ts";
 import { differingIds, withEdits } from "../../../model/run/layered-rows.ts";
 import type { Row, StoreState, TableState } from "../../../model/run/store-state.ts";
 import { withRowMap } from "../../../model/run/table-state.ts";
 
-/** Matches a timestamp in ISO 8601 or SQL form, or a Unix time in seconds down to nanoseconds. */
-export const TIME =
-  /\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d(?::?\d\d)?)?|(?<![\dA-Za-z.])[12]\d{9}(?:\d{3}){0,3}(?:\.\d+)?(?![\dA-Za-z])/g;
-export const WHOLE_TIME = new RegExp(`^(?:${TIME.source})$`);
 export const WHOLE_DATE = /^\d{4}-\d\d-\d\d$/;
 const TIME_IN_JSON = new RegExp(`(?<=":\\s?"?)(?:${TIME.source})(?="?\\s*[,}])`, "g");
-const DATE_AND_SECONDS = "2000-01-01 00:00:00".length;
-const SECONDS_DIGITS = 10;
 const FIELD_CHARACTERS_MAX = 40;
 /** In every time zone, an hour begins at a multiple of this. */
 const QUARTER_HOUR_MS = 900_000;
@@ -23,13 +18,6 @@ export interface TimeShift {
   readonly isDeep: boolean;
   /** Decides whether to shift a timestamp. `site` is its column, such as `jobs.run_at`, or `jobs.data/until` inside JSON. */
   moves(epochMs: number, site: string): boolean;
-}
-
-/** Parses a timestamp, and drops fractions of a second. */
-export function epochMsOf(time: string): number {
-  if (!time.includes(":")) return Number(time.slice(0, SECONDS_DIGITS)) * 1000;
-  const [, hours = "+00", minutes = "00"] = /([+-]\d\d):?(\d\d)?$/.exec(time.slice(DATE_AND_SECONDS)) ?? [];
-  return Date.parse(`${time.slice(0, DATE_AND_SECONDS).replace(" ", "T")}${hours}:${minutes}`);
 }
 
 export function withShiftedTimes(state: StoreState, shift: TimeShift): StoreState {

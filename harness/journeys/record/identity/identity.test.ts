@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
+import { exactRequest } from "../../../actions/request/exact-request.ts";
 import { tableOf } from "../../../model/run/table-state.ts";
-import { exactRequest } from "../exact-request.ts";
 import { bisect } from "./bisect.ts";
 import { clientIdsOf, freshId } from "./client-ids.ts";
 

@@ -1,4 +1,6 @@
 /** Sends changed copies of a recorded request after it, and sees whether they do the work that a plain repeat skips. */
+
+import { bodyTextOf } from "../../../actions/request/exact-request.ts";
 import type { StateChange } from "../../../model/run/state-changes.ts";
 import { isRecordTable } from "../../../model/run/usual-names.ts";
 import type { HttpRequest } from "../../../model/target/operation.ts";
@@ -8,7 +10,6 @@ import { CleanPlays } from "../../play/clean/clean-plays.ts";
 import type { PlaySetting } from "../../play/play.ts";
 import { POLL_MS_MAX, QUIET_MS } from "../../play/service/restorable-target.ts";
 import type { Checkpoint } from "../../play/state/checkpoint.ts";
-import { bodyTextOf } from "../exact-request.ts";
 import type { JourneyRequest } from "../journey-requests.ts";
 import { PAUSES_MS } from "../record-test.ts";
 import type { Reaction } from "./bisect.ts";

@@ -1,10 +1,10 @@
 /** Splits a request into the parts that an experiment can change: headers, fields, and ids in the path. */
 
+import { type BodyField, bodyFieldsOf, partFieldsOf, queryFieldsOf } from "../../../actions/request/body-fields.ts";
+import { changed, headersOf, withReplaced } from "../../../actions/request/exact-request.ts";
 import { isNumeric } from "../../../model/run/state-changes.ts";
 import { isNamedAsQuantity } from "../../../model/run/usual-names.ts";
 import type { HttpRequest } from "../../../model/target/operation.ts";
-import { type BodyField, bodyFieldsOf, partFieldsOf, queryFieldsOf } from "../body-fields.ts";
-import { changed, headersOf, withReplaced } from "../exact-request.ts";
 
 /** HTTP clients and proxies set these headers by themselves. */
 const OF_TRANSPORT =

@@ -1,7 +1,8 @@
 /** Finds how each signed request was signed, so that a changed copy can get a valid signature. */
+
+import { changed, headersOf, wholeBodyOf } from "../../../actions/request/exact-request.ts";
 import type { HttpRequest } from "../../../model/target/operation.ts";
 import type { Stage } from "../../../runner/stage.ts";
-import { changed, headersOf, wholeBodyOf } from "../exact-request.ts";
 import type { JourneyRequest } from "../journey-requests.ts";
 
 export const NO_SIGNER =

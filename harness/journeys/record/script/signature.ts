@@ -1,8 +1,8 @@
 /** Finds how a webhook was signed, so that a script can sign its own copies. */
 import { createHmac } from "node:crypto";
+import { wholeBodyOf } from "../../../actions/request/exact-request.ts";
 import { asLiteral, type ScriptRequest } from "../../../model/run/script-plan.ts";
 import type { HttpRequest } from "../../../model/target/operation.ts";
-import { wholeBodyOf } from "../exact-request.ts";
 
 type Signature = Required<Pick<ScriptRequest, "headers" | "hmac">>;
 

@@ -2,13 +2,12 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { grouped } from "../../../core/grouped.ts";
-
+import { TIME } from "../../../core/timestamps.ts";
 import type { EffectBound, EffectPattern } from "../../../model/run/effect-bound.ts";
 import { EFFECT } from "../../../model/run/effect-bound.ts";
 import type { StateChange } from "../../../model/run/state-changes.ts";
 import { baseNameOf } from "../../../model/run/writes.ts";
 import { changedRows } from "../../play/state/checkpoint.ts";
-import { TIME } from "../../play/state/stored-times.ts";
 import { partsOf, quantitiesOf } from "../../record/identity/request-parts.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 import type { JourneyRoute } from "../journey-route.ts";

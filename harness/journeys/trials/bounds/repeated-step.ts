@@ -4,10 +4,11 @@
  */
 
 import { isDeepStrictEqual } from "node:util";
+import { WHOLE_TIME } from "../../../core/timestamps.ts";
 import type { EffectBound, EffectPattern } from "../../../model/run/effect-bound.ts";
 import { EFFECT } from "../../../model/run/effect-bound.ts";
 import { changedRows } from "../../play/state/checkpoint.ts";
-import { WHOLE_DATE, WHOLE_TIME } from "../../play/state/stored-times.ts";
+import { WHOLE_DATE } from "../../play/state/stored-times.ts";
 import type { RequestPart } from "../../record/identity/request-parts.ts";
 import { DISTINCT_CHARACTERS, partsOf, quantitiesOf } from "../../record/identity/request-parts.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";

@@ -1,11 +1,11 @@
 /** Checks that an operation counts once in each form: with its key's header twice, or as a new delivery of an event. */
 import { setTimeout as sleep } from "node:timers/promises";
+import { changed, headersOf } from "../../../actions/request/exact-request.ts";
 import { FORMS } from "../../../model/run/route-identity.ts";
 import { isNumeric, type StateChange } from "../../../model/run/state-changes.ts";
 import type { TrialPlan } from "../../../model/run/trial-plan.ts";
 import { senseOfColumn } from "../../../model/run/usual-names.ts";
 import { sequenceTrial } from "../../plans/route-plans.ts";
-import { changed, headersOf } from "../../record/exact-request.ts";
 import { isSealed, NO_SIGNER } from "../../record/identity/signers.ts";
 import { type JourneyRoute, join, type Phase } from "../journey-route.ts";
 import { settingsOf } from "../life/key-life.ts";

@@ -3,6 +3,7 @@
  * user, and a breakpoint before the request's effect.
  */
 
+import { type BodyField, bodyFieldsOf } from "../../../actions/request/body-fields.ts";
 import { onceFor } from "../../../core/once-for.ts";
 import type { HandlerPoint } from "../../../model/run/trial-plan.ts";
 import { baseNameOf } from "../../../model/run/writes.ts";
@@ -12,7 +13,6 @@ import { INVALID_STATUSES } from "../../../model/target/target-operation.ts";
 import type { ObservedStep } from "../../plans/route-plans.ts";
 import type { FixedRequest } from "../../play/play.ts";
 import type { RouteRun } from "../../play/route-run.ts";
-import { type BodyField, bodyFieldsOf } from "../../record/body-fields.ts";
 import { handlerOf } from "../own-trials.ts";
 import { effectAlone } from "../requests/lone-effect.ts";
 import { otherFieldsOf } from "../requests/other-fields.ts";

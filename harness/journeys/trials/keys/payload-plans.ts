@@ -1,11 +1,11 @@
 /** Plans the trials that reuse an idempotency key with a different payload, object, or route. */
 
+import { changed, fieldsOf, withReplaced } from "../../../actions/request/exact-request.ts";
 import type { TrialPlan } from "../../../model/run/trial-plan.ts";
 import { membersIn } from "../../../plan/trials/trial-steps.ts";
 import { sequenceTrial } from "../../plans/route-plans.ts";
 import type { Start } from "../../play/clean/clean-plays.ts";
 import type { FixedRequest } from "../../play/play.ts";
-import { changed, fieldsOf, withReplaced } from "../../record/exact-request.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 import { isShared, type JourneyRoute, join, laterThan } from "../journey-route.ts";
 import { furtherObjects, makerOf } from "../requests/further-objects.ts";

@@ -2,12 +2,13 @@
  * Scenarios that resend a request with the same idempotency key: after its response, while it is in flight,
  * and after an error.
  */
+
+import { bodyTextOf, changed, headersOf } from "../../../actions/request/exact-request.ts";
 import { parseJson } from "../../../core/json.ts";
 import { inLayout, withDecimalPoint } from "../../../core/payload-text.ts";
 import type { Seen } from "../../../model/run/key-checks.ts";
 import { describe } from "../../../model/target/operation.ts";
 import { internalHeader } from "../../../runner/sending/attempt-headers.ts";
-import { bodyTextOf, changed, headersOf } from "../../record/exact-request.ts";
 import { effectPoint, holdPoints, longPayload, mayCallFirst } from "./key-experiments.ts";
 import { type KeyedRoute, playWithKey, type Sent, unjudged } from "./key-play.ts";
 import { gotAll, isDocumented, type KeyScenario } from "./key-scenario.ts";

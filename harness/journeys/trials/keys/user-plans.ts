@@ -2,13 +2,14 @@
  * Plans the trials that reuse an idempotency key with another user's credentials,
  * or with a second credential of the same user.
  */
+
+import { fieldsOf } from "../../../actions/request/exact-request.ts";
 import { SECOND_CREDENTIAL } from "../../../model/run/key-use.ts";
 import type { TrialPlan } from "../../../model/run/trial-plan.ts";
 import { snakeCased } from "../../../model/target/secret-names.ts";
 import { sequenceTrial } from "../../plans/route-plans.ts";
 import type { CleanPlay, Start } from "../../play/clean/clean-plays.ts";
 import type { FixedRequest } from "../../play/play.ts";
-import { fieldsOf } from "../../record/exact-request.ts";
 import { type JourneyRoute, join, laterThan } from "../journey-route.ts";
 import { AFTER_SIGN_IN, afterSecondSignIn, userOf } from "../requests/credentials.ts";
 import { effectAlone, UNAUTHORIZED } from "../requests/lone-effect.ts";

@@ -1,5 +1,6 @@
 /** Identifies the user behind a request's credentials, and obtains a second credential for that user. */
 
+import { changed, fieldsOf, headersOf } from "../../../actions/request/exact-request.ts";
 import { parseJson, valueAt } from "../../../core/json.ts";
 import { bodyFields, fieldText } from "../../../model/client/request-fields.ts";
 import { SECOND_CREDENTIAL } from "../../../model/run/key-use.ts";
@@ -7,7 +8,6 @@ import type { Responded } from "../../../model/target/operation.ts";
 import { keepSecretsOf } from "../../../runner/sending/recorded-secrets.ts";
 import { sequenceTrial } from "../../plans/route-plans.ts";
 import type { FixedRequest } from "../../play/play.ts";
-import { changed, fieldsOf, headersOf } from "../../record/exact-request.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 import { type JourneyRoute, join } from "../journey-route.ts";
 import { copyOf, credentialsOf } from "./variants.ts";

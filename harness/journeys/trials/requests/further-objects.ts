@@ -2,14 +2,15 @@
  * Creates more objects like the one that a request acts on.
  * For `POST /orders/7/pay`, it repeats the request that created order 7.
  */
+
+import { bodyFieldsOf } from "../../../actions/request/body-fields.ts";
+import { changed } from "../../../actions/request/exact-request.ts";
 import { bodyFields, fieldText } from "../../../model/client/request-fields.ts";
 import type { RaisedAmount } from "../../../model/run/trial-plan.ts";
 import { baseNameOf } from "../../../model/run/writes.ts";
 import type { HttpRequest } from "../../../model/target/operation.ts";
 import { sequenceTrial } from "../../plans/route-plans.ts";
 import { type Checkpoint, changedRows, holds } from "../../play/state/checkpoint.ts";
-import { bodyFieldsOf } from "../../record/body-fields.ts";
-import { changed } from "../../record/exact-request.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 import { type JourneyRoute, join } from "../journey-route.ts";
 import { storedFormsOf } from "./named-rows.ts";

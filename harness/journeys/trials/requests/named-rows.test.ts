@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
+import { exactRequest } from "../../../actions/request/exact-request.ts";
 import { tableOf } from "../../../model/run/table-state.ts";
-import { exactRequest } from "../../record/exact-request.ts";
 import { forSameRow } from "./named-rows.ts";
 
 const [ONE, TWO] = ["3f2b8c1e-7a54-4d09-9b61-0c5e2a7d41f8", "abcdefab-2e63-4f80-8a15-6b3e0d9c72a4"];

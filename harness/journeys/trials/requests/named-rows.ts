@@ -1,12 +1,12 @@
 /** Finds the stored rows that a request names by an id, and aims another request at them. */
 
+import { changed, fieldsOf, withReplaced } from "../../../actions/request/exact-request.ts";
 import { onceFor } from "../../../core/once-for.ts";
 import { isNumeric } from "../../../model/run/state-changes.ts";
 import { baseNameOf } from "../../../model/run/writes.ts";
 import type { HttpRequest } from "../../../model/target/operation.ts";
 import { snakeCased } from "../../../model/target/secret-names.ts";
 import { changedRows, tablesIn } from "../../play/state/checkpoint.ts";
-import { changed, fieldsOf, withReplaced } from "../../record/exact-request.ts";
 import { DISTINCT_CHARACTERS, partsOf } from "../../record/identity/request-parts.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 

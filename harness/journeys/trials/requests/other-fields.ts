@@ -2,12 +2,13 @@
  * For each field of a request, searches for a different valid value that changes the effect.
  * The idempotency key stays the same.
  */
+
+import { type BodyField, bodyFieldsOf, partFieldsOf, queryFieldsOf } from "../../../actions/request/body-fields.ts";
 import { onceFor } from "../../../core/once-for.ts";
 import { isSecretField } from "../../../model/target/secret-names.ts";
 import type { FixedRequest } from "../../play/play.ts";
 import type { RouteRun } from "../../play/route-run.ts";
 import { tablesIn } from "../../play/state/checkpoint.ts";
-import { type BodyField, bodyFieldsOf, partFieldsOf, queryFieldsOf } from "../../record/body-fields.ts";
 import { isShared, type JourneyRoute } from "../journey-route.ts";
 import { playedAlone } from "./lone-effect.ts";
 import { leafOf, nextValue, otherValues } from "./other-values.ts";

@@ -2,12 +2,13 @@
  * Searches for a larger amount that the service still accepts.
  * If a test spends 5 of a balance of 10,000, a few repeats would never reach the limit.
  */
+
+import { bodyFieldsOf } from "../../../actions/request/body-fields.ts";
 import { Failure } from "../../../core/fail.ts";
 import { isNumeric } from "../../../model/run/state-changes.ts";
 import type { RaisedAmount } from "../../../model/run/trial-plan.ts";
 import { isShortSecret } from "../../../model/target/short-secrets.ts";
 import type { Play } from "../../play/play.ts";
-import { bodyFieldsOf } from "../../record/body-fields.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 import { copyOf } from "./variants.ts";
 

@@ -3,10 +3,10 @@
  * If the request has no key and cannot be repeated, a unique value such as a name changes instead.
  */
 
+import { fieldsOf, withReplaced } from "../../../actions/request/exact-request.ts";
 import type { FixedRequest } from "../../play/play.ts";
 import { holds } from "../../play/state/checkpoint.ts";
 import { RANDOM_ID } from "../../play/state/row-cells.ts";
-import { fieldsOf, withReplaced } from "../../record/exact-request.ts";
 import { isSealed } from "../../record/identity/signers.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 import { type JourneyRoute, join } from "../journey-route.ts";

@@ -2,6 +2,9 @@
  * Guesses optional request fields that the test omits, such as `capture`. A candidate is a column of an inserted row
  * that the request does not send, and whose name the source code reads as a field.
  */
+
+import { type BodyField, bodyFieldsOf } from "../../../actions/request/body-fields.ts";
+import { bodyTextOf, changed } from "../../../actions/request/exact-request.ts";
 import { isMap, parseJson, pointerTo } from "../../../core/json.ts";
 import { withValue } from "../../../core/payload-text.ts";
 import { isNumeric } from "../../../model/run/state-changes.ts";
@@ -10,8 +13,6 @@ import { isSecretOrCardField, snakeCased } from "../../../model/target/secret-na
 import type { FixedRequest } from "../../play/play.ts";
 import { changedRows } from "../../play/state/checkpoint.ts";
 import { cellsOf } from "../../play/state/row-cells.ts";
-import { type BodyField, bodyFieldsOf } from "../../record/body-fields.ts";
-import { bodyTextOf, changed } from "../../record/exact-request.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 import type { JourneyRoute } from "../journey-route.ts";
 import { leafOf } from "./other-values.ts";

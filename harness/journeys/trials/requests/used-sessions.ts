@@ -3,6 +3,8 @@
  * the first response ends that session, the copy is refused in sequence but accepted in a race, which would look like
  * an exceeded limit.
  */
+
+import { bodyTextOf, changed, fieldsOf, headersOf, withReplaced } from "../../../actions/request/exact-request.ts";
 import { type HttpRequest, type Outcome, type Responded, withoutIds } from "../../../model/target/operation.ts";
 import { CSRF_NAME } from "../../../model/target/secret-names.ts";
 import { cookiesIn, cookiesSentIn } from "../../../runner/sending/cookies.ts";
@@ -11,7 +13,6 @@ import { pageOf } from "../../../runner/trials/known-responses.ts";
 import { sequenceTrial } from "../../plans/route-plans.ts";
 import type { Start } from "../../play/clean/clean-plays.ts";
 import type { FixedRequest, Play } from "../../play/play.ts";
-import { bodyTextOf, changed, fieldsOf, headersOf, withReplaced } from "../../record/exact-request.ts";
 import type { JourneyRoute } from "../journey-route.ts";
 
 /** The minimum length of a session token. A shorter cookie value is probably a setting. */

@@ -1,11 +1,11 @@
 /** Copies of a recorded request with one thing changed: its user, its key, or its object. */
 
+import { bodyTextOf, changed, headersOf, withReplaced } from "../../../actions/request/exact-request.ts";
 import { NEW_KEY } from "../../../model/run/key-use.ts";
 import type { HttpRequest } from "../../../model/target/operation.ts";
 import { keepSecretsOf } from "../../../runner/sending/recorded-secrets.ts";
 import type { FixedRequest } from "../../play/play.ts";
 import { isCredentialHeader } from "../../record/credential-headers.ts";
-import { bodyTextOf, changed, headersOf, withReplaced } from "../../record/exact-request.ts";
 import { isSealed } from "../../record/identity/signers.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 import { withFreshKey } from "../keys/key-place.ts";

@@ -1,5 +1,6 @@
 /** Holds the state of one recorded test (a "journey") in one environment: its recording, its routes, and their trials. */
 
+import { unreadBodies } from "../../../actions/request/request-content.ts";
 import { counted } from "../../../core/counted.ts";
 import { grouped } from "../../../core/grouped.ts";
 import { suggestion } from "../../../core/nearest-name.ts";
@@ -18,7 +19,6 @@ import type { FirstRecording } from "../../record/idle-service.ts";
 import { type JourneyRequest, requestsOf } from "../../record/journey-requests.ts";
 import { keyAt } from "../../record/once-evidence.ts";
 import { type Pauses, type RecordedTest, recordTest, sequenceOf, TestFailure } from "../../record/record-test.ts";
-import { unreadBodies } from "../../record/request-content.ts";
 import { factsOf, type JourneyRoles, rolesIn } from "../../record/route-facts.ts";
 import { SuiteGaps } from "../../record/suite/suite-gaps.ts";
 import { isInstallerOrSignIn, type JourneyRoute, laterThan } from "../journey-route.ts";

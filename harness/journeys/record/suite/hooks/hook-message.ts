@@ -3,9 +3,9 @@
  * socket, which tests often mock.
  */
 
+import { contentIn } from "../../../../actions/request/request-content.ts";
 import { grouped } from "../../../../core/grouped.ts";
 import type { SentRequest, TextResponse } from "../../../../model/run/suite-requests.ts";
-import { contentIn } from "../../request-content.ts";
 
 /** The ids that later requests use are near the start of a response. */
 const RESPONSE_BYTES_MAX = 65_536;

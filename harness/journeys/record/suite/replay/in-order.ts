@@ -6,9 +6,9 @@
  * If the service refuses a request there, that request gets another try on empty stores.
  */
 
+import { exactRequest, fieldsOf } from "../../../../actions/request/exact-request.ts";
 import { grouped } from "../../../../core/grouped.ts";
 import type { RequestLinks, TextResponse } from "../../../../model/run/suite-requests.ts";
-import { exactRequest, fieldsOf } from "../../exact-request.ts";
 import type { LoggedRequest, NamedRequest } from "../harvest.ts";
 import { READS } from "../ways.ts";
 import { preludesOf } from "./preludes.ts";

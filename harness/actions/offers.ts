@@ -2,11 +2,26 @@
  * Lists the values in a response that a later request may use ("offers"), each with the location from which a `setup`
  * step can read it.
  */
-import { fieldText } from "../../core/field.ts";
-import { leavesIn } from "../../detect/sample.ts";
-import { cookiesIn } from "../../runner/sending/cookies.ts";
-import type { Reply, Source } from "../recorded.ts";
+
+import { unescape as percentDecoded } from "node:querystring";
+import { fieldIn, fieldText } from "../core/field.ts";
+import { leavesIn } from "../detect/sample.ts";
+import type { Headers } from "../model/target/operation.ts";
+import { cookiesIn } from "../runner/sending/cookies.ts";
 import { slotName } from "./slots.ts";
+
+export interface Reply {
+  readonly status: number;
+  /** The header names are in lower case. */
+  readonly headers: Headers;
+  readonly body: string;
+}
+
+/** The location of a value in a response, in the format of a `setup` step. */
+export interface Source {
+  readonly value?: string;
+  readonly header?: string;
+}
 
 export interface Offer {
   readonly name: string;
@@ -18,6 +33,7 @@ export interface Offer {
 const OFFERS_MAX = 2_000;
 const OF_EVERY_RESPONSE =
   /^(date|etag|vary|server|set-cookie|location|(content|access-control|cache)-.*|x-request-id)$/;
+const ENTITIES: Readonly<Record<string, string>> = { amp: "&", quot: '"', lt: "<", gt: ">" };
 const TAG = /<(?:input|meta)\b[^>]*>/gi;
 
 export function offersIn({ headers, body }: Reply): readonly Offer[] {
@@ -47,6 +63,22 @@ export function valueIn({ headers, body }: Reply, { header, value }: Source): st
   if (text === undefined) return null;
   if (value !== undefined) return fieldText(text, value);
   return header === "location" ? (/([^/?#]+)\/?([?#]|$)/.exec(text)?.[1] ?? text) : text;
+}
+
+/** Reads a value and decodes it as a browser would. Returns null if the response has no such value. */
+export function takenFrom(reply: Reply, source: Source): string | number | null {
+  const text = valueIn(reply, source);
+  if (text === null) return null;
+  if (source.header !== undefined) return /^(set-cookie|location)$/.test(source.header) ? percentDecoded(text) : text;
+  const field = fieldIn(reply.body, source.value ?? "");
+  if (typeof field === "number") return field;
+  return /html/.test(reply.headers["content-type"] ?? "") ? withoutEntities(text) : text;
+}
+
+function withoutEntities(html: string): string {
+  return html.replaceAll(/&(?:#(x[\da-f]{1,4}|\d{1,4})|(amp|quot|lt|gt));/gi, (whole, code?: string, name = "") =>
+    code === undefined ? (ENTITIES[name] ?? whole) : String.fromCharCode(Number(`0${code}`)),
+  );
 }
 
 /** Finds the hidden form fields in an HTML page, such as a CSRF token. */

@@ -2,9 +2,10 @@
  * Finds ids and tokens anywhere in an HTML page or a redirect URL, such as in a link, a form action, an `<option>`, or
  * a script.
  */
-import { type Offer, valueIn } from "../linking/offers.ts";
-import type { Slot } from "../linking/slots.ts";
-import type { Reply } from "../recorded.ts";
+
+import type { Reply } from "./offers.ts";
+import { type Offer, valueIn } from "./offers.ts";
+import type { Slot } from "./slots.ts";
 
 /** Matches the word and punctuation right before a value, such as `orders/` or `value="`. */
 const BEFORE = /(?:(?<![\w-])[a-z_-]{1,24})?[^\w-]{1,5}$/i;

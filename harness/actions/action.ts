@@ -1,9 +1,8 @@
 /** A journey that any number of users can play: its requests, with a variable for each value that differs by user. */
-import type { HttpRequest, Responded } from "../../model/target/operation.ts";
-import { valueIn } from "../linking/offers.ts";
-import { takenFrom } from "../player/step-sender.ts";
-import type { Reply, Source } from "../recorded.ts";
-import type { Signer } from "./signer.ts";
+import type { HttpRequest, Responded } from "../model/target/operation.ts";
+import type { Reply, Source } from "./offers.ts";
+import { takenFrom, valueIn } from "./offers.ts";
+import type { Signer } from "./signing/signer.ts";
 
 /** A value that is taken from the response to an earlier step. */
 export interface Taken {
@@ -26,7 +25,7 @@ export type Part = string | Variable;
 export type Template = readonly (string | { readonly parts: readonly Part[]; escape(text: string): string })[];
 export type UserValues = Map<Variable, string>;
 
-export interface ScriptStep {
+export interface Action {
   readonly method: string;
   readonly path: Template;
   readonly headers: readonly (readonly [name: string, value: Template])[];
@@ -49,7 +48,7 @@ export interface ScriptStep {
  * Builds the request. Returns null if it needs a value that no response has given. The same values give the same
  * request, apart from its signature.
  */
-export function requestFor(step: ScriptStep, values: UserValues): HttpRequest | null {
+export function requestFor(step: Action, values: UserValues): HttpRequest | null {
   let isWhole = true;
   const textOf = (part: Part): string => {
     if (typeof part === "string") return part;
@@ -73,7 +72,7 @@ export function requestFor(step: ScriptStep, values: UserValues): HttpRequest | 
   return { ...request, exact: { headers: [], body: step.compress?.(bytes) ?? bytes } };
 }
 
-export function takeValues({ takes }: ScriptStep, response: Responded, values: UserValues): void {
+export function takeValues({ takes }: Action, response: Responded, values: UserValues): void {
   for (const taken of takes) {
     const value = takenText(replyOf(response), taken);
     if (value !== null && !values.has(taken)) values.set(taken, value);

@@ -3,9 +3,9 @@
  * 65,000 users.
  */
 import { randomInt, randomUUID } from "node:crypto";
-import { epochMsOf } from "../../journeys/play/state/stored-times.ts";
-import { UUID } from "../linking/unique-values.ts";
+import { epochMsOf } from "../core/timestamps.ts";
 
+export const UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i;
 /** This many characters at the end of a word hold the counter. */
 const COUNT_CHARACTERS = 8;
 const LETTERS = "abcdefghijklmnopqrstuvwxyz";

@@ -4,11 +4,11 @@
  */
 
 import { unescape as percentDecoded } from "node:querystring";
-import { parseJson } from "../../core/json.ts";
-import { withValue } from "../../core/payload-text.ts";
-import { leavesIn, type Sample } from "../../detect/sample.ts";
-import { REPEAT } from "../../model/target/payload-form.ts";
-import { isSecretField } from "../../model/target/secret-names.ts";
+import { parseJson } from "../core/json.ts";
+import { withValue } from "../core/payload-text.ts";
+import { leavesIn, type Sample } from "../detect/sample.ts";
+import { REPEAT } from "../model/target/payload-form.ts";
+import { isSecretField } from "../model/target/secret-names.ts";
 
 export interface Slot {
   readonly kind: "path" | "query" | "header" | "field";

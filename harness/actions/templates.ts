@@ -1,11 +1,11 @@
 /** Turns a recorded request into templates with a placeholder at each slot. All other bytes stay as they were sent. */
 import { isUtf8 } from "node:buffer";
-import { parseJson } from "../../core/json.ts";
-import { headersOf, wholeBodyOf } from "../../journeys/record/exact-request.ts";
-import { contentOf } from "../../journeys/record/request-content.ts";
-import type { HttpRequest } from "../../model/target/operation.ts";
-import { type Slot, withSlots } from "../linking/slots.ts";
-import type { Part, ScriptStep, Template } from "./script.ts";
+import { parseJson } from "../core/json.ts";
+import type { HttpRequest } from "../model/target/operation.ts";
+import type { Action, Part, Template } from "./action.ts";
+import { headersOf, wholeBodyOf } from "./request/exact-request.ts";
+import { contentOf } from "./request/request-content.ts";
+import { type Slot, withSlots } from "./slots.ts";
 
 /**
  * Slots are temporarily replaced by numeric marks. A number is valid in any place, and a JSON number stays a number.
@@ -16,7 +16,7 @@ const MARK = /(8642097531\d{6})/;
 const FIXED_HEADER = /^(host|origin|referer|accept.*|content-.*|user-agent|sec-.*)$/;
 const PART_VALUE = /(?<=; name="([^"]+)"\r\n\r\n).+(?=\r\n)/g;
 
-type Templates = Pick<ScriptStep, "method" | "path" | "headers" | "body" | "isBinary" | "compress">;
+type Templates = Pick<Action, "method" | "path" | "headers" | "body" | "isBinary" | "compress">;
 
 export function slotsIn(request: HttpRequest): readonly Slot[] {
   const slots: Slot[] = [];
