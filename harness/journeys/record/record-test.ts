@@ -30,6 +30,7 @@ import { redacted } from "../../model/target/secrets.ts";
 import { asLogin } from "../../model/target/tokens.ts";
 import { keepSecretsOf, keepSecretsOfOutcome } from "../../runner/sending/recorded-secrets.ts";
 import type { Stage } from "../../runner/stage.ts";
+import type { ObservedStep } from "../plans/route-plans.ts";
 import { POLL_MS_MAX, QUIET_MS, type RestorableTarget } from "../play/service/restorable-target.ts";
 import { type Checkpoint, changedRows } from "../play/state/checkpoint.ts";
 import { PathTokens } from "./path-tokens.ts";
@@ -67,6 +68,8 @@ export interface Exchanged {
   readonly way: string;
   /** The tables that the request has read. */
   readonly reads: readonly string[];
+  /** The statements and calls of the request and of its background work. */
+  readonly steps: readonly ObservedStep[];
   /** The dependencies that the request or its background work has called. */
   readonly dependencies: readonly string[];
   /** The tables and dependency routes that the request's background job wrote to. */
@@ -243,6 +246,7 @@ export function withCheckpoints(
       settled,
       way,
       reads,
+      steps: [...gate.observed],
       dependencies,
       ofJobs,
     });

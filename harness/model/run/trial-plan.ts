@@ -4,6 +4,7 @@ import type { SqliteWrite } from "./controls.ts";
 import type { EffectBound } from "./effect-bound.ts";
 import type { FaultForm } from "./fault-form.ts";
 import type { RelatedTrial, TrialKind } from "./related.ts";
+import type { RivalSetup } from "./rivals.ts";
 
 /**
  * How a trial modifies its events. `unknown-type` gives an event a type that no receiver knows. `equal-times` gives all
@@ -29,6 +30,8 @@ export interface TrialPlan {
    * `after` a later request of the test or after a number of `repeats`.
    */
   readonly start?: AfterRequest | AfterRepeats;
+  /** Journeys only: how to make the second request of a race ready. It also gives the starting state. */
+  readonly setup?: RivalSetup;
   /** Journeys only: for how long the client retries. Default: the target file's setting. */
   readonly patienceMs?: number;
   /**

@@ -9,6 +9,7 @@ import { snakeCased } from "../../../model/target/secret-names.ts";
 import { changedRows, tablesIn } from "../../play/state/checkpoint.ts";
 import { DISTINCT_CHARACTERS, partsOf } from "../../record/identity/request-parts.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
+import { storedFormsOf } from "../../record/stored-ids.ts";
 
 type Naming = Pick<JourneyRequest, "request" | "before" | "settled" | "reads">;
 
@@ -20,13 +21,6 @@ interface NamedRow {
   readonly sent: string;
   /** False if the request only reads the row. */
   readonly isChanged: boolean;
-}
-
-/** Lists the forms in which a table may store an id that the API spells as `auth_<uuid>`, `ord-17`, or without dashes. */
-export function storedFormsOf(sent: string): readonly string[] {
-  const bare = sent.replace(/^(?![\da-f]{8}-)(?:(?:[a-z]+[_:])+|[a-z]+-)(?=.)/i, "");
-  const dashed = bare.replace(/^([\da-f]{8})([\da-f]{4})([\da-f]{4})([\da-f]{4})([\da-f]{12})$/i, "$1-$2-$3-$4-$5");
-  return /\d/.test(bare) ? [...new Set([sent, bare, dashed, bare.replaceAll("-", "")])] : [sent];
 }
 
 /** Rewrites `other` for a row that `one` names. Undefined unless they name different rows of one table. */

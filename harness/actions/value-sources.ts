@@ -1,0 +1,128 @@
+/**
+ * Finds the response from which a request has taken a value. A long value is its own evidence. A short id, such as 1,
+ * is in many tables, so it counts only if an earlier request has created such a row, and this request uses its table.
+ */
+import { onceFor } from "../core/once-for.ts";
+import { isNamedAsQuantity } from "../model/run/usual-names.ts";
+import type { Responded } from "../model/target/operation.ts";
+import { snakeCased } from "../model/target/secret-names.ts";
+import { replyOf, type Taken, takenText } from "./action.ts";
+import { type Offer, offersIn } from "./offers.ts";
+import { pageOffers } from "./page-offers.ts";
+import type { Slot } from "./slots.ts";
+
+export interface StoredRow {
+  readonly table: string;
+  /** The position of the request that has inserted the row. Undefined for seed data. */
+  readonly createdIn: number | undefined;
+  /** Whether the request that names the row also changes it. */
+  readonly isChanged: boolean;
+}
+
+interface Answered {
+  readonly response: Responded;
+  readonly route: string;
+  rowsWithId(id: string): readonly StoredRow[];
+}
+
+interface Offered extends Offer {
+  readonly step: number;
+  readonly isDecoded?: true;
+}
+
+type Piece = string | { readonly taken: Taken; readonly value: string };
+
+/** Whether two equal values of this form are copies of each other. */
+export function isDistinct(value: string): boolean {
+  return value.length >= 8 && /\d|^\S{16}/.test(value) && !/^\d{4}-\d\d-\d\d|^\d+\.\d+$|\s/.test(value);
+}
+
+/** Counts the nouns that two names share, less a little for each further noun of the second name. */
+export function likenessOf(name: string, other: string): number {
+  const [ours, theirs] = [nounsOf(name), nounsOf(other)];
+  const { length } = theirs.filter((noun) => ours.includes(noun));
+  return length && length - (theirs.length - length) / 10;
+}
+
+export class ValueSources {
+  readonly #all: readonly Answered[];
+  readonly #takes: readonly Taken[][];
+
+  constructor(all: readonly Answered[]) {
+    this.#all = all;
+    this.#takes = all.map(() => []);
+  }
+
+  /** The values that later requests take from this response. The list grows while they are linked. */
+  takenFrom(step: number): Taken[] {
+    return this.#takes[step] ?? [];
+  }
+
+  ofWhole(slot: Slot, step: number): Taken | undefined {
+    const offer = isDistinct(slot.value) ? this.#firstOffers(slot, 0, step)[0] : this.#ofShortId(slot, step);
+    return offer && this.#take(offer);
+  }
+
+  /** Splits a text around the long values of earlier responses, as in `session=…; csrf=…`. */
+  inside(text: string, before: number): readonly Piece[] {
+    const [longest] = this.#all
+      .slice(0, before)
+      .flatMap(({ response }, step) =>
+        offersOf(response).flatMap((one) =>
+          text.includes(one.value) && isDistinct(one.value) ? { ...one, step } : [],
+        ),
+      )
+      .sort((one, other) => other.value.length - one.value.length);
+    if (longest === undefined) return [text];
+    const piece = { taken: this.#take(longest), value: longest.value };
+    return text.split(longest.value).flatMap((rest, at) => [...(at > 0 ? [piece] : []), ...this.inside(rest, before)]);
+  }
+
+  #ofShortId(slot: Slot, step: number): Offered | undefined {
+    const exchange = this.#all[step];
+    const isAmount = slot.kind !== "path" && isNamedAsQuantity(slot.name) && !/id$/i.test(slot.name);
+    if (exchange === undefined || isAmount) return undefined;
+    // Names only choose among the rows that have this id.
+    const fitOf = ({ table, isChanged, createdIn }: StoredRow): number =>
+      100 * likenessOf(slot.name, table) +
+      10 * likenessOf(exchange.route, table) +
+      Number(isChanged) +
+      Number(createdIn !== undefined) / 2;
+    const [row] = exchange.rowsWithId(slot.value).toSorted((one, other) => fitOf(other) - fitOf(one));
+    if (row?.createdIn === undefined) return undefined;
+    const rankOf = ({ name }: Offer): number =>
+      likenessOf(`${slot.name} ${row.table}`, name) - nounsOf(name).length / 10 + Number(/id$/i.test(name));
+    return this.#firstOffers(slot, row.createdIn, step).toSorted((one, other) => rankOf(other) - rankOf(one))[0];
+  }
+
+  /** The places of the value in the first response that has it. */
+  #firstOffers(slot: Slot, from: number, to: number): readonly Offered[] {
+    for (const [step, { response }] of [...this.#all.entries()].slice(from, to)) {
+      const whole = offersOf(response).filter(({ value }) => value === slot.value);
+      // The `>` lets JSON count as text too, because a field may hold a URL with the value.
+      const inText = () => pageOffers({ ...replyOf(response), body: `>${response.body.text}` }, [slot]);
+      const found = whole.length > 0 || slot.name === "cookie" ? whole : inText();
+      if (found.length > 0) return found.map((one) => ({ ...one, step }));
+    }
+    return [];
+  }
+
+  #take({ step, source, isDecoded }: Offered): Taken {
+    const taken = { step, source, isDecoded: isDecoded === true };
+    const known = this.takenFrom(step).find((one) => JSON.stringify(one) === JSON.stringify(taken));
+    if (known === undefined) this.takenFrom(step).push(taken);
+    return known ?? taken;
+  }
+}
+
+const offersOf = onceFor((response: Responded): readonly Omit<Offered, "step">[] =>
+  offersIn(replyOf(response)).flatMap((offer) => {
+    const value = /[%&]/.test(offer.value) && takenText(replyOf(response), { ...offer, isDecoded: true });
+    return value && value !== offer.value ? [offer, { ...offer, value, isDecoded: true as const }] : [offer];
+  }),
+);
+
+function nounsOf(name: string): readonly string[] {
+  const words = snakeCased(name).match(/[a-z]{3,}/g) ?? [];
+  return [...new Set(words.map((word) => word.replace(/(ies|y|e?s|e)$/, "")))];
+}

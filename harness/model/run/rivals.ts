@@ -1,0 +1,46 @@
+/** A rival is a second operation that races with a recorded request. These types are plain data for the history. */
+
+/** A row of a recorded request. Ids differ between recordings, so it is the nth row that the request uses in a table. */
+export interface RowAt {
+  readonly place: string;
+  readonly nth: number;
+}
+
+/** How to make a rival ready. It names requests of the recording, so it works on each new recording too. */
+export interface RivalSetup {
+  /** The name of the rival in the steps of a trial. */
+  readonly name: string;
+  /** The request that stays as it was recorded. The setup starts from the checkpoint before it. */
+  readonly anchor: string;
+  /** The request of which the rival is a copy. */
+  readonly action: string;
+  /** The requests that are sent again first, with fresh keys and names. The rival uses their new responses. */
+  readonly prerequisites: readonly string[];
+  /** The row on which both shall meet: the rival names `to`, a row of the anchor, in place of its own row `from`. */
+  readonly aim?: { readonly from: RowAt; readonly to: RowAt };
+  /** The request whose customer sends the rival. */
+  readonly customerOf?: string;
+  /** The rival sends other values for the cells that it overwrites, and for its new texts. */
+  readonly hasOtherValues?: true;
+  /** The rival and its prerequisites send the amount `to` in place of `from`, so that it uses up a limit. */
+  readonly amount?: { readonly from: number; readonly to: number };
+  /** So many whole rivals run first, to use up a limit. */
+  readonly rounds?: number;
+  /** The rival names an object that the anchor creates, so it takes that id from the anchor's response in each play. */
+  readonly followsAnchor?: true;
+}
+
+/** What became of a pair of requests that must race. Both routes list the pair, and one of them plays it. */
+export interface PairResult {
+  /** The name and the route of the other request. */
+  readonly request: string;
+  readonly route: string;
+  /**
+   * - `open`: this route has not finished the pair.
+   * - `apart`: plays have shown that one is never ready while the other is.
+   * - `commutes`: both only add to a number.
+   * - `unbuilt`: the rival could not be made ready.
+   */
+  readonly result: "open" | "raced" | "apart" | "commutes" | "unbuilt";
+  readonly reason?: string;
+}
