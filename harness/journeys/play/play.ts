@@ -38,6 +38,10 @@ export interface FixedRequest extends MemberFacts, Caller {
   readonly volatile?: readonly string[] | undefined;
   /** For a copy that reuses the key of an earlier request: the name of that request. */
   readonly keyOwner?: string | undefined;
+  /** Signs a changed copy of the request. Absent if it has no signature, or if the secret is unknown. */
+  readonly sign?: (copy: HttpRequest) => HttpRequest;
+  /** For a request about an object that another member creates: makes it from that member's response in this play. */
+  readonly follows?: { readonly member: string; after(response: Responded): HttpRequest };
   /** Extra fields to store in the history with each attempt. Used only by the checks of an idempotency contract. */
   readonly attempt?: Partial<Attempt>;
 }
@@ -103,6 +107,7 @@ export class Play {
   /** The rows that had changed at the latest call of `look`. */
   rows: readonly ChangedRow[] = [];
   readonly #members = new Map<string, Member>();
+  readonly #successes = new Map<string, Responded>();
   /** The successes whose ids no call of `look` has found in the stores yet. */
   readonly #unverified = new Map<{ unstored?: readonly string[] }, Outcome>();
   /** The positions among the sent requests that the record leaves out. */
@@ -146,10 +151,23 @@ export class Play {
   }
 
   memberOf(name: string): Member {
-    const { request, key } = this.setting.requestOf(name);
-    const member = this.#members.get(name) ?? { name, way: "request", message: () => ({ request, id: key ?? null }) };
+    const fixed = this.setting.requestOf(name);
+    const message = () => ({ request: this.#toSend(fixed), id: fixed.key ?? null });
+    const member = this.#members.get(name) ?? { name, way: "request", message };
     this.#members.set(name, member);
     return member;
+  }
+
+  /** Lets the name stand for another request from now on. */
+  forget(name: string): void {
+    this.#members.delete(name);
+  }
+
+  #toSend({ request, follows, sign }: FixedRequest): HttpRequest {
+    const response = follows && this.#successes.get(follows.member);
+    const own = response ? follows.after(response) : request;
+    const sent = this.setting.target.aliases.toService(own);
+    return sent === own ? own : (sign?.(sent) ?? sent);
   }
 
   /** Sends the named requests simultaneously, spread over the replicas from `replica` onwards. */
@@ -167,7 +185,8 @@ export class Play {
       return { ...one, attempt: { ...one.attempt, ...attempt }, ...abort, isThroughLink };
     });
     const [from, follows] = [performance.now(), this.end.responses.length];
-    const outcomes = await target.gate.asking(() => this.trial.sendBuilt(members, built));
+    const received = await target.gate.asking(() => this.trial.sendBuilt(members, built));
+    const outcomes = received.map((one) => target.aliases.fromService(one));
     this.setting.tools.stage.signal.throwIfAborted();
     const read = names.flatMap((name, at) => (outcomes[at] ? this.#read(name, outcomes[at], isFaulted, follows) : []));
     for (const { member, reading } of read) {
@@ -256,6 +275,7 @@ export class Play {
       ...signalsOf(outcome, recorded.response, tools.stage.target.contract, volatile),
       follows,
     };
+    if (response.reading === "success") this.#successes.set(member, outcome);
     // A job's 202 and its final result may name different objects.
     const hasUsualForm = response.status < 300 && (response.status === 202) === (recorded.response.status === 202);
     if (isOwn && response.reading === "success" && hasUsualForm) this.#unverified.set(response, outcome);

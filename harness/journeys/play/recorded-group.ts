@@ -27,7 +27,7 @@ export function groupOf({ name, plays, facts, trials, omitted, gaps }: RouteSoFa
   const { file } = tools.stage.target;
   const onceBy = [...requests.values()].flatMap((one) => (one.onceBy ? [[one.name, one.onceBy] as const] : []));
   const members = [...requests.values()].map(
-    ({ name: member, route, otherField }) => [member, { route, otherField }] as const,
+    ({ name: member, route, otherField, isPage }) => [member, { route, otherField, isPage }] as const,
   );
   return {
     name,

@@ -5,7 +5,7 @@
 
 import type { TrialTools } from "../../runner/trials/trial.ts";
 import { CleanPlays } from "../play/clean/clean-plays.ts";
-import { playFirst, type Recording } from "../play/clean/first-plays.ts";
+import { type FirstPlays, playFirst, type Recording } from "../play/clean/first-plays.ts";
 import type { RestorableTarget, RestoreOptions } from "../play/service/restorable-target.ts";
 import { type Checkpoint, changedRows } from "../play/state/checkpoint.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
@@ -97,17 +97,32 @@ export async function playWriter(
   request: JourneyRequest,
   restoring: RestoreOptions,
   end = request.settled,
-) {
+): Promise<{ readonly writer: Writer; readonly first: FirstPlays }> {
   const { before, responded, settled } = request;
   const recording: Recording = {
     ends: [responded, settled, end].map((one) => target.changes(before, one)),
     lateMs: Math.min(end.atMs - responded.atMs + LATE_MS.more, LATE_MS.most),
   };
-  const plays = new CleanPlays(tools, target, request, before);
-  plays.restoring = restoring;
-  const shifted = await playFirst(plays, recording);
+  const playWith = async (options: RestoreOptions) => {
+    const plays = new CleanPlays(tools, target, request, before);
+    plays.restoring = { ...restoring, ...options };
+    return { plays, first: await playFirst(plays, recording) };
+  };
+  const levels = () => (restoring.restarts ? [] : target.aliases.levelsFor(request.request));
+  // Once the service is known to cache its sessions, a play without an alias may look right by chance.
+  const fresh =
+    target.aliases.needed && levels().includes("customers") ? await playWith({ aliases: "customers" }) : undefined;
+  const { plays, first: shifted } = fresh?.first.result === "equal" ? fresh : await playWith({});
   if (shifted.result === "differs") plays.restoring = { ...restoring, keepsTimes: true };
   const first = shifted.result === "differs" ? await playFirst(plays, recording) : shifted;
+  for (const aliases of (first.result !== "equal" && request.way !== "") || first.result === "differs"
+    ? levels()
+    : []) {
+    const other = await playWith({ aliases });
+    if (other.first.result !== "equal") continue;
+    target.aliases.noteHelp(aliases);
+    return { writer: { request, plays: other.plays }, first: other.first };
+  }
   const isRefused = [shifted, first].every((one) => one.result !== "equal" && one.isRefused);
   const writer: Writer = { request, plays, ...(first.result !== "equal" && { problem: first.reason, isRefused }) };
   return { writer, first };

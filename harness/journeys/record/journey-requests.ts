@@ -4,7 +4,7 @@ import type { StateChange } from "../../model/run/state-changes.ts";
 import { isVolatileField } from "../../model/run/trace-ids.ts";
 import type { Contract } from "../../model/target/contract.ts";
 import { type JourneyFile, plainRoute, type RouteAnswer } from "../../model/target/journeys.ts";
-import type { HttpRequest, Responded } from "../../model/target/operation.ts";
+import type { Responded } from "../../model/target/operation.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 import type { FixedRequest } from "../play/play.ts";
 import type { RestorableTarget } from "../play/service/restorable-target.ts";
@@ -33,8 +33,6 @@ export interface JourneyRequest extends FixedRequest, Exchanged, OnceEvidence {
   readonly changes: readonly StateChange[];
   /** A fingerprint that is equal for requests with the same route, status, and kinds of writes. */
   readonly shape: string;
-  /** Signs a changed copy of the request. Absent if it has no signature, or if the secret is unknown. */
-  readonly sign?: (copy: HttpRequest) => HttpRequest;
 }
 
 export function requestsOf(
@@ -73,6 +71,7 @@ export function requestsOf(
         formerName: one.inSuite?.formerRoute ?? routeOf(one.request, wasId, one.pathTokens),
         answer,
         response,
+        ...(isPage({ ...one, response }) && { isPage: true }),
         after: one.inSuite?.sequence === next?.inSuite?.sequence ? (next?.before ?? end) : one.settled,
         changes,
         shape: JSON.stringify([withItem, response.status, one.way, [...new Set(writes)].sort()]),
@@ -96,4 +95,8 @@ export function withEvidence(one: JourneyRequest, { volatile = [] }: JourneyFile
     idFields: hasKey ? idFieldsOf(response.body.text, one.before, one.settled).filter(isSteady) : [],
     shape: `${one.shape} ${onceBy}`,
   };
+}
+
+export function isPage({ request, response }: Pick<JourneyRequest, "request" | "response">): boolean {
+  return request.method === "GET" && response.status === 200 && /html/.test(response.headers["content-type"] ?? "");
 }

@@ -16,6 +16,7 @@ import { cachesIn } from "./cache-experiment.ts";
 import type { Writer } from "./find-writers.ts";
 import { clientIdsOf, suggestsKey } from "./identity/client-ids.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
+import { isPage } from "./journey-requests.ts";
 import { rateLimitersIn } from "./rate-limiters.ts";
 import { requestRecordsIn } from "./request-records.ts";
 import { storedEvidence } from "./stored-evidence.ts";
@@ -81,6 +82,7 @@ export async function factsOf(writer: Writer, all: readonly JourneyRequest[], jo
     ...(file?.volatile && { volatile: file.volatile }),
     ...(unusedKey && { unusedKey }),
     mayRace: mayRace(request),
+    pairs: [],
     ...(answer && { answer }),
     ...(isScheduled && { isScheduled }),
     ...(isPage(request) && { isPage: true as const }),
@@ -95,10 +97,6 @@ export async function factsOf(writer: Writer, all: readonly JourneyRequest[], jo
 /** Whether the journey has a usable snapshot file. The empty file that a failed `init` leaves does not count. */
 function hasSnapshot({ saved, routes, logs }: JourneyFile): boolean {
   return saved !== undefined && (logs !== undefined || Object.keys({ ...saved, ...routes }).length > 0);
-}
-
-export function isPage({ request, response }: JourneyRequest): boolean {
-  return request.method === "GET" && response.status === 200 && /html/.test(response.headers["content-type"] ?? "");
 }
 
 /** Only observed statements can show that a request reads nothing. An insert may also hide a condition. */

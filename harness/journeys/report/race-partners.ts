@@ -1,4 +1,7 @@
 /** Says in a route's `races` cell with which routes it has raced, and which rivals it has not met. */
+
+import { grouped } from "../../core/grouped.ts";
+import type { PairResult } from "../../model/run/rivals.ts";
 import type { RouteGroup } from "../../model/run/route-group.ts";
 import { updatedColumns } from "../../model/run/route-identity.ts";
 import type { ScoreCell } from "../../model/run/scorecard.ts";
@@ -8,25 +11,66 @@ import { routeJudge } from "../judge/route-judge.ts";
 
 /** A race is stored under only one of its routes, so the cell needs the trials of `all` routes. */
 export function withPartners(cell: ScoreCell, group: RouteGroup, all: readonly RouteGroup[]): ScoreCell {
-  const { route, mayRace } = group.facts;
+  const { route, mayRace, pairs } = group.facts;
   if (cell.situation !== "races" || mayRace === undefined) return cell;
   const partners = partnersOf(route, all);
+  if (cell.state !== "pass" && cell.state !== "impossible") return { ...cell, partners };
+  const results = resultsOf(group, all);
+  const lack = pairs ? lackIn(results, route) : olderLackOf(group, partners, all);
+  if (lack) return { ...cell, partners, state: "limit", reason: lack };
+  const isPage = (partner: string): boolean =>
+    all.some(({ facts }) => Object.values(facts.requests ?? {}).some((one) => one.route === partner && one.isPage));
+  if (partners.length > 0 && !group.facts.isPage && partners.every(isPage))
+    return {
+      ...cell,
+      partners,
+      state: "limit",
+      reason: "it raced only with page views. Add another request on the same object",
+    };
+  if (cell.state === "pass") return { ...cell, partners };
+  if (partners.length === 0 && results.some((one) => one.route !== route))
+    return { ...cell, reason: "each other writer of its rows needs another state, or commutes with it" };
+  // Another request of the same route may have had the races.
+  return mayRace && partners.length === 0 ? { ...cell, state: "limit" } : cell;
+}
+
+/** One result for each pair of the route. If the route has left a pair open, the other route may have played it. */
+function resultsOf({ facts: { route, pairs = [] } }: RouteGroup, all: readonly RouteGroup[]): readonly PairResult[] {
+  const isFinal = ({ result }: PairResult): boolean => result !== "open";
+  return [...grouped(pairs, ({ request }) => request).values()].map((own) => {
+    const [first] = own;
+    const ofOther = all
+      .flatMap(
+        ({ facts, name }) => (facts.route === first.route && facts.pairs?.filter((one) => one.request !== name)) || [],
+      )
+      .filter((one) => one.route === route && isFinal(one));
+    const final = own.find(isFinal) ?? ofOther.find(({ result }) => result === "unbuilt") ?? ofOther[0];
+    return { ...(final ?? own.find(({ reason }) => reason) ?? first), route: first.route };
+  });
+}
+
+function lackIn(results: readonly PairResult[], route: string): string {
+  const lacking = results.filter(({ result }) => result === "open" || result === "unbuilt");
+  const byReason = grouped(lacking, ({ reason }) => reason ?? "the run did not finish that pair");
+  const nameOf = (one: PairResult): string => (one.route === route ? "a second one of its kind" : one.route);
+  return [...byReason]
+    .map(([reason, some]) => `not raced with ${fewNames([...new Set(some.map(nameOf))])}: ${reason}`)
+    .join("; ");
+}
+
+/** A history of 0.9.0 lists no pairs, but its baselines show which routes change one column. */
+function olderLackOf(group: RouteGroup, partners: readonly string[], all: readonly RouteGroup[]): string | undefined {
   const records = routeJudge.recordsOf(group);
   const own = updatedColumns(writesOnce(group).filter(({ place }) => !records.includes(place)));
   const unmet = all.flatMap((other) => {
     const column = updatedColumns(writesOnce(other)).find((site) => own.includes(site));
-    return column && ![route, ...partners].includes(other.facts.route) ? { rival: other.facts.route, column } : [];
+    return column && ![group.facts.route, ...partners].includes(other.facts.route)
+      ? { rival: other.facts.route, column }
+      : [];
   });
   const [rivals, columns] = [new Set(unmet.map(({ rival }) => rival)), new Set(unmet.map(({ column }) => column))];
-  const lack =
-    unmet.length > 0 &&
-    `not raced with ${fewNames([...rivals])}, which also ${rivals.size > 1 ? "change" : "changes"} ${fewNames([...columns])}`;
-  const reason = [lack, cell.reason].filter(Boolean).join("; ");
-  if (cell.state === "impossible") {
-    // Another request of the same route may have had the races.
-    return mayRace && partners.length === 0 ? { ...cell, state: "limit", reason } : cell;
-  }
-  return { ...cell, partners, ...(cell.state === "pass" && reason && { reason }) };
+  if (unmet.length === 0) return undefined;
+  return `not raced with ${fewNames([...rivals])}, which also ${rivals.size > 1 ? "change" : "changes"} ${fewNames([...columns])}`;
 }
 
 /** A route is its own partner if it has raced with a second operation of its kind. */

@@ -8,14 +8,18 @@ import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import { membersIn } from "../../plan/trials/trial-steps.ts";
 import type { Stage } from "../../runner/stage.ts";
 import type { RelatedStep } from "../../runner/trials/related/group-run.ts";
+import { isInJob } from "../play/findings.ts";
 import { prepareBound } from "./bounds/bound-trials.ts";
 import { type JourneyRoute, join } from "./journey-route.ts";
 import { prepareKeyTrials } from "./key-trials.ts";
 import { agedAnew } from "./life/aged-key.ts";
 import { afterCrash } from "./life/lost-key-trials.ts";
 import { tryAll } from "./own-trials.ts";
-import { aimedRivalsOf, ownRivalsOf } from "./requests/rivals.ts";
-import { aimedAt, asOtherUsers } from "./requests/variants.ts";
+import { secondOperationsOf } from "./requests/siblings.ts";
+import { prepareRival } from "./rivals/join-rival.ts";
+import { olderRivalsOf } from "./rivals/older-rivals.ts";
+import { playBeforeJob } from "./rivals/race.ts";
+
 import type { JourneyRun } from "./schedule/journey-run.ts";
 import { recoverByRestarts } from "./schedule/restart-recovery.ts";
 import { secondOperationPlans } from "./second-operation.ts";
@@ -50,14 +54,8 @@ export async function playRecipe(
 
 /** Recreates the checkpoints and the additional requests that the saved trials refer to. */
 export async function prepare(route: JourneyRoute, plans: readonly TrialPlan[]): Promise<void> {
-  const { request, run, all } = route;
-  const known = [
-    ...all,
-    ...all.flatMap((other) => aimedAt(request, other) ?? []),
-    ...aimedRivalsOf(route, () => true),
-    ...(await ownRivalsOf(route)),
-    ...asOtherUsers(request, all),
-  ];
+  const { run, all } = route;
+  const known = [...all, ...(await secondOperationsOf(route)), ...olderRivalsOf(route)];
   const named = <One extends { readonly name: string }>(some: readonly One[], name: string): One => {
     const named = some.find((one) => one.name === name);
     if (named === undefined) throw new Failure("usage", `the journey no longer sends ${name}: run all of it again`);
@@ -65,6 +63,7 @@ export async function prepare(route: JourneyRoute, plans: readonly TrialPlan[]):
   };
   for (const plan of plans) {
     const { start, story, steps, expects = [] } = plan;
+    if (plan.setup) await prepareRival(route, plan.setup, story);
     if (plan.bound) await prepareBound(route, plan.bound);
     else if (plan.kind === "variation" || (plan.kind === "repeat" && !start))
       await prepareKeyTrials(route, steps.flatMap(membersIn));
@@ -76,5 +75,7 @@ export async function prepare(route: JourneyRoute, plans: readonly TrialPlan[]):
     else if (start && !run.plays.checkpoints.has(story)) await prepareSeries(route, start);
     for (const name of steps.flatMap(membersIn)) if (!run.plays.requests.has(name)) join(route, named(known, name));
     for (const sequence of expects) await run.plays.of(sequence, plan);
+    if (isInJob(plan) && steps[0]?.do === "overtake" && new Set(steps[0].members).size === 2)
+      await playBeforeJob(run, steps[0].members, plan);
   }
 }

@@ -7,13 +7,13 @@ import { holds } from "../play/state/checkpoint.ts";
 import { clientIdsOf, isNamedAsId, isRandom } from "../record/identity/client-ids.ts";
 import { isSealed, NO_SIGNER } from "../record/identity/signers.ts";
 import { EVENT_ROUTE } from "../record/once-evidence.ts";
+import { sharesRow } from "./event-trials.ts";
 import { differentOperationPlans } from "./identity/different-operations.ts";
 import { otherFormPlans } from "./identity/other-forms.ts";
 import { hasOwnKey, isShared, type JourneyRoute, laterThan, type Phase, startAfterRequest } from "./journey-route.ts";
 import { objectPlans, payloadPlans, untriedFields, usedKeyPlans } from "./keys/payload-plans.ts";
 import { otherUserPlans, secondCredentialPlans } from "./keys/user-plans.ts";
 import { tryAll } from "./own-trials.ts";
-import { sharesRow } from "./pair-trials.ts";
 
 /** Limits the later requests after which a retry is sent, because a large test suite has hundreds. */
 const LATE_REPEATS_MAX = { quick: 4, whole: 20 };
@@ -22,7 +22,7 @@ const LATE_REPEATS_MAX = { quick: 4, whole: 20 };
 export const tryLateRepeats: Phase = async (route, { isQuick }) => {
   const { request, run } = route;
   // Skip routes that keep state in process memory, because restoring a later checkpoint would not bring that state back.
-  if (request.onceBy === undefined || run.plays.restoring.restarts) return;
+  if (request.onceBy === undefined || run.plays.losesMemory) return;
   const later = laterThan(route).filter(({ changes }) => changes.length > 0);
   const near = later
     .filter((one) => !isQuick || sharesRow(request, one))

@@ -24,6 +24,8 @@ export interface ListedPhase {
    * Only the first environment has Toxiproxy, and only its trials feed the self-check.
    */
   readonly needsFirstEnvironment?: true;
+  /** The phase shares its work among the routes, so it waits until all are known. Its cell needs all of its trials. */
+  readonly needsAllRoutes?: true;
   /** After all routes have finished this phase, the run waits for delayed writes that its trials may have caused. */
   readonly awaitsLateWrites?: true;
   /** The phase also injects its faults into the route's job, so its cell must say if `--quick` leaves those out. */

@@ -65,7 +65,7 @@ async function otherUserPlans(route: JourneyRoute, at: HandlerPoint): Promise<re
   const { request, run, all } = route;
   if (request.key === undefined || isShared(route, "caller") || run.hasFailed("other-user")) return [];
   // Skip routes that keep state in process memory, because restoring a later checkpoint would not bring that state back.
-  if (run.plays.restoring.restarts) return [];
+  if (run.plays.losesMemory) return [];
   const from = { story: `after ${request.name}`, start: { after: request.name } };
   run.plays.checkpoints.set(from.story, request.after);
   for (const other of asOtherUsers(request, all)) {

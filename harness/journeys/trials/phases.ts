@@ -171,6 +171,7 @@ const RACES: readonly ListedPhase[] = [
     title: "races with other requests",
     situation: "races",
     play: tryPairs,
+    needsAllRoutes: true,
     telling: true,
     plays: 16,
     scenarios: ["race", "distinct-keys-at-once", "same-fact", "out-of-order"],

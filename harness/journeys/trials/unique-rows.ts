@@ -70,7 +70,7 @@ function signOfUniqueRow(request: JourneyRequest, place: string): string | undef
 /** Finds a later request of the test that expects one row, and so gets a server error once the row exists twice. */
 async function brokenReader(route: JourneyRoute, place: string): Promise<string | undefined> {
   const { plays, name } = route.run;
-  if (plays.restoring.restarts) return undefined;
+  if (plays.losesMemory) return undefined;
   const readers = laterThan(route).filter(
     (one) => one.reads.includes(baseNameOf(place)) && one.response.status < 400 && one.answer !== "untested",
   );

@@ -18,12 +18,14 @@ export interface RivalSetup {
   readonly prerequisites: readonly string[];
   /** The row on which both shall meet: the rival names `to`, a row of the anchor, in place of its own row `from`. */
   readonly aim?: { readonly from: RowAt; readonly to: RowAt };
+  /** The rival is a customer whom the recording does not have. */
+  readonly isNewCustomer?: true;
   /** The request whose customer sends the rival. */
   readonly customerOf?: string;
   /** The rival sends other values for the cells that it overwrites, and for its new texts. */
   readonly hasOtherValues?: true;
   /** The rival and its prerequisites send the amount `to` in place of `from`, so that it uses up a limit. */
-  readonly amount?: { readonly from: number; readonly to: number };
+  readonly amount?: { readonly field: string; readonly from: number; readonly to: number };
   /** So many whole rivals run first, to use up a limit. */
   readonly rounds?: number;
   /** The rival names an object that the anchor creates, so it takes that id from the anchor's response in each play. */

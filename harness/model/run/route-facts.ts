@@ -5,6 +5,7 @@ import type { RepeatEffect, RouteAnswer } from "../target/journeys.ts";
 import type { EffectBound } from "./effect-bound.ts";
 import type { RouteKey } from "./key-checks.ts";
 import type { KeyLife } from "./key-life.ts";
+import type { PairResult } from "./rivals.ts";
 import type { RoleEvidence } from "./role-evidence.ts";
 import type { RouteIdentity } from "./route-identity.ts";
 import type { CellGap, SituationId } from "./scorecard.ts";
@@ -24,6 +25,8 @@ export interface MemberFacts {
   readonly route: string;
   /** Set for a copy of a recorded request that keeps the idempotency key: the field whose value was changed. */
   readonly otherField?: string | undefined;
+  /** The request only views an HTML page. */
+  readonly isPage?: true | undefined;
 }
 
 /** A route that got no trial, and why. */
@@ -117,6 +120,8 @@ export interface RouteFacts {
   readonly uniqueRow?: { readonly place: string; readonly because: string };
   /** False if the request reads nothing and only inserts rows, so that no race can affect it. Absent in older histories. */
   readonly mayRace?: boolean;
+  /** The pairs that the cell `races` needs. A later entry replaces an `open` one. Absent in older histories. */
+  readonly pairs?: readonly PairResult[];
   /** The journey's snapshot file, if any, and the tables that it lists as logs. Earlier releases wrote no `logs`. */
   readonly snapshot?: { readonly name: string; readonly logs?: readonly string[] };
   /** Open questions only produce warnings, because the target file sets `tables.undecided: warn`. */

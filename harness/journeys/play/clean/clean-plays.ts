@@ -13,7 +13,7 @@ import {
   siteOfDifference,
   type Varying,
 } from "../../../model/run/state-changes.ts";
-import type { TrialPlan } from "../../../model/run/trial-plan.ts";
+import type { HandlerPoint, TrialPlan } from "../../../model/run/trial-plan.ts";
 import type { TrialTools } from "../../../runner/trials/trial.ts";
 import { type ObservedStep, sequenceTrial } from "../../plans/route-plans.ts";
 import { AGES_MS } from "../ending/ending.ts";
@@ -21,6 +21,7 @@ import { type FixedRequest, Play, type PlaySetting } from "../play.ts";
 import { ResultFields } from "../responses/result-fields.ts";
 import { POLL_MS_MAX, QUIET_MS, type RestorableTarget, type RestoreOptions } from "../service/restorable-target.ts";
 import type { Checkpoint } from "../state/checkpoint.ts";
+import { sendBeforeJob } from "../steps/delayed-job.ts";
 import { takeSteps } from "../steps/play-steps.ts";
 import { isSlight, shardedCountersIn } from "./noise.ts";
 
@@ -37,6 +38,8 @@ export type Start = Pick<TrialPlan, "story" | "start">;
 interface CleanPlayOptions extends Pick<RestoreOptions, "skipsIds"> {
   /** Whether each request waits for the background jobs of the previous one. */
   readonly isPatient?: boolean;
+  /** The first step of the job of the first request. That job waits until all requests have ended. */
+  readonly delaysJobAt?: HandlerPoint;
   readonly agedMs?: number | undefined;
   /** A real wait after the requests, during which delayed jobs from the checkpoint become due. */
   readonly waitsMs?: number;
@@ -92,6 +95,11 @@ export class CleanPlays implements PlaySetting {
 
   get trials(): readonly RouteTrial[] {
     return [...this.#played.values()].map(({ trial }) => trial);
+  }
+
+  /** Whether the service forgets its objects in each play, so that a later checkpoint is not the whole later state. */
+  get losesMemory(): boolean {
+    return this.restoring.restarts === true || this.restoring.aliases === "objects";
   }
 
   get restartCount(): number {
@@ -187,7 +195,10 @@ export class CleanPlays implements PlaySetting {
     const known = this.#played.get(id);
     if (known !== undefined) return known;
     const plan = sequenceTrial("clean", sequence, story === undefined ? {} : { story });
-    const play = await this.send(plan, (one) => takeSteps(one, options.isPatient ? POLL_MS_MAX : 0), options);
+    const { delaysJobAt, isPatient } = options;
+    const work = (one: Play) =>
+      delaysJobAt ? sendBeforeJob(one, sequence, delaysJobAt) : takeSteps(one, isPatient ? POLL_MS_MAX : 0);
+    const play = await this.send(plan, work, options);
     await this.lookBeforeJobs(play);
     if (options.waitsMs) await sleep(options.waitsMs, undefined, { signal: this.tools.stage.signal });
     await this.target.settle(this.quietMs, options.isPatient ? POLL_MS_MAX : this.#jobPeriodMs);
@@ -199,6 +210,11 @@ export class CleanPlays implements PlaySetting {
     }
     await play.look();
     return this.keep(play, this.target.gate.observed, id);
+  }
+
+  /** Drops baselines that have turned out to be wrong. */
+  forget(isWrong: (trial: RouteTrial) => boolean): void {
+    for (const [id, { trial }] of this.#played) if (isWrong(trial)) this.#played.delete(id);
   }
 
   keep(play: Play, points: readonly ObservedStep[], id = JSON.stringify([[this.main.name], undefined, {}])): CleanPlay {

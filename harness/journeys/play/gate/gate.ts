@@ -47,6 +47,8 @@ export class Gate implements Disposable {
   readonly sweeps = new Sweeps();
   /** A simulated outage: while set, every call to this route of a dependency fails and is counted. */
   outage: { readonly place: string; failed: number } | undefined;
+  /** While this is set, no poll begins before it resolves. */
+  pollsWaitFor: Promise<unknown> | undefined;
   readonly #polls: Polls;
   /** The workers of a queue. They may begin a job before its request has a response. */
   readonly #consumers: Set<Process>;
@@ -159,6 +161,7 @@ export class Gate implements Disposable {
     const isPoll = this.#polls.has(pollName) || this.#polls.heartbeats.isDue(pollName, process);
     const mayWait = !this.open.locking.has(session) && statement.kind !== "commit" && statement.kind !== "rollback";
     if (this.#polls.mayHold(pollName)) await this.longPolls.hold();
+    if (isPoll && mayWait && this.pollsWaitFor) await this.pollsWaitFor;
     // Let processes poll one at a time.
     // If two took the same job by chance, a duplicate would become part of the baseline.
     const turnEnd = performance.now() + TURN_MS;

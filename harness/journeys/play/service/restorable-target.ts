@@ -22,6 +22,7 @@ import { Expiries } from "../state/expiries.ts";
 import { maskedChanges } from "../state/masked-changes.ts";
 import { shiftedStates, withSkippedIds } from "../state/shifted-states.ts";
 import type { TimeShift } from "../state/stored-times.ts";
+import { Aliases, type AliasLevel } from "./aliases.ts";
 import { openStores } from "./open-stores.ts";
 import { Restarts } from "./restarts.ts";
 import { StartWrites } from "./start-writes.ts";
@@ -41,6 +42,8 @@ const SLEEP_MS_MAX = 100;
 export interface RestoreOptions {
   /** Also restart the processes, for a service that keeps state in memory. */
   readonly restarts?: boolean;
+  /** Give the issued tokens or ids new aliases, for a service that caches by them. */
+  readonly aliases?: AliasLevel;
   /** Restore timestamps unchanged instead of shifting them to the present, for a service that signs or compares them. */
   readonly keepsTimes?: boolean;
   /** Advance all id sequences, to reveal which stored values come from them. */
@@ -56,6 +59,7 @@ export class RestorableTarget implements AsyncDisposable {
   readonly expiries = new Expiries();
   readonly startWrites = new StartWrites();
   readonly strays = new StrayWrites();
+  readonly aliases: Aliases;
   readonly gate: Gate;
   readonly restarts: Restarts;
   /** The nondeterministic tables and columns. All parallel copies of the service share this object. */
@@ -110,6 +114,7 @@ export class RestorableTarget implements AsyncDisposable {
     this.#locks = locks;
     this.rights = rights;
     this.first = first;
+    this.aliases = new Aliases(first);
     this.#deadlines = new Deadlines(first.atMs);
     this.gate = new Gate(stage.running, this.polls);
     this.restarts = new Restarts(() => this.#stage.running, this.gate, this.polls, rights);
@@ -156,7 +161,9 @@ export class RestorableTarget implements AsyncDisposable {
 
   async checkpoint(): Promise<Checkpoint> {
     const from = performance.now();
-    const checkpoint = { atMs: Date.now(), states: await settleAll(this.#opened.stores.map((store) => store.read())) };
+    const atMs = Date.now();
+    const states = await settleAll(this.#opened.stores.map((store) => store.read()));
+    const checkpoint = { atMs, states: this.aliases.fromStores(states) };
     this.jobs.note(checkpoint);
     this.polls.noteQueues(jobsIn(checkpoint) !== undefined && !hasNearJob(checkpoint), from);
     return checkpoint;
@@ -192,6 +199,7 @@ export class RestorableTarget implements AsyncDisposable {
       await this.strays.beforeRestore();
       const seconds = options.keepsTimes ? 0 : Math.floor((Date.now() - checkpoint.atMs) / 1000);
       const states = shiftedStates(checkpoint, this.first, seconds, this.namedTimes);
+      this.aliases.renew(checkpoint, options.aliases);
       await this.#write(options.skipsIds ? states.map(withSkippedIds) : states);
       this.#deadlines.forgetAges();
       this.polls.forgetWrites();
@@ -298,6 +306,6 @@ export class RestorableTarget implements AsyncDisposable {
   }
 
   async #write(states: readonly StoreState[]): Promise<void> {
-    await settleAll(states.map((state, at) => this.#opened.stores[at]?.write(state)));
+    await settleAll(this.aliases.toStores(states).map((state, at) => this.#opened.stores[at]?.write(state)));
   }
 }

@@ -73,6 +73,8 @@ async function overtake(
       await play.ageTo(pauseMs, false);
       play.end.hasExpired = true;
     }
+    // A job may begin before the client has the id that the competing request needs.
+    if (other && play.setting.requestOf(other).follows) await until(() => play.outcomes.length > 0, HOLD_MS.most);
     // A pause after a statement tests in-memory state, so the competing request must go to the same process.
     const replica = isAfter ? Number(process) || 0 : 1;
     await (otherWaitsAt ? rival.runUpTo(otherWaitsAt, first.promise) : rival.run(replica, untilPassed && at));

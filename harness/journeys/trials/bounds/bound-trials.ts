@@ -47,7 +47,7 @@ async function tryKind(route: JourneyRoute, kind: BoundKind): Promise<void> {
   const { run } = route;
   const situation = kind === "lostWebhook" ? "races" : "retry";
   // A later checkpoint does not bring back the state that the service keeps in its memory.
-  if (run.plays.restoring.restarts && kind !== "equalEffects") {
+  if (run.plays.losesMemory && kind !== "equalEffects") {
     if (isStrict(route, kind))
       run.noteGap(situation, "limit", `${kind} was not tested, because the service keeps its state in memory`);
     return;

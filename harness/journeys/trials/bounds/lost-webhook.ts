@@ -3,9 +3,9 @@
 import { spanText } from "../../../core/span-text.ts";
 import { inTurn, worded } from "../../../plan/trials/trial-steps.ts";
 import { AGES_MS } from "../../play/ending/ending.ts";
+import { triggersWebhook } from "../event-trials.ts";
 import type { JourneyRoute } from "../journey-route.ts";
 import { join, laterThan } from "../journey-route.ts";
-import { triggersWebhook } from "../pair-trials.ts";
 import type { BoundPlan } from "./bound-plan.ts";
 import { boundPlan } from "./bound-plan.ts";
 import { stateInWords, transitionsIn } from "./transitions.ts";

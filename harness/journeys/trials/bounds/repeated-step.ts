@@ -27,7 +27,7 @@ const LABEL = /^[a-z][a-z_./:-]+$/i;
 export function repeatedStepPlans(route: JourneyRoute): readonly BoundPlan[] {
   const { request, run, all } = route;
   // Later requests with the same kinds of writes have no trials of their own, so check them here.
-  const alike = run.plays.restoring.restarts ? [] : laterThan(route).filter(({ shape }) => shape === request.shape);
+  const alike = run.plays.losesMemory ? [] : laterThan(route).filter(({ shape }) => shape === request.shape);
   for (const one of [request, ...alike].slice(0, ALIKE_MAX)) {
     const earlier = all.slice(0, all.indexOf(one)).slice(-EARLIER_MAX);
     for (const effect of onePerSite(run.judge.bookingsIn(run.record(), one.changes))) {

@@ -99,7 +99,7 @@ export async function objectPlans(route: JourneyRoute): Promise<readonly TrialPl
  */
 async function forNewObject(route: JourneyRoute) {
   const { request, run } = route;
-  const series = run.plays.restoring.restarts ? null : await furtherObjects(route, 2);
+  const series = run.plays.losesMemory ? null : await furtherObjects(route, 2);
   if (series === null) return undefined;
   const [made, { from }] = [series.nth(2), series];
   const { play, trial } = await run.plays.of([join(route, made)], from);
@@ -151,7 +151,7 @@ function hasEffect({ run: { records } }: JourneyRoute, { changes }: Pick<Journey
 function inPlaceOf(route: JourneyRoute, donor: JourneyRequest, other: FixedRequest): readonly TrialPlan[] {
   const { request, run } = route;
   // Skip routes that keep state in process memory, because restoring a later checkpoint would not bring that state back.
-  if (run.plays.restoring.restarts || !laterThan(route).includes(donor) || !haveOneUser(donor, request)) return [];
+  if (run.plays.losesMemory || !laterThan(route).includes(donor) || !haveOneUser(donor, request)) return [];
   const story = `before ${donor.name}`;
   run.plays.checkpoints.set(story, donor.before);
   const sent = [join(route, other)];

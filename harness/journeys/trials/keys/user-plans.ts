@@ -36,7 +36,7 @@ export async function otherUserPlans(route: JourneyRoute): Promise<readonly Tria
     ? []
     : others.filter(({ effect }) => effect === "unknown-user");
   // Skip routes that keep state in process memory, because restoring a later checkpoint would not bring that state back.
-  for (const { other } of run.plays.restoring.restarts ? [] : later) {
+  for (const { other } of run.plays.losesMemory ? [] : later) {
     const plan = await laterUserPlan(route, other);
     if (plan !== undefined) return [...plans, plan];
   }

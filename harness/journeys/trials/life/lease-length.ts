@@ -29,7 +29,7 @@ export const tryLeaseLength: Phase = async (route, { isQuick }) => {
   if (!hasClientKey(route)) return;
   const leaveOut = (notChecked: string): void => noteCheck(route, "expired-lease", { notChecked });
   const { points } = await handlerOf(run, run.name);
-  if (run.plays.restoring.restarts || !points.some(({ commits }) => commits))
+  if (run.plays.losesMemory || !points.some(({ commits }) => commits))
     return leaveOut("Idemproof cannot observe where the service claims its key");
   const at = await claimedPoint(route);
   if (at === undefined) return noteCheck(route, "expired-lease", { got: NO_WAIT });

@@ -46,7 +46,7 @@ export const tryDatabaseCrash: Phase = async (route, { isQuick }) => {
     run.omitted.add("no background recovery of an abandoned key was paused beyond its own lease");
   if (database?.crash === undefined)
     return run.noteGap("crash", "partial", "no database crashed: that needs a PostgreSQL that Idemproof starts");
-  if (plays.restoring.restarts || run.hasFailed("repeat") || run.hasFailed("late-repeat")) return;
+  if (plays.losesMemory || run.hasFailed("repeat") || run.hasFailed("late-repeat")) return;
   const story = `after ${name} and a crash`;
   plays.checkpoints.set(story, await afterCrash(route));
   const words = `${name} again, after a crash of the database`;

@@ -54,7 +54,7 @@ export const tryRetention: Phase = async (route, { isQuick }, routes) => {
 
 function obstacleOf({ run }: JourneyRoute): string | undefined {
   if (run.hasFailed("repeat") || run.hasFailed("late-repeat")) return "even a repeat with a young key fails";
-  return run.plays.restoring.restarts ? "keys in the memory of a process cannot be made older" : undefined;
+  return run.plays.losesMemory ? "keys in the memory of a process cannot be made older" : undefined;
 }
 
 function leaveOut(route: JourneyRoute, reason: string): void {

@@ -45,7 +45,7 @@ export async function afterSecondSignIn(route: JourneyRoute): Promise<FixedReque
   const known = plays.requests.get(`${request.name} ${SECOND_CREDENTIAL}`);
   if (known !== undefined) return known;
   const issuer = issuerOf(request, all);
-  if (issuer === undefined || issuer.answer === "untested" || plays.restoring.restarts) return undefined;
+  if (issuer === undefined || issuer.answer === "untested" || plays.losesMemory) return undefined;
   if (!SIGN_IN.test(issuer.route)) return undefined;
   plays.checkpoints.set(AFTER_SIGN_IN, request.after);
   const member = join(route, issuer);

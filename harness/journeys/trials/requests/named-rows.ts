@@ -14,6 +14,7 @@ import { storedFormsOf } from "../../record/stored-ids.ts";
 type Naming = Pick<JourneyRequest, "request" | "before" | "settled" | "reads">;
 
 interface NamedRow {
+  readonly place: string;
   /** The table and the column that hold the id. */
   readonly site: string;
   /** The id as it is stored, and as the request spells it. */
@@ -72,7 +73,7 @@ function pairsOf(one: Naming, other: Naming) {
     .sort((first, second) => changesOf(second) - changesOf(first));
 }
 
-const namedRows = onceFor(({ request, before, settled, reads }: Naming): readonly NamedRow[] => {
+export const namedRows = onceFor(({ request, before, settled, reads }: Naming): readonly NamedRow[] => {
   const segments = request.path.split(/[/?]/);
   const values = [...fieldsOf(request).values(), ...segments];
   const spellings = new Map(values.flatMap((sent) => storedFormsOf(sent).map((id) => [id, sent] as const)));
@@ -81,7 +82,7 @@ const namedRows = onceFor(({ request, before, settled, reads }: Naming): readonl
   const written = changedRows(before, settled).flatMap(({ place, table, before: row = {} }) =>
     Object.entries(row).flatMap(([column, id]) => {
       const sent = id && (table.key.includes(column) || !isNumeric(id)) && spellings.get(id);
-      return id && sent ? { site: `${place}.${column}`, id, sent, isChanged: true } : [];
+      return id && sent ? { place, site: `${place}.${column}`, id, sent, isChanged: true } : [];
     }),
   );
   const read = [...tablesIn(before)].flatMap(([place, { rows, key }]) => {
@@ -91,7 +92,7 @@ const namedRows = onceFor(({ request, before, settled, reads }: Naming): readonl
       place.includes(segments[segments.indexOf(sent) - 1]?.replace(/s$/, "") || "/");
     return [...spellings].flatMap(([id, sent]) =>
       rows.has(id) && (id.length >= DISTINCT_CHARACTERS || followsName(sent))
-        ? { site: `${place}.${key}`, id, sent, isChanged: false }
+        ? { place, site: `${place}.${key}`, id, sent, isChanged: false }
         : [],
     );
   });

@@ -7,12 +7,17 @@ import { fieldsOf, withReplaced } from "../../../actions/request/exact-request.t
 import type { FixedRequest } from "../../play/play.ts";
 import { holds } from "../../play/state/checkpoint.ts";
 import { RANDOM_ID } from "../../play/state/row-cells.ts";
+import { clientIdsOf } from "../../record/identity/client-ids.ts";
+import { withId } from "../../record/identity/request-parts.ts";
 import { isSealed } from "../../record/identity/signers.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 import { type JourneyRoute, join } from "../journey-route.ts";
-import { copyOf, withNewKey } from "./variants.ts";
+import { nudged } from "./other-values.ts";
+import { asOtherUsers, copyOf, withNewKey } from "./variants.ts";
 
 const FIELDS_MAX = 3;
+/** Limits the ids of an event that get new values, because each one rewrites the body. */
+const IDS_MAX = 20;
 /** Matches the last two characters of the first word. Changing only those keeps an email address or a file name valid. */
 const FREE_PART = /(?<=^[a-z\d]+)[a-z\d]{2}(?![a-z\d])/i;
 
@@ -61,4 +66,26 @@ export function withNewValues(request: JourneyRequest): readonly Siblings[] {
     const names = fields.map(([pointer]) => pointer.slice(1)).join(" and ");
     return copyOf(request, `with a new ${names}${number > 1 ? ` (${number})` : ""}`, other);
   });
+}
+
+/** Returns the second operations of the route that need no setup: one with a new key, and maybe one with new ids. */
+export async function secondOperationsOf(route: JourneyRoute): Promise<readonly FixedRequest[]> {
+  const { request, run } = route;
+  const sibling = (await siblingsOf(route))?.(1);
+  // A test of a suite may have further users who send no request, and so have no actions.
+  const users = isSealed(request) || request.onceBy === "event" ? [] : asOtherUsers(request, []).slice(-1);
+  if (sibling === undefined || sibling === request) return users;
+  if (request.key === undefined) return [sibling, ...users];
+  const { trial } = await run.plays.of([run.name, join(route, sibling)]);
+  if (run.judge.runsAgain(run.record(), trial)) return [sibling];
+  // A new key is not enough. An event may also be known by the id of its payment, and an order by its user.
+  const ids = clientIdsOf(request)
+    .filter(({ value, place }) => place !== "header" && String(value) !== request.key)
+    .slice(0, IDS_MAX);
+  const renewed = ids.reduce((copy, id) => withId(copy, id, nudged(String(id.value))), sibling.request);
+  return [
+    sibling,
+    ...(ids.length > 0 ? [{ ...copyOf(request, "with new ids", renewed), key: sibling.key }] : []),
+    ...users.map((user) => withNewKey({ ...request, ...user }, 1)),
+  ];
 }

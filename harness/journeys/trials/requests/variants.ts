@@ -13,6 +13,8 @@ import { forSameRow } from "./named-rows.ts";
 import { nudged } from "./other-values.ts";
 
 const USERS_MAX = 2;
+/** The number of a new key that neither a series of requests nor a counting client has used. */
+export const UNUSED_KEY = 99;
 
 export interface OfOtherUser extends FixedRequest {
   /** The recorded request from which the credentials were copied. */
@@ -97,7 +99,18 @@ export function copyOf(
   const request = sign?.(unsigned) ?? unsigned;
   // Register the copy's secrets for redaction, because a modified secret reveals all but one character of the real one.
   keepSecretsOf({ url: request.path, headers: request.headers, body: bodyTextOf(request) });
-  return { name: `${name} ${words}`, route, request, response, tookMs, dependencies, onceBy, key, idFields };
+  return {
+    name: `${name} ${words}`,
+    route,
+    request,
+    response,
+    tookMs,
+    dependencies,
+    onceBy,
+    key,
+    idFields,
+    ...(sign && { sign }),
+  };
 }
 
 export function credentialsOf({ request, key }: JourneyRequest) {

@@ -134,8 +134,9 @@ export class PhaseRunner {
     return unlessControlIsLost(route, "search for a late write", () => traceLateWrites(route.run, runs));
   }
 
-  #lacking({ title }: ListedPhase): readonly JourneyRoute[] {
+  #lacking({ title, needsAllRoutes }: ListedPhase): readonly JourneyRoute[] {
     const agenda = this.#agenda;
+    if (needsAllRoutes && !agenda.isSurveyed) return [];
     return this.#routes.filter(
       ({ run }) => !run.facts.notTested && agenda.isPending(run.name) && !agenda.doneOn(run.name).has(title),
     );
@@ -241,7 +242,7 @@ export class PhaseRunner {
 }
 
 async function unlessControlIsLost({ run }: JourneyRoute, title: string, work: () => Promise<unknown>): Promise<void> {
-  const [{ length }, gapCount] = [run.trials, run.gaps.length];
+  const [{ length }, gapCount, { pairs = [] }] = [run.trials, run.gaps.length, run.facts];
   try {
     await work();
   } catch (error) {
@@ -250,6 +251,7 @@ async function unlessControlIsLost({ run }: JourneyRoute, title: string, work: (
     // Keep the reruns that confirm a failure: the request was checked right before each.
     run.trials = run.trials.filter(({ end }, at) => at < length || end.isSecondPlay);
     run.gaps.length = gapCount;
+    run.facts.pairs = pairs;
     run.facts.notTested = `during the ${title}, ${error.message}`;
   }
 }

@@ -102,11 +102,8 @@ export class Recheck {
     const { agenda } = this.#journey;
     for (const name of this.#requestsOf(trial))
       await this.#on(name, (route) => {
-        // Hide the other routes. Otherwise `--quick` could leave a shared job to one that does not get this phase.
-        const involved = [...this.#journey.routes].filter(
-          ([, one]) => one === route || trial.partners.includes(one.request.route),
-        );
-        return new PhaseRunner({ agenda, routes: new Map(involved) }, [route], this.#isQuick).run([phase]);
+        // Hide the other routes. Otherwise a pair, or a shared job, could be left to one that does not get this phase.
+        return new PhaseRunner({ agenda, routes: new Map([[name, route]]) }, [route], this.#isQuick).run([phase]);
       });
   }
 

@@ -100,13 +100,13 @@ function unplayedGaps(
   problem: string | undefined,
 ): readonly CellGap[] {
   const isDone = ({ title }: ListedPhase): boolean => agenda.doneOn(run.name).has(title);
-  return PHASES.filter((one) => !isDone(one)).map(({ situation }, index, { length }) => {
+  return PHASES.filter((one) => !isDone(one)).map(({ situation, needsAllRoutes }, index, { length }) => {
     if (problem) return { situation, kind: "undecided", reason: problem };
     if (!isWhole) return { situation, kind: "partial", reason: "this command plays only some trials" };
     const hasBegun = PHASES.some((one) => one.situation === situation && isDone(one));
     const hasEarned =
       agenda.toldOn(run.name).has(situation) || (hasBegun && run.trials.some(({ end }) => end.situation === situation));
-    return hasEarned && index < length - 1
+    return hasEarned && !needsAllRoutes && index < length - 1
       ? { situation, kind: "partial", reason: "the run ended before its further trials" }
       : { situation, kind: "undecided", reason: "the run ended before these trials" };
   });
@@ -124,6 +124,7 @@ export function joinedRecords(own: RouteGroup, other: RouteGroup): RouteGroup {
       requests: { ...other.facts.requests, ...own.facts.requests },
       varyingWith: { ...other.facts.varyingWith, ...own.facts.varyingWith },
       gaps: [own, other].flatMap(({ facts }) => facts.gaps ?? []),
+      pairs: [own, other].flatMap(({ facts }) => facts.pairs ?? []),
       missedTrials: [own, other].flatMap(({ facts }) => facts.missedTrials ?? []),
     },
     trials: [...own.trials, ...trialsApart(other)],

@@ -1,0 +1,166 @@
+/**
+ * Gives a play a fresh customer and fresh objects, for a service that caches them in memory. A restore cannot reset such
+ * a cache. So each token and random id that the service has issued gets a new alias, in the rows and in the requests.
+ * The service then misses its cache, and reads the restored rows. All other code sees only the recorded values.
+ */
+import { hash, randomInt } from "node:crypto";
+import { replyOf } from "../../../actions/action.ts";
+import { offersIn } from "../../../actions/offers.ts";
+import { bodyTextOf, changed, headersOf } from "../../../actions/request/exact-request.ts";
+import { differingIds, firstOf, withEdits } from "../../../model/run/layered-rows.ts";
+import type { Row, StoreState, TableState } from "../../../model/run/store-state.ts";
+import { withRowMap } from "../../../model/run/table-state.ts";
+import type { HttpRequest, Outcome, Responded } from "../../../model/target/operation.ts";
+import { keepSecretsOf } from "../../../runner/sending/recorded-secrets.ts";
+import { type Checkpoint, holds } from "../state/checkpoint.ts";
+
+const RANDOM = /^(?!\d{4}-\d\d-\d\d)(?=.*[a-z])(?=.*\d)[\w-]{20,}$/i;
+const CHANGED_CHARACTERS = 12;
+/** A service may store only the hash of a token. */
+const FORMS = [(text: string) => text, (text: string) => hash("sha256", text, "hex")];
+
+/** `customers`: the values that requests send in headers, such as tokens. `objects`: also all other issued ids. */
+export const ALIAS_LEVELS = ["customers", "objects"] as const;
+export type AliasLevel = (typeof ALIAS_LEVELS)[number];
+
+interface Exchange {
+  readonly request: HttpRequest;
+  readonly response: Responded;
+  readonly before: Checkpoint;
+  readonly settled: Checkpoint;
+}
+
+type Rename = (text: string) => string;
+
+export class Aliases {
+  /** The highest level that has made a request work again. */
+  needed: AliasLevel | undefined;
+  readonly #first: Checkpoint;
+  readonly #issued = new Map<string, AliasLevel>();
+  /** The responses that have not been searched yet. Most runs never need that. */
+  readonly #unread: Exchange[] = [];
+  #current:
+    | { readonly outward: Rename; readonly inward: Rename; readonly read: WeakMap<TableState, TableState> }
+    | undefined;
+
+  constructor(first: Checkpoint) {
+    this.#first = first;
+  }
+
+  learn(exchange: Exchange): void {
+    this.#unread.push(exchange);
+  }
+
+  noteHelp(level: AliasLevel | undefined): void {
+    if (this.needed !== "objects") this.needed = level ?? this.needed;
+  }
+
+  /** The levels that could help this request, because they give further values an alias. */
+  levelsFor(request: HttpRequest): readonly AliasLevel[] {
+    const text = textOf(request);
+    const isUsed = ([value, level]: readonly [string, AliasLevel]) => (text.includes(value) ? level : []);
+    const levels = [...this.#values].flatMap(isUsed);
+    return ALIAS_LEVELS.filter((level) => levels.includes(level));
+  }
+
+  /** Draws new aliases for the values that the checkpoint holds. Without a level, ends their use. */
+  renew(checkpoint: Checkpoint, level: AliasLevel | undefined): void {
+    const values = [...(level ? this.#values : [])]
+      .flatMap(([value, least]) => (level === "objects" || least === level ? value : []))
+      .filter((value) => FORMS.some((form) => holds(checkpoint, form(value))));
+    const pairs = values.flatMap((value) => {
+      const alias = aliasOf(value);
+      return FORMS.map((form) => [form(value), form(alias)] as const);
+    });
+    const [outward, inward] = [renaming(pairs), renaming(pairs.map(([value, alias]) => [alias, value]))];
+    this.#current = pairs.length > 0 ? { outward, inward, read: new WeakMap() } : undefined;
+  }
+
+  toStores(states: readonly StoreState[]): readonly StoreState[] {
+    return this.#current ? this.#renamed(states, this.#current.outward, new WeakMap()) : states;
+  }
+
+  fromStores(states: readonly StoreState[]): readonly StoreState[] {
+    return this.#current ? this.#renamed(states, this.#current.inward, this.#current.read) : states;
+  }
+
+  toService(request: HttpRequest): HttpRequest {
+    if (this.#current === undefined || this.#current.outward(textOf(request)) === textOf(request)) return request;
+    const [{ outward }, text] = [this.#current, bodyTextOf(request)];
+    const copy = changed(request, {
+      path: outward(request.path),
+      headers: headersOf(request).map(([name, value]) => [name, outward(value)]),
+      ...(outward(text) !== text && { body: Buffer.from(outward(text)) }),
+    });
+    keepSecretsOf({ url: copy.path, headers: copy.headers, body: bodyTextOf(copy) });
+    return copy;
+  }
+
+  fromService(outcome: Outcome): Outcome {
+    if (this.#current === undefined || outcome.kind !== "responded") return outcome;
+    const { inward } = this.#current;
+    const headers = Object.fromEntries(Object.entries(outcome.headers).map(([name, value]) => [name, inward(value)]));
+    return { ...outcome, headers, body: { ...outcome.body, text: inward(outcome.body.text) } };
+  }
+
+  get #values(): ReadonlyMap<string, AliasLevel> {
+    for (const { request, response, before, settled } of this.#unread.splice(0)) {
+      const [sent, headers] = [textOf(request), String(Object.values(request.headers))];
+      for (const value of this.#issued.keys()) if (headers.includes(value)) this.#issued.set(value, "customers");
+      const isNew = (value: string) => FORMS.some((form) => holds(settled, form(value)) && !holds(before, form(value)));
+      for (const { value } of offersIn(replyOf(response)))
+        if (RANDOM.test(value) && !sent.includes(value) && isNew(value)) this.#issued.set(value, "objects");
+    }
+    return this.#issued;
+  }
+
+  /** Only the rows that differ from the seed data can hold an issued value. */
+  #renamed(
+    states: readonly StoreState[],
+    rename: Rename,
+    known: WeakMap<TableState, TableState>,
+  ): readonly StoreState[] {
+    return states.map((state, at) => {
+      const tables = [...state.tables].map(([place, table]) => {
+        if (!known.has(table)) known.set(table, renamedTable(table, this.#first.states[at]?.tables.get(place), rename));
+        return [place, known.get(table) ?? table] as const;
+      });
+      return { ...state, tables: new Map(tables) };
+    });
+  }
+}
+
+function renamedTable(table: TableState, seed: TableState | undefined, rename: Rename): TableState {
+  const edits = differingIds(seed?.rows, table.rows).flatMap((id): (readonly [string, Row | undefined])[] => {
+    const row = table.rows.get(id);
+    if (row === undefined) return [];
+    const cells = Object.entries(row).map(([column, value]) => [column, value && rename(value)]);
+    return [
+      [id, undefined],
+      [rename(id), Object.fromEntries(cells)],
+    ];
+  });
+  const rows = withEdits(table.rows, edits);
+  if (edits.every(([id]) => rows.has(id)) || firstOf(rows) !== rows) return withRowMap(table, rows);
+  // Some stores find a row with a new key by its position.
+  return withRowMap(table, new Map([...table.rows].map(([id, row]) => [rename(id), rows.get(rename(id)) ?? row])));
+}
+
+function textOf(request: HttpRequest): string {
+  return `${request.path} ${Object.values(request.headers)} ${bodyTextOf(request)}`;
+}
+
+function renaming(pairs: readonly (readonly [from: string, to: string])[]): Rename {
+  const names = new Map(pairs);
+  const pattern = new RegExp([...names.keys()].sort((one, other) => other.length - one.length).join("|"), "g");
+  return (text) => text.replace(pattern, (value) => names.get(value) ?? value);
+}
+
+/** Keeps the format, and the start, by which rows may be sorted. */
+function aliasOf(value: string): string {
+  const end = value.slice(-CHANGED_CHARACTERS).replace(/[a-z\d]/gi, (one) => {
+    const alphabet = /\d/.test(one) ? "0123456789" : /[a-z]/.test(one) ? "abcdef" : "ABCDEF";
+    return alphabet.charAt(randomInt(alphabet.length));
+  });
+  return value.slice(0, -CHANGED_CHARACTERS) + end;
+}

@@ -1,0 +1,32 @@
+/** Plays two requests in turn, before the job of the first one begins. On its own, a job runs between them by chance. */
+import { deferred } from "../../../environment/deferred.ts";
+import { until } from "../../../environment/until.ts";
+import type { HandlerPoint } from "../../../model/run/trial-plan.ts";
+import type { Play } from "../play.ts";
+
+/** The job goes on after this time, because a request may need its lock or its connection. */
+const DELAY_MS_MAX = 2_000;
+
+/** A job that no poll starts waits at `at`, its first step. */
+export async function sendBeforeJob(play: Play, members: readonly string[], at: HandlerPoint): Promise<void> {
+  const { gate } = play.setting.target;
+  const { promise, resolve } = deferred();
+  const timer = setTimeout(resolve, DELAY_MS_MAX);
+  gate.pollsWaitFor = promise;
+  await until(() => gate.open.flights.size === 0, DELAY_MS_MAX / 4);
+  const disarm = gate.arm({ at, isAfter: false, onHit: () => promise.then(() => "go") });
+  try {
+    for (const member of members) {
+      await play.send([member], 0);
+      await play.setting.target.settle(play.setting.quietMs);
+      // The next request may send the same statement.
+      disarm();
+    }
+  } finally {
+    disarm();
+    clearTimeout(timer);
+    resolve();
+    gate.pollsWaitFor = undefined;
+    gate.touch();
+  }
+}

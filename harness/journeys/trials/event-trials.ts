@@ -1,0 +1,106 @@
+/** Delivers a webhook too early or too late, and races the requests that wrote nothing where the test sent them. */
+import { fieldsOf } from "../../actions/request/exact-request.ts";
+import { baseNameOf } from "../../model/run/writes.ts";
+import { heldTrials, sequenceTrial } from "../plans/route-plans.ts";
+import { changedRows, holds } from "../play/state/checkpoint.ts";
+import type { JourneyRequest } from "../record/journey-requests.ts";
+import { type JourneyRoute, join, laterThan } from "./journey-route.ts";
+import { type Extent, handlerOf, tryHolds } from "./own-trials.ts";
+import { nameOneRow } from "./requests/named-rows.ts";
+import { hasWorked } from "./rivals/meeting.ts";
+import { tryBetweenCommits, tryRace } from "./rivals/race.ts";
+
+/** Limits the later requests for one route, so that the number of trials grows linearly with the routes. */
+const PARTNERS_MAX = { quick: 3, whole: 8 };
+/** The minimum length of a value that counts as an id. A shorter one could appear in the stores by chance. */
+const ID_CHARACTERS_MIN = 12;
+
+const rowsByRequest = new WeakMap<JourneyRequest, ReadonlySet<string>>();
+
+export async function tryOtherOrders(route: JourneyRoute, extent: Extent, isTested: (one: JourneyRequest) => boolean) {
+  const { request, run } = route;
+  const near = laterThan(route)
+    .filter((one, at, all) => all.findIndex(({ shape }) => shape === one.shape) === at && isTested(one))
+    .filter((one) => conflictScore(request, one) > 0)
+    .sort((one, other) => conflictScore(request, other) - conflictScore(request, one));
+  for (const other of near.slice(0, PARTNERS_MAX[extent.isQuick ? "quick" : "whole"])) {
+    const isIdle = other.changes.length === 0 || other.response.status >= 400;
+    if (triggersWebhook(request, other)) await tryEarlyEvent(route, join(route, other), extent);
+    else if (isIdle || request.onceBy === "event") {
+      const rivals = { anchor: run.name, rival: join(route, other), start: {} };
+      const works = hasWorked(await run.plays.of([other.name]));
+      if (!works && (await run.plays.of([run.name, other.name])).play.open.length > 0) continue;
+      if (isIdle) await (works ? tryRace : tryBetweenCommits)(route, rivals, extent);
+      if (request.onceBy === "event") await tryLateEvent(route, other);
+    }
+  }
+}
+
+export function sharesRow(one: JourneyRequest, other: JourneyRequest): boolean {
+  return [...rowsOf(one)].some((row) => rowsOf(other).has(row));
+}
+
+/**
+ * Delivers a provider's webhook early: after the outgoing call that triggers it,
+ * while the calling request is still running.
+ */
+async function tryEarlyEvent({ run }: JourneyRoute, event: string, extent: Extent): Promise<void> {
+  const { plays, name } = run;
+  const both = await plays.of([name, event]);
+  if (both.play.open.length > 0) return;
+  const { points } = await handlerOf(run, name);
+  const ours = { member: name, points: points.slice(points.findIndex(({ at }) => at.kind === "call")) };
+  const holds = heldTrials(ours, { member: event, points: both.points }, extent.isQuick);
+  await tryHolds(
+    run,
+    holds.map((plan) => ({ ...plan, kind: "early", expects: [[name, event]] })),
+    ours,
+    extent,
+  );
+}
+
+/** Delivers a webhook out of order, after the request or event that followed it in the recording. */
+async function tryLateEvent({ run }: JourneyRoute, other: JourneyRequest): Promise<void> {
+  const alone = await run.plays.of([other.name]);
+  if (other.onceBy !== "event" && (alone.play.open.length > 0 || alone.trial.end.changes.length === 0)) return;
+  await run.try(sequenceTrial("order", [other.name, run.name], { expects: [[run.name, other.name]] }));
+}
+
+/**
+ * Whether the webhook `event` is about this request's outgoing call:
+ * it contains an id that first appeared during the request.
+ */
+export function triggersWebhook(request: JourneyRequest, event: JourneyRequest): boolean {
+  if (event.onceBy !== "event" || !request.changes.some(({ kind }) => kind === "call")) return false;
+  const isNew = (value: string) =>
+    value.length >= ID_CHARACTERS_MIN && holds(request.after, value) && !holds(request.before, value);
+  return [...fieldsOf(event.request).values()].some(isNew);
+}
+
+/**
+ * Scores how likely two requests are to conflict, from 0 to 4.
+ * A webhook or a retry that wrote nothing in the recording still scores, because it may write if it arrives earlier.
+ */
+function conflictScore(one: JourneyRequest, other: JourneyRequest): number {
+  if (triggersWebhook(one, other)) return 4;
+  if (other.changes.length === 0) return other.onceBy === "event" || other.route === one.route ? 2 : 0;
+  if (sharesRow(one, other)) return 3;
+  const isRead = (writer: JourneyRequest, reader: JourneyRequest) =>
+    writer.changes.some(({ place }) => reader.reads.includes(baseNameOf(place)));
+  const readEachOther = isRead(one, other) && isRead(other, one);
+  const areEvents = one.onceBy === "event" && other.onceBy === "event";
+  return readEachOther || areEvents || nameOneRow(one, other) ? 1 : 0;
+}
+
+function rowsOf(request: JourneyRequest): ReadonlySet<string> {
+  const isChanged = (place: string): boolean => request.changes.some((one) => one.place === place);
+  const rows =
+    rowsByRequest.get(request) ??
+    new Set(
+      changedRows(request.before, request.settled).flatMap(({ place, id }) =>
+        isChanged(place) ? `${place} ${id}` : [],
+      ),
+    );
+  rowsByRequest.set(request, rows);
+  return rows;
+}

@@ -1,0 +1,135 @@
+/** Plays a setup: sends the prerequisites of a rival, takes a checkpoint, and sends the rival once to see what it does. */
+import { onceFor } from "../../../core/once-for.ts";
+import { describe } from "../../../model/target/operation.ts";
+import { asLogin } from "../../../model/target/tokens.ts";
+import { sequenceTrial } from "../../plans/route-plans.ts";
+import type { Play } from "../../play/play.ts";
+import type { RouteRun } from "../../play/route-run.ts";
+import { POLL_MS_MAX } from "../../play/service/restorable-target.ts";
+import { isSealed, NO_SIGNER } from "../../record/identity/signers.ts";
+import type { JourneyRequest } from "../../record/journey-requests.ts";
+import type { JourneyRoute } from "../journey-route.ts";
+import { recordingOf } from "./recording.ts";
+import { RivalClient } from "./rival-client.ts";
+import type { Setup } from "./setups.ts";
+
+export interface BuiltRival {
+  readonly setup: Setup;
+  readonly client: RivalClient;
+  /** The prerequisites that succeeded, with their new responses. */
+  readonly sent: readonly JourneyRequest[];
+  /** The rival with its response and changes. Its race starts from `before`. Absent if the setup ended earlier. */
+  readonly rival?: JourneyRequest;
+  /** The step that failed, in words. */
+  readonly problem?: string;
+}
+
+interface Sent {
+  readonly exchange?: JourneyRequest;
+  readonly problem?: string;
+}
+
+/** A longer setup takes more time than the race that it prepares. */
+const PREREQUISITES_MAX = 40;
+
+const builtIn = onceFor((_: RouteRun) => new Map<string, BuiltRival>());
+
+/** Each setup is played once for a route. */
+export async function buildRival(route: JourneyRoute, setup: Setup): Promise<BuiltRival> {
+  const { plays } = route.run;
+  const [known, id] = [builtIn(route.run), JSON.stringify([setup, plays.restoring])];
+  if (!known.has(id)) {
+    const plan = sequenceTrial("clean", [setup.action], startBefore(route, setup.anchor));
+    await plays.send(plan, async (play) => known.set(id, await playSetup(route, play, setup)));
+  }
+  return known.get(id) as BuiltRival;
+}
+
+/** Registers the checkpoint before a recorded request. */
+export function startBefore(route: JourneyRoute, name: string): { readonly story?: string } {
+  if (name === route.run.name) return {};
+  route.run.plays.checkpoints.set(`before ${name}`, recordingOf(route).named(name).before);
+  return { story: `before ${name}` };
+}
+
+async function playSetup(route: JourneyRoute, play: Play, setup: Setup): Promise<BuiltRival> {
+  const recording = recordingOf(route);
+  const [action, steps] = [recording.named(setup.action), setup.prerequisites.map((name) => recording.named(name))];
+  const sent: JourneyRequest[] = [];
+  for (let round = setup.rounds ?? 0; ; round -= 1) {
+    const client = new RivalClient(recording, setup, round);
+    const built = { setup, client, sent };
+    if (steps.length > PREREQUISITES_MAX)
+      return { ...built, problem: `${action.route} needs more than ${PREREQUISITES_MAX} earlier requests` };
+    const failed = new Map<JourneyRequest, string>();
+    const problemOfSource = (one: JourneyRequest) =>
+      recording
+        .sourcesOf(one)
+        .map((source) => failed.get(source))
+        .find(Boolean);
+    // The rival may work without a step that fails, such as a coupon that is used up.
+    for (const step of steps) {
+      const lack = problemOfSource(step);
+      const { exchange, problem } = lack
+        ? { exchange: undefined, problem: lack }
+        : await sendAnew(route, play, client, step);
+      if (problem) failed.set(step, problem);
+      else if (exchange) sent.push(exchange);
+    }
+    const lack = problemOfSource(action);
+    if (lack) return { ...built, problem: lack };
+    client.renewAction();
+    const { exchange, problem } = await send(route, play, action, client.copyOf(action));
+    if (round > 0 && exchange && !problem) sent.push(exchange);
+    else {
+      const steps = problem && [...[...failed.values()].slice(0, 1), problem].join(", and then ");
+      return { ...built, ...(round === 0 && exchange && { rival: exchange }), ...(steps && { problem: steps }) };
+    }
+  }
+}
+
+/** If the service refuses a copy, one of its plain texts may have to be unique. */
+async function sendAnew(route: JourneyRoute, play: Play, client: RivalClient, step: JourneyRequest): Promise<Sent> {
+  client.renew(step, ["key", "id", "name"]);
+  let sent = await send(route, play, step, client.copyOf(step));
+  if (sent.problem && client.renew(step, ["text"])) {
+    client.renew(step, ["key"]);
+    sent = await send(route, play, step, client.copyOf(step));
+  }
+  if (sent.exchange && !sent.problem) client.take(step, sent.exchange.response);
+  return sent;
+}
+
+async function send({ run }: JourneyRoute, play: Play, recorded: JourneyRequest, copy: JourneyRequest): Promise<Sent> {
+  if (copy !== recorded && isSealed(recorded)) return { problem: NO_SIGNER };
+  const { target, requests, quietMs } = run.plays;
+  const [name, before] = [`${recorded.name} in a setup`, await target.checkpoint()];
+  requests.set(name, { ...copy, name });
+  play.forget(name);
+  // The response may have a new token, which the log of the service must not show.
+  const [read] = await asLogin(() => play.send([name], 0));
+  requests.delete(name);
+  const response = play.outcomes.at(-1);
+  if (response?.kind !== "responded") return { problem: `${recorded.route} got no response` };
+  const hasJob =
+    recorded.steps.some(({ at }) => at.isLate) ||
+    !target.isEqual(target.changes(recorded.responded, recorded.settled), []);
+  await target.drain(quietMs);
+  if (hasJob && read?.reading === "success") await target.settle(quietMs, POLL_MS_MAX);
+  const settled = await target.checkpoint();
+  const changes = target.changes(before, settled).filter((one) => !target.isEqual([one], []));
+  const exchange = {
+    ...copy,
+    name,
+    response,
+    outcome: response,
+    before,
+    responded: settled,
+    settled,
+    after: settled,
+    changes,
+  };
+  target.aliases.learn(exchange);
+  if (read?.reading === "success") return { exchange };
+  return { exchange, problem: `${recorded.route} was refused with ${describe(response)}` };
+}

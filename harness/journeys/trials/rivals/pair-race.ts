@@ -1,0 +1,108 @@
+/** Races one pair of requests on each of its conflicts, and says what has become of the pair. */
+import type { PairResult } from "../../../model/run/rivals.ts";
+import { type JourneyRoute, join } from "../journey-route.ts";
+import type { Extent } from "../own-trials.ts";
+import { secondOperationsOf } from "../requests/siblings.ts";
+import { usesNaming } from "./aim.ts";
+import { atLimit } from "./at-limit.ts";
+import { type Conflict, commute } from "./conflicts.ts";
+import type { Rivals } from "./join-rival.ts";
+import { hasWorked, type Meeting, meetingOn } from "./meeting.ts";
+import { isNeeded, type Pair } from "./pairs.ts";
+import { tryBesideJob, tryBetweenCommits, tryRace } from "./race.ts";
+import { recordingOf } from "./recording.ts";
+
+export type Outcome = Pick<PairResult, "result" | "reason">;
+
+const ONE_CUSTOMER = "the test has one customer, and no sign-up to repeat. Add a sign-up or a second user";
+
+export async function tryPair(route: JourneyRoute, { other, conflicts }: Pair, extent: Extent): Promise<Outcome> {
+  const { request, run } = route;
+  const isOwn = other === request;
+  if (!isOwn && commute(request, other)) return { result: "commutes" };
+  const races = new Races(route, extent);
+  if (isOwn) await races.ofSecondOperations();
+  const outcomes = new Map<string, Outcome>();
+  for (const conflict of conflicts) {
+    if (isOwn && conflict.kind === "mutual" && (races.hadOtherCustomer || !run.facts.mayRace)) continue;
+    const meeting = await meetingOn(route, conflict);
+    const hasRaced = await races.of(conflict, meeting);
+    const reason = isOwn ? lackBesideItself(route, conflict, meeting, races) : lackOf(meeting, hasRaced);
+    // Of several rows in one table, such as those of a transfer, the rival may be able to name only one.
+    const id = `${conflict.kind} ${conflict.sides[0].request.name} ${conflict.sides[0].row?.place}`;
+    if (isNeeded(conflict) && (outcomes.get(id)?.result ?? "unbuilt") === "unbuilt")
+      outcomes.set(id, reason ? { result: "unbuilt", reason } : { result: hasRaced ? "raced" : "apart" });
+  }
+  const withResult = (wanted: Outcome["result"]) => [...outcomes.values()].find(({ result }) => result === wanted);
+  return withResult("unbuilt") ?? withResult("raced") ?? { result: races.runsTwice ? "raced" : "apart" };
+}
+
+function lackOf({ ready, isApart, problem, problemOfCustomer }: Meeting, hasRaced: boolean): string | undefined {
+  if (ready && !hasRaced) return "one of them ends the session that both use";
+  return problemOfCustomer ?? (ready || isApart ? undefined : (problem ?? "no setup made both ready"));
+}
+
+/** On a row that the request names or owns, its only rival may be its duplicate. Any other row needs a second operation. */
+function lackBesideItself(
+  route: JourneyRoute,
+  { kind, sides: [{ row }] }: Conflict,
+  meeting: Meeting,
+  { runsTwice }: Races,
+) {
+  const [recording, { request }] = [recordingOf(route), route];
+  if (meeting.problemOfCustomer) return meeting.problemOfCustomer;
+  if (kind !== "column" || !row || meeting.ready || meeting.isApart || runsTwice) return undefined;
+  const isNamed = recording.owns(request, row) || usesNaming(recording, request, row).length > 0;
+  return isNamed || recording.credentialsOf(request).length === 0 ? undefined : (meeting.problem ?? ONE_CUSTOMER);
+}
+
+/** Several conflicts of a pair may lead to the same rivals, which race only once. */
+class Races {
+  hadOtherCustomer = false;
+  /** Whether a second operation takes effect after the first one, without a setup. */
+  runsTwice = false;
+  readonly #route: JourneyRoute;
+  readonly #extent: Extent;
+  readonly #results = new Map<string, unknown>();
+
+  constructor(route: JourneyRoute, extent: Extent) {
+    this.#route = route;
+    this.#extent = extent;
+  }
+
+  async ofSecondOperations(): Promise<void> {
+    const { plays, name, facts } = this.#route.run;
+    this.runsTwice = facts.repeat?.effect === "runs-again";
+    for (const request of await secondOperationsOf(this.#route)) {
+      const rival = join(this.#route, request);
+      if (!hasWorked(await plays.of([rival]))) continue;
+      await this.#once(tryRace, { anchor: name, rival, start: {} });
+      this.runsTwice ||= hasWorked(await plays.of([name, rival]));
+    }
+  }
+
+  /** Returns whether both requests have raced while they were ready. */
+  async of({ kind }: Conflict, { ready, between }: Meeting): Promise<boolean> {
+    const { findings } = this.#route.run;
+    if (kind === "job") {
+      const rivals = ready?.rivals ?? between[0];
+      if (rivals) await this.#once(tryBesideJob, rivals);
+      return rivals !== undefined;
+    }
+    for (const rivals of between) await this.#once(tryBetweenCommits, rivals);
+    if (ready === undefined) return false;
+    const { failureCount } = findings;
+    if (!(await this.#once(tryRace, ready.rivals))) return false;
+    this.hadOtherCustomer ||= ready.candidate.owns === "customer";
+    const mayHaveLimit = kind === "column" && findings.failureCount === failureCount;
+    const last = mayHaveLimit && (await atLimit(this.#route, ready, this.#extent.isQuick));
+    if (last) await this.#once(tryRace, last);
+    return true;
+  }
+
+  async #once(race: (route: JourneyRoute, rivals: Rivals, extent: Extent) => Promise<unknown>, rivals: Rivals) {
+    const id = `${race.name} ${rivals.anchor} ${rivals.rival}`;
+    if (!this.#results.has(id)) this.#results.set(id, await race(this.#route, rivals, this.#extent));
+    return this.#results.get(id);
+  }
+}

@@ -1,0 +1,76 @@
+/** Chooses the requests with which a route races. They come from the whole recording, whatever `--route` selects. */
+import { grouped } from "../../../core/grouped.ts";
+import { isListed } from "../../../model/run/writes.ts";
+import type { JourneyRequest } from "../../record/journey-requests.ts";
+import { isPage } from "../../record/journey-requests.ts";
+import { type JourneyRoute, laterThan } from "../journey-route.ts";
+import { CONFLICT_KINDS, type Conflict, type ConflictFacts, conflictsBetween, isSameRow } from "./conflicts.ts";
+import { recordingOf } from "./recording.ts";
+
+export interface Pair {
+  /** The route's own request stands for a second operation of its kind. */
+  readonly other: JourneyRequest;
+  readonly conflicts: readonly Conflict[];
+  /** Whether the cell `races` needs this pair for its tick. */
+  readonly isNeeded: boolean;
+  readonly isBeyondLimit: boolean;
+}
+
+/** The most other requests for one route. Without a limit, the trials would grow with the square of the routes. */
+export const PARTNERS_MAX = { quick: { needed: 8, further: 3 }, whole: { needed: 24, further: 24 } };
+
+export function pairsOf(route: JourneyRoute, isQuick: boolean): readonly Pair[] {
+  const { request } = route;
+  const facts = conflictFactsOf(route);
+  const pairWith = (other: JourneyRequest): Pair => {
+    const hasPage = isPage(request) || isPage(other);
+    const conflicts = conflictsBetween(request, other, facts).filter(
+      ({ kind }) => !isQuick || kind === "column" || (kind !== "read" && !hasPage),
+    );
+    return { other, conflicts, isNeeded: !hasPage && conflicts.some(isNeeded), isBeyondLimit: false };
+  };
+  const others = [...new Set([...laterThan(route), ...facts.recording.all])].filter(
+    (one) => one !== request && one.answer !== "untested" && one.changes.length > 0 && one.response.status < 400,
+  );
+  const closest = others
+    .map(pairWith)
+    .filter(({ conflicts }) => conflicts.length > 0)
+    .sort((one, other) => rankOf(one) - rankOf(other));
+  const pairs = [...grouped(closest, ({ other }) => other.shape).values()].map(([first]) => first);
+  const most = PARTNERS_MAX[isQuick ? "quick" : "whole"];
+  // A second request of the same kind adds little to the rivals that are built from the first.
+  const needed = pairs.filter((pair) => pair.isNeeded && pair.other.shape !== request.shape);
+  const further = pairs.filter((pair) => !needed.includes(pair)).slice(0, most.further);
+  return [
+    ...needed.map((pair, at) => ({ ...pair, isBeyondLimit: at >= most.needed })),
+    pairWith(request),
+    ...further.map((pair) => ({ ...pair, isNeeded: false })),
+  ];
+}
+
+export function isNeeded({ kind }: Conflict): boolean {
+  return kind === "column" || kind === "job";
+}
+
+export function conflictFactsOf(route: JourneyRoute): ConflictFacts {
+  const { plays, facts, records } = route.run;
+  const { keyRecords = [], caches = [], rateLimiters = [] } = facts.evidence ?? {};
+  const [{ rules }, { varying, polls }] = [route.run.record(), plays.target];
+  const sideTables = [...records, ...keyRecords, ...caches, ...rateLimiters];
+  const isEffect = (table: string, column?: string): boolean => {
+    const site = { table, ...(column && { column }) };
+    if (isListed(rules.ignore, site) || [table, `${table}.${column}`].some((one) => varying[one] === "write"))
+      return false;
+    return (
+      !sideTables.includes(table) ||
+      (route.request.changes.some(({ place }) => place === table) && !records.includes(table))
+    );
+  };
+  return { recording: recordingOf(route), isEffect, isPolled: (table) => polls.reads(table) };
+}
+
+/** The closest conflict decides. Of two equal ones, that on the very same row goes first. */
+function rankOf({ conflicts: [closest] }: Pair): number {
+  const [ours, theirs] = closest?.sides.map(({ row }) => row) ?? [];
+  return 2 * CONFLICT_KINDS.indexOf(closest?.kind ?? "read") + Number(!ours || !theirs || !isSameRow(ours, theirs));
+}
