@@ -100,6 +100,7 @@ export async function playWriter(
 ): Promise<{ readonly writer: Writer; readonly first: FirstPlays }> {
   const { before, responded, settled } = request;
   const recording: Recording = {
+    steps: request.steps,
     ends: [responded, settled, end].map((one) => target.changes(before, one)),
     lateMs: Math.min(end.atMs - responded.atMs + LATE_MS.more, LATE_MS.most),
   };

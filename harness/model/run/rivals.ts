@@ -26,8 +26,8 @@ export interface RivalSetup {
   readonly hasOtherValues?: true;
   /** The rival and its prerequisites send the amount `to` in place of `from`, so that it uses up a limit. */
   readonly amount?: { readonly field: string; readonly from: number; readonly to: number };
-  /** So many whole rivals run first, to use up a limit. */
-  readonly rounds?: number;
+  /** If no amount reaches the limit, this number of a row of the anchor is written to the store before the race. */
+  readonly cell?: RowAt & { readonly column: string; readonly value: number };
   /** The rival names an object that the anchor creates, so it takes that id from the anchor's response in each play. */
   readonly followsAnchor?: true;
 }

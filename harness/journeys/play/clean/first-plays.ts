@@ -4,29 +4,26 @@
  */
 
 import { until } from "../../../environment/until.ts";
-import { differenceInWords, type StateChange, type StateDifference } from "../../../model/run/state-changes.ts";
-import { describe, excerpt } from "../../../model/target/operation.ts";
+import type { StateChange, StateDifference } from "../../../model/run/state-changes.ts";
 import { type ObservedStep, sequenceTrial } from "../../plans/route-plans.ts";
 import { beforeJob, lastLateStepOf, longestPauseMs } from "../background/pauses.ts";
 import { isSamePoint } from "../gate/point-names.ts";
-import type { FixedRequest, Play } from "../play.ts";
 import { POLL_MS_MAX, QUIET_MS } from "../service/restorable-target.ts";
 import type { CleanPlays } from "./clean-plays.ts";
-import { expiredTokenIn } from "./expired-token.ts";
 import { isSlight } from "./noise.ts";
+import { changesInWords, likelyCause, refusalInWords } from "./play-difference.ts";
 
 /** The safety margin on top of the longest pause that was measured in the work after a response. */
 const MARGIN = { times: 1.3, ms: 50 };
 const SHORT_PAUSE_MS = 200;
 const LOOK_EVERY_MS = 15;
-/** The most differences to list in the message about a replay that does not match. */
-const NAMED_MAX = 2;
 
 type Changes = readonly StateChange[];
 
 export interface Recording {
   /** The recorded changes at the time of the response and at later moments. The last entry includes all background work. */
   readonly ends: readonly Changes[];
+  readonly steps: readonly ObservedStep[];
   /** For how long after the response the stores kept changing. */
   readonly lateMs: number;
 }
@@ -37,11 +34,17 @@ export type FirstPlays =
   /** The replay does not match. `isRefused`: even the first replay got no successful response. */
   | { readonly result: "writes-nothing" | "differs"; readonly reason: string; readonly isRefused?: true };
 
-export async function playFirst(plays: CleanPlays, { ends, lateMs }: Recording): Promise<FirstPlays> {
+export async function playFirst(plays: CleanPlays, { ends, lateMs, steps }: Recording): Promise<FirstPlays> {
   const { target, main } = plays;
   const whole = ends.at(-1) ?? [];
+  const refused = ({ play, points }: FirstPlay) =>
+    ({ result: "differs", reason: refusalInWords(play, main, likelyCause(steps, points)) }) as const;
+  const differs = (what: string, { play, points }: FirstPlay, expected: Changes): FirstPlays => ({
+    result: "differs",
+    reason: changesInWords(what, plays.differences(play.end.changes, expected), likelyCause(steps, points)),
+  });
   const first = await playUntil(plays, [main.name], whole, lateMs);
-  if (first.play.open.length > 0) return { ...refused(first.play, main), isRefused: true };
+  if (first.play.open.length > 0) return { ...refused(first), isRefused: true };
   const { changes } = first.play.end;
   const isOwn =
     first.points.some(({ at, isDurable }) => isDurable && !at.isLate) ||
@@ -51,7 +54,7 @@ export async function playFirst(plays: CleanPlays, { ends, lateMs }: Recording):
   if (isAlike(plays, changes, unasked))
     return { result: "writes-nothing", reason: "a clean play of it changes nothing" };
   const second = await playUntil(plays, [main.name], changes, lateMs, true);
-  if (second.play.open.length > 0) return refused(second.play, main);
+  if (second.play.open.length > 0) return refused(second);
   plays.learnNoise(second.play.end.changes, changes);
   plays.learnCounters(changes, whole);
   plays.results.learn(first.play, second.play, main.volatile);
@@ -70,9 +73,8 @@ export async function playFirst(plays: CleanPlays, { ends, lateMs }: Recording):
   for (const other of [second.play.end.changes, ...(isPart ? [] : [whole])])
     target.noise.leaveOut(plays.differences(changes, other), changes, target.isLastResort);
   const isWhole = explains(changes, whole);
-  if (!isWhole && !isPart) return differs(plays, "the recording", changes, whole);
-  if (!plays.isEqual(second.play.end.changes, changes))
-    return differs(plays, "another one", second.play.end.changes, changes);
+  if (!isWhole && !isPart) return differs("the recording", first, whole);
+  if (!plays.isEqual(second.play.end.changes, changes)) return differs("another one", second, changes);
   target.noise.noteSteady(changes.filter(({ place }) => second.play.end.changes.some((one) => one.place === place)));
   const pauseMs = Math.max(pauseMsOf(first, second), pauseMsOf(second, first));
   const lastLateStep = lastLateStepOf(first.timeline, second.timeline);
@@ -153,21 +155,4 @@ function isOfTime(difference: StateDifference): boolean {
   return (
     difference.side === "other" && (difference.laterBy !== undefined || difference.actual?.startsWith("[") === true)
   );
-}
-
-function refused({ outcomes: [outcome] }: Play, { request, response }: FixedRequest) {
-  const expired = expiredTokenIn(request);
-  const text = outcome?.kind === "responded" ? ` (${excerpt(outcome.body.text.replace(/\s+/g, " "))})` : "";
-  return {
-    result: "differs" as const,
-    reason: `a clean play got ${outcome && describe(outcome)}${text}, and the recording got ${describe(response)}${expired ? `: ${expired}` : ""}`,
-  };
-}
-
-function differs(plays: CleanPlays, what: string, actual: Changes, expected: Changes): FirstPlays {
-  const worstFirst = plays
-    .differences(actual, expected)
-    .toSorted((one, other) => Number(isSlight(one)) - Number(isSlight(other)));
-  const words = worstFirst.slice(0, NAMED_MAX).map(differenceInWords);
-  return { result: "differs", reason: `a clean play differs from ${what}: ${words.join(", and ")}` };
 }

@@ -217,6 +217,15 @@ export class RestorableTarget implements AsyncDisposable {
     return this.gate.paused(QUIET_MS, write);
   }
 
+  /** Changes the present rows. Returns false if a store refuses that, as a constraint may. */
+  edit(change: (now: Checkpoint) => Checkpoint): Promise<boolean> {
+    const write = async () => this.#write(change(await this.checkpoint()).states);
+    return this.gate.paused(QUIET_MS, write).then(
+      () => true,
+      () => false,
+    );
+  }
+
   /** Backdates by `ms` the timestamps that were stored after the checkpoint `since` and that `mayMove` accepts. */
   async age(since: Checkpoint, ms: number, wakesQueues = true, mayMove?: TimeShift["moves"]): Promise<void> {
     const write = async (): Promise<void> => {

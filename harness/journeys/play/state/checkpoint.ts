@@ -1,5 +1,5 @@
 /** The state of all stores of a run at one moment, and the rows in which two such states differ. */
-import { differingIds } from "../../../model/run/layered-rows.ts";
+import { differingIds, withEdits } from "../../../model/run/layered-rows.ts";
 import { hasText } from "../../../model/run/row-search.ts";
 import type { Row, StoreState, TableState } from "../../../model/run/store-state.ts";
 
@@ -40,4 +40,20 @@ export function changedRows(from: Checkpoint, to: Checkpoint): readonly ChangedR
 /** Is this text anywhere in the stores? */
 export function holds({ states }: Checkpoint, text: string): boolean {
   return states.some(({ tables }) => [...tables.values()].some(({ rows }) => hasText(rows, text)));
+}
+
+/** Copies a checkpoint with other values in some cells of one row. */
+export function withCells(
+  checkpoint: Checkpoint,
+  { place, id }: Pick<ChangedRow, "place" | "id">,
+  cells: Row,
+): Checkpoint {
+  const states = checkpoint.states.map((state) => {
+    const table = state.tables.get(place);
+    const row = table?.rows.get(id);
+    if (table === undefined || row === undefined) return state;
+    const rows = withEdits(table.rows, [[id, { ...row, ...cells }]]);
+    return { ...state, tables: new Map(state.tables).set(place, { ...table, rows }) };
+  });
+  return { ...checkpoint, states };
 }

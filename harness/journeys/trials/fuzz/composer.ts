@@ -4,6 +4,7 @@
  * A retry that takes over an idempotency key runs other statements than a first request. So before a fault or a pause
  * is placed, a probe runs the steps so far plus one plain request, and observes that request's statements.
  */
+
 import type { GeneratedPlan, GeneratedStep } from "../../../model/run/generated-plan.ts";
 import { RUNS_MAX } from "../../../model/run/tolerances.ts";
 import { type HandlerFault, isOverlap } from "../../../model/run/trial-plan.ts";
@@ -15,6 +16,7 @@ import { errorTrials, type Handler, killTrials, type ObservedStep } from "../../
 import type { RouteRun } from "../../play/route-run.ts";
 import { takeGeneratedSteps } from "../../play/steps/generated-steps.ts";
 import { handlerOf } from "../own-trials.ts";
+import type { Rivals } from "../rivals/join-rival.ts";
 import { AGEINGS_MAX, type Ingredients } from "./ingredients.ts";
 import { chosen, type Move } from "./moves.ts";
 
@@ -32,6 +34,8 @@ export class Composer {
   readonly #probes = new Map<string, readonly ObservedStep[]>();
   /** The pause steps during which a lease can expire, because the row that holds it is committed and unlocked. */
   readonly #expiring = new WeakSet<GeneratedStep>();
+  /** The rival of the sequence that is being composed. Its setup gives the checkpoint. */
+  #rivals: Rivals | undefined;
 
   constructor(run: RouteRun, ingredients: Ingredients, mayKill: boolean) {
     this.#run = run;
@@ -44,6 +48,10 @@ export class Composer {
    * Returns undefined if no fault, race, or pause remains.
    */
   async planOf(moves: readonly Move[]): Promise<GeneratedPlan | undefined> {
+    const { siblings, rivals } = this.#ingredients;
+    const second = moves.slice(1).find((move) => this.#isSecondOperation(move));
+    const other = second && chosen(second, [...siblings, ...rivals]);
+    this.#rivals = typeof other === "function" ? await other() : undefined;
     let steps: Steps = [];
     for (const move of moves) {
       const step = await this.#stepOf(move, steps);
@@ -53,7 +61,14 @@ export class Composer {
       (step) => step.do === "fail" || isOverlap(step) || (step.pausesAt && steps.length > 1),
     );
     const { patienceMs } = this.#ingredients;
-    return isDisturbed ? { ...generatedTrial(steps), ...(patienceMs && { patienceMs }) } : undefined;
+    return isDisturbed
+      ? { ...generatedTrial(steps), ...this.#rivals?.start, ...(patienceMs && { patienceMs }) }
+      : undefined;
+  }
+
+  /** A route without other payloads spends those moves on its rivals. */
+  #isSecondOperation({ does }: Move): boolean {
+    return does === "sibling" || (does === "payload" && this.#ingredients.payloads.length === 0);
   }
 
   async #stepOf(move: Move, before: Steps): Promise<GeneratedStep | undefined> {
@@ -66,7 +81,9 @@ export class Composer {
       const step = await this.#fault(move, before, plain);
       return step && { ...step, ...time };
     }
-    const other = chosen(move, { send: [name], burst: [name], payload: payloads, sibling: siblings }[move.does]);
+    const rival = this.#isSecondOperation(move) ? this.#rivals?.rival : undefined;
+    const other =
+      rival ?? chosen(move, { send: [name], burst: [name], payload: payloads, sibling: siblings }[move.does]);
     // A sequence never starts with a plain request: that would complete the operation, and leave no recovery to test.
     if (other === undefined || before.length === 0) return undefined;
     return { ...plain, members: move.does === "burst" ? [name, name] : [other] };
@@ -109,7 +126,7 @@ export class Composer {
     const { name, plays } = this.#run;
     const clean = (await handlerOf(this.#run, name)).points;
     if (before.length === 0) return clean;
-    const probe = generatedTrial([...before, plain]);
+    const probe = { ...generatedTrial([...before, plain]), ...this.#rivals?.start };
     if (!this.#canBeJudged(probe.steps)) return [];
     const known = this.#probes.get(probe.words);
     if (known !== undefined) return known;
@@ -133,6 +150,7 @@ export class Composer {
     const { facts, plays } = this.#run;
     const faults = steps.filter((step) => step.do === "fail");
     const sent = steps.flatMap(membersIn);
+    if (sent.filter((one) => one === this.#rivals?.rival).length > 1) return false;
     if (plays.main.onceBy !== undefined || facts.repeat?.effect !== "runs-again") return true;
     // This route is not idempotent, so count every possible execution: each request, each duplicate,
     // and the retry after a fault.

@@ -2,6 +2,7 @@
  * Probes a route to learn which delays and request variants the fuzzer may use without demanding more than the service
  * promises.
  */
+
 import { faultOf } from "../../../plan/trials/handler-faults.ts";
 import { membersIn } from "../../../plan/trials/trial-steps.ts";
 import { AFTER_LEASE_MS } from "../../plans/lease-plans.ts";
@@ -13,6 +14,10 @@ import { hasOwnKey, type JourneyRoute, join } from "../journey-route.ts";
 import { payloadPlans } from "../keys/payload-plans.ts";
 import { handlerOf, tryAll } from "../own-trials.ts";
 import { siblingsOf } from "../requests/siblings.ts";
+import type { Conflict } from "../rivals/conflicts.ts";
+import type { Rivals } from "../rivals/join-rival.ts";
+import { meetingOn, UnsteadyRival } from "../rivals/meeting.ts";
+import { pairsOf } from "../rivals/pairs.ts";
 
 /** How often one fuzzed sequence may skip time forward. The idempotency key must outlive all skips together. */
 export const AGEINGS_MAX = 2;
@@ -33,6 +38,8 @@ export interface Ingredients {
   readonly payloads: readonly string[];
   /** The names of copies of the request that have a different idempotency key. */
   readonly siblings: readonly string[];
+  /** Each makes a different operation ready that writes a column of this request, if a setup can do that. */
+  readonly rivals: readonly (() => Promise<Rivals | undefined>)[];
 }
 
 export async function ingredientsOf(route: JourneyRoute): Promise<Ingredients> {
@@ -44,7 +51,18 @@ export async function ingredientsOf(route: JourneyRoute): Promise<Ingredients> {
     ageMs: await safeAgeOf(route),
     payloads: await refusedPayloadsOf(route),
     siblings: sibling ? [join(route, sibling)] : [],
+    rivals: pairsOf(route, true)
+      .flatMap(({ conflicts, isNeeded }) => conflicts.filter(({ kind }) => isNeeded && kind === "column"))
+      .map((conflict) => () => rivalsOn(route, conflict)),
   };
+}
+
+/** A pair that is ready only at the checkpoint of the other route belongs to the sequences of that route. */
+async function rivalsOn(route: JourneyRoute, conflict: Conflict): Promise<Rivals | undefined> {
+  const meeting = await meetingOn(route, conflict).catch((error: unknown) =>
+    error instanceof UnsteadyRival ? undefined : Promise.reject(error),
+  );
+  return meeting?.ready?.rivals.anchor === route.run.name ? meeting.ready.rivals : undefined;
 }
 
 /**

@@ -1,9 +1,12 @@
 /** Reruns a failed fuzz sequence for `idemproof again`, after repeating the probes that the fuzzer ran before it. */
+
 import { Failure } from "../../../core/fail.ts";
 import type { GeneratedPlan } from "../../../model/run/generated-plan.ts";
 import { membersIn } from "../../../plan/trials/trial-steps.ts";
 import type { KeptStage } from "../chosen-trials.ts";
+import { join } from "../journey-route.ts";
 import { tryAll } from "../own-trials.ts";
+import { prepareRival } from "../rivals/join-rival.ts";
 import type { JourneyRun } from "../schedule/journey-run.ts";
 import { recoverByRestarts } from "../schedule/restart-recovery.ts";
 import { ingredientsOf, tryLostReplies } from "./ingredients.ts";
@@ -14,6 +17,8 @@ export async function replaySequence(journey: JourneyRun, group: string, plan: G
   if (route === undefined || route.run.facts.notTested) return;
   const { run } = route;
   await tryLostReplies(run);
+  if (plan.setup) await prepareRival(route, plan.setup, plan.story);
+  for (const one of route.all) if (plan.steps.flatMap(membersIn).includes(one.name)) join(route, one);
   const missing = () => plan.steps.flatMap(membersIn).find((name) => !run.plays.requests.has(name));
   if (missing()) await ingredientsOf(route);
   if (missing()) throw new Failure("usage", `the journey no longer sends ${missing()}: run \`fuzz\` again`);

@@ -1,7 +1,8 @@
 /**
  * Brings two rivals to the limit of the number that both change. With a hundred items in stock, a check without a lock
- * does no harm. So the rival orders all that is left, or earlier rivals use it up.
+ * does no harm. So the rival orders all that is left, or else the stored number is moved to its limit.
  */
+
 import { isNumeric } from "../../../model/run/state-changes.ts";
 import { isNamedAsQuantity } from "../../../model/run/usual-names.ts";
 import type { ChangedRow } from "../../play/state/checkpoint.ts";
@@ -10,23 +11,21 @@ import type { JourneyRoute } from "../journey-route.ts";
 import { type BuiltRival, buildRival } from "./build-rival.ts";
 import { joinRival, type Rivals } from "./join-rival.ts";
 import { hasWorked, type Meeting } from "./meeting.ts";
-import { recordingOf } from "./recording.ts";
+import { recordingOf, type UsedRow } from "./recording.ts";
 import type { Setup } from "./setups.ts";
 
-/** The most requests that may be spent to use up a limit. */
-const REQUESTS_MAX = { quick: 60, whole: 400 };
-const SETUPS_MAX = 3;
+/** A row may have many numbers, and each guess of its limit costs a setup. */
+const SETUPS_MAX = 4;
 
 /** Returns rivals of which each works alone, but not after the other. Undefined if the given ones are such, or none is found. */
 export async function atLimit(
   route: JourneyRoute,
   { rivals, built, candidate: { anchor } }: NonNullable<Meeting["ready"]>,
-  isQuick: boolean,
 ): Promise<Rivals | undefined> {
   const { plays } = route.run;
   const excludes = async ({ anchor: first, rival, start }: Rivals): Promise<boolean> =>
     (await plays.of([first, rival], start)).trial.end.responses[1]?.reading === "refusal";
-  const setups = anchor.row ? setupsFor(route, built, anchor.row, REQUESTS_MAX[isQuick ? "quick" : "whole"]) : [];
+  const setups = anchor.row ? setupsFor(route, built, anchor.row) : [];
   if (setups.length === 0 || (await excludes(rivals))) return undefined;
   for (const setup of setups.slice(0, SETUPS_MAX)) {
     const raised = await buildRival(route, setup);
@@ -39,12 +38,7 @@ export async function atLimit(
   return undefined;
 }
 
-function setupsFor(
-  route: JourneyRoute,
-  { setup, rival }: BuiltRival,
-  ours: ChangedRow,
-  requestsMax: number,
-): readonly Setup[] {
+function setupsFor(route: JourneyRoute, { setup, rival }: BuiltRival, ours: UsedRow): readonly Setup[] {
   const recording = recordingOf(route);
   const theirs = rival && writtenRows(rival).find(({ place, id }) => place === ours.place && id === ours.id);
   if (!theirs?.before || !theirs.after) return [];
@@ -66,16 +60,21 @@ function setupsFor(
       .filter((room) => room >= from + Math.abs(own))
       .sort((one, other) => Number(Number.isInteger(other)) - Number(Number.isInteger(one)))
       .flatMap((room) => {
-        const rounds = Math.floor((room - Math.abs(own)) / from);
+        const surplus = room - Math.max(from, Math.abs(own));
+        const cell = { place: ours.place, nth: ours.nth, column, value: rounded(value + Math.sign(step) * surplus) };
         return [
-          ...(field === undefined ? [] : [{ ...setup, amount: { field, from, to: room } }]),
-          ...(rounds * (setup.prerequisites.length + 1) <= requestsMax ? [{ ...setup, rounds }] : []),
+          ...(field === undefined ? [] : [{ ...setup, amount: { field, from, to: rounded(room) } }]),
+          { ...setup, cell },
         ];
       });
   });
 }
 
-/** Rounded, because a decimal amount has no exact binary form. */
 function changeIn({ before, after }: ChangedRow, column: string): number {
-  return Number((Number(after?.[column]) - Number(before?.[column])).toFixed(6));
+  return rounded(Number(after?.[column]) - Number(before?.[column]));
+}
+
+/** A decimal amount has no exact binary form. */
+function rounded(number: number): number {
+  return Number(number.toFixed(6));
 }

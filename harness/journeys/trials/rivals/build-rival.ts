@@ -1,11 +1,14 @@
 /** Plays a setup: sends the prerequisites of a rival, takes a checkpoint, and sends the rival once to see what it does. */
+
 import { onceFor } from "../../../core/once-for.ts";
-import { describe } from "../../../model/target/operation.ts";
+import { describe, excerpt } from "../../../model/target/operation.ts";
 import { asLogin } from "../../../model/target/tokens.ts";
 import { sequenceTrial } from "../../plans/route-plans.ts";
+import { firstDifference } from "../../play/clean/play-difference.ts";
 import type { Play } from "../../play/play.ts";
 import type { RouteRun } from "../../play/route-run.ts";
 import { POLL_MS_MAX } from "../../play/service/restorable-target.ts";
+import { withCells } from "../../play/state/checkpoint.ts";
 import { isSealed, NO_SIGNER } from "../../record/identity/signers.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 import type { JourneyRoute } from "../journey-route.ts";
@@ -56,36 +59,38 @@ async function playSetup(route: JourneyRoute, play: Play, setup: Setup): Promise
   const recording = recordingOf(route);
   const [action, steps] = [recording.named(setup.action), setup.prerequisites.map((name) => recording.named(name))];
   const sent: JourneyRequest[] = [];
-  for (let round = setup.rounds ?? 0; ; round -= 1) {
-    const client = new RivalClient(recording, setup, round);
-    const built = { setup, client, sent };
-    if (steps.length > PREREQUISITES_MAX)
-      return { ...built, problem: `${action.route} needs more than ${PREREQUISITES_MAX} earlier requests` };
-    const failed = new Map<JourneyRequest, string>();
-    const problemOfSource = (one: JourneyRequest) =>
-      recording
-        .sourcesOf(one)
-        .map((source) => failed.get(source))
-        .find(Boolean);
-    // The rival may work without a step that fails, such as a coupon that is used up.
-    for (const step of steps) {
-      const lack = problemOfSource(step);
-      const { exchange, problem } = lack
-        ? { exchange: undefined, problem: lack }
-        : await sendAnew(route, play, client, step);
-      if (problem) failed.set(step, problem);
-      else if (exchange) sent.push(exchange);
-    }
-    const lack = problemOfSource(action);
-    if (lack) return { ...built, problem: lack };
-    client.renewAction();
-    const { exchange, problem } = await send(route, play, action, client.copyOf(action));
-    if (round > 0 && exchange && !problem) sent.push(exchange);
-    else {
-      const steps = problem && [...[...failed.values()].slice(0, 1), problem].join(", and then ");
-      return { ...built, ...(round === 0 && exchange && { rival: exchange }), ...(steps && { problem: steps }) };
-    }
+  const client = new RivalClient(recording, setup);
+  const built = { setup, client, sent };
+  if (steps.length > PREREQUISITES_MAX)
+    return { ...built, problem: `${action.route} needs more than ${PREREQUISITES_MAX} earlier requests` };
+  const failed = new Map<JourneyRequest, string>();
+  const problemOfSource = (one: JourneyRequest) =>
+    recording
+      .sourcesOf(one)
+      .map((source) => failed.get(source))
+      .find(Boolean);
+  // The rival may work without a step that fails, such as a coupon that is used up.
+  for (const step of steps) {
+    const lack = problemOfSource(step);
+    const { exchange, problem }: Sent = lack ? { problem: lack } : await sendAnew(route, play, client, step);
+    if (problem) failed.set(step, problem);
+    else if (exchange) sent.push(exchange);
   }
+  const lack = problemOfSource(action) ?? (await writeCell(route, setup));
+  if (lack) return { ...built, problem: lack };
+  client.renewAction();
+  const { exchange, problem } = await send(route, play, action, client.copyOf(action));
+  const words = problem && [...[...failed.values()].slice(0, 1), problem].join(", and then ");
+  return { ...built, ...(exchange && { rival: exchange }), ...(words && { problem: words }) };
+}
+
+/** Returns the problem, if there is one. */
+async function writeCell(route: JourneyRoute, { anchor, cell }: Setup): Promise<string | undefined> {
+  if (cell === undefined) return undefined;
+  const row = recordingOf(route).rowAt(recordingOf(route).named(anchor), cell);
+  const isWritten =
+    row && (await route.run.plays.target.edit((now) => withCells(now, row, { [cell.column]: String(cell.value) })));
+  return isWritten ? undefined : `${cell.place}.${cell.column} could not be set to ${cell.value}`;
 }
 
 /** If the service refuses a copy, one of its plain texts may have to be unique. */
@@ -131,5 +136,9 @@ async function send({ run }: JourneyRoute, play: Play, recorded: JourneyRequest,
   };
   target.aliases.learn(exchange);
   if (read?.reading === "success") return { exchange };
-  return { exchange, problem: `${recorded.route} was refused with ${describe(response)}` };
+  const [detail] = response.status === recorded.response.status ? firstDifference(response, recorded.response) : [];
+  return {
+    exchange,
+    problem: `${recorded.route} was refused with ${describe(response)}${detail ? ` (${excerpt(detail.replace(/\s+/g, " "))})` : ""}`,
+  };
 }

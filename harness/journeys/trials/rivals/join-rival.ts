@@ -1,6 +1,5 @@
 /** Gives a built rival a name and a checkpoint, so that the trials of a route can send it. */
 import { Failure } from "../../../core/fail.ts";
-import { NEW_KEY } from "../../../model/run/key-use.ts";
 import type { RivalSetup } from "../../../model/run/rivals.ts";
 import type { TrialPlan } from "../../../model/run/trial-plan.ts";
 import type { Responded } from "../../../model/target/operation.ts";
@@ -25,7 +24,8 @@ export function joinRival(route: JourneyRoute, built: BuiltRival, sent: JourneyR
   if (known && (savedName ?? known.rival) === known.rival) return known;
   const [recording, { setup, client }, { plays }] = [recordingOf(route), built, route.run];
   const [anchor, action] = [recording.named(setup.anchor), recording.named(setup.action)];
-  const isRecorded = sent.request === action.request && built.sent.length === 0 && !setup.followsAnchor;
+  const hasOwnState = built.sent.length > 0 || setup.cell !== undefined;
+  const isRecorded = sent.request === action.request && !hasOwnState && !setup.followsAnchor;
   const name =
     savedName ?? (isRecorded ? action.name : unusedName(route, `${action.name} ${wordsOf(route, built, sent)}`));
   const after = (response: Responded) => {
@@ -44,11 +44,12 @@ export function joinRival(route: JourneyRoute, built: BuiltRival, sent: JourneyR
   join(route, anchor);
   if (name === action.name) join(route, action);
   else plays.requests.set(name, request);
-  const from = built.sent.length === 0 ? startBefore(route, anchor.name) : { story: `after the setup of ${name}` };
-  if (built.sent.length > 0 && from.story) plays.checkpoints.set(from.story, sent.before);
+  const from = !hasOwnState ? startBefore(route, anchor.name) : { story: `after the setup of ${name}` };
+  if (hasOwnState && from.story) plays.checkpoints.set(from.story, sent.before);
   const isPlain = name === action.name && from.story === undefined;
   const rivals = { anchor: anchor.name, rival: name, start: isPlain ? {} : { ...from, setup: { name, ...setup } } };
-  if (!isPlain)
+  // No script can write to the store.
+  if (!isPlain && !setup.cell)
     requestsUpToRival.set(plays.requestOf(name), [...recording.before(anchor), ...built.sent, { ...sent, name }]);
   joined.set(built, rivals);
   return rivals;
@@ -66,18 +67,19 @@ export async function prepareRival(route: JourneyRoute, { name, ...setup }: Riva
 }
 
 function wordsOf(route: JourneyRoute, { setup, sent: steps }: BuiltRival, { key }: JourneyRequest): string {
-  const { isNewCustomer, customerOf, aim, amount, rounds, hasOtherValues, followsAnchor } = setup;
-  const isBorrowed = customerOf !== undefined && !(aim && customerOf === setup.anchor);
+  const { isNewCustomer, customerOf, aim, amount, cell, hasOtherValues, followsAnchor } = setup;
+  const isBorrowed = customerOf !== undefined && customerOf !== setup.anchor;
   const words = [
     isNewCustomer && "as a new user",
     isBorrowed && `as the user of ${customerOf}`,
-    (aim || followsAnchor) && "for the same object",
+    aim || followsAnchor ? "for the same object" : customerOf === setup.anchor && "for the same user",
     hasOtherValues && "with other values",
-    (amount || rounds) && "at the limit",
+    amount && `with the ${amount.field} ${amount.to}`,
+    cell && `with ${cell.place}.${cell.column} set to ${cell.value}`,
   ].filter(Boolean);
   if (words.length > 0) return words.join(" ");
   const hasNewKey = key !== recordingOf(route).named(setup.action).key;
-  return steps.length > 0 ? "after its own setup" : hasNewKey ? NEW_KEY : "with new ids";
+  return steps.length > 0 ? "after its own setup" : hasNewKey ? "with its own key" : "with new ids";
 }
 
 function unusedName({ run }: JourneyRoute, wanted: string): string {

@@ -1,5 +1,7 @@
 /** Races one pair of requests on each of its conflicts, and says what has become of the pair. */
+
 import type { PairResult } from "../../../model/run/rivals.ts";
+import { writtenRows } from "../../record/journey-actions.ts";
 import { type JourneyRoute, join } from "../journey-route.ts";
 import type { Extent } from "../own-trials.ts";
 import { secondOperationsOf } from "../requests/siblings.ts";
@@ -23,8 +25,11 @@ export async function tryPair(route: JourneyRoute, { other, conflicts }: Pair, e
   const races = new Races(route, extent);
   if (isOwn) await races.ofSecondOperations();
   const outcomes = new Map<string, Outcome>();
-  for (const conflict of conflicts) {
-    if (isOwn && conflict.kind === "mutual" && (races.hadOtherCustomer || !run.facts.mayRace)) continue;
+  // An older row is shared more widely, so its rival has the least in common with the anchor.
+  const ageOf = ({ kind, sides: [{ row }] }: Conflict): number =>
+    kind === "column" ? recordingOf(route).all.findIndex((one) => one === row?.creator) : Number.MAX_SAFE_INTEGER;
+  for (const conflict of conflicts.toSorted((one, next) => ageOf(one) - ageOf(next))) {
+    if (races.covers(conflict)) continue;
     const meeting = await meetingOn(route, conflict);
     const hasRaced = await races.of(conflict, meeting);
     const reason = isOwn ? lackBesideItself(route, conflict, meeting, races) : lackOf(meeting, hasRaced);
@@ -58,11 +63,11 @@ function lackBesideItself(
 
 /** Several conflicts of a pair may lead to the same rivals, which race only once. */
 class Races {
-  hadOtherCustomer = false;
   /** Whether a second operation takes effect after the first one, without a setup. */
   runsTwice = false;
   readonly #route: JourneyRoute;
   readonly #extent: Extent;
+  readonly #raced: NonNullable<Meeting["ready"]>[] = [];
   readonly #results = new Map<string, unknown>();
 
   constructor(route: JourneyRoute, extent: Extent) {
@@ -81,6 +86,22 @@ class Races {
     }
   }
 
+  /** Whether the races so far leave nothing to try on this conflict. */
+  covers({ kind, sides }: Conflict): boolean {
+    const hasRacedWith = (isStranger: boolean) =>
+      this.#raced.some(({ candidate }) => (candidate.owns === "customer") === isStranger);
+    if (kind === "mutual" && sides[0].request === sides[1].request)
+      return hasRacedWith(true) || !this.#route.run.facts.mayRace;
+    if (kind === "job" || !this.#extent.isQuick) return false;
+    if (kind === "mutual" || kind === "read") return hasRacedWith(false);
+    return this.#raced.some(({ built: { rival }, candidate: { anchor } }) => {
+      const { row } = sides.find(({ request }) => request === anchor.request) ?? {};
+      const isWritten = rival && writtenRows(rival).some(({ place, id }) => place === row?.place && id === row.id);
+      // Two rows of the seed data may each have a rival that avoids the other one.
+      return isWritten && row?.creator !== undefined && row.place !== anchor.row?.place;
+    });
+  }
+
   /** Returns whether both requests have raced while they were ready. */
   async of({ kind }: Conflict, { ready, between }: Meeting): Promise<boolean> {
     const { findings } = this.#route.run;
@@ -93,9 +114,9 @@ class Races {
     if (ready === undefined) return false;
     const { failureCount } = findings;
     if (!(await this.#once(tryRace, ready.rivals))) return false;
-    this.hadOtherCustomer ||= ready.candidate.owns === "customer";
+    this.#raced.push(ready);
     const mayHaveLimit = kind === "column" && findings.failureCount === failureCount;
-    const last = mayHaveLimit && (await atLimit(this.#route, ready, this.#extent.isQuick));
+    const last = mayHaveLimit && (await atLimit(this.#route, ready));
     if (last) await this.#once(tryRace, last);
     return true;
   }

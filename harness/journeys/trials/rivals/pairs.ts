@@ -41,9 +41,15 @@ export function pairsOf(route: JourneyRoute, isQuick: boolean): readonly Pair[] 
   // A second request of the same kind adds little to the rivals that are built from the first.
   const needed = pairs.filter((pair) => pair.isNeeded && pair.other.shape !== request.shape);
   const further = pairs.filter((pair) => !needed.includes(pair)).slice(0, most.further);
+  const own = pairWith(request);
+  // The race of two customers for one stock is the most common one.
+  const isFirst = own.conflicts.some(
+    ({ kind, sides: [{ row }] }) => kind === "column" && row && !facts.recording.owns(request, row),
+  );
   return [
+    ...(isFirst ? [own] : []),
     ...needed.map((pair, at) => ({ ...pair, isBeyondLimit: at >= most.needed })),
-    pairWith(request),
+    ...(isFirst ? [] : [own]),
     ...further.map((pair) => ({ ...pair, isNeeded: false })),
   ];
 }

@@ -36,8 +36,19 @@ export async function tryRace(route: JourneyRoute, { anchor, rival, start }: Riv
   // If both run the same code, only one of them needs to be paused.
   const runsSameCode = plays.requestOf(anchor).response === plays.requestOf(rival).response && !start.setup?.aim;
   const turns = [[ours, theirs] as const, ...(runsSameCode ? [] : [[theirs, ours] as const])];
-  for (const [held, other] of turns)
-    await tryHolds(run, from(start, pairTrials(withoutJob(held), other, tables, extent.isQuick)), held, extent);
+  const sum = [...alone.trial.end.changes, ...theirsAlone.trial.end.changes];
+  const areIndependent =
+    shared.length === 0 &&
+    [both, reversed].every(
+      ({ play, trial }) =>
+        play.open.length === 0 && plays.differences(trial.end.changes, sum, [anchor, rival]).length === 0,
+    );
+  // If each does the same after the other as alone, `--quick` keeps only the hold that finds shared memory.
+  const isBrief = extent.isQuick && areIndependent && (start.setup !== undefined || !runsSameCode);
+  for (const [held, other] of turns) {
+    const plans = pairTrials(withoutJob(held), other, tables, extent.isQuick);
+    await tryHolds(run, from(start, plans.slice(isBrief ? -1 : 0)), held, extent);
+  }
   for (const [held, other] of turns)
     await tryHolds(run, from(start, twoJobTrials(held, other, extent.isQuick)), held, extent);
   if (!ours.points.some(({ at }) => at.statement && at.kind === "write"))

@@ -20,12 +20,10 @@ export class RivalClient {
   readonly #aimed: UserValues;
   readonly #values: UserValues = new Map();
   readonly #renewed = new Set<JourneyRequest>();
-  readonly #round: number;
 
-  constructor(recording: Recording, setup: Setup, round = 0) {
+  constructor(recording: Recording, setup: Setup) {
     this.#recording = recording;
     this.#setup = setup;
-    this.#round = round;
     [this.#action, this.#anchor] = [recording.named(setup.action), recording.named(setup.anchor)];
     const from = setup.aim && recording.rowAt(this.#action, setup.aim.from);
     const to = setup.aim && recording.rowAt(this.#anchor, setup.aim.to);
@@ -57,7 +55,7 @@ export class RivalClient {
   renewAction(): void {
     const [action, anchor] = [this.#action, this.#anchor];
     const isUnused = this.#recording.before(action).includes(anchor) && (!action.key || action.key !== anchor.key);
-    if (!isUnused || this.#setup.rounds) this.renew(action, ["key", "id"]);
+    if (!isUnused) this.renew(action, ["key", "id"]);
     if (!this.#setup.hasOtherValues) return;
     this.renew(action, ["name", "text"]);
     for (const { variable, recorded } of overwritesOf(this.#recording, action))
@@ -82,8 +80,7 @@ export class RivalClient {
     const copy = { ...recorded, request, key: use ? this.#textOf(use) : recorded.key };
     // A key that is a small number, or a part of a header, has no variable of its own.
     const lacksKey = this.#renewed.has(recorded) && copy.key === recorded.key && !(use && "source" in use.variable);
-    if (lacksKey && copy.key !== undefined)
-      return { ...recorded, ...withNewKey(copy, UNUSED_KEY + this.#round * recording.all.length) };
+    if (lacksKey && copy.key !== undefined) return { ...recorded, ...withNewKey(copy, UNUSED_KEY) };
     return request === recorded.request ? recorded : { ...recorded, ...copyOf(copy, "again", request) };
   }
 
@@ -104,11 +101,13 @@ export class RivalClient {
   }
 }
 
-/** The values of a request that replace those of a stored row. */
+/** The values of a request that replace those of a stored row. An amount that replaces 0 may have been added. */
 export function overwritesOf(recording: Recording, request: JourneyRequest): readonly Use[] {
   const written = recording.rowsOf(request).flatMap(({ before, after }) => {
     const [old, now] = [cellsOf(before ?? {}), cellsOf((before && after) ?? {})];
-    return Object.keys(now).flatMap((column) => (now[column] === old[column] ? [] : now[column]));
+    return Object.keys(now).flatMap((column) =>
+      now[column] === old[column] || /^0(\.0+)?$/.test(old[column] ?? "") ? [] : now[column],
+    );
   });
   return recording
     .actionOf(request)

@@ -5,13 +5,16 @@
  * stock, that is a new customer with a new cart. For a wallet, it is a new order of the same customer. The rival that
  * shares the least with the anchor goes first, because a lock on a shared cart would hide a race for the stock.
  */
+
+import { isDistinct } from "../../../actions/value-sources.ts";
 import type { RivalSetup } from "../../../model/run/rivals.ts";
+import { isNumeric } from "../../../model/run/state-changes.ts";
 import { isSecretField } from "../../../model/target/secret-names.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
-import { aimedValues } from "./aim.ts";
+import { aimedValues, usesNaming } from "./aim.ts";
 import { type Conflict, isSameRow, mirrored, type Side } from "./conflicts.ts";
 import { type Depth, prerequisitesOf } from "./prerequisites.ts";
-import type { Recording } from "./recording.ts";
+import type { Recording, UsedRow } from "./recording.ts";
 
 export type Setup = Omit<RivalSetup, "name">;
 
@@ -61,6 +64,11 @@ class Setups {
   all(): readonly Candidate[] {
     const [recording, anchor, rival] = [this.#recording, this.#anchor, this.#rival];
     if (anchor.row && !anchor.row.before) {
+      // Only the anchor's response can tell a client a random id.
+      const random = recording
+        .actionOf(rival.request)
+        .uses.filter(({ variable, recorded }) => "source" in variable && isDistinct(recorded));
+      if (this.#kind !== "job" && recording.sourcesOf(rival.request, random).includes(anchor.request)) return [];
       const plain = this.#candidate("nothing", "values", [...this.#present, anchor.request]);
       return [this.#kind === "job" ? { ...plain, setup: { ...plain.setup, followsAnchor: true } } : plain];
     }
@@ -72,7 +80,13 @@ class Setups {
     }
     if (anchor.request === rival.request && this.#kind === "mutual") return this.#besideItself();
     const hasOneCustomer = recording.haveOneCustomer(anchor.request, rival.request);
-    const strangers = this.#kind === "column" && hasOneCustomer ? this.#ofOtherCustomers(this.#creators) : [];
+    const strangers =
+      this.#kind === "column" && hasOneCustomer
+        ? [
+            ...this.#ofOtherCustomers([...this.#creators, ...this.#extras], ["rows"]).slice(0, 1),
+            ...this.#ofOtherCustomers(this.#creators),
+          ]
+        : [];
     // Others can seldom use a customer's own row, so one try is enough.
     const isOwn = anchor.row && recording.owns(anchor.request, anchor.row);
     const mayBorrow = !hasOneCustomer && this.#haveLikeCredentials(anchor.request);
@@ -80,12 +94,25 @@ class Setups {
     const followsOwner = !rival.row || (recording.owns(rival.request, rival.row) && this.#aim !== undefined);
     const near = followsOwner
       ? [...borrowed, ...this.#ofOneCustomer()]
-      : [...this.#ofOneCustomer(), ...borrowed.slice(0, 1)];
+      : [...this.#ofOneCustomer(), ...borrowed.slice(0, 1).map((one) => ({ ...one, owns: "nothing" as const }))];
     return [...strangers.slice(0, isOwn ? 1 : undefined), ...near];
   }
 
   get #creators(): readonly JourneyRequest[] {
     return [this.#anchor, this.#rival].flatMap(({ row }) => row?.creator ?? []);
+  }
+
+  /** The requests that name another row which the anchor writes, such as a voucher. Its lock could hide the race. */
+  get #extras(): readonly JourneyRequest[] {
+    const [recording, { request, row: contested }] = [this.#recording, this.#anchor];
+    const rows = recording
+      .rowsOf(request)
+      .filter((row) => row.before && row.before !== row.after && !recording.owns(request, row));
+    const names = (one: JourneyRequest, row: UsedRow): boolean =>
+      usesNaming(recording, one, row).some(({ use }) => !isNumeric(use.recorded));
+    return recording
+      .before(this.#rival.request)
+      .filter((one) => contested && !names(one, contested) && rows.some((row) => names(one, row)));
   }
 
   get #aim() {
@@ -106,7 +133,9 @@ class Setups {
     const depths: readonly Depth[] = this.#kind === "column" || this.#kind === "job" ? ["rows", "all"] : ["rows"];
     return [
       this.#candidate(sharesObject ? "nothing" : "objects", "values", present, customer),
-      ...depths.map((depth) => this.#candidate("objects", depth, kept, customer)),
+      ...depths.map((depth) => this.#candidate("objects", depth, [...kept, this.#anchor.request], customer)),
+      // The last try may need a copy of the anchor. If only that makes the rival ready, the two cannot meet.
+      ...depths.slice(1).map((depth) => this.#candidate("objects", depth, kept, customer)),
     ];
   }
 

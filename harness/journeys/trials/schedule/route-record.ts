@@ -19,6 +19,9 @@ import { gapInWords } from "../untested-phases.ts";
 import { leftMsOf } from "./cell-count.ts";
 import type { JourneyRun } from "./journey-run.ts";
 
+const CACHED =
+  "the service seems to cache sessions or objects in memory, so some routes got new tokens or ids for each play";
+
 /** Builds a route's record with its trials and coverage gaps. `isWhole` is false if the command runs only selected trials. */
 export function recordOf(journey: JourneyRun, route: JourneyRoute, isWhole = true): RouteGroup {
   const { run, all } = route;
@@ -70,6 +73,7 @@ export function recordOf(journey: JourneyRun, route: JourneyRoute, isWhole = tru
     omitted: [
       ...group.omitted,
       ...timed,
+      ...(run.plays.restoring.aliases ? [CACHED] : []),
       ...journey.target.noise.guesses.notes.map((one) => redacted(one, secrets)),
       ...journey.omitted,
       ...(journey.gaps?.notesOn(group.facts.route) ?? []),

@@ -1,0 +1,54 @@
+/** Says how a clean play differs from its recording, and what probably causes that. */
+import { bodyFields } from "../../../model/client/request-fields.ts";
+import type { StateDifference } from "../../../model/run/state-changes.ts";
+import { differenceInWords } from "../../../model/run/state-changes.ts";
+import { describe, excerpt, type Responded } from "../../../model/target/operation.ts";
+import type { ObservedStep } from "../../plans/route-plans.ts";
+import type { FixedRequest, Play } from "../play.ts";
+import { expiredTokenIn } from "./expired-token.ts";
+import { isSlight } from "./noise.ts";
+
+/** The most differences to list in the message about a replay that does not match. */
+const NAMED_MAX = 2;
+
+/** `cause` is used unless the request has an expired token. */
+export function refusalInWords(
+  { outcomes: [outcome] }: Play,
+  { request, response }: FixedRequest,
+  cause: string,
+): string {
+  const expired = expiredTokenIn(request);
+  const [actual = "", expected] = outcome?.kind === "responded" ? firstDifference(outcome, response) : [];
+  const shown = (text?: string): string => (text ? ` (${excerpt(text.replace(/\s+/g, " "))})` : "");
+  return `a clean play got ${outcome && describe(outcome)}${shown(actual)}, and the recording got ${describe(response)}${shown(expected)}${expired ? `: ${expired}` : `. ${cause}`}`;
+}
+
+export function changesInWords(what: string, differences: readonly StateDifference[], cause: string): string {
+  const worstFirst = differences.toSorted((one, other) => Number(isSlight(one)) - Number(isSlight(other)));
+  const words = [...new Set(worstFirst.map(differenceInWords))].slice(0, NAMED_MAX);
+  return `a clean play differs from ${what}: ${words.join(", and ")}. ${cause}`;
+}
+
+/** The stores are equal in both plays, so the first step that differs follows from something else. */
+export function likelyCause(recorded: readonly ObservedStep[], played: readonly ObservedStep[]): string {
+  const own = (steps: readonly ObservedStep[]) => steps.filter(({ at }) => !at.isLate).map(({ at }) => at);
+  const [expected, actual] = [own(recorded), own(played)];
+  const first = expected.find(({ kind, place }, at) => actual[at]?.kind !== kind || actual[at].place !== place);
+  const isRead = first?.kind === "read" && actual.length > expected.indexOf(first);
+  if (isRead) return `It first leaves out a read of ${first.place}, so the service probably caches that in memory`;
+  const step = first ? `It first leaves out the ${first.kind} of ${first.place}. ` : "";
+  return `${step}The service probably depends on its memory, on the time, or on a store that the run does not restore`;
+}
+
+/** With equal statuses, this gives the redirect or the first new field, and what the recording has in its place. */
+export function firstDifference(actual: Responded, recorded: Responded): readonly string[] {
+  if (actual.status !== recorded.status) return [actual.body.text];
+  const locations = [actual, recorded].map(({ headers }) => `to ${headers["location"]}`);
+  if (locations[0] !== locations[1]) return locations;
+  const usual = bodyFields(recorded.body.text, "");
+  const fields = [...bodyFields(actual.body.text, "")].filter(([name, value]) => name && usual.get(name) !== value);
+  const [name, value] = fields.find(([one]) => !usual.has(one)) ?? fields[0] ?? [];
+  return name
+    ? [`${name} is ${value}`, usual.has(name) ? `it is ${usual.get(name)}` : "without that field"]
+    : [actual.body.text];
+}
