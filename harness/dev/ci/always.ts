@@ -23,34 +23,19 @@ const VERDICTS: Choice = {
 
 const DATA_OF_USERS: Choice = {
   "api/index.integration": ["allowHost"],
-  "environment/sandbox/project-copy.integration": ALL,
-  "environment/sandbox/sandbox.integration": ALL,
   "init/safety.integration": ["are not sent"],
   "init/sources.long": ["nothing is sent before"],
-  "init/start/sandbox.integration": ["no seed and no request", "nothing runs outside"],
   "init/templates/traffic.integration": ["never sent to"],
   "journeys/record/suite/database/suite-role.integration": ALL,
   "journeys/record/suite/suite.integration": ["nothing of the user's"],
   "runner/remote/first-requests.integration": ["gets no request"],
   "stores/postgres/change-log.integration": ["a user's server"],
-  "stores/postgres/existing-server.integration": ["a database of its own", "may be killed", "+ 100 ms"],
-  "stores/postgres/given-server.integration": ALL,
   "stores/sqlite/change-log.integration": ["is not changed"],
 };
 
 const SECRETS: Choice = {
-  "api/index.integration": ["secrets"],
-  "cli/client/client.long": ["its secret"],
-  "cli/crash.integration": ["hides secrets"],
-  "cli/kept-secret.integration": ALL,
   "cli/replay.integration": ["no file contains"],
   "environment/process/reaper.integration": ["no secret", "stays out of"],
-  "environment/replicas/replicas.integration": ["prints a secret"],
-  "init/templates/traffic.integration": ["without their secrets"],
-  "model/target/secrets.integration": ALL,
-  "runner/sending/operation-setups.integration": ["a correct capture"],
-  "stores/postgres/existing-server.integration": ["its password"],
-  "stores/redis/redis.integration": ["no password"],
 };
 
 /** The files of earlier releases, and the first commands that a user types. */
@@ -60,10 +45,28 @@ const PROMISES: Choice = {
   "cli/init.integration": ["reaches a failure"],
 };
 
-export const ALWAYS = [VERDICTS, DATA_OF_USERS, SECRETS, PROMISES]
-  .flatMap((choice) => Object.entries(choice))
-  .map(([file, names]) => ({ path: `dist/harness/${file}.test.js`, names }));
+/** These patterns also find safety tests that are new, and so in no list. */
+const SAFETY_PATH = /sandbox|secret|(existing|given)-server/;
+const SAFETY_NAME = /secrets|(no|its|prints a) (secret|password)|stays secret|a user's server/;
+
+const SAFETY = entriesOf(DATA_OF_USERS, SECRETS);
+export const ALWAYS = [...SAFETY, ...entriesOf(VERDICTS, PROMISES)];
 
 export function alwaysRuns(path: string, name: string): boolean {
-  return ALWAYS.some((entry) => entry.path === path && entry.names.some((words) => name.includes(words)));
+  return isSafetyTest(path, name) || isListed(ALWAYS, path, name);
+}
+
+/** Whether the test guards secrets, the sandbox, or the data of users. `path` starts with `dist/`. */
+export function isSafetyTest(path: string, name: string): boolean {
+  return SAFETY_PATH.test(path) || SAFETY_NAME.test(name) || isListed(SAFETY, path, name);
+}
+
+function entriesOf(...choices: readonly Choice[]) {
+  return choices
+    .flatMap((choice) => Object.entries(choice))
+    .map(([file, names]) => ({ path: `dist/harness/${file}.test.js`, names }));
+}
+
+function isListed(entries: typeof ALWAYS, path: string, name: string): boolean {
+  return entries.some((entry) => entry.path === path && entry.names.some((words) => name.includes(words)));
 }

@@ -1,7 +1,8 @@
 /**
  * Limits test retries, so that a retry cannot hide a false positive or a missed defect. Runs before every test file. A
  * failed test is retried only if Idemproof gave no verdict during it, or if the last verdict was inconclusive. Verdicts
- * of child processes count too. Vitest never retries `beforeAll`.
+ * of child processes count too. A safety test gets no retry, because a leak may be rare.
+ * Vitest never retries `beforeAll`.
  */
 import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -10,6 +11,7 @@ import fc from "fast-check";
 import { beforeAll, beforeEach } from "vitest";
 import type { AnnouncedVerdict } from "../../core/verdict-channel.ts";
 import { PROJECT } from "../testing/command.ts";
+import { isSafetyTest } from "./always.ts";
 import { VERDICTS } from "./verdict-log.ts";
 
 declare module "vitest" {
@@ -38,7 +40,9 @@ beforeAll(() => {
 beforeEach(({ task }) => {
   const offset = statSync(log).size;
   const condition = (): boolean => {
-    const refusal = refusalAfter(verdictsFrom(offset), task.concurrent === true);
+    const refusal = isSafetyTest(task.file.name, task.fullTestName)
+      ? "it is a safety test"
+      : refusalAfter(verdictsFrom(offset), task.concurrent === true);
     if (refusal !== null) task.meta.refusal = refusal;
     return refusal === null;
   };

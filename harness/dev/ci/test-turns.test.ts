@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { PROJECT } from "../testing/command.ts";
 import { ALWAYS } from "./always.ts";
 import { costsOf, readCosts, sumOf, type TestCosts } from "./test-costs.ts";
-import { leftOutOf, patternWithout, runningSeconds, testsOf } from "./test-turns.ts";
+import { leftOutOf, patternWithout, runningSeconds, TURNS, testsOf } from "./test-turns.ts";
 
 /** `.ci/run` may take 45 minutes. The rest is for new tests, which have no cost yet, and for a slow day. */
 const LIMIT_SECONDS = 43 * 60;
@@ -16,19 +16,19 @@ const WORKERS = 3;
 
 const costs = readCosts(PROJECT);
 const tests = testsOf(costs);
-const WEEK = [0, 1, 2, 3, 4, 5, 6];
+const CYCLE = Array.from({ length: TURNS }, (_, day) => day);
 
-/** Returns each test with the days on which it runs, in the week that begins with `firstSeed`. */
+/** Returns each test with the days on which it runs, in the cycle that begins with `firstSeed`. */
 function scheduleOf(some: TestCosts, firstSeed = 0) {
-  const week = WEEK.map((day) => leftOutOf(some, firstSeed + day));
+  const cycle = CYCLE.map((day) => leftOutOf(some, firstSeed + day));
   return testsOf(some).map((one) => ({
     ...one,
-    days: WEEK.filter((day) => !week[day]?.get(one.path)?.includes(one.name)),
+    days: CYCLE.filter((day) => !cycle[day]?.get(one.path)?.includes(one.name)),
   }));
 }
 
-test("each test runs within any seven consecutive seeds", () => {
-  for (const day of WEEK) expect(scheduleOf(costs, 20_000 + day).filter(({ days }) => days.length === 0)).toEqual([]);
+test("each test runs within as many consecutive seeds as there are turns", () => {
+  for (const day of CYCLE) expect(scheduleOf(costs, 20_000 + day).filter(({ days }) => days.length === 0)).toEqual([]);
 });
 
 test("each cost is a number, and belongs to a file that exists", () => {
@@ -36,20 +36,24 @@ test("each cost is a number, and belongs to a file that exists", () => {
   expect(Object.keys(costs).filter((path) => !existsSync(join(PROJECT, path)))).toEqual([]);
 });
 
-test.each(WEEK)("the estimated time of CI at seed %i is within its limit", (seed) => {
+test.each(CYCLE)("the estimated time of CI at seed %i is within its limit", (seed) => {
   const leftOut = leftOutOf(costs, seed);
   const files = Object.keys(costs).map((path) => runningSeconds(costs, leftOut, path));
   const live = Math.max((sumOf(files) + FAST_FILES_SECONDS) / WORKERS, ...files);
   expect(OTHER_STEPS_SECONDS + live, "narrow, merge, or delete slow tests").toBeLessThan(LIMIT_SECONDS);
 });
 
-test.each([/no broken route passes/, /a correct service passes on each route/, /harness\/faults\/|released-runs/])(
-  "the tests that match %s run at every seed",
-  (pattern) => {
-    const guards = scheduleOf(costs).filter(({ path, name }) => pattern.test(`${path} ${name}`));
-    expect(new Set(guards.map(({ days }) => days.length))).toEqual(new Set([WEEK.length]));
-  },
-);
+test.each([
+  /no broken route passes/,
+  /a correct service passes on each route/,
+  /harness\/faults\/|released-runs/,
+  /^\S*(sandbox|secret|project-copy|(existing|given)-server|suite-role)/,
+  /secrets|(no|its|prints a) (secret|password)|stays out of|stays secret|no file contains/,
+  /nothing of the user's|a user's server|is not changed|nothing is sent before|never sent to|allowHost/,
+])("the tests that match %s run at every seed", (pattern) => {
+  const guards = scheduleOf(costs).filter(({ path, name }) => pattern.test(`${path} ${name}`));
+  expect(new Set(guards.map(({ days }) => days.length))).toEqual(new Set([CYCLE.length]));
+});
 
 test("each entry of always.ts matches a test, so a renamed guard cannot begin to take turns", () => {
   const stale = ALWAYS.filter(({ path, names }) => {

@@ -1,5 +1,5 @@
 /**
- * Splits the slow live tests into seven "turns", which are groups of equal cost. The seed selects one turn to run. A
+ * Splits the slow live tests into "turns", which are groups of equal cost. The seed selects one turn to run. A
  * test always runs if it has no recorded cost, or if `always.ts` lists it.
  */
 import { hashOf } from "../../core/random.ts";
@@ -9,7 +9,8 @@ import { sumOf, type TestCosts } from "./test-costs.ts";
 /** The full names of the tests that a run leaves out, by the path of the built file. */
 export type LeftOut = ReadonlyMap<string, readonly string[]>;
 
-const TURNS = 7;
+/** More turns make a run shorter, and leave each test out for longer. */
+export const TURNS = 10;
 
 /**
  * Puts the tests in a fixed order, and cuts that list into parts of equal cost. So a changed cost moves only tests next
