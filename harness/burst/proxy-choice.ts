@@ -1,8 +1,10 @@
 /** Chooses the proxy for a URL from the variables that curl reads. */
+
 import { BlockList, isIP } from "node:net";
 import { unescape as percentDecoded } from "node:querystring";
 import type { ConnectionOptions } from "node:tls";
 import { hostOf, isLoopback } from "../core/host.ts";
+import { proxyUrl } from "../core/proxy-url.ts";
 import { warn } from "../core/warning.ts";
 import type { Headers } from "../model/target/operation.ts";
 
@@ -39,12 +41,6 @@ export function environmentProxy(base: URL, env: Environment = process.env): Htt
       : `warning: ${name} is ignored, because it names no HTTP proxy, such as http://proxy:3128`,
   );
   return url && { url };
-}
-
-/** Parses a proxy address, whose scheme is optional. Returns undefined unless it is an HTTP or HTTPS URL. */
-export function proxyUrl(text: string): URL | undefined {
-  const url = URL.parse(text.replace(/^(?!\w+:\/\/)/, "http://"));
-  return url && /^https?:$/.test(url.protocol) ? url : undefined;
 }
 
 /** Whether `NO_PROXY` lists `*`, the host, one of its parent domains, or its subnet. */

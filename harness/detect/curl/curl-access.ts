@@ -1,9 +1,11 @@
 /** Turns the options of a curl command for TLS and proxies into the settings of a connection. */
+
 import { type ConnectionOptions, createSecureContext, type SecureContextOptions } from "node:tls";
 import { setAccess } from "../../burst/access.ts";
-import { environmentProxy, type HttpProxy, isExempt, proxyUrl } from "../../burst/proxy-choice.ts";
+import { environmentProxy, type HttpProxy, isExempt } from "../../burst/proxy-choice.ts";
 import { Failure, messageOf } from "../../core/fail.ts";
 import { isLoopback } from "../../core/host.ts";
+import { proxyUrl } from "../../core/proxy-url.ts";
 import { REDACTED } from "../../model/target/secrets.ts";
 import type { CurlOption } from "./options.ts";
 import { fileBytes, withVariables } from "./values.ts";

@@ -1,10 +1,12 @@
 /** Downloads the pinned Toxiproxy release, and verifies its checksum. */
+
 import { execFile } from "node:child_process";
 import { createHash } from "node:crypto";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { messageOf } from "../../core/fail.ts";
+import { proxyUrl } from "../../core/proxy-url.ts";
 import type { StartContext } from "./launch.ts";
 import { TOXIPROXY_VERSION } from "./server.ts";
 
@@ -85,8 +87,8 @@ async function fetched(url: string, { env, signal, onFetch }: Context): Promise<
 function proxySettings(env: Context["env"]) {
   const read = (name: string): string => env[name.toLowerCase()] || env[name] || "";
   const proxyIn = (name: string): string => {
-    const url = read(name).replace(/^(?!\w+:\/\/|$)/, "http://");
-    if (url === "" || (/^https?:/.test(url) && URL.canParse(url))) return url;
+    const url = read(name) && proxyUrl(read(name))?.href;
+    if (url !== undefined) return url;
     throw new Error(`${name} holds no address of an HTTP proxy, expected one such as http://proxy:3128`);
   };
   return { httpProxy: proxyIn("HTTP_PROXY"), httpsProxy: proxyIn("HTTPS_PROXY"), noProxy: read("NO_PROXY") };
