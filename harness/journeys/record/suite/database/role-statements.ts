@@ -1,9 +1,17 @@
 /** The SQL that lets a suite's role reset and migrate its own databases without being a superuser. */
 
-const PROCEDURE = "pg_catalog.idemproof_extension";
-const OF_AN_EXTENSION = String.raw`(?:create|alter|drop|comment\s+on)\s+extension\s`;
+const PROCEDURE = "pg_catalog.idemproof_as_superuser";
+const OF_AN_EXTENSION = String.raw`(?:create|alter|drop|comment\s+on)\s+extension\s[^;$]*`;
+const OF_ALL_TRIGGERS = String.raw`alter\s+table\s+(?:if\s+exists\s+)?(?:only\s+)?(?:"[^"$]*"|[^\s";,$])+\s+(?:dis|en)able\s+trigger\s+all`;
+const COMMENT = String.raw`--[^\n]*(?:\n|$)|/\*(?:[^*]|\*(?!/))*\*/`;
+const GAP = String.raw`(?:\s|${COMMENT})*`;
+/** What comes before a statement, also in a `do` block. */
+const START = String.raw`(?:^|;|\b(?:begin|then|else|loop)\b)${GAP}`;
 /** Matches comments and string constants too, so that their words are not taken for a statement. */
-const TOKEN = new RegExp(String.raw`--.*|/\*[\s\S]*?\*/|'[^']*'|"[^"]*"|(?<!\$)\b(${OF_AN_EXTENSION}[^;$]*)`, "gi");
+const TOKEN = new RegExp(
+  `(${START})(${OF_AN_EXTENSION}|${OF_ALL_TRIGGERS}(?=${GAP}(?:;|$)))|${COMMENT}|'[^']*'|"[^"]*"`,
+  "gi",
+);
 
 /**
  * Gives the role the objects of the current database. `reassign owned` would also give it the user's other databases.
@@ -30,22 +38,43 @@ export function ownershipFor(role: string): string {
 }
 
 /**
- * Only a superuser may create an extension such as pgvector. The suite finds those of the service in its database, but
- * it may drop their schema or create an empty database. This procedure then runs that one statement for it.
+ * Lets the role become those roles that the current database names in a grant or a policy. Leaves out a role that can
+ * log in or change anything on the server outside a database, also through its own memberships.
  */
-export function extensionProcedureFor(role: string): string {
+export function membershipsFor(role: string): string {
+  return `do $$ declare wanted regrole; begin
+    for wanted in
+      select distinct refobjid from pg_shdepend named
+      where dbid = (select oid from pg_database where datname = current_database()) and deptype in ('a', 'r')
+        and not exists (select from pg_roles reached where pg_has_role(named.refobjid, reached.oid, 'member') and (
+          rolsuper or rolcanlogin or rolcreaterole or rolcreatedb or rolreplication or rolname ~ '^pg_'
+          or exists (select from pg_auth_members where member = reached.oid and admin_option)
+          or exists (select from pg_shdepend where refobjid = reached.oid and dbid = 0
+            and (deptype = 'o' or classid <> 'pg_database'::regclass))))
+    loop
+      -- A user that is no superuser may grant only some roles.
+      begin execute format('grant %s to ${role}', wanted); exception when insufficient_privilege then null; end;
+    end loop;
+  end $$`;
+}
+
+/**
+ * Only a superuser may create an extension such as pgvector, or switch off the triggers of a foreign key. Suites do both
+ * when they reset their database. This procedure runs one such statement for them.
+ */
+export function superuserProcedureFor(role: string): string {
   return `create or replace procedure ${PROCEDURE}(statement text) language plpgsql security definer as $$ begin
-      if statement operator(pg_catalog.!~*) '^${OF_AN_EXTENSION}[^;]*$' then raise 'expected a statement about an extension'; end if;
+      if statement operator(pg_catalog.!~*) '^(?:${OF_AN_EXTENSION}|${OF_ALL_TRIGGERS})$' then raise 'expected a statement about an extension or all triggers'; end if;
       execute statement;
     end $$;
     revoke all on procedure ${PROCEDURE} from public;
     grant execute on procedure ${PROCEDURE} to ${role}`;
 }
 
-export function withExtensionCalls(sql: string): string {
-  if (!/\sextension\s/i.test(sql)) return sql;
-  return sql.replace(TOKEN, (text, statement) =>
-    statement ? `call ${PROCEDURE}($idemproof$${text}$idemproof$)` : text,
+export function withSuperuserCalls(sql: string): string {
+  if (!/\s(extension|trigger)\s/i.test(sql)) return sql;
+  return sql.replace(TOKEN, (text, start, statement) =>
+    statement ? `${start}call ${PROCEDURE}($idemproof$${statement}$idemproof$)` : text,
   );
 }
 

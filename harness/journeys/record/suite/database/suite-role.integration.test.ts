@@ -29,6 +29,12 @@ beforeAll(async () => {
   }))
     await run(server, `create role ${name} login password 'p@ss' ${rights}`);
   await run(server, "create database shop_test owner manager");
+  await run(
+    server,
+    `create role tenant admin manager; create role stranger; create role reader login;
+    create role keeper; create role deputy in role keeper`,
+  );
+  await run(server, "create database kept owner keeper");
   const rules = `host all ${new URL(server).username} all trust\nhost all all all scram-sha-256\n`;
   await writeFile((await run(server, "show hba_file"))[0].hba_file, rules);
   await run(server, "select pg_reload_conf()");
@@ -52,6 +58,40 @@ test("a suite finds the extensions of the service, and can create them again", (
     await run(url, "create database empty");
     await run(withDatabase(url, "empty"), 'create extension if not exists "pageinspect"; drop extension pageinspect');
     expect(await run(url, "select 'a; create extension b' as text")).toEqual([{ text: "a; create extension b" }]);
+  }));
+
+test("only the start of a statement is rewritten", () =>
+  asSuite("chief", "create table files (extension text)", async (url) => {
+    await run(url, "alter table files alter extension set not null; alter table files /* ; */ drop extension cascade");
+    await run(url, "do $$ begin if true then create extension pageinspect; end if; end $$");
+  }));
+
+test("a suite can switch the triggers of a foreign key off and on", () =>
+  asSuite(
+    "chief",
+    'create table "Order lines" (id int primary key, parent int references "Order lines")',
+    async (url) => {
+      const orphan = (id: number) => `insert into "Order lines" values (${id}, 9)`;
+      await run(url, `ALTER TABLE public."Order lines" DISABLE TRIGGER ALL;${orphan(1)}`);
+      await run(url, '/* reset */ alter table if exists only "Order lines" enable trigger all -- done');
+      await expect(run(url, orphan(2))).rejects.toThrow("foreign key");
+    },
+  ));
+
+test.each(["chief", "manager"])(
+  "a suite of %s can become a role of its tables, unless that role reaches further",
+  (user) =>
+    asSuite(user, "create table notes (); grant select on notes to tenant, keeper, deputy, reader", async (url) => {
+      await run(url, "set role tenant; select from notes");
+      for (const role of ["keeper", "deputy", "reader", "stranger", user])
+        await expect(run(url, `set role ${role}`)).rejects.toThrow("permission denied");
+    }),
+);
+
+test("the password of the role expires within a day", () =>
+  asSuite("manager", "", async (url) => {
+    const sql = "select from pg_roles where rolname = session_user and rolvaliduntil <= now() + interval '1 day'";
+    expect(await run(url, sql)).toHaveLength(1);
   }));
 
 test("without the right to create a role, a filter protects the server, and the run says so", async () => {

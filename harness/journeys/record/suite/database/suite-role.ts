@@ -5,11 +5,13 @@
 import { createHash, createHmac, pbkdf2Sync, randomBytes } from "node:crypto";
 import { openServerSession, suiteRoleOf, withDatabase } from "../../../../stores/postgres/server-session.ts";
 import { PostgresSession } from "../../../../stores/postgres/session.ts";
-import { extensionProcedureFor, ownershipFor, withExtensionCalls } from "./role-statements.ts";
+import { membershipsFor, ownershipFor, superuserProcedureFor, withSuperuserCalls } from "./role-statements.ts";
 
 const SCRAM_ITERATIONS = 4096;
-const RIGHTS = `select rolsuper as "isSuperuser", current_setting('server_version_num')::int >= 150000 as "grantsSettings"
-  from pg_roles where rolname = current_user`;
+/** The role has the user's password. That login must end even if this machine dies before it drops the role. */
+const LIFETIME = "1 day";
+const RIGHTS = `select rolsuper as "isSuperuser", current_setting('server_version_num')::int >= 150000 as "grantsSettings",
+  to_json(now() + interval '${LIFETIME}') as expiry from pg_roles where rolname = current_user`;
 const OWNED = "select datname as name from pg_database where datdba = $1::regrole";
 
 export class SuiteRole {
@@ -21,20 +23,21 @@ export class SuiteRole {
   static async create(server: string, main: string): Promise<SuiteRole> {
     const [name, url] = [suiteRoleOf(main), new URL(withDatabase(server, main))];
     await using admin = await PostgresSession.open(url.href);
-    const [rights] = (await admin.query<{ isSuperuser: boolean; grantsSettings: boolean }>(RIGHTS)).rows;
-    const { isSuperuser = false, grantsSettings = false } = rights ?? {};
+    const [rights] = (await admin.query<{ isSuperuser: boolean; grantsSettings: boolean; expiry: string }>(RIGHTS))
+      .rows;
+    const { isSuperuser = false, grantsSettings = false, expiry } = rights ?? {};
     // The suite logs in with the password of the URL, and the tap replaces only the user.
     const password = decodeURIComponent(url.password) || url.searchParams.get("password") || process.env["PGPASSWORD"];
     const more = isSuperuser ? "bypassrls" : `; grant ${name} to current_user`;
     await admin.query(
-      `create role ${name} login createdb password ${password ? `'${verifierOf(password)}'` : "null"} ${more}`,
+      `create role ${name} login createdb valid until '${expiry}' password ${password ? `'${verifierOf(password)}'` : "null"} ${more}`,
     );
     url.username = name;
     url.searchParams.delete("user");
     await using login = await PostgresSession.open(url.href);
     const [session] = (await login.query<{ name: string }>("select session_user as name")).rows;
     if (session?.name !== name) throw new Error(`a pooler turns its login into that of ${session?.name}`);
-    await admin.query(`alter database ${main} owner to ${name}; ${ownershipFor(name)}`);
+    await admin.query(`alter database ${main} owner to ${name}; ${ownershipFor(name)}; ${membershipsFor(name)}`);
     // Many suites switch off foreign keys with this setting while they empty their tables.
     if (isSuperuser && grantsSettings) await admin.query(`grant set on parameter session_replication_role to ${name}`);
     return new SuiteRole(name, server, isSuperuser);
@@ -56,11 +59,11 @@ export class SuiteRole {
   async prepare(database: string): Promise<void> {
     if (!this.#isOfSuperuser) return;
     await using admin = await PostgresSession.open(withDatabase(this.#server, database));
-    await admin.query(`${ownershipFor(this.name)}; ${extensionProcedureFor(this.name)}`);
+    await admin.query(`${ownershipFor(this.name)}; ${superuserProcedureFor(this.name)}`);
   }
 
   rewritten(sql: string): string {
-    return this.#isOfSuperuser ? withExtensionCalls(sql) : sql;
+    return this.#isOfSuperuser ? withSuperuserCalls(sql) : sql;
   }
 }
 
