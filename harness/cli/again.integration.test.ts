@@ -68,6 +68,7 @@ test("`again` records once, and tells a defect that has moved from a repair that
   expect(moved.output).toMatch(/^x FAILS IN ANOTHER WAY .*at a write to tips.*^x STILL FAILS .*trial: missing-key/ms);
   const repaired = await inMode("atomic", "again");
   expect(repaired, repaired.output).toMatchObject({ code: 0, recordings: 1 });
+  expect((await inMode("atomic", "known", "--save")).output).toMatch(/nothing was saved.*found it fixed/s);
 }, 300_000);
 
 test("a rate limit that disturbs only a known trial is named with its variable, and the gate passes", async () => {

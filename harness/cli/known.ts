@@ -1,7 +1,9 @@
 /** `idemproof known [report.json...]`: prints the failures of reports as a short file, or saves it for the target. */
+
 import { existsSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { Command } from "commander";
+import { fixedFailuresOf } from "../api/failures/open-failures.ts";
 import { saveKnown } from "../api/failures/save-known.ts";
 import { judgedFile } from "../api/judged-file.ts";
 import { readKnown } from "../api/reports/report-file.ts";
@@ -13,6 +15,8 @@ import { invariants } from "../judge/invariants/list.ts";
 import { knownFileOf } from "../report/known.ts";
 import { type KnownFile, knownFileText } from "../report/known-file.ts";
 import type { Report } from "../report/report.ts";
+import { toldCauses } from "../report/reporters/failures/told-causes.ts";
+import { withoutFixed } from "../report/without-fixed.ts";
 
 export const LATEST_REPORT = "reports/latest/report.json";
 
@@ -42,7 +46,7 @@ async function known(given: readonly string[], { save }: { readonly save?: boole
 
 /** Also reads the reports of the other parts, if this is the first report of a target file with several parts. */
 async function withOtherParts(path: string): Promise<readonly (Report | KnownFile)[]> {
-  const first = await withJoinedCauses(path);
+  const first = await withOpenFailures(path);
   const parts = ("verdict" in first && first.whole?.parts) || [];
   const others = parts.flatMap(({ name, folder }) => {
     const other = join(dirname(path), folder, "report.json");
@@ -52,13 +56,26 @@ async function withOtherParts(path: string): Promise<readonly (Report | KnownFil
     warn(`${path} does not have the failures of the part ${name}: add its report.json to the command`);
     return [];
   });
-  return [first, ...(await Promise.all(others.map(withJoinedCauses)))];
+  return [first, ...(await Promise.all(others.map(withOpenFailures)))];
+}
+
+/** `again` does not rewrite the report of a run, so that report may have failures that are fixed by now. */
+async function withOpenFailures(path: string): Promise<Report | KnownFile> {
+  const file = await readKnown(path);
+  if (!("verdict" in file)) return file;
+  const fixed = await fixedFailuresOf(file);
+  for (const { headline, message } of fixed)
+    warn(`left out, because \`again\` found it fixed: ${escaped(headline ?? message)}`);
+  const violations = toldCauses(file)
+    .filter(({ lead }) => fixed.some(({ violation }) => violation === lead.id))
+    .flatMap(({ lead, others }) => [lead, ...others]);
+  return withoutFixed(await withJoinedCauses(file, path), violations);
 }
 
 /** A run keeps a new failure apart from a known one with the same cause. Once both are known, they count as one. */
-async function withJoinedCauses(path: string): Promise<Report | KnownFile> {
-  const [file, history] = [await readKnown(path), join(dirname(path), "history.ndjson")];
-  if (!("verdict" in file) || !file.known?.new.some(({ trial }) => trial) || !existsSync(history)) return file;
+async function withJoinedCauses(file: Report, path: string): Promise<Report> {
+  const history = join(dirname(path), "history.ndjson");
+  if (!file.known?.new.some(({ trial }) => trial) || !existsSync(history)) return file;
   const { startedAt, version, causes } = reportOf(await judgedFile(history, invariants, {}));
   return causes && startedAt === file.startedAt && version === file.version ? { ...file, causes } : file;
 }

@@ -20,6 +20,8 @@ import { headlineOf } from "../../report/reporters/html/headline.ts";
 
 const ROOT = join(".idemproof", "failures");
 const LIST = "open.json";
+/** The failures that `again` has found fixed. The report of their run still has them. */
+const FIXED_LIST = "fixed.json";
 const FILES = ["history.ndjson", "report.json", "report.html"];
 /** Waits up to 30 s for the lock. That is enough on a busy machine, because a run holds it for milliseconds. */
 const LOCK = { triesMax: 600, pauseMs: 50 };
@@ -114,11 +116,19 @@ export async function openFailures(): Promise<readonly FailureList[]> {
   return lists.filter(({ failures }) => failures.length > 0);
 }
 
-/** Removes a failure from the list of open failures, but keeps its evidence files. */
-export async function closeFailure(directory: string, { violation, run }: OpenFailure): Promise<void> {
+/** Moves a failure from the open ones to the fixed ones, and keeps its evidence files. */
+export async function closeFailure(directory: string, failure: OpenFailure): Promise<void> {
+  const { violation, run } = failure;
   await using _ = await lock(directory);
   const left = (await listIn(directory)).filter((one) => one.violation !== violation || one.run !== run);
+  await writeList(directory, [...(await listIn(directory, FIXED_LIST)), failure], FIXED_LIST);
   await writeList(directory, left);
+}
+
+/** The failures of this report that `again` has found fixed since. */
+export async function fixedFailuresOf({ target, startedAt }: Report): Promise<readonly OpenFailure[]> {
+  const fixed = await listIn(join(ROOT, folderNameOf(target)), FIXED_LIST);
+  return fixed.filter(({ run }) => run.startsWith(folderNameOf(startedAt)));
 }
 
 /** Locks the list. Otherwise two runs that end together could drop each other's entries. */
@@ -136,8 +146,8 @@ async function lock(directory: string): Promise<AsyncDisposable> {
   }
 }
 
-async function listIn(directory: string): Promise<readonly OpenFailure[]> {
-  const path = join(directory, LIST);
+async function listIn(directory: string, name = LIST): Promise<readonly OpenFailure[]> {
+  const path = join(directory, name);
   const text = await readFile(path, "utf8").catch(() => "[]");
   try {
     return z.array(openFailure).parse(JSON.parse(text));
@@ -148,10 +158,10 @@ async function listIn(directory: string): Promise<readonly OpenFailure[]> {
 }
 
 /** Writes atomically, because another run may read the list at the same moment. */
-async function writeList(directory: string, failures: readonly OpenFailure[]): Promise<void> {
-  const draft = join(directory, `${LIST}.${process.pid}`);
+async function writeList(directory: string, failures: readonly OpenFailure[], name = LIST): Promise<void> {
+  const draft = join(directory, `${name}.${process.pid}`);
   await writeFile(draft, `${JSON.stringify(failures, null, 2)}\n`);
-  await rename(draft, join(directory, LIST));
+  await rename(draft, join(directory, name));
 }
 
 /** Replaces unsafe characters, because the name of a target may contain anything. */

@@ -27,7 +27,7 @@ export async function saveKnown(reports: readonly Report[]): Promise<readonly st
   const others = (await knownFiles(further)) ?? [];
   const { file, fixed, untested } = updatedKnown(old, reports, others);
   const isNeeded = old !== undefined || target.file.known !== undefined || file.failures.length > 0;
-  if (!isNeeded) return ["the run has no failure, so nothing was saved"];
+  if (!isNeeded) return ["the run has no open failure, so nothing was saved"];
   await write(path, knownFileText(file));
   // Count as the reports do. One failure may need an entry for each of its routes and trials.
   const causes = reports.flatMap(toldCauses).filter(({ isAdvice }) => !isAdvice);
