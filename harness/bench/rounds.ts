@@ -4,10 +4,10 @@
  * time is over.
  */
 
+import { watchOtherWork } from "../load/other-work.ts";
 import type { Micros } from "../model/target/operation.ts";
 import type { BenchOptions } from "./bench-options.ts";
 import { capacityOf, type MeasuredCapacity } from "./capacity.ts";
-import { watchOtherWork } from "./caveats/busy-machine.ts";
 import type { Generated } from "./generator.ts";
 import { lackOf } from "./precision.ts";
 import { BLOCKS_MIN, blocksIn, type Load, type ScheduledRequest, scheduleOf, WARM_UP_SHARE } from "./schedule.ts";

@@ -25,6 +25,7 @@ import { showLiveLine, showTimeLeft } from "./live-line.ts";
 import { runningLoad, startJudge, supervise } from "./load-parts.ts";
 import { type LoadEnd, measuredLoad } from "./measured-load.ts";
 import type { Measures } from "./metrics/load-metrics.ts";
+import { watchOtherWork } from "./other-work.ts";
 import { type LoadOptions, type ReadyTarget, readyTarget } from "./ready-target.ts";
 import { blindLoadWarning } from "./remote/blind-load.ts";
 import { isListed, listedEffects } from "./remote/listed-effects.ts";
@@ -111,6 +112,7 @@ export async function runTraffic(load: PacedLoad, { stop, judge, usualMs, progre
   using supervisor = supervise(load);
   watchRules(load).catch((error: unknown) => stop.abort(error));
   stop.signal.addEventListener("abort", load.endTraffic);
+  const otherWork = watchOtherWork();
   const traffic = sendTraffic(load, usualMs, progress)
     .catch((error: unknown) => stop.abort(error))
     .finally(load.endTraffic);
@@ -119,6 +121,7 @@ export async function runTraffic(load: PacedLoad, { stop, judge, usualMs, progre
     await load.deadline.begun;
   }
   const end = await waitForService(load, { traffic, supervisor, usualMs, progress });
+  load.meter.otherWork = otherWork();
   stop.abort(DONE);
   return end;
 }

@@ -109,6 +109,7 @@ export function measuredFigures({ meter, disruptions }: PacedLoad, origin: numbe
       findings.violatedAtMs.map((ms) => [ms - beganMs, 1]),
     ),
     disruptions,
+    otherWork: Number(meter.otherWork.toFixed(2)),
     generatorFailure: meter.generatorFailure,
     violations: findings.violations.map((violation) => sinceStart(violation, beganMs)),
   };

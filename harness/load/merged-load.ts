@@ -40,6 +40,7 @@ export function mergedLoad(reports: readonly [LoadReport, ...LoadReport[]], gaps
     disruptions: slowestOf(reports.flatMap(({ disruptions }) => disruptions)),
     stillDown: firstText(({ stillDown }) => stillDown),
     generatorFailure: firstText(({ generatorFailure }) => generatorFailure),
+    ...(first.otherWork !== undefined && { otherWork: Math.max(...reports.map(({ otherWork = 0 }) => otherWork)) }),
     judged: {
       operations: sum(({ judged }) => judged.operations),
       duplicated: sum(({ judged }) => judged.duplicated),

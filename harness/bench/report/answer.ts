@@ -53,9 +53,11 @@ function addedText(costs: readonly KeyCost[]): string {
   const shares = costs.map((one) => measurable(one, Math.round(one.share * 100)));
   const times = costs.map((one) => measurable(one, one.time.value));
   const least = costs.some(({ isLowerBound }) => isLowerBound) ? "at least " : "";
+  const bounds = timeRange(costs.flatMap(({ time: { low, high } }) => [low, high]));
+  const interval = `95 % ${costs.length > 1 ? "intervals span" : "interval"} ${bounds}`;
   const time = times.every((value) => value === 0)
-    ? "no measurable time"
-    : `${least}${timeRange(times)} (${range(shares, countOf)} %)`;
+    ? `no measurable time (${interval})`
+    : `${least}${timeRange(times)} (${range(shares, countOf)} %; ${interval})`;
   return LIST.format([time, ...count("statements", "statement"), ...count("commits", "commit")]);
 }
 

@@ -61,7 +61,7 @@ test("without a rate, a bench stays below the capacity that it measures", { time
   expect(withoutKeys).toBeNull();
   expect(report.load.rate).toBe(Math.ceil(withKeys / 5));
   expect(stdout).toMatch(
-    /^A new key adds at least [\d.]+ ms \([\d,]+ %\), 2 statements, and 2 commits\. .*A replay takes/,
+    /^A new key adds at least [\d.]+ ms \([\d,]+ %; 95 % interval .*? ms\), 2 statements, and 2 commits\. .*A replay takes/,
   );
   expect(stdout).toContain("it leaves out the work inside the process");
   expect(report.command).not.toContain("--rate");

@@ -1,7 +1,9 @@
-/** The tables and sentences of a load that the terminal and Markdown share. */
+/** The tables and sentences of a load that its formats share. */
 
+import { limitOf } from "./load-limit.ts";
 import type { Disruption, LoadFigures, LoadReport, LoadStep } from "./load-report.ts";
-import { isDuring, latenciesApart } from "./load-steps.ts";
+import { isDuring, isLate, latenciesApart } from "./load-steps.ts";
+import { lateText } from "./load-texts.ts";
 import { countText, percentText, rateText, timeText } from "./load-words.ts";
 
 /** With more steps than this, the table shows only a selection. */
@@ -9,32 +11,37 @@ const STEPS_MAX = 12;
 const FIGURES_HEAD = ["offered/s", "achieved/s", "requests/s", "p50", "p99", "errors", "shed"];
 
 export function stepTable(report: LoadReport): readonly (readonly string[])[] {
-  const { steps, held, load, total, violations, thresholds } = report;
+  const { steps, held, load, total, violations } = report;
   const every = Math.ceil(steps.length / STEPS_MAX);
-  const broke = steps
-    .filter((step) => step.kind === "search" && !step.isHeld)
-    .toSorted((a, b) => a.offeredRate - b.offeredRate)[0];
+  const { broken, late } = limitOf(report);
   const harmAtMs = violations[0]?.atMs ?? -Infinity;
   const isShown = (step: LoadStep, index: number): boolean => {
-    if (step.kind === "search") return index === held || step === broke || isDuring(step, harmAtMs);
+    if (index === held || step === broken || step === late) return true;
+    if (step.kind === "search") return isDuring(step, harmAtMs);
     return step.kind === "rate"
-      ? index % every === 0 || index === held || index === steps.length - 1
+      ? index % every === 0 || index === steps.length - 1
       : step.kind !== "warm-up" && step.kind !== "recovery";
   };
   const heldText = (step: LoadStep): string => {
     if (load.mode === "connections" || step.kind === "faults") return "";
-    if (step.isHeld) return "held";
-    if (!step.keepsUp) return "did not keep up";
-    if (step.missed === undefined) return "not held";
-    // Says "missed" only for a threshold, and not for a default limit.
-    const isThreshold = thresholds.some(({ text }) => text === step.missed);
-    return isThreshold ? `missed ${step.missed}` : `not held (default limit: ${step.missed})`;
+    return stepResultText(step, report);
   };
   return [
     ["", ...FIGURES_HEAD, ""],
     ...steps.filter(isShown).flatMap((step) => rowsOf(nameOf(step), step, heldText(step))),
     ...(load.mode === "stages" && steps.length > 1 ? rowsOf("total", total, "") : []),
   ];
+}
+
+/** Whether the service held the rate of a step. It is not blamed for a step in which the generator was late. */
+export function stepResultText(step: LoadStep, report: LoadReport): string {
+  if (isLate(step, report)) return `${step.isHeld ? "held, " : ""}${lateText(step)}`;
+  if (step.isHeld) return "held";
+  if (!step.keepsUp) return "did not keep up";
+  if (step.missed === undefined) return "not held";
+  // Says "missed" only for a threshold, and not for a default limit.
+  const isThreshold = report.thresholds.some(({ text }) => text === step.missed);
+  return isThreshold ? `missed ${step.missed}` : `not held (default limit: ${step.missed})`;
 }
 
 /** The figures of each operation in a mix, to which the thresholds apply. Empty if the load is not a mix. */

@@ -5,6 +5,7 @@ import { proofMarkdown } from "../../report/reporters/markdown/proof-markdown.ts
 import { printable } from "../../report/reporters/printable.ts";
 import { proofBlocks } from "../../report/reporters/proof-table.ts";
 import { baselineTitle, changeTable, warningLines } from "./baseline-lines.ts";
+import { answerOf } from "./load-answer.ts";
 import { disruptionText, operationTable, passingShard, stepTable, summaryText } from "./load-lines.ts";
 import type { LoadReport } from "./load-report.ts";
 import { doubtLines, watchedLines } from "./load-watched.ts";
@@ -18,6 +19,7 @@ export function loadMarkdown(given: LoadReport): string {
   const blocks = [
     [`## Load on ${cell(report.target)}: ${shard === null ? report.result : `shard ${shard} found no violation`}`],
     [`**${cell(report.headline.join(" "))}**`],
+    answerOf(report).map((text) => cell(text)),
     list(watchedLines(report)),
     proofMarkdown(proofBlocks(report.proof ?? [])).slice(0, -1),
     list(report.violations.map(({ invariant, count, message }) => `${invariant} (${countText(count)}): ${message}`)),

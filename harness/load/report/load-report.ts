@@ -217,6 +217,8 @@ export const loadSchema = z.strictObject({
   stillDown: z.string().nullable(),
   /** Why the generator itself could not send requests, such as too many open files. Null if it had no such error. */
   generatorFailure: z.string().nullable(),
+  /** The CPU share of processes that the load did not start, from 0 to 1. Absent in files of older releases. */
+  otherWork: z.number().optional(),
   judged,
   /** Where the load looked for effects. Absent in files of older releases. */
   watched: watchedSchema.optional(),

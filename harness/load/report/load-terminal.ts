@@ -7,6 +7,7 @@ import { proofBlocks } from "../../report/reporters/proof-table.ts";
 import { proofLines } from "../../report/reporters/terminal/proof-terminal.ts";
 import { type Colors, mark, paint } from "../../report/reporters/terminal/terminal-style.ts";
 import { baselineTitle, changeTable, warningLines } from "./baseline-lines.ts";
+import { answerOf } from "./load-answer.ts";
 import { disruptionText, operationTable, passingShard, stepTable, summaryText } from "./load-lines.ts";
 import type { LoadReport, LoadViolation } from "./load-report.ts";
 import { isOfSums } from "./load-steps.ts";
@@ -38,7 +39,7 @@ export function loadTerminal(
   const colors = pc.createColors(color);
   const { result, violations, thresholds, disruptions, notes } = report;
   const blocks = [
-    [colors.bold(report.headline.join(" ")), ...watchedLines(report), colors.dim(NO_SCORECARD)],
+    [colors.bold(report.headline.join(" ")), ...answerOf(report), ...watchedLines(report), colors.dim(NO_SCORECARD)],
     proofLines(proofBlocks(report.proof ?? []), colors),
     aligned(stepTable(report)),
     aligned(operationTable(report)),

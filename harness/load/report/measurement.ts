@@ -18,3 +18,9 @@ export const machineSchema = z.strictObject({
   node: z.string(),
 });
 export type Machine = z.infer<typeof machineSchema>;
+
+/**
+ * The CPU share from which the machine counts as busy. A service that a bench did not start counts as another
+ * process, but stays below this at a fifth of its capacity.
+ */
+export const BUSY_SHARE = 1 / 3;

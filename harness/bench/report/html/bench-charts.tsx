@@ -7,7 +7,7 @@ import { endOf, Hover, pointsOf } from "../../../load/report/charts/chart-slices
 import { rateText } from "../../../load/report/load-words.ts";
 import { microsText } from "../answer.ts";
 import type { BenchClass } from "../bench-class.ts";
-import type { BenchPoint, BenchTarget } from "../bench-report.ts";
+import { type BenchPoint, type BenchTarget, SAMPLES_MIN } from "../bench-report.ts";
 import { measuredIn, millis, signed } from "../bench-words.ts";
 import { classIn, containsZero } from "../key-cost.ts";
 
@@ -120,17 +120,21 @@ export function BenchRateChart({ timeline }: { timeline: readonly BenchPoint[] }
 }
 
 export function BenchLatencyChart({ target: { timeline = [], comparedWith } }: { target: BenchTarget }): VNode {
-  const msOf = (side: "firstUse" | "compared", quantile: "p50" | "p99") =>
-    pointsOf(timeline, ({ [side]: latency }) => (latency === null ? null : latency[quantile] / 1000));
+  const msOf = (side: "firstUse" | "compared") =>
+    pointsOf(timeline, ({ [side]: latency }) => (latency === null ? null : latency.p50 / 1000));
+  // As in the table, a p99 needs enough samples.
+  const tailOf = ({ firstUse }: BenchPoint) =>
+    firstUse && firstUse.samples >= SAMPLES_MIN.p99 ? firstUse.p99 / 1000 : null;
+  const tail: Line = { label: "p99", look: "light", points: pointsOf(timeline, tailOf) };
   const lines: Line[] = [
-    { label: "p99", look: "light", points: msOf("firstUse", "p99") },
-    { label: "p50", look: "strong", points: msOf("firstUse", "p50") },
-    { label: `${comparedWith} p50`, look: "dashed", points: msOf("compared", "p50") },
+    ...(timeline.some((point) => tailOf(point) !== null) ? [tail] : []),
+    { label: "p50", look: "strong", points: msOf("firstUse") },
+    { label: `${comparedWith} p50`, look: "dashed", points: msOf("compared") },
   ];
   const text = ({ firstUse }: BenchPoint): string =>
     firstUse === null
       ? "no first use"
-      : `p50 ${microsText(firstUse.p50)}, p99 ${microsText(firstUse.p99)}, ${firstUse.samples} samples`;
+      : `p50 ${microsText(firstUse.p50)}${firstUse.samples < SAMPLES_MIN.p99 ? "" : `, p99 ${microsText(firstUse.p99)}`}, ${firstUse.samples} samples`;
   return (
     <Chart
       label="Latency of first uses, over time"

@@ -31,8 +31,9 @@ const late = {
 };
 
 test.each([
-  [/^A new key adds 1.7 ms \(\d+ %\), 2 statements, and 1 commit\.$/, pass],
-  [/^A new key adds no measurable time/, noisy],
+  [/^A new key adds 1.7 ms \(\d+ %; 95 % interval [\d.]+ to [\d.]+ ms\), 2 statements, and 1 commit\.$/, pass],
+  [/^A new key adds no measurable time \(95 % interval -0.1 to 2 ms\)/, noisy],
+  [/^On 2 routes, .* 95 % intervals span -0.1 to /, { ...pass, targets: [...pass.targets, ...noisy.targets] }],
   [/^2 operations took effect more than once in check-then-act\.$/, fail],
   [/^Inconclusive: this run did not measure/, { ...pass, result: "inconclusive" as const, reasons: ["A/A differs"] }],
   [/^Inconclusive: the load generator fell behind/, late],
@@ -56,4 +57,14 @@ test("without effects, the page does not claim that nothing took effect twice", 
   const targets = pass.targets.map((target) => ({ ...target, booksNote: "no effects" }));
   expect(benchPage(pass)).toContain("No operation took effect twice");
   expect(benchPage({ ...pass, targets })).not.toContain("No operation took effect twice");
+});
+
+test.each([
+  [399, false],
+  [400, true],
+])("the chart over time, with %i samples in a point, has a p99: %s", (samples, hasTail) => {
+  const point = { durationMs: 1_000, offered: 9, achieved: 9, shed: 0, compared: null };
+  const timeline = [0, 1_000, 2_000].map((atMs) => ({ ...point, atMs, firstUse: { samples, p50: 900, p99: 9_000 } }));
+  const page = benchPage({ ...pass, targets: pass.targets.map((target) => ({ ...target, timeline })) });
+  expect(/Latency of first uses, over time.*?<\/svg>/s.exec(page)?.[0].includes("p99")).toBe(hasTail);
 });

@@ -5,7 +5,7 @@ import { Bolt, MarkShape } from "../../../report/reporters/html/marks.tsx";
 import type { Frame } from "../charts/chart.tsx";
 import { shortened, widthOf } from "../charts/text-width.ts";
 import type { LoadReport } from "../load-report.ts";
-import { STEP_NAMES } from "./load-texts.ts";
+import { STEP_NAMES } from "../load-texts.ts";
 
 export interface MarksProps {
   readonly report: LoadReport;

@@ -1,7 +1,7 @@
 /** A bar chart of latency percentiles. It replaces the chart of latency by rate if the load had only one rate. */
 import type { VNode } from "preact";
 import type { LoadReport } from "../load-report.ts";
-import { latencyMs, latencyText } from "./load-texts.ts";
+import { latencyMs, latencyText } from "../load-texts.ts";
 
 const PERCENTILES = ["p50", "p90", "p99", "p99.9", "max"] as const;
 const [WIDTH, ROW, BAR_FROM, BAR_WIDTH] = [400, 26, 48, 290];

@@ -3,7 +3,7 @@ import type { VNode } from "preact";
 import { Figures, ROWS_OPEN_MAX } from "../../../report/reporters/html/page-parts.tsx";
 import { clockText } from "../charts/chart-axis.ts";
 import type { Disruption, LoadReport } from "../load-report.ts";
-import { recoveryText } from "./load-texts.ts";
+import { recoveryText } from "../load-texts.ts";
 
 type Props = { readonly report: LoadReport };
 

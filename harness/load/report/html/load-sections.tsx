@@ -4,13 +4,14 @@ import type { VNode } from "preact";
 import { counted } from "../../../report/reporters/counted.ts";
 import { Facts, Figures, sentence, ThresholdMark } from "../../../report/reporters/html/page-parts.tsx";
 import { clockText, durationText } from "../charts/chart-axis.ts";
+import { RATE_KINDS } from "../load-limit.ts";
+import { stepResultText } from "../load-lines.ts";
 import type { LoadFigures, LoadReport, LoadStep } from "../load-report.ts";
-import { isLate, latenciesApart, nounOf } from "../load-steps.ts";
+import { latenciesApart, nounOf } from "../load-steps.ts";
+import { latencyText, STEP_NAMES, shareText } from "../load-texts.ts";
 import { countOf, NOTHING, percentText, rateText } from "../load-words.ts";
-import { RATE_KINDS } from "./load-limit.ts";
 import { RouteChart } from "./load-routes.tsx";
 import { hasCourse, hasViolation } from "./load-slices.ts";
-import { latencyText, STEP_NAMES, shareText } from "./load-texts.ts";
 import { RequestChart } from "./load-time-charts.tsx";
 
 type Props = { readonly report: LoadReport };
@@ -120,13 +121,10 @@ function StepResult({ step, report }: Props & { step: LoadStep }): VNode {
       </span>
     );
   const isBest = report.held !== null && step === report.steps[report.held];
-  const failure = step.keepsUp ? "too slow or too many errors" : "did not keep up";
-  const late = `generator ${durationText(step.lateMicros / 1000)} late`;
-  const text = step.isHeld ? `held${isLate(step, report) ? `, ${late}` : ""}` : isLate(step, report) ? late : failure;
   const Tag = isBest ? "strong" : "span";
   return (
     <Tag class={`nowrap ${step.isHeld ? "held" : "warn"}`}>
-      {text}
+      {stepResultText(step, report)}
       {harm}
     </Tag>
   );

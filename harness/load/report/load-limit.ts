@@ -3,8 +3,8 @@
  * load generator fell behind.
  */
 
-import type { LoadReport, LoadStep } from "../load-report.ts";
-import { isLate } from "../load-steps.ts";
+import type { LoadReport, LoadStep } from "./load-report.ts";
+import { isLate } from "./load-steps.ts";
 
 /** The steps that test whether the service holds a rate. */
 export const RATE_KINDS: readonly LoadStep["kind"][] = ["rate", "search", "confirm", "overload"];

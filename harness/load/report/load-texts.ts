@@ -1,8 +1,8 @@
-/** Figures of a load as the page shows them. */
+/** Figures of a load as its reports show them. */
 
-import { clockText } from "../charts/chart-axis.ts";
-import type { Disruption, LoadFigures, LoadReport, LoadStep } from "../load-report.ts";
-import { NOTHING, percentText, rateText, timeText } from "../load-words.ts";
+import { clockText } from "./charts/chart-axis.ts";
+import type { Disruption, LoadFigures, LoadReport, LoadStep } from "./load-report.ts";
+import { countText, NOTHING, percentText, rateText, timeText } from "./load-words.ts";
 
 export const STEP_NAMES: Readonly<Record<LoadStep["kind"], string>> = {
   rate: "rate",
@@ -34,6 +34,10 @@ export function shareText(figures: LoadFigures, count: "shed" | "errors"): strin
 
 export function perSecond(rate: number): string {
   return `${rateText(rate)}/s`;
+}
+
+export function lateText({ lateMicros, notStarted }: LoadStep): string {
+  return `generator ${timeText(lateMicros)} late${notStarted > 0 ? `, ${countText(notStarted)} not started` : ""}`;
 }
 
 export function recoveryText({ recovery, recoveryMs }: Disruption): string {
