@@ -55,6 +55,7 @@ import {
   unstoredId,
 } from "./repairs/responses.ts";
 import type { Repair, Seen } from "./repairs/seen.ts";
+import { racingFunctions } from "./repairs/stored-functions.ts";
 import { lastTakeover, takeoverByOtherPayload } from "./repairs/takeovers.ts";
 
 type Rule = (seen: Seen) => Repair | undefined;
@@ -83,6 +84,7 @@ const RULES: Readonly<Record<FailedTrial["route"]["disturbance"], readonly Rule[
     readBesideWrite,
     unlockedRead,
     ignoredGuard,
+    racingFunctions,
   ],
   order: [earlyEvent, lateEvent],
   fault: [

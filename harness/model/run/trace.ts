@@ -62,6 +62,8 @@ export interface TracedStatement extends Step {
   /** The tables or Redis key patterns that the statement reads. */
   readonly reads: readonly string[];
   readonly writes: readonly string[];
+  /** The functions and procedures that it calls, whose reads and writes are unknown. Absent if there are none. */
+  readonly calls?: readonly string[];
   /** The store's reply, such as `INSERT 0 1`, or its error. */
   readonly result: string;
   readonly hasFailed?: true;

@@ -133,7 +133,7 @@ export class StatementListener {
 
 /** Shortens and redacts a statement for a trace. */
 export function described(
-  { text, kind, reads, writes, namesKeys }: Statement,
+  { text, kind, reads, writes, namesKeys, calls = [] }: Statement,
   identity: string,
   redact: (text: string) => string,
 ) {
@@ -154,7 +154,7 @@ export function described(
   const named =
     key === undefined ? clean : clean.replace(/^(?!eval|fcall)(\w+) \?(?= |$)/, (_, name) => `${name} ${key}`);
   const short = shortStatement(named, TEXT_CHARACTERS.wanted, TEXT_CHARACTERS.most);
-  return { text: short, kind, reads: shown(reads), writes: shown(writes) };
+  return { text: short, kind, reads: shown(reads), writes: shown(writes), ...(calls.length > 0 && { calls }) };
 }
 
 /** Masks random-looking words. They may be session ids, which redaction misses if no response contained them. */

@@ -85,6 +85,19 @@ describe("a race", () => {
     expect(advised(RACE, ...reads, ...work(1), ...work(0, [0, get]))).not.toContain("read again");
   });
 
+  test("a stored function is named if its calls overlap, and nothing else writes the rows", () => {
+    const call = "select * from pay_out(?)";
+    const both = (more: object) =>
+      ([0, 1] as const).map(
+        (request): StatementSketch => [request, call, { kind: "write", reads: [], calls: ["pay_out"], ...more }],
+      );
+    const slow = { endedAt: 250 };
+    expect(advised(RACE, ...both(slow))).toBe(`lock before you check, inside pay_out() @ ${call}`);
+    expect(advised(RACE, ...both({}))).toMatch(/^no repair/);
+    expect(advised(RACE, ...both({ ...slow, calls: ["pg_notify"] }))).toMatch(/^no repair/);
+    expect(advised(RACE, ...both(slow), [0, INSERT], [1, INSERT])).toMatch(/^no repair/);
+  });
+
   test("a lock outside of a transaction is named", () => {
     const lock = "select * from wallets for update";
     expect(advised(RACE, ...raced([[lock]], [INSERT]))).toBe(`hold the lock until the write is committed @ ${lock}`);
