@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { mkdtemp, rm } from "node:fs/promises";
-import { createServer } from "node:http";
+import { createServer, type IncomingHttpHeaders } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -12,10 +12,17 @@ import type { Reply } from "../../dev/testing/pagings.ts";
 
 const BODY = { quote: "8fa9be20-ba43-4b15-abbb-9424e1481050", txn: "54a6bc09-cef9-49a8-9041-f1f0c654cd88" };
 
-async function runAt(respond: (body: typeof BODY, path: string, count: number) => Reply) {
+async function runAt(
+  respond: (body: typeof BODY, path: string, count: number, headers: IncomingHttpHeaders) => Reply,
+  ...flags: string[]
+) {
   let count = 0;
   const server = createServer(async (request, response) => {
-    const { status = 201, headers, body } = respond((await json(request)) as typeof BODY, request.url ?? "", ++count);
+    const {
+      status = 201,
+      headers,
+      body,
+    } = respond((await json(request)) as typeof BODY, request.url ?? "", ++count, request.headers);
     response.writeHead(status, { ...headers }).end(JSON.stringify(body));
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
@@ -33,6 +40,7 @@ async function runAt(respond: (body: typeof BODY, path: string, count: number) =
     "retry-after-answer",
     "--report-dir",
     directory,
+    ...flags,
   ]);
   return { stderr, count };
 }
@@ -44,6 +52,20 @@ test("a key in an unknown field stops the run with its place, also behind a redi
   expect(stderr).toContain("another UUID in /txn got a new one");
   expect(stderr).toContain("ignores --retry");
   expect(count).toBeLessThan(10);
+});
+
+test("a key in an unknown header stops the run with its name, and no credential is varied", async () => {
+  const tokens = new Set();
+  const flags = ["--header", `X-Token: ${BODY.quote.replace("8", "9")}`, "--header", `X-Request-ID: ${BODY.txn}`];
+  const { stderr } = await runAt(
+    (_, __, ___, headers) => {
+      tokens.add(headers["x-token"]);
+      return { body: { id: `t_${headers["x-request-id"]?.slice(-8)}` } };
+    },
+    ...flags,
+  );
+  expect(stderr).toMatch(/another UUID in the header X-Request-ID got a new one/i);
+  expect(tokens.size).toBe(1);
 });
 
 test("a body that works only once stops the run with the ways to vary it", async () => {

@@ -85,6 +85,16 @@ test.concurrent("a 403 that a fresh request gets only at speed is throttling, an
   expect(atOnce).not.toBe("undecided");
 });
 
+test.concurrent("a limit without a burst leaves the race undecided, and the cap to the retries", async () => {
+  const limit = { limit: 5, bucket: 1, limitStatus: 503, oldRows: 0 };
+  const { verdict, routes } = await runAt(limit, "--only", "duplicates-at-once,retry-after-answer");
+  expect(verdict).toBe("inconclusive");
+  expect(routes?.[0]?.cells?.slice(0, 2)).toMatchObject([
+    { situation: "retry", state: "pass" },
+    { state: "undecided", reason: expect.stringContaining("duplicates cannot overlap") },
+  ]);
+});
+
 test.concurrent("neutral accepts a replay with 409, unless the list shows a second object", async () => {
   const respond = (body: object, isReplay: boolean) =>
     isReplay ? { status: 409, body: { error: "created before" } } : { status: 201, body };

@@ -7,6 +7,7 @@
 import { randomInt } from "node:crypto";
 import { valueAt } from "../../core/json.ts";
 import { leavesOf } from "../../core/leaves.ts";
+import type { Headers } from "../../model/target/operation.ts";
 import type { Target } from "../../model/target/target.ts";
 import { followList } from "../../probes/http.ts";
 import { LAG_MS_MAX, type PagedList } from "../../probes/list/paged-list.ts";
@@ -35,7 +36,7 @@ export interface Lesson {
 }
 
 /** Sends the request that `target` describes. `operation` names the operation, and so determines its key. */
-export type Send = (target: Target, operation: string) => Promise<Sent>;
+export type Send = (target: Target, operation: string, otherHeaders?: Headers) => Promise<Sent>;
 
 interface Setting {
   readonly stage: Stage;

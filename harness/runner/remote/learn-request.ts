@@ -1,8 +1,10 @@
 /** Finds by experiment what the flags of `--url` leave out: the fields of the outcome, the form of a replay, and how the list shows an object. */
 
 import { setTimeout as sleep } from "node:timers/promises";
+import { Failure } from "../../core/fail.ts";
 import { parseJson } from "../../core/json.ts";
 import { leavesOf } from "../../core/leaves.ts";
+import type { Headers } from "../../model/target/operation.ts";
 import { saysInProgress } from "../../model/target/retry-signal.ts";
 import type { Target } from "../../model/target/target.ts";
 import type { PagedList } from "../../probes/list/paged-list.ts";
@@ -37,11 +39,14 @@ export async function learnRequest(given: Stage, list: PagedList | undefined, is
   const sendAgain = ({ name }: Named): Promise<Sent> => senderOf(stage, true)(stage.target, name);
   // The list must show one row for the first request, even if the service executes a repeat. So the second one is repeated.
   const first = repeats ? { plain: other, repeat: await sendAgain(other), other: plain } : undefined;
-  if (first) await checkKeyPlace(stage, send, first);
+  const keyAdvice = first && (await checkKeyPlace(stage, send, first));
   const findsOutcome = isRun && remote.findsOutcome && outcomeCandidates(stage.target).length > 0;
   const found = findsOutcome ? await withOutcome(stage, send, plain) : stage.target;
   const listed = list
-    ? await learnList({ stage: { ...stage, target: found }, list, send }, plain, other)
+    ? await learnList({ stage: { ...stage, target: found }, list, send }, plain, other).catch((cause: unknown) => {
+        if (keyAdvice === undefined || !(cause instanceof Failure) || stage.signal.aborted) throw cause;
+        throw new Failure("not-ready", `${keyAdvice}. That may also explain this: ${cause.message}`, { cause });
+      })
     : { target: found, notes: [] };
   const fields = findsOutcome ? Object.keys(listed.target.file.operations[ENDPOINT]?.outcome ?? {}) : [];
   const notes = [...listed.notes, ...(fields.length > 0 ? [`found --outcome ${fields.join(",")} by experiment`] : [])];
@@ -59,10 +64,22 @@ export async function learnRequest(given: Stage, list: PagedList | undefined, is
 
 /** `isOnce`: it does not send the request again after a conflict. Each try costs a part of the cap. */
 function senderOf(stage: Stage, isOnce = false): Send {
-  return (target, operation) => {
-    const builder = new AttemptBuilder({ ...stage, target }, "experiment");
+  return (target, operation, headers) => {
+    const sessions = headers ? withHeaders(stage.sessions, headers) : stage.sessions;
+    const builder = new AttemptBuilder({ ...stage, target, sessions }, "experiment");
     const isFinal = ({ outcome }: Sent) => isOnce || outcome.kind !== "responded" || !saysInProgress(outcome);
     return sendPatiently(stage, builder, { operation, endpoint: ENDPOINT, caller: firstCallerOf(stage) }, isFinal);
+  };
+}
+
+/** Replaces some headers of the user, which take precedence over those of the operation. */
+function withHeaders(sessions: Stage["sessions"], headers: Headers) {
+  return {
+    version: sessions.version,
+    setups: sessions.setups,
+    headersOf: (caller: string) => ({ ...sessions.headersOf(caller), ...headers }),
+    valuesOf: sessions.valuesOf.bind(sessions),
+    tokenFor: sessions.tokenFor.bind(sessions),
   };
 }
 

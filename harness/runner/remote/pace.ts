@@ -40,6 +40,8 @@ const UNPROVED = { requests: 10, ms: 150 };
 const PROVED_RATE = 60;
 
 export class Pace {
+  /** False once an experiment has shown that the limit refuses the second of two requests at once. */
+  allowsBursts = true;
   readonly #declared: Rate | undefined;
   #learned: Rate | undefined;
   #isProved: boolean;
@@ -105,8 +107,8 @@ export class Pace {
       this.#tickets = this.#tickets.filter(({ sentAt }) => sentAt > keptFrom);
     const usedIn = (ms: number): number => this.#tickets.filter((one) => arrivalOf(one) > now - ms).length;
     if (isAlone && usedIn(SECOND_MS) > 0) return false;
-    if ((this.#learned?.requests ?? Infinity) <= SPACED.requests && this.#isSpaced && usedIn(SPACED.gapMs) > 0)
-      return false;
+    const isSlow = this.#isSpaced && (this.#learned?.requests ?? Infinity) <= SPACED.requests;
+    if ((isSlow || !this.allowsBursts) && usedIn(SPACED.gapMs) > 0) return false;
     const fits = ({ requests, perMs }: Rate): boolean => usedIn(perMs) <= Math.max(0, requests - count);
     return this.#rates().every(fits) && (count > 1 || !this.#isCrowded(now));
   }

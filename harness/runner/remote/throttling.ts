@@ -6,8 +6,9 @@
  */
 
 import { onceFor } from "../../core/once-for.ts";
+import { retryAfterMs } from "../../model/run/retry-policy.ts";
 import type { Spending } from "../../model/run/spending.ts";
-import type { Outcome } from "../../model/target/operation.ts";
+import type { Attempt, Outcome } from "../../model/target/operation.ts";
 import type { StageParts } from "../stage-parts.ts";
 import { Controls } from "./controls.ts";
 import { LimitExperiment } from "./limit-experiment.ts";
@@ -21,6 +22,11 @@ import { hasRival, type Meter, type Write } from "./meter.ts";
 const CONTROLS = 2;
 /** Control requests begin at this try, because earlier refusals are normal for a rate limit. */
 const CONTROL_FROM_TRY = 3;
+/** The rest before the test of bursts. A token bucket with one request a second gains two tokens in it. */
+const REFILL_MS = 3_000;
+
+export const NO_BURSTS =
+  "duplicates cannot overlap, because the rate limit admits one request at a time: allow a burst, as with `burst=10 nodelay` in nginx, or test the service without its limit";
 
 class Throttling {
   readonly #meter: Meter;
@@ -28,6 +34,7 @@ class Throttling {
   /** Identifies (see `kindOf`) the 429 response that the service sends to concurrent duplicates, if it does so. */
   #conflict: string | undefined;
   #storesRefusals = false;
+  #burstTest: Promise<void> | undefined;
   readonly #controls: Controls;
   readonly #limit: LimitExperiment;
   readonly #waits = new Set<Promise<void>>();
@@ -60,6 +67,27 @@ class Throttling {
     if (!write.ticket.isRefused || this.#isAboutKey(write)) return true;
     this.#meter.pauseAfter(outcome, waitedMs);
     return false;
+  }
+
+  /**
+   * Call it after a burst whose requests did not overlap. If the limit refused one of them, tests once whether it also
+   * refuses one of two new keys after a rest.
+   */
+  async testBursts(stage: StageParts, attempts: readonly Attempt[]): Promise<void> {
+    const refused = this.#meter.writes.find(
+      (one) => one.ticket.isRefused && attempts.some(({ id }) => id === one.attempt.id) && !this.#isAboutKey(one),
+    );
+    if (refused) this.#burstTest ??= this.#tryPair(stage, refused);
+    await this.#burstTest;
+  }
+
+  async #tryPair(stage: StageParts, like: Write): Promise<void> {
+    const { pace } = this.#meter;
+    const pair = await this.#controls.build(stage, like, ["a", "b"]);
+    pace.pause(Math.max(REFILL_MS, like.outcome ? pair.length * retryAfterMs(like.outcome) : 0));
+    const refused = (await this.#controls.send(stage, pair, true)).filter(({ ticket }) => ticket.isRefused);
+    for (const { ticket } of refused) this.#meter.noteThrottled(ticket, false);
+    pace.allowsBursts = refused.length !== 1;
   }
 
   /** For the history. If the cap leaves no request to get past a limit, its 503 must not count as a server error. */

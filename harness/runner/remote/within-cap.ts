@@ -10,6 +10,7 @@ import type { Target } from "../../model/target/target.ts";
 import type { FittedLoad, FixedLoad } from "../calibration/fitted-load.ts";
 import type { RunSize } from "../plan-context.ts";
 import { meterOf } from "./meter.ts";
+import { NO_BURSTS } from "./throttling.ts";
 
 /** A run does not pass if `--max-objects` is too low for this scenario. */
 export const RACE = "duplicates-at-once";
@@ -77,7 +78,12 @@ export function withinAllowance(target: Target, { id }: Scenario, plan: Plan, is
   const { objectsMax, rate } = meter.remote;
   if (id === "throttled-clients" && rate)
     return { skip: "left out, because it must exceed --rate-limit", kind: "rate-limit" };
+  if (!meter.pace.allowsBursts && plan.some(needsOverlap)) return { lacking: NO_BURSTS };
   return objectsMax === undefined ? plan : affordable(id, plan, meter.writesLeft, isAlone ? Infinity : objectsMax);
+}
+
+function needsOverlap(step: Step): boolean {
+  return step.do === "burst" && step.attempts.length > 1 && !step.mayMiss;
 }
 
 function affordable(id: string, plan: readonly Step[], left: number, cap: number): Plan {

@@ -14,7 +14,7 @@ import { withinLimit } from "../../plan/within-limit.ts";
 import type { FaultRunner, ScenarioParts } from "../faults/fault-runner.ts";
 import type { PlacedFaults } from "../faults/placed-faults.ts";
 import { meterOf, Spent } from "../remote/meter.ts";
-import { throttlingOf } from "../remote/throttling.ts";
+import { NO_BURSTS, throttlingOf } from "../remote/throttling.ts";
 import type { Stage } from "../stage.ts";
 import type { AttemptBuilder, BuiltAttempt } from "./attempt-builder.ts";
 import { conditionAtStore, type Landed } from "./message-record.ts";
@@ -105,6 +105,7 @@ export class AttemptSteps {
       this.#stage.journal.record({ type: "released", at: this.#stage.now(), receipt });
       this.#sender.checkTarget();
       if (receipt.inFlight >= 2 || plans.length < 2 || mayMiss) return;
+      await this.#checkBurstsAllowed(built);
       if (!canRepeat || tries >= BURST_TRIES) {
         this.#stage.journal.record({ type: "unraced", at: this.#stage.now(), scenario: this.#scenario, tries });
         return;
@@ -113,6 +114,17 @@ export class AttemptSteps {
       this.#builder.renew(plans);
       await this.#builder.prepare(plans);
     }
+  }
+
+  /** Ends the scenario if the rate limit keeps all requests apart. Each repeat would only use up the allowed objects. */
+  async #checkBurstsAllowed(built: readonly BuiltAttempt[]): Promise<void> {
+    const meter = meterOf(this.#stage.target);
+    if (meter === undefined) return;
+    await throttlingOf(meter).testBursts(
+      this.#stage,
+      built.map(({ attempt }) => attempt),
+    );
+    if (!meter.pace.allowsBursts) throw new Spent(NO_BURSTS);
   }
 
   async persist(step: Extract<Step, { do: "persist" }>): Promise<void> {
