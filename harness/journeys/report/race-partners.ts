@@ -14,7 +14,7 @@ export function withPartners(cell: ScoreCell, group: RouteGroup, all: readonly R
   const { route, mayRace, pairs } = group.facts;
   if (cell.situation !== "races" || mayRace === undefined) return cell;
   const partners = partnersOf(route, all);
-  if (cell.state !== "pass" && cell.state !== "impossible") return { ...cell, partners };
+  if (cell.state === "fail" || cell.state === "undecided") return { ...cell, partners };
   const results = resultsOf(group, all);
   const lack = pairs ? lackIn(results, route) : olderLackOf(group, partners, all);
   if (lack) return { ...cell, partners, state: "limit", reason: lack };
@@ -27,7 +27,7 @@ export function withPartners(cell: ScoreCell, group: RouteGroup, all: readonly R
       state: "limit",
       reason: "it raced only with page views. Add another request on the same object",
     };
-  if (cell.state === "pass") return { ...cell, partners };
+  if (cell.state !== "impossible") return { ...cell, partners };
   if (partners.length === 0 && results.some((one) => one.route !== route))
     return { ...cell, reason: "each other writer of its rows needs another state, or commutes with it" };
   // Another request of the same route may have had the races.

@@ -164,8 +164,8 @@ function mayBeOfRefusal({ trial, assessment, worst }: Outcome): boolean {
  * Returns the start of a headline, such as "the user asked once, and ".
  * Undefined if several requests may rightly take effect.
  */
-function askedOnce({ group: { name, facts }, assessment }: Outcome): string | undefined {
-  if (assessment.clean.sent.length > 1) return undefined;
+function askedOnce({ group: { name, facts }, assessment, trial }: Outcome): string | undefined {
+  if (assessment.clean.sent.length > 1 || trial.plan?.setup) return undefined;
   if (facts.isScheduled) return "the work was scheduled once, and ";
   return facts.onceBy[name] === "event" ? "the event happened once, and " : "the user asked once, and ";
 }

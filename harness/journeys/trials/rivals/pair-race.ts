@@ -19,16 +19,13 @@ export type Outcome = Pick<PairResult, "result" | "reason">;
 const ONE_CUSTOMER = "the test has one customer, and no sign-up to repeat. Add a sign-up or a second user";
 
 export async function tryPair(route: JourneyRoute, { other, conflicts }: Pair, extent: Extent): Promise<Outcome> {
-  const { request, run } = route;
+  const { request } = route;
   const isOwn = other === request;
   if (!isOwn && commute(request, other)) return { result: "commutes" };
   const races = new Races(route, extent);
   if (isOwn) await races.ofSecondOperations();
   const outcomes = new Map<string, Outcome>();
-  // An older row is shared more widely, so its rival has the least in common with the anchor.
-  const ageOf = ({ kind, sides: [{ row }] }: Conflict): number =>
-    kind === "column" ? recordingOf(route).all.findIndex((one) => one === row?.creator) : Number.MAX_SAFE_INTEGER;
-  for (const conflict of conflicts.toSorted((one, next) => ageOf(one) - ageOf(next))) {
+  for (const conflict of await mostDistantFirst(route, conflicts)) {
     if (races.covers(conflict)) continue;
     const meeting = await meetingOn(route, conflict);
     const hasRaced = await races.of(conflict, meeting);
@@ -40,6 +37,21 @@ export async function tryPair(route: JourneyRoute, { other, conflicts }: Pair, e
   }
   const withResult = (wanted: Outcome["result"]) => [...outcomes.values()].find(({ result }) => result === wanted);
   return withResult("unbuilt") ?? withResult("raced") ?? { result: races.runsTwice ? "raced" : "apart" };
+}
+
+/**
+ * An older row is shared more widely, so its rival has the least in common with the anchor. Among the rows of the seed
+ * data, the shortest setup has.
+ */
+async function mostDistantFirst(route: JourneyRoute, conflicts: readonly Conflict[]): Promise<readonly Conflict[]> {
+  const { all } = recordingOf(route);
+  const ranks = new Map<Conflict, number>();
+  for (const conflict of conflicts.filter(({ kind }) => kind === "column")) {
+    const creator = conflict.sides[0].row?.creator;
+    const ofSetup = async () => ((await meetingOn(route, conflict)).ready?.built.sent.length ?? 0) - all.length;
+    ranks.set(conflict, creator ? all.indexOf(creator) : await ofSetup());
+  }
+  return conflicts.toSorted((one, other) => (ranks.get(one) ?? all.length) - (ranks.get(other) ?? all.length));
 }
 
 function lackOf({ ready, isApart, problem, problemOfCustomer }: Meeting, hasRaced: boolean): string | undefined {
