@@ -21,12 +21,23 @@ export interface Slot {
   readonly value: string;
 }
 
+interface WireRequest {
+  readonly path: string;
+  /** The names are in lower case. */
+  readonly headers: readonly (readonly [name: string, value: string])[];
+  readonly body: string;
+}
+
 /** Returns the slot's new value, or undefined to keep it. */
-type Change = (slot: Slot) => string | undefined;
+export type Change = (slot: Slot) => string | undefined;
 
 const SCHEME = /^(?!basic )[a-z-]+ +(?=\S)/i;
 /** A value in XML, or in the text of a GraphQL query. */
 const IN_TEXT = /(?<=<(?:\w+:)?([\w.-]+)(?: [^<>]*)?>)[^<>]+(?=<\/)|(?<=\b(\w+)\s*[:=]\s*")[^"]+(?=")/g;
+const PAIR_VALUE = /(?<=(?:^|&)([^=&]+)=)[^&]+/g;
+const PART_VALUE = /(?<=; name="([^"]+)"\r\n\r\n).+(?=\r\n)/g;
+/** Headers that are the same for all users. CSRF checks compare the first three with each other. */
+const FIXED_HEADER = /^(host|origin|referer|connection|accept.*|content-.*|user-agent|sec-.*)$/;
 
 export function slotsOf(request: Sample): readonly Slot[] {
   const slots: Slot[] = [];
@@ -34,25 +45,20 @@ export function slotsOf(request: Sample): readonly Slot[] {
   return slots;
 }
 
+/** For a sample, which holds the fields of a form as JSON. */
 export function withSlots(request: Sample, change: Change): Sample {
-  const [path = "", query] = request.path.split(/\?(.*)/s);
-  const inUrl = (kind: Slot["kind"], name: string, text: string): string => {
-    const value = percentDecoded(text);
-    const changed = value === "" ? value : (change({ kind, name, value }) ?? value);
-    return changed === value ? text : changed.replaceAll(/\$\{[\w:]+\}|[^$]+/g, encoded);
-  };
-  const segments = path.split("/").map((text, index, all) => inUrl("path", all[index - 1] ?? "", text));
-  const parameters = query?.replaceAll(/(?<=(?:^|&)([^=&]+)=)[^&]+/g, (text, name) => inUrl("query", name, text));
-  const headers = Object.entries(request.headers).map(([name, text]) => {
-    const [scheme = ""] = (/authorization|token/.test(name) && SCHEME.exec(text)) || [];
-    const value = text.slice(scheme.length);
-    return [name, scheme + (change({ kind: "header", name, value }) ?? value)];
-  });
+  const path = inPath(request.path, change);
+  const headers = Object.entries(request.headers).map(([name, text]) => [name, inHeader(name, text, change)]);
+  return { ...request, path, headers: Object.fromEntries(headers), body: inBody(request.body, "", change) };
+}
+
+/** For a request as it was sent. All other bytes stay as they are. */
+export function withWireSlots({ path, headers, body }: WireRequest, change: Change): WireRequest {
+  const [, type = ""] = headers.find(([name]) => name === "content-type") ?? [];
   return {
-    ...request,
-    path: segments.join("/") + (parameters === undefined ? "" : `?${parameters}`),
-    headers: Object.fromEntries(headers),
-    body: parseJson(request.body) === undefined ? inText(request.body, change) : inJson(request.body, change),
+    path: inPath(path, change),
+    headers: headers.map(([name, text]) => [name, FIXED_HEADER.test(name) ? text : inHeader(name, text, change)]),
+    body: inBody(body, type, change),
   };
 }
 
@@ -67,6 +73,34 @@ export function slotName(pointer: string): string {
     .filter((one) => !/^\d*$/.test(one));
   const [last = "", outer = ""] = names.toReversed();
   return names.slice(/^_?(id|uuid)$/i.test(last) || (last === "value" && isSecretField(outer)) ? -2 : -1).join(" ");
+}
+
+function inPath(target: string, change: Change): string {
+  const [path = "", query] = target.split(/\?(.*)/s);
+  const segments = path.split("/").map((text, index, all) => inEncoded("path", all[index - 1] ?? "", text, change));
+  const parameters = query?.replaceAll(PAIR_VALUE, (text, name) => inEncoded("query", name, text, change));
+  return segments.join("/") + (parameters === undefined ? "" : `?${parameters}`);
+}
+
+function inHeader(name: string, text: string, change: Change): string {
+  const [scheme = ""] = (/authorization|token/.test(name) && SCHEME.exec(text)) || [];
+  const value = text.slice(scheme.length);
+  return scheme + (change({ kind: "header", name, value }) ?? value);
+}
+
+function inBody(body: string, type: string, change: Change): string {
+  if (parseJson(body) !== undefined) return inJson(body, change);
+  if (type.includes("urlencoded"))
+    return body.replaceAll(PAIR_VALUE, (text, name) => inEncoded("field", percentDecoded(name), text, change));
+  if (type.includes("multipart"))
+    return body.replaceAll(PART_VALUE, (value, name) => change({ kind: "field", name, value }) ?? value);
+  return inText(body, change);
+}
+
+function inEncoded(kind: Slot["kind"], name: string, text: string, change: Change): string {
+  const value = percentDecoded(kind === "field" ? text.replaceAll("+", " ") : text);
+  const changed = value === "" ? value : (change({ kind, name, value }) ?? value);
+  return changed === value ? text : changed.replaceAll(/\$\{[\w:]+\}|[^$]+/g, encoded);
 }
 
 function encoded(part: string): string {

@@ -5,16 +5,13 @@ import type { HttpRequest } from "../model/target/operation.ts";
 import type { Action, Part, Template } from "./action.ts";
 import { headersOf, wholeBodyOf } from "./request/exact-request.ts";
 import { contentOf } from "./request/request-content.ts";
-import { type Slot, withSlots } from "./slots.ts";
+import { type Slot, withWireSlots } from "./slots.ts";
 
 /**
  * Slots are temporarily replaced by numeric marks. A number is valid in any place, and a JSON number stays a number.
  */
 const FIRST_MARK = 8_642_097_531_000_000;
 const MARK = /(8642097531\d{6})/;
-/** Headers that are the same for all users. CSRF checks compare the first three with each other. */
-const FIXED_HEADER = /^(host|origin|referer|accept.*|content-.*|user-agent|sec-.*)$/;
-const PART_VALUE = /(?<=; name="([^"]+)"\r\n\r\n).+(?=\r\n)/g;
 
 type Templates = Pick<Action, "method" | "path" | "headers" | "body" | "isBinary" | "compress">;
 
@@ -28,7 +25,7 @@ export function slotsIn(request: HttpRequest): readonly Slot[] {
 export function templatesOf(request: HttpRequest, partsOf: (slot: Slot) => readonly Part[] | undefined): Templates {
   const marked: (readonly Part[])[] = [];
   const mark = (slot: Slot): string | undefined => {
-    const parts = slot.kind === "header" && FIXED_HEADER.test(slot.name) ? undefined : partsOf(slot);
+    const parts = partsOf(slot);
     return parts && String(FIRST_MARK + marked.push(parts) - 1);
   };
   const cut = (text: string, escaped: (text: string) => string): Template =>
@@ -42,21 +39,12 @@ export function templatesOf(request: HttpRequest, partsOf: (slot: Slot) => reado
   const isJson = parseJson(text) !== undefined;
   const isForm = !isJson && type.includes("urlencoded");
   const [, host] = headersOf(request).find(([name]) => /^host$/i.test(name)) ?? [];
-  const empty = { method, path: "", headers: {}, body: "" };
-  const head = withSlots(
-    { ...empty, path: request.path, headers: { ...(host && { host }), ...request.headers } },
-    mark,
-  );
-  const asField = ({ name, value }: Omit<Slot, "kind">) => mark({ kind: "field", name, value });
-  const body = isForm
-    ? withSlots({ ...empty, path: `?${text.replaceAll("+", "%20")}` }, asField).path.slice(1)
-    : type.includes("multipart")
-      ? text.replaceAll(PART_VALUE, (value, name: string) => asField({ name, value }) ?? value)
-      : withSlots({ ...empty, body: text }, mark).body;
+  const sent = Object.entries({ ...(host && { host }), ...request.headers });
+  const { path, headers, body } = withWireSlots({ path: request.path, headers: sent, body: text }, mark);
   return {
     method,
-    path: cut(head.path, (one) => encodeURIComponent(one).replaceAll("%3A", ":")),
-    headers: Object.entries(head.headers).map(([name, value]) => [name, cut(value, String)]),
+    path: cut(path, (one) => encodeURIComponent(one).replaceAll("%3A", ":")),
+    headers: headers.map(([name, value]) => [name, cut(value, String)]),
     body: cut(body, isForm ? encodeURIComponent : isJson ? (one) => JSON.stringify(one).slice(1, -1) : String),
     isBinary,
     compress,

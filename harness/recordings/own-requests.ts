@@ -1,9 +1,10 @@
 /** Selects the recorded requests that go to the service's host. Drops static assets and CORS preflight requests. */
+
+import { isWrite } from "../actions/request/routes.ts";
 import { Failure } from "../core/fail.ts";
 import { isKeyHeader } from "../detect/key-place.ts";
 import { ranked } from "../detect/sample.ts";
 import type { Recorded } from "./recorded.ts";
-import { isWrite } from "./routes.ts";
 
 export interface OwnRequests {
   readonly host: string;

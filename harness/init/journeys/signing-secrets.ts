@@ -3,8 +3,8 @@
  * the service.
  */
 import { hash } from "node:crypto";
+import { isSigned, SIGNING_VARIABLE } from "../../actions/signing/guessed-signs.ts";
 import type { ProjectFiles } from "../../detect/source/project-files.ts";
-import { isSigned, SIGNING_VARIABLE } from "../../recordings/player/signatures.ts";
 import type { Recorded } from "../../recordings/recorded.ts";
 
 /** Generates a value for each signing variable in the code, in a format that every known scheme accepts. */

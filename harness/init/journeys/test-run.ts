@@ -4,6 +4,7 @@
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
+import { lineOf } from "../../actions/request/routes.ts";
 import { Failure } from "../../core/fail.ts";
 import { shownResponse } from "../../detect/client.ts";
 import type { ResponseAdvice } from "../../environment/dependencies/poor-responses.ts";
@@ -15,7 +16,6 @@ import { tellingCount } from "../../journeys/record/request-count.ts";
 import type { JourneyFile } from "../../model/target/journeys.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 import type { Recorded } from "../../recordings/recorded.ts";
-import { lineOf } from "../../recordings/routes.ts";
 import { openRecorder } from "./test-proxy.ts";
 
 const SILENCE_MS = 60_000;

@@ -3,6 +3,7 @@
  * before it.
  */
 import { randomUUID } from "node:crypto";
+import { isLogin, isWrite } from "../../actions/request/routes.ts";
 import { slotsOf } from "../../actions/slots.ts";
 import { namesIn } from "../../core/placeholder.ts";
 import { isCredentialHeader, isKeyHeader } from "../../detect/key-place.ts";
@@ -13,7 +14,6 @@ import type { SetupRequest } from "../../model/target/setup.ts";
 import { hasWorked, type Player } from "../../recordings/linking/player.ts";
 import type { Link, Linked, Step } from "../../recordings/linking/step.ts";
 import { variantsOf, withTexts } from "../../recordings/linking/unique-values.ts";
-import { isLogin, isWrite } from "../../recordings/routes.ts";
 import { requestOf } from "../../runner/sending/caller-request.ts";
 import { signUpCommand } from "../guessing/sign-up.ts";
 import { neededBy } from "./chain.ts";

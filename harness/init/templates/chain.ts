@@ -4,11 +4,11 @@
  */
 
 import type { Reply } from "../../actions/offers.ts";
+import { isAboutAccount, isWrite, lineOf } from "../../actions/request/routes.ts";
 import { ranked } from "../../detect/sample.ts";
 import { hasWorked, type Player } from "../../recordings/linking/player.ts";
 import type { Linked, Step } from "../../recordings/linking/step.ts";
 import { type Texts, variantsOf, withTexts } from "../../recordings/linking/unique-values.ts";
-import { isAboutAccount, isWrite, lineOf } from "../../recordings/routes.ts";
 import { parentsOf, type Roles } from "./roles.ts";
 
 export interface Chain {

@@ -3,6 +3,7 @@
  * temporary data.
  */
 
+import { isAboutAccount, isLogin, isWrite, lineOf } from "../../actions/request/routes.ts";
 import { slotsOf } from "../../actions/slots.ts";
 import type { Refusal } from "../../core/fail.ts";
 import { parseJson, valueAt } from "../../core/json.ts";
@@ -18,7 +19,6 @@ import { Player } from "../../recordings/linking/player.ts";
 import { isSecretSlot, type Secrets } from "../../recordings/linking/secrets.ts";
 import type { Linked, Step } from "../../recordings/linking/step.ts";
 import type { Recorded, Recording } from "../../recordings/recorded.ts";
-import { isAboutAccount, isLogin, isWrite, lineOf } from "../../recordings/routes.ts";
 import { onlyReads, rankOf } from "../openapi/meaning.ts";
 import { needlessByMethod } from "../proposal/key-need.ts";
 import { callerOf, type RecordedCaller, secondUserOf } from "./caller.ts";

@@ -3,16 +3,15 @@
  * each operation.
  */
 import { randomUUID } from "node:crypto";
+import { AMOUNT, isId } from "../../actions/origins.ts";
+import { lineOf, nameOf } from "../../actions/request/routes.ts";
 import { slotName, withSlots } from "../../actions/slots.ts";
 import { givenCandidate, withoutKey } from "../../detect/given-request.ts";
 import { isKeyHeader, isRequestId, type KeyPlace } from "../../detect/key-place.ts";
 import { type Candidate, leavesIn, type Sample } from "../../detect/sample.ts";
-import { AMOUNT } from "../../recordings/linking/keyed.ts";
-import { isId } from "../../recordings/linking/links.ts";
 import type { Player } from "../../recordings/linking/player.ts";
 import type { Step } from "../../recordings/linking/step.ts";
 import { marksOf, withTexts } from "../../recordings/linking/unique-values.ts";
-import { lineOf, nameOf } from "../../recordings/routes.ts";
 import { hasIssuedKey, placeBesideIssuedKey } from "../proposal/issued-key.ts";
 import { isRepeatable, type Role } from "./roles.ts";
 

@@ -5,6 +5,7 @@
 
 import type { Reply } from "../../actions/offers.ts";
 import { offersIn } from "../../actions/offers.ts";
+import { isAboutAccount, isLogin, isWrite, lineOf } from "../../actions/request/routes.ts";
 import type { Refusal } from "../../core/fail.ts";
 import { shownResponse } from "../../detect/client.ts";
 import { ranked } from "../../detect/sample.ts";
@@ -19,7 +20,6 @@ import type { Secrets } from "../../recordings/linking/secrets.ts";
 import { type Link, type Linked, Names, type Step } from "../../recordings/linking/step.ts";
 import { uniqueValuesOf, variantsOf, withTexts } from "../../recordings/linking/unique-values.ts";
 import type { Recorded } from "../../recordings/recorded.ts";
-import { isAboutAccount, isLogin, isWrite, lineOf } from "../../recordings/routes.ts";
 import { switchesIn } from "./switches.ts";
 
 export interface Refused extends Linked {

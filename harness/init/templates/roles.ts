@@ -4,11 +4,12 @@
  */
 
 import { offersIn } from "../../actions/offers.ts";
+import { isId } from "../../actions/origins.ts";
+import { isAboutAccount, isLogin, isWrite, nameOf } from "../../actions/request/routes.ts";
 import { type Slot, slotName, slotsOf } from "../../actions/slots.ts";
 import { isLasting } from "../../detect/lasting-resources.ts";
 import type { Leaf, Sample } from "../../detect/sample.ts";
 import { hasKey } from "../../recordings/linking/keyed.ts";
-import { isId } from "../../recordings/linking/links.ts";
 import { hasWorked, type Player } from "../../recordings/linking/player.ts";
 import { isSecretSlot } from "../../recordings/linking/secrets.ts";
 import type { Linked, Step } from "../../recordings/linking/step.ts";
@@ -22,7 +23,6 @@ import {
   variantsOf,
   withTexts,
 } from "../../recordings/linking/unique-values.ts";
-import { isAboutAccount, isLogin, isWrite, nameOf } from "../../recordings/routes.ts";
 import { withNewNumbers } from "../proposal/used-up.ts";
 
 export interface Role {

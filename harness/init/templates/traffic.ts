@@ -2,6 +2,8 @@
  * Derives the operations for `init` from real traffic: a HAR file, a Postman collection, an `.http` file, or
  * `--record`.
  */
+
+import { isWrite, lineOf } from "../../actions/request/routes.ts";
 import { counted } from "../../core/counted.ts";
 import { Failure } from "../../core/fail.ts";
 import { oneLine } from "../../detect/client.ts";
@@ -14,7 +16,6 @@ import { secretsOf } from "../../model/target/secrets.ts";
 import type { Target } from "../../model/target/target.ts";
 import { Secrets } from "../../recordings/linking/secrets.ts";
 import { ownRequests } from "../../recordings/own-requests.ts";
-import { isWrite, lineOf } from "../../recordings/routes.ts";
 import { CallerSessions } from "../../runner/sending/caller-sessions.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import { firstLook } from "../../terminal/first-look.ts";

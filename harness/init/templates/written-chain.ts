@@ -2,11 +2,12 @@
  * Converts a request and the steps that it depends on into a `Sample`. Shared steps go into the caller's `setup`, and
  * the others into the operation's `setup`.
  */
+
+import { nameOf } from "../../actions/request/routes.ts";
 import { namesIn } from "../../core/placeholder.ts";
 import { ranked, type Sample, type Written, writtenRequest } from "../../detect/sample.ts";
 import type { Link, Linked, Step } from "../../recordings/linking/step.ts";
 import { withTexts } from "../../recordings/linking/unique-values.ts";
-import { nameOf } from "../../recordings/routes.ts";
 import type { RecordedCaller } from "./caller.ts";
 import { marksIn } from "./chain.ts";
 import type { Roles } from "./roles.ts";

@@ -15,9 +15,9 @@ import type { StateChange } from "../../model/run/state-changes.ts";
 import { isState } from "../../model/run/usual-names.ts";
 import { meantStatus } from "../../model/target/inner-error.ts";
 import { type JourneyFile, plainRoute } from "../../model/target/journeys.ts";
-import { scriptOf } from "../../recordings/users/script-writer.ts";
 import type { Stage } from "../../runner/stage.ts";
 import { isRead, type Journey, type JourneyStep } from "./journey.ts";
+import { scriptOf } from "./script-writer.ts";
 import { evidenceOf, toolsOf } from "./step-evidence.ts";
 
 /** Each id counter skips a different multiple of this, so that an id shows which table it is from. */

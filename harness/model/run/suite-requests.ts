@@ -49,15 +49,7 @@ export interface RequestLinks {
   borrow(index: number, accepted: readonly number[], what: "ids" | "ids and token"): boolean;
 }
 
-type Headers = Readonly<Record<string, string>>;
-
 export interface SuiteLinker {
-  /** Finds the secret that gives the request's signature. The result computes the signing headers for a changed request. */
-  signerOf(
-    headers: Headers,
-    body: string,
-    secrets: readonly string[],
-  ): ((headers: Headers, body: string) => Headers) | undefined;
   linksOf(requests: readonly AnsweredRequest[]): RequestLinks;
   /** False for a refusal with a status below 400, such as a GraphQL error or a redirect to the login page. */
   isSuccess(request: SentRequest, response: TextResponse): boolean;

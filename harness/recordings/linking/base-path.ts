@@ -2,8 +2,9 @@
  * A recorded path may have a different prefix than the service's route. For example, a gateway removes `/api`, or the
  * `{{baseUrl}}` of a missing environment held `/api/v1`.
  */
+
+import { pathOf } from "../../actions/request/routes.ts";
 import { ranked } from "../../detect/sample.ts";
-import { pathOf } from "../routes.ts";
 
 export interface Base {
   readonly recorded: string;

@@ -5,6 +5,8 @@
 
 import { hash } from "node:crypto";
 import { cookieSource } from "../../actions/offers.ts";
+import { isId } from "../../actions/origins.ts";
+import { isAboutAccount } from "../../actions/request/routes.ts";
 import { type Slot, withSlots } from "../../actions/slots.ts";
 import { isKeyField, isKeyHeader, isRequestId } from "../../detect/key-place.ts";
 import { MULTIPART_TYPE, multipartText } from "../../detect/multipart.ts";
@@ -14,18 +16,8 @@ import { formText } from "../../model/target/payload-form.ts";
 import { cookiesIn } from "../../runner/sending/cookies.ts";
 import { VARIABLE, type Variables } from "../files/variables.ts";
 import type { Recorded } from "../recorded.ts";
-import { isAboutAccount } from "../routes.ts";
 import { type Base, rebased } from "./base-path.ts";
-import {
-  isId,
-  linkAsText,
-  linkByLostOrigin,
-  linkByScript,
-  linkByValue,
-  linksByName,
-  linkTo,
-  tokenLinks,
-} from "./links.ts";
+import { linkAsText, linkByLostOrigin, linkByScript, linkByValue, linksByName, linkTo, tokenLinks } from "./links.ts";
 import { isSecretSlot, type Secrets } from "./secrets.ts";
 import type { Link, Linked, Step } from "./step.ts";
 

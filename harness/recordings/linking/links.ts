@@ -5,13 +5,23 @@
 
 import type { Offer, Source } from "../../actions/offers.ts";
 import { valueIn } from "../../actions/offers.ts";
-import { type Slot, slotsOf } from "../../actions/slots.ts";
+import {
+  fitOf,
+  ID_WORD,
+  isEcho,
+  isId,
+  looksUnique,
+  nounsOf,
+  originOf,
+  UNIQUE_CHARACTERS_MIN,
+  wordsOf,
+} from "../../actions/origins.ts";
+import { isAboutAccount, isWrite } from "../../actions/request/routes.ts";
+import type { Slot } from "../../actions/slots.ts";
 import { fieldIn } from "../../core/field.ts";
 import { stepsOf } from "../../core/json.ts";
-import { isLasting } from "../../detect/lasting-resources.ts";
-import { operationName, ranked } from "../../detect/sample.ts";
+import { ranked } from "../../detect/sample.ts";
 import { CSRF_NAME } from "../../model/target/secret-names.ts";
-import { isAboutAccount, isLogin, isWrite, nameOf } from "../routes.ts";
 import type { Link, Step } from "./step.ts";
 
 interface Offered {
@@ -19,13 +29,7 @@ interface Offered {
   readonly offer: Offer;
 }
 
-const ID_WORD = /^(ids?|uuid|guid|pk|number|no|ref|reference|code|slug|token|key)$/;
-/** Names of roles, which do not say what kind of object the value identifies. */
-const ROLE = /^(from|to|source|target|destination|sender|recipient|receiver|payer|payee|owner|debit|credit|parent)$/;
-const WRAPPER = /^(data|result|item|payload|response|body|content)$/;
 const TOKEN = /token|jwt|^access$|api.?key|^authorization$|^session/i;
-/** The minimum length at which a value counts as unique. Shorter values may be equal by chance. */
-const UNIQUE_CHARACTERS_MIN = 8;
 
 /** Links a variable to the latest response from which a script sets it. */
 export function linkByScript(variable: string, steps: readonly Step[]): Link | undefined {
@@ -41,19 +45,13 @@ export function linkByScript(variable: string, steps: readonly Step[]): Link | u
  * used.
  */
 export function linkByValue(slot: Slot, steps: readonly Step[]): Link | undefined {
-  const { value } = slot;
-  const isUnique = looksUnique(value);
-  const all = steps.flatMap((step) => {
-    const isEcho = slotsOf(step.recorded.request).some(
-      (one) => one.value === value && (isUnique || !/^\d+$/.test(value)),
-    );
-    const offers = isEcho ? [] : step.recordedOffers.filter((offer) => offer.value === value);
-    return offers.map((offer) => ({ step, offer })).filter(isLive);
-  });
-  const fitting = all.filter((one) => isUnique || (isId(one.offer.name) && fitOf(slot, one) !== null));
-  // Prefers a login, because it can be sent again and a registration cannot.
-  const sourceRank = ({ request }: Step): number => (isLogin(request) ? 0 : isWrite(request) ? 1 : 2);
-  const [best] = ranked(fitting, (one) => (isUnique ? 0 : 3 * (fitOf(slot, one) ?? 0)) + sourceRank(one.step));
+  const equal = steps.flatMap((step) =>
+    step.recordedOffers.filter(({ value }) => value === slot.value).map((offer) => ({ step, offer })),
+  );
+  const best = originOf(
+    slot,
+    equal.filter((one) => isLive(one) && !isEcho(slot.value, one.step.recorded.request)),
+  );
   return best && linkTo(best.step, best.offer.source);
 }
 
@@ -150,52 +148,6 @@ export function linkAsText({ step, source, name }: Link): Link | undefined {
     : undefined;
 }
 
-function looksUnique(value: string): boolean {
-  return value.length >= UNIQUE_CHARACTERS_MIN && /\d|^\S{20}/.test(value) && !/^\d{4}-\d\d-|\s/.test(value);
-}
-
 function isLive({ step, offer }: Offered): boolean {
   return valueIn(step.reply, offer.source) !== null;
-}
-
-export function isId(name: string): boolean {
-  return ID_WORD.test(wordsOf(name).at(-1) ?? "");
-}
-
-/** How well the offered id fits the slot, where lower is better. Returns null if it does not fit. */
-function fitOf({ kind, name }: Slot, { step, offer }: Offered): number | null {
-  const words = wordsOf(name);
-  const nouns = words.filter((word) => !ID_WORD.test(word));
-  const theirs = nounsOf(step, offer.name);
-  const kindOf = (all: readonly string[]): string => all.findLast((word) => ID_WORD.test(word)) ?? "id";
-  const isOtherKind =
-    kindOf(words).replace(/ids|[gu]uid/, "id") !== kindOf(wordsOf(offer.name)).replace(/[gu]uid/, "id");
-  const penalty = Number(isOtherKind);
-  const isReference = kind === "path" || isId(name);
-  if (theirs.includes(nouns.at(-1) ?? "")) return penalty;
-  if (isReference && nouns.some((word) => theirs.includes(word))) return 2 + penalty;
-  const isVague = nouns.every((word) => ROLE.test(word)) || (isReference && nouns.some((word) => ROLE.test(word)));
-  if (isVague || (isReference && nouns.some(isLasting) && theirs.some(isLasting)))
-    return (theirs.some(isLasting) ? 4 : 6) + penalty + Number(theirs.includes("user"));
-  // An action path such as `/pay/7` does not say what kind of object the id belongs to, so an id from any write is a
-  // weak match.
-  const isAction = kind === "path" && !isId(name) && !name.endsWith("s");
-  return isAction && isWrite(step.request) ? 8 + penalty : null;
-}
-
-/** The kind of object that a value identifies, from the value's name or else from the request. */
-function nounsOf({ request }: Step, name: string): readonly string[] {
-  const own = wordsOf(name).filter((word) => !ID_WORD.test(word) && !WRAPPER.test(word));
-  if (own.length > 0) return own;
-  if (isAboutAccount(request) || nameOf(request) === "me") return ["user"];
-  const path = request.path.replace(/\/(create|new|add|open)\/?(\?.*)?$/, "");
-  return wordsOf(nameOf({ ...request, path })).filter((word) => word !== "create");
-}
-
-/** The words of a name, in the singular. */
-function wordsOf(name: string): readonly string[] {
-  const words = operationName(`x ${name.replaceAll(/[/?]/g, " ")}`)
-    .split("-")
-    .slice(1);
-  return words.map((word) => word.replace(/ies$/, "y").replace(/(?<=..[^su])s$/, "")).filter((word) => /\D/.test(word));
 }

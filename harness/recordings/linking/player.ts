@@ -6,6 +6,7 @@ import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Reply } from "../../actions/offers.ts";
 import { valueIn } from "../../actions/offers.ts";
+import { isAboutAccount, isLogin, isWrite } from "../../actions/request/routes.ts";
 import { lossInWords } from "../../burst/send-once.ts";
 import { fieldIn } from "../../core/field.ts";
 import { parseJson, valueAt } from "../../core/json.ts";
@@ -19,7 +20,6 @@ import type { Headers } from "../../model/target/operation.ts";
 import type { SetupRequest } from "../../model/target/setup.ts";
 import { requestOf } from "../../runner/sending/caller-request.ts";
 import { withEnvironment } from "../../target-file/environment-values.ts";
-import { isAboutAccount, isLogin, isWrite } from "../routes.ts";
 import type { Link, Linked, Step } from "./step.ts";
 
 /** The responses that links read their values from. A step without an entry uses its response from the replay. */

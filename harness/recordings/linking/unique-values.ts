@@ -2,11 +2,10 @@
 
 import { randomInt, randomUUID } from "node:crypto";
 import { UUID } from "../../actions/fresh-values.ts";
+import { AMOUNT, isId } from "../../actions/origins.ts";
 import { type Slot, slotsOf, withSlots } from "../../actions/slots.ts";
 import { grouped } from "../../core/grouped.ts";
 import { leavesIn, type Sample } from "../../detect/sample.ts";
-import { AMOUNT } from "./keyed.ts";
-import { isId } from "./links.ts";
 import { isSecretSlot } from "./secrets.ts";
 
 /** Maps each value to its replacement. */

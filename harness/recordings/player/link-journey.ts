@@ -6,6 +6,8 @@
 import type { Reply } from "../../actions/offers.ts";
 import { type Offer, offersIn, takenFrom } from "../../actions/offers.ts";
 import { pageOffers } from "../../actions/page-offers.ts";
+import { isLogin, isWrite, lineOf } from "../../actions/request/routes.ts";
+import { signedSteps, type Variables } from "../../actions/signing/guessed-signs.ts";
 import { type Slot, slotsOf } from "../../actions/slots.ts";
 import { writtenRequest } from "../../detect/sample.ts";
 import type { SavedStep } from "../../model/target/journeys.ts";
@@ -18,11 +20,9 @@ import { hasWorked, refusesCaller } from "../linking/player.ts";
 import { Secrets } from "../linking/secrets.ts";
 import { type Link, Names, type Step } from "../linking/step.ts";
 import type { Recorded, Recording } from "../recorded.ts";
-import { isLogin, isWrite, lineOf } from "../routes.ts";
 import { clientsOf } from "./clients.ts";
 import { hasDates } from "./dates.ts";
 import { problemOf, redirectOf } from "./play-journey.ts";
-import { signedSteps, type Variables } from "./signatures.ts";
 import { StepSender } from "./step-sender.ts";
 
 export interface LinkedJourney {

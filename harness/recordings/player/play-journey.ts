@@ -5,11 +5,11 @@
 
 import type { Reply, Source } from "../../actions/offers.ts";
 import { takenFrom } from "../../actions/offers.ts";
+import { lineOf } from "../../actions/request/routes.ts";
 import { Failure } from "../../core/fail.ts";
 import { shownResponse } from "../../detect/client.ts";
 import type { SavedStep } from "../../model/target/journeys.ts";
 import { hasWorked } from "../linking/player.ts";
-import { lineOf } from "../routes.ts";
 import { StepSender } from "./step-sender.ts";
 
 /** Throws a `not-ready` failure at the first step that fails. */

@@ -1,6 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Reply } from "../../actions/offers.ts";
+import { freshSignature, type Variables } from "../../actions/signing/guessed-signs.ts";
 import { messageOf } from "../../core/fail.ts";
 import { TIMEOUT_MS } from "../../detect/traffic.ts";
 import type { SavedStep, Upload } from "../../model/target/journeys.ts";
@@ -11,7 +12,6 @@ import { type Cookies, cookieHeaderOf, cookiesIn, cookiesSentIn } from "../../ru
 import { withEnvironment } from "../../target-file/environment-values.ts";
 import { headersOf } from "../recorded.ts";
 import { MOVES, type Move, movedDate, withDates } from "./dates.ts";
-import { freshSignature, type Variables } from "./signatures.ts";
 
 /**
  * The waits between retries. A replay is faster than a person, so a request may arrive before a job that it needs has

@@ -1,17 +1,11 @@
-/** Reads and replaces the values in a request of a suite. All other bytes stay as the test sent them. */
+/** The slots of a suite's request. Each cookie, and each claim of a JWT, is a slot of its own. */
 import { isUtf8 } from "node:buffer";
-import { type Slot, withSlots } from "../../actions/slots.ts";
+import { type Change, type Slot, withWireSlots } from "../../actions/slots.ts";
 import type { Sample } from "../../detect/sample.ts";
 import type { SentRequest } from "../../model/run/suite-requests.ts";
 
-/** Returns the new value, or undefined to keep the old one. */
-type Change = (slot: Slot) => string | undefined;
-
-const FIXED_HEADER = /^(host|connection|user-agent|accept.*|content-.*)$/;
 const COOKIE = /(?<=(?:^|; ?)([^=; ]+)=)[^;]+/g;
-const FORM_PART = /(?<=; name="([^"]+)"\r\n\r\n).+(?=\r\n)/g;
 const JWT_CLAIMS = /(?<=^eyJ[\w-]+\.)eyJ[\w-]+(?=\.)/;
-const EMPTY: Sample = { method: "GET", path: "", headers: {}, body: "" };
 
 export function sampleOf({ method, path, headers, body }: SentRequest): Sample {
   return { method, path, headers: Object.fromEntries(headers), body: Buffer.from(body, "base64").toString() };
@@ -25,29 +19,14 @@ export function sentSlotsOf(request: SentRequest): readonly Slot[] {
 
 export function withSentSlots(request: SentRequest, ofSlot: Change): SentRequest {
   const change: Change = (slot) => ofSlot(slot) ?? withClaims(slot.value, ofSlot);
-  const inHeader = (name: string, text: string): string => {
-    if (name === "cookie")
-      return text.replace(COOKIE, (value, cookie) => change({ kind: "header", name: cookie, value }) ?? value);
-    if (FIXED_HEADER.test(name)) return text;
-    return withSlots({ ...EMPTY, headers: { [name]: text } }, change).headers[name] ?? text;
-  };
-  const [, type = ""] = request.headers.find(([name]) => name === "content-type") ?? [];
-  return {
-    ...request,
-    path: withSlots({ ...EMPTY, path: request.path }, change).path,
-    headers: request.headers.map(([name, text]) => [name, inHeader(name, text)]),
-    body: inBody(Buffer.from(request.body, "base64"), type, change).toString("base64"),
-  };
-}
-
-function inBody(bytes: Buffer, type: string, change: Change): Buffer {
-  if (type.includes("multipart")) {
-    const inPart = (value: string, name: string) => change({ kind: "field", name, value }) ?? value;
-    return Buffer.from(bytes.toString("latin1").replace(FORM_PART, inPart), "latin1");
-  }
-  if (!isUtf8(bytes)) return bytes;
-  if (type.includes("urlencoded")) return Buffer.from(withSlots({ ...EMPTY, path: `?${bytes}` }, change).path.slice(1));
-  return Buffer.from(withSlots({ ...EMPTY, body: String(bytes) }, change).body);
+  const bytes = Buffer.from(request.body, "base64");
+  const encoding = isUtf8(bytes) ? "utf8" : "latin1";
+  const { path, headers, body } = withWireSlots({ ...request, body: bytes.toString(encoding) }, (slot) =>
+    slot.kind === "header" && slot.name === "cookie"
+      ? slot.value.replace(COOKIE, (value, name) => change({ ...slot, name, value }) ?? value)
+      : change(slot),
+  );
+  return { ...request, path, headers, body: Buffer.from(body, encoding).toString("base64") };
 }
 
 /**
@@ -59,6 +38,6 @@ function withClaims(token: string, change: Change): string | undefined {
   if (encoded === undefined) return undefined;
   const body = Buffer.from(encoded, "base64url").toString();
   const named: Change = (slot) => change(/^(sub|id)$/.test(slot.name) ? { ...slot, name: "user_id" } : slot);
-  const claims = withSlots({ ...EMPTY, body }, named).body;
+  const claims = withWireSlots({ path: "", headers: [], body }, named).body;
   return claims === body ? undefined : token.replace(encoded, Buffer.from(claims).toString("base64url"));
 }

@@ -2,15 +2,14 @@
  * Adapts the requests recorded from a test suite to the real service, by replacing their ids, tokens, and signatures.
  */
 
+import { freshSignature, isSigned, signaturesFor } from "../../actions/signing/guessed-signs.ts";
 import { signerOf } from "../../actions/signing/signer.ts";
 import type { SuiteLinker } from "../../model/run/suite-requests.ts";
 import { hasWorked } from "../linking/player.ts";
-import { freshSignature, isSigned, signaturesFor } from "../player/signatures.ts";
 import { sampleOf } from "./sent-slots.ts";
 import { SuiteLinks } from "./suite-links.ts";
 
 export const suiteLinker: SuiteLinker = {
-  signerOf,
   linksOf: (requests) => new SuiteLinks(requests),
   isSuccess: (request, response) => hasWorked(sampleOf(request), response),
   signedCopies(request, original, texts, variables) {

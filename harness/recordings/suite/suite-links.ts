@@ -5,12 +5,13 @@
  */
 
 import { offersIn, valueIn } from "../../actions/offers.ts";
+import { isId } from "../../actions/origins.ts";
+import { isWrite, lineOf } from "../../actions/request/routes.ts";
 import type { Slot } from "../../actions/slots.ts";
 import { grouped } from "../../core/grouped.ts";
 import type { AnsweredRequest, RequestLinks, SentRequest, TextResponse } from "../../model/run/suite-requests.ts";
-import { isId, linkByValue, linksByName, tokenLinks } from "../linking/links.ts";
+import { linkByValue, linksByName, tokenLinks } from "../linking/links.ts";
 import { type Link, Names, type Step } from "../linking/step.ts";
-import { isWrite, lineOf } from "../routes.ts";
 import { sampleOf, sentSlotsOf, withSentSlots } from "./sent-slots.ts";
 
 /** Only this many of the latest responses with a value are considered as its source. */

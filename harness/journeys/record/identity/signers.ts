@@ -1,6 +1,7 @@
 /** Finds how each signed request was signed, so that a changed copy can get a valid signature. */
 
 import { changed, headersOf, wholeBodyOf } from "../../../actions/request/exact-request.ts";
+import { signerOf } from "../../../actions/signing/signer.ts";
 import type { HttpRequest } from "../../../model/target/operation.ts";
 import type { Stage } from "../../../runner/stage.ts";
 import type { JourneyRequest } from "../journey-requests.ts";
@@ -15,12 +16,11 @@ export function isSealed({ isSigned, sign }: JourneyRequest): boolean {
 
 /** Adds `sign` to each request whose signature can be computed from a setting, or from a literal in the project's code. */
 export async function withSigners(stage: Stage, all: readonly JourneyRequest[]): Promise<readonly JourneyRequest[]> {
-  const linker = all.some(({ isSigned }) => isSigned) ? await stage.loadSuiteLinker?.() : undefined;
-  if (linker === undefined) return all;
+  if (!all.some(({ isSigned }) => isSigned)) return all;
   const { secretTextsOf } = await import("../suite/replay/signing-keys.ts");
   const secrets = [...stage.secrets, ...secretTextsOf(stage.target)];
   return all.map((one) => {
-    const signer = one.isSigned ? linker.signerOf(one.request.headers, wholeBodyOf(one.request), secrets) : undefined;
+    const signer = one.isSigned ? signerOf(one.request.headers, wholeBodyOf(one.request), secrets) : undefined;
     if (signer === undefined) return one;
     const sign = (copy: HttpRequest): HttpRequest => {
       const signed = signer(copy.headers, wholeBodyOf(copy));

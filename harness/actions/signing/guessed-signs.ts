@@ -1,14 +1,17 @@
-/** Signs a recorded request again, because its signature becomes invalid when an id or the time changes. */
+/**
+ * Guesses how the service wants a request signed, if the secret of its recording is unknown, as in a file from another
+ * environment. Only sending the request shows which guess is right.
+ */
 import type { SavedStep } from "../../model/target/journeys.ts";
 import type { Headers } from "../../model/target/operation.ts";
 import { hmacOf, SCHEMES, type Scheme, type Sign, signatureOf } from "../../model/target/signature.ts";
+import { SEPARATORS, SIGNATURE_HEADER } from "./signer.ts";
 
 export type Variables = Readonly<Record<string, string | undefined>>;
 
 /** Matches the names of environment variables that may hold a signing secret. */
 export const SIGNING_VARIABLE =
   /\b(?=[A-Z\d_]*(?:HOOK|SIGN|HMAC|ENDPOINT|CALLBACK|SHARED|SHOPIFY))[A-Z\d_]*(?:SECRET|KEY)[A-Z\d_]*\b/g;
-const SIGNATURE_HEADER = /signature(?!.*(time|method|version|alg))|hmac/;
 const DIGEST = /(?<![\w+/])(?:([\da-f]{40,128})(?![\w+/=])|[\w+/]{27,86}={0,2})|\{\{[^{}]*\}\}$/;
 const TIME = /\b[12]\d{9}(\d{3})?\b|\{\{[^{}]*\}\}/;
 const ALGORITHMS: Readonly<Record<number, Sign["algorithm"]>> = { 20: "sha1", 48: "sha384", 64: "sha512" };
@@ -40,16 +43,17 @@ export function signaturesFor(recorded: Headers, variables: Variables): readonly
     .flatMap((name) => schemesOf(recorded).map((scheme) => ({ ...scheme, secret: `\${env:${name}}` })));
 }
 
-/** Signs the body with the current time. The message id in `headers` stays the same. */
+/**
+ * Signs the body with the current time. The message id in `headers` stays the same. A further signature in `headers`,
+ * such as GitHub's older one, is renewed over the same text.
+ */
 export function freshSignature(sign: Sign, headers: Headers, body: string, variables: Variables): Headers {
   const secret = sign.secret.replace(/\$\{env:(\w+)\}/g, (_, name: string) => variables[name] ?? "");
   const [idHeader = ""] = Object.entries(hmacOf(sign).headers).find(([, value]) => value === "${message}") ?? [];
-  return signatureOf(
-    { ...sign, secret },
-    headers[idHeader.toLowerCase()] ?? crypto.randomUUID(),
-    body,
-    Date.now() / 1000,
-  );
+  const [id, at] = [headers[idHeader.toLowerCase()] ?? crypto.randomUUID(), Date.now() / 1000];
+  const further = Object.entries(headers).flatMap(([name, value]) => ownSchemes({ [name]: value }).slice(0, 1));
+  const forms = further.map(({ header, value, algorithm, encoding }) => ({ header, value, algorithm, encoding }));
+  return Object.assign({}, ...[...forms, {}].map((form) => signatureOf({ ...sign, ...form, secret }, id, body, at)));
 }
 
 function schemesOf(headers: Headers): readonly Omit<Sign, "secret">[] {
@@ -68,7 +72,7 @@ function ownSchemes(headers: Headers): readonly Omit<Sign, "secret">[] {
   const value = withTime(recorded.replace(digest, "${digest}"));
   const timed = all.flatMap(([name, text]) => (/time/.test(name) && TIME.test(text) ? [[name, withTime(text)]] : []));
   const [time] = /\$\{timestamp\w*\}/.exec(`${value} ${timed}`) ?? [];
-  const texts = [...(time ? [".", ":", "", "\n"].map((between) => `${time}${between}\${body}`) : []), "${body}"];
+  const texts = [...(time ? SEPARATORS.map((between) => `${time}${between}\${body}`) : []), "${body}"];
   const algorithm = isComputed ? undefined : ALGORITHMS[Buffer.byteLength(digest, hex ? "hex" : "base64")];
   const shared = {
     scheme: "hmac",

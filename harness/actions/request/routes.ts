@@ -1,11 +1,10 @@
 /** Classifies a recorded request by its method, path, and fields, for example as a write or a login. */
 
-import { parseJson } from "../core/json.ts";
-import { isLoginPath } from "../detect/route-words.ts";
-import { leavesIn, nameAt, operationName, type Sample } from "../detect/sample.ts";
-import { secretsInPath } from "../model/target/path-secrets.ts";
-import { PASSWORD_FIELD } from "../model/target/secret-names.ts";
-import { textAt } from "./files/har.ts";
+import { fieldText } from "../../core/field.ts";
+import { isLoginPath } from "../../detect/route-words.ts";
+import { leavesIn, nameAt, operationName, type Sample } from "../../detect/sample.ts";
+import { secretsInPath } from "../../model/target/path-secrets.ts";
+import { PASSWORD_FIELD } from "../../model/target/secret-names.ts";
 
 /** Matches paths that would end a session, or change a password that later requests need. */
 const ENDS_A_SESSION = /log[-_]?out|sign[-_]?out|passw|refresh/i;
@@ -53,5 +52,5 @@ function mutationOf(request: Sample): string | undefined {
 
 /** The GraphQL query, or an empty string for other requests. */
 function queryOf({ body }: Sample): string {
-  return textAt(parseJson(body), "/query");
+  return fieldText(body, "/query") ?? "";
 }

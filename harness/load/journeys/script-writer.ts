@@ -7,6 +7,7 @@
 import { type Action, type Chosen, type Part, replyOf, type Taken, takenText } from "../../actions/action.ts";
 import { freshText, freshTime, freshWord } from "../../actions/fresh-values.ts";
 import { type Offer, offersIn } from "../../actions/offers.ts";
+import { AMOUNT, isEcho, isId, originOf } from "../../actions/origins.ts";
 import { pageOffers } from "../../actions/page-offers.ts";
 import { wholeBodyOf } from "../../actions/request/exact-request.ts";
 import { signerOf } from "../../actions/signing/signer.ts";
@@ -15,9 +16,6 @@ import { slotsIn, templatesOf } from "../../actions/templates.ts";
 import { grouped } from "../../core/grouped.ts";
 import { epochMsOf, TIME } from "../../core/timestamps.ts";
 import type { HttpRequest, Responded } from "../../model/target/operation.ts";
-import { AMOUNT } from "../linking/keyed.ts";
-import { isId, linkByValue } from "../linking/links.ts";
-import { Names, type Step } from "../linking/step.ts";
 
 interface Exchange {
   readonly request: HttpRequest;
@@ -34,6 +32,8 @@ export interface Twice extends Exchange {
 }
 
 interface Offered {
+  readonly step: Pick<Exchange, "request">;
+  readonly offer: Offer;
   readonly taken: Taken;
   readonly value: string;
   readonly other: string;
@@ -55,7 +55,6 @@ export function scriptOf(all: readonly Twice[], secrets: readonly string[]): rea
 
 class ScriptWriter {
   readonly script: Action[] = [];
-  readonly #steps: Step[] = [];
   readonly #offered: Offered[] = [];
   /** The generated variables, keyed by their values in both recordings. */
   readonly #chosen = new Map<string, Chosen>();
@@ -109,11 +108,9 @@ class ScriptWriter {
    */
   #linked(slot: Slot, other: string): Taken | undefined {
     const same = this.#offered.filter((one) => one.value === slot.value && one.other === other);
-    if (same.length === 0) return undefined;
-    const has = ({ source }: Pick<Offer, "source">) => same.find(({ taken }) => taken.source === source);
-    const steps = this.#steps.map((step) => ({ ...step, given: new Map(), recordedOffers: step.offers.filter(has) }));
-    const link = SHORT.test(slot.value) || slot.value === other ? linkByValue(slot, steps) : undefined;
-    const found = (link && has(link)) ?? (slot.value === other ? undefined : same[0]);
+    const own = same.filter(({ step }) => !isEcho(slot.value, step.request));
+    const named = SHORT.test(slot.value) || slot.value === other ? originOf(slot, own) : undefined;
+    const found = named ?? (slot.value === other ? undefined : same[0]);
     return found && this.#take(found);
   }
 
@@ -166,7 +163,7 @@ class ScriptWriter {
    * response only echoes them.
    */
   #noteOffers({ request, response, other }: Twice): void {
-    const step = this.#steps.length;
+    const step = this.script.length;
     const [reply, otherReply] = [replyOf(response), replyOf(other.response)];
     const later = this.#slots.slice(step + 1).flat();
     const whole = offersIn(reply);
@@ -176,16 +173,13 @@ class ScriptWriter {
     const offers = [...whole, ...pageOffers({ ...reply, body: `>${reply.body}` }, wanted)].filter(
       ({ value }) => !this.#sent.has(value),
     );
-    for (const { source, value: raw } of offers)
-      for (const isDecoded of /[%&]/.test(raw) ? [false, true] : [false]) {
-        const taken = { step, source, isDecoded };
-        const value = isDecoded ? takenText(reply, taken) : raw;
+    for (const offer of offers)
+      for (const isDecoded of /[%&]/.test(offer.value) ? [false, true] : [false]) {
+        const taken = { step, source: offer.source, isDecoded };
+        const value = isDecoded ? takenText(reply, taken) : offer.value;
         const twin = value && later.some((slot) => slot.value.includes(value)) && takenText(otherReply, taken);
-        if (value && twin) this.#offered.push({ taken, value, other: twin });
+        if (value && twin) this.#offered.push({ step: { request }, offer, taken, value, other: twin });
       }
-    const recorded = { host: "", request, cookies: new Map(), isMultipart: false };
-    const linking = { links: [], recordedOffers: [], given: new Map(), names: new Names() };
-    this.#steps.push({ recorded, request, reply, offers, ...linking });
   }
 }
 
