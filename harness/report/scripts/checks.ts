@@ -24,7 +24,7 @@ export const foreignResult: Check = ({ replies }, { fields }) => {
 export const changedRetry: Check = ({ replies }) => {
   const retry = replies.at(-1);
   const first = replies.find(({ request }) => request === retry?.request);
-  if (!first || !retry) return undefined;
+  if (!first || !retry || replies.some(({ isShed }) => isShed)) return undefined;
   const words = ({ ok, status, text }: Reply) => ok || `${status} ${text.replace(/[\w-]*\d[\w-]*/g, "")}`;
   return (
     words(first) !== words(retry) && `a request got ${first.status}, and its retry another result (${retry.status})`
@@ -32,6 +32,7 @@ export const changedRetry: Check = ({ replies }) => {
 };
 
 export const wrongStatus: Check = ({ replies }, { wrong }) =>
+  !replies.some(({ isShed, status }) => isShed && status !== wrong?.status) &&
   replies.some(({ step, status }) => step === wrong?.step && status === wrong.status) &&
   `a request got ${wrong?.status}, as in the report`;
 
@@ -40,7 +41,7 @@ export const missingHeader: Check = ({ replies }, { wrong }) => {
   const own = replies.filter((one) => one.step === step && one.status === status);
   // One success in the first step may lack the header, because it is the original response and not a replay.
   const excused = step === 0 && own[0]?.ok ? 1 : 0;
-  if (own.length <= excused) return undefined;
+  if (own.length <= excused || replies.some((one) => one.isShed && one.status !== status)) return undefined;
   return (
     own.filter(({ headers }) => !headers.has(header)).length > excused &&
     `a response with ${status} lacks the header ${header}`
@@ -52,7 +53,8 @@ export const twoWinners: Check = async ({ replies }, _plan, play) => {
   if (winners.length < 2) return false;
   for (const order of [winners, winners.toReversed()]) {
     const inTurn = (await play(order)).replies;
-    if (inTurn.every(({ ok, status }) => ok || status === 429)) return false;
+    if (inTurn.some(({ isShed }) => isShed)) return undefined;
+    if (inTurn.every(({ ok }) => ok)) return false;
   }
   return `${winners.length} requests succeeded at once, although the service refuses one when they come in turn`;
 };
@@ -80,7 +82,9 @@ export const otherRead: Check = async (round, plan, play, memory) => {
     for (const [name, sum] of sums) states.set(name, `changed by ${Number(sum.toFixed(6))}`);
     return states;
   };
-  if (!round.after.every(({ ok }) => ok) || round.replies.some(({ status }) => status >= 500)) return undefined;
+  const isUnclear = ({ before, replies, after }: Round) =>
+    !after.every(({ ok }) => ok) || [...before, ...replies].some(({ isShed, status }) => isShed || status >= 500);
+  if (isUnclear(round)) return undefined;
   // Compares the result with control runs that send the accepted requests sequentially. Uses only values on which two
   // control runs agree.
   const all = round.replies.flatMap(({ ok, request }) => (ok ? (plan.isOneOperation ? 0 : request) : []));
@@ -93,7 +97,9 @@ export const otherRead: Check = async (round, plan, play, memory) => {
   const addsUp = (name: string) =>
     name.includes("/*") || round.before.some(({ fields }) => fields.has(name.split(" ")[0] ?? ""));
   for (const order of orders) {
-    const [earlier, control] = [memory.get(`${order}`), changesOf(await play(order.map((one) => [one])))];
+    const inTurn = await play(order.map((one) => [one]));
+    if (isUnclear(inTurn)) return undefined;
+    const [earlier, control] = [memory.get(`${order}`), changesOf(inTurn)];
     memory.set(`${order}`, control);
     // Ignores numbers that the control runs did not change. They may still change occasionally, as a page count does.
     const steady = [...control].filter(([name, value]) => earlier?.get(name) === value && value !== "changed by 0");

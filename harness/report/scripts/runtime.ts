@@ -23,6 +23,8 @@ export interface ScriptPlan extends ScriptRequests {
 export interface Reply {
   readonly status: number;
   readonly ok: boolean;
+  /** True if a rate limit or a gateway may have kept the request from the service. */
+  readonly isShed: boolean;
   readonly text: string;
   readonly headers: Headers;
   readonly fields: ReadonlyMap<string, string>;
@@ -71,7 +73,8 @@ export function player(plan: ScriptPlan, urls: readonly string[], fieldsOf: type
     const [{ status }, text] = [response, await response.text()];
     const fields = fieldsOf(text, ...["set-cookie", "location"].map((name) => response.headers.get(name) ?? ""));
     for (const [name, field] of Object.entries(saves)) values.set(name, fields.get(field) ?? "");
-    return { status, ok: status < 400 && !fields.has("/errors/0/message"), text, fields, headers: response.headers };
+    const [ok, isShed] = [status < 400 && !fields.has("/errors/0/message"), [429, 502, 503, 504].includes(status)];
+    return { status, ok, isShed, text, fields, headers: response.headers };
   }
 
   return async function play(steps): Promise<Round> {
@@ -97,7 +100,7 @@ export function player(plan: ScriptPlan, urls: readonly string[], fieldsOf: type
       });
       await Promise.all(all).then(pause);
     }
-    if (!replies.some(({ ok, status }) => ok || status === plan.wrong?.status))
+    if (!replies.some(({ ok, isShed, status }) => ok || isShed || status === plan.wrong?.status))
       return orAsRecorded(`every request was refused (${replies.map(({ status }) => status)})`);
     return { values, replies, before, after: await read() };
   };
@@ -105,17 +108,18 @@ export function player(plan: ScriptPlan, urls: readonly string[], fieldsOf: type
 
 export async function reproduce(plan: ScriptPlan, play: Play, checks: readonly Check[], say: (line: string) => void) {
   const memory = new Map<string, Map<string, string>>();
-  let code = 3;
+  let [code, reason] = [3, "no response can show this harm."];
   for (let number = 1; number <= plan.rounds; number += 1) {
     const round = await play(plan.steps);
     say(`round ${number}: ${round.replies.map(({ status }) => status).join(", ")}`);
-    const isThrottled = round.replies.some(({ status }) => status === 429);
-    for (const check of isThrottled ? [] : checks) {
+    const shed = round.replies.find(({ isShed }) => isShed);
+    if (shed) reason = `requests were refused with ${shed.status}. Use a URL without a rate limit.`;
+    for (const check of checks) {
       const harm = await check(round, plan, play, memory);
-      if (harm === false) code = 0;
+      if (harm === false && !shed) code = 0;
       if (harm) return { code: 1, lines: [`FAIL: ${harm}`] };
     }
   }
-  const result = code === 0 ? "PASS: no round showed the harm." : "UNDECIDED: no response can show this harm.";
+  const result = code === 0 ? "PASS: no round showed the harm." : `UNDECIDED: ${reason}`;
   return { code, lines: [result, ...plan.query] };
 }

@@ -5,10 +5,19 @@ import { type Check, player, reproduce, type ScriptPlan } from "./runtime.ts";
 
 const HEADER = `${SCRIPT_MARK} It needs only Node.js 20.
 // Run it with the URL of a test service, or one URL for each replica. Its requests really take effect.
-// Exit codes: 1 the harm shows, 0 it does not, 2 the script could not run, 3 only the store can show it.`;
+// Exit codes: 1 the harm shows, 0 it does not, 2 the script could not run, 3 the responses cannot tell.`;
 
 const SIGN = `import { createHmac } from "node:crypto";
 const sign = ({ hash, encoding }, text) => createHmac(hash, process.env.SIGNING_SECRET).update(text).digest(encoding);`;
+
+/** `fetch` has no option for certificates, so they are added to each connection that it opens. */
+const CERTIFICATES = `import { readFileSync } from "node:fs";
+import tls from "node:tls";
+function useCertificates({ SCRIPT_CACERT, SCRIPT_CERT, SCRIPT_KEY, SCRIPT_PASS: passphrase }) {
+  const [ca, cert, key = cert] = [SCRIPT_CACERT, SCRIPT_CERT, SCRIPT_KEY].map((file) => (file ? readFileSync(file) : undefined));
+  const [{ connect }, own] = [tls, cert?.includes("-----BEGIN") ? { cert, key } : { pfx: cert }];
+  if (ca || cert) tls.connect = (options) => connect({ ...options, ...own, ca, passphrase });
+}`;
 
 const mainOf = (isSigned: boolean): string => String.raw`const urls = process.argv.slice(2);
 const hidden = (line) => plan.secrets.reduce((text, name) => text.replaceAll(process.env[name] || name, name), line);
@@ -18,13 +27,17 @@ try {
   if (unset.length > 0) throw new Error("set the environment variables " + unset.join(", "));
   if (urls.length < plan.urls || !urls.every((url) => /^https?:\/\/[^/]/.test(url)))
     throw new Error("expected " + plan.urls + " or more URLs as arguments, such as http://127.0.0.1:3000");
+  useCertificates(process.env);
   say("Looking for: " + plan.failure + ". At most " + plan.requestsMax + " requests.");
   const { code, lines } = await reproduce(plan, player(plan, urls, responseFields${isSigned ? ", sign" : ""}), checks, say);
   lines.forEach(say);
   process.exitCode = code;
 } catch (error) {
   say("ERROR: " + error.message + (error.cause ? " (" + error.cause.message + ")" : ""));
-  ["The script needs a running service with the secrets and seed data of its test.", ...plan.query].forEach(say);
+  if (urls.some((url) => url.startsWith("https:")))
+    say("For a private authority, name its file in SCRIPT_CACERT. For a client certificate, set SCRIPT_CERT and SCRIPT_KEY.");
+  say("The script needs a running service" + (error.cause ? "." : " with the secrets and seed data of its test."));
+  plan.query.forEach(say);
   process.exitCode = 2;
 }`;
 
@@ -37,6 +50,7 @@ export function scriptOf(failure: string, plan: ScriptPlan, checks: readonly Che
       .join("\n")}\n};`,
     `const checks = [${checks.join(", ")}];`,
     ...(isSigned ? [SIGN] : []),
+    CERTIFICATES,
     mainOf(isSigned),
     reproduce,
     player,
