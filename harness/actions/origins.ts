@@ -18,7 +18,7 @@ const WRAPPER = /^(data|result|item|payload|response|body|content)$/;
 export const UNIQUE_CHARACTERS_MIN = 8;
 
 /** Chooses among the offers that have the slot's value. Of two that fit equally well, the first wins. */
-export function originOf<One extends Origin>(slot: Slot, equal: readonly One[]): One | undefined {
+export function bestOrigin<One extends Origin>(slot: Slot, equal: readonly One[]): One | undefined {
   const isUnique = looksUnique(slot.value);
   const fitting = equal.filter((one) => isUnique || (isId(one.offer.name) && fitOf(slot, one) !== null));
   // Prefers a login, because it can be sent again and a registration cannot.

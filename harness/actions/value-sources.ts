@@ -4,10 +4,11 @@
  */
 import { onceFor } from "../core/once-for.ts";
 import { isNamedAsQuantity } from "../model/run/usual-names.ts";
-import type { Responded } from "../model/target/operation.ts";
+import type { HttpRequest, Responded } from "../model/target/operation.ts";
 import { snakeCased } from "../model/target/secret-names.ts";
 import { replyOf, type Taken, takenText } from "./action.ts";
 import { type Offer, offersIn } from "./offers.ts";
+import { bestOrigin, isEcho, isId } from "./origins.ts";
 import { pageOffers } from "./page-offers.ts";
 import type { Slot } from "./slots.ts";
 
@@ -20,6 +21,7 @@ export interface StoredRow {
 }
 
 interface Answered {
+  readonly request: HttpRequest;
   readonly response: Responded;
   readonly route: string;
   rowsWithId(id: string): readonly StoredRow[];
@@ -89,10 +91,22 @@ export class ValueSources {
       Number(isChanged) +
       Number(createdIn !== undefined) / 2;
     const [row] = exchange.rowsWithId(slot.value).toSorted((one, other) => fitOf(other) - fitOf(one));
-    if (row?.createdIn === undefined) return undefined;
+    if (row === undefined) return this.#byName(slot, step);
+    if (row.createdIn === undefined) return undefined;
     const rankOf = ({ name }: Offer): number =>
       likenessOf(`${slot.name} ${row.table}`, name) - nounsOf(name).length / 10 + Number(/id$/i.test(name));
     return this.#firstOffers(slot, row.createdIn, step).toSorted((one, other) => rankOf(other) - rankOf(one))[0];
+  }
+
+  /** For an id that is no primary key, such as the number of an order, or an id inside a Redis key. */
+  #byName(slot: Slot, before: number): Offered | undefined {
+    if (slot.kind !== "path" && !isId(slot.name)) return undefined;
+    const equal = this.#all.slice(0, before).flatMap((step, at) =>
+      offersOf(step.response)
+        .filter(({ value }) => value === slot.value && !isEcho(value, step.request))
+        .map((offer) => ({ step, offer: { ...offer, step: at } })),
+    );
+    return bestOrigin(slot, equal)?.offer;
   }
 
   /** The places of the value in the first response that has it. */

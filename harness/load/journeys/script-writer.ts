@@ -7,7 +7,7 @@
 import { type Action, type Chosen, type Part, replyOf, type Taken, takenText } from "../../actions/action.ts";
 import { freshText, freshTime, freshWord } from "../../actions/fresh-values.ts";
 import { type Offer, offersIn } from "../../actions/offers.ts";
-import { AMOUNT, isEcho, isId, originOf } from "../../actions/origins.ts";
+import { AMOUNT, bestOrigin, isEcho, isId } from "../../actions/origins.ts";
 import { pageOffers } from "../../actions/page-offers.ts";
 import { wholeBodyOf } from "../../actions/request/exact-request.ts";
 import { signerOf } from "../../actions/signing/signer.ts";
@@ -109,7 +109,7 @@ class ScriptWriter {
   #linked(slot: Slot, other: string): Taken | undefined {
     const same = this.#offered.filter((one) => one.value === slot.value && one.other === other);
     const own = same.filter(({ step }) => !isEcho(slot.value, step.request));
-    const named = SHORT.test(slot.value) || slot.value === other ? originOf(slot, own) : undefined;
+    const named = SHORT.test(slot.value) || slot.value === other ? bestOrigin(slot, own) : undefined;
     const found = named ?? (slot.value === other ? undefined : same[0]);
     return found && this.#take(found);
   }

@@ -6,13 +6,13 @@
 import type { Offer, Source } from "../../actions/offers.ts";
 import { valueIn } from "../../actions/offers.ts";
 import {
+  bestOrigin,
   fitOf,
   ID_WORD,
   isEcho,
   isId,
   looksUnique,
   nounsOf,
-  originOf,
   UNIQUE_CHARACTERS_MIN,
   wordsOf,
 } from "../../actions/origins.ts";
@@ -48,7 +48,7 @@ export function linkByValue(slot: Slot, steps: readonly Step[]): Link | undefine
   const equal = steps.flatMap((step) =>
     step.recordedOffers.filter(({ value }) => value === slot.value).map((offer) => ({ step, offer })),
   );
-  const best = originOf(
+  const best = bestOrigin(
     slot,
     equal.filter((one) => isLive(one) && !isEcho(slot.value, one.step.recorded.request)),
   );
