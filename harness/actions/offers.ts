@@ -4,11 +4,11 @@
  */
 
 import { unescape as percentDecoded } from "node:querystring";
-import { fieldIn, fieldText } from "../core/field.ts";
-import { leavesIn } from "../detect/sample.ts";
+import { fieldIn, isPattern } from "../core/field.ts";
+import { parseJsonWithIds, valueAt } from "../core/json.ts";
 import type { Headers } from "../model/target/operation.ts";
 import { cookiesIn } from "../runner/sending/cookies.ts";
-import { slotName } from "./slots.ts";
+import { exactLeavesIn, slotName } from "./slots.ts";
 
 export interface Reply {
   readonly status: number;
@@ -34,10 +34,11 @@ const OFFERS_MAX = 2_000;
 const OF_EVERY_RESPONSE =
   /^(date|etag|vary|server|set-cookie|location|(content|access-control|cache)-.*|x-request-id)$/;
 const ENTITIES: Readonly<Record<string, string>> = { amp: "&", quot: '"', lt: "<", gt: ">" };
+export const LAST_SEGMENT = /([^/?#]+)\/?(?:[?#]|$)/;
 const TAG = /<(?:input|meta)\b[^>]*>/gi;
 
 export function offersIn({ headers, body }: Reply): readonly Offer[] {
-  const fields = leavesIn(body)
+  const fields = exactLeavesIn(body)
     .slice(0, OFFERS_MAX)
     .filter(({ value }) => typeof value === "string" || typeof value === "number")
     .map(({ pointer, value }) => ({ name: slotName(pointer), source: { value: pointer }, value: String(value) }));
@@ -61,8 +62,9 @@ export function cookieSource(name: string): Source {
 export function valueIn({ headers, body }: Reply, { header, value }: Source): string | null {
   const text = header === undefined ? body : headers[header];
   if (text === undefined) return null;
-  if (value !== undefined) return fieldText(text, value);
-  return header === "location" ? (/([^/?#]+)\/?([?#]|$)/.exec(text)?.[1] ?? text) : text;
+  if (value === undefined) return header === "location" ? (LAST_SEGMENT.exec(text)?.[1] ?? text) : text;
+  const field = isPattern(value) ? fieldIn(text, value) : valueAt(parseJsonWithIds(text), value);
+  return field === undefined || typeof field === "object" ? null : String(field);
 }
 
 /** Reads a value and decodes it as a browser would. Returns null if the response has no such value. */

@@ -4,9 +4,11 @@
  */
 
 import { unescape as percentDecoded } from "node:querystring";
-import { parseJson } from "../core/json.ts";
+import { parseJson, parseJsonWithIds, valueAt } from "../core/json.ts";
+import { type Leaf, leavesOf } from "../core/leaves.ts";
 import { withValue } from "../core/payload-text.ts";
-import { leavesIn, type Sample } from "../detect/sample.ts";
+import { BODY_DEPTH_MAX } from "../detect/body-depth.ts";
+import type { Sample } from "../detect/sample.ts";
 import { REPEAT } from "../model/target/payload-form.ts";
 import { isSecretField } from "../model/target/secret-names.ts";
 
@@ -35,6 +37,7 @@ const SCHEME = /^(?!basic )[a-z-]+ +(?=\S)/i;
 /** A value in XML, or in the text of a GraphQL query. */
 const IN_TEXT = /(?<=<(?:\w+:)?([\w.-]+)(?: [^<>]*)?>)[^<>]+(?=<\/)|(?<=\b(\w+)\s*[:=]\s*")[^"]+(?=")/g;
 const PAIR_VALUE = /(?<=(?:^|&)([^=&]+)=)[^&]+/g;
+export const COOKIE_VALUE = /(?<=(?:^|; ?)([^=; ]+)=)[^;]+/g;
 const PART_VALUE = /(?<=; name="([^"]+)"\r\n\r\n).+(?=\r\n)/g;
 /** Headers that are the same for all users. CSRF checks compare the first three with each other. */
 const FIXED_HEADER = /^(host|origin|referer|connection|accept.*|content-.*|user-agent|sec-.*)$/;
@@ -75,6 +78,11 @@ export function slotName(pointer: string): string {
   return names.slice(/^_?(id|uuid)$/i.test(last) || (last === "value" && isSecretField(outer)) ? -2 : -1).join(" ");
 }
 
+/** The values of a JSON text, without rounding a 64-bit id. */
+export function exactLeavesIn(body: string): readonly Leaf[] {
+  return leavesOf(parseJsonWithIds(body), BODY_DEPTH_MAX);
+}
+
 function inPath(target: string, change: Change): string {
   const [path = "", query] = target.split(/\?(.*)/s);
   const segments = path.split("/").map((text, index, all) => inEncoded("path", all[index - 1] ?? "", text, change));
@@ -108,12 +116,14 @@ function encoded(part: string): string {
 }
 
 function inJson(body: string, change: Change): string {
-  return leavesIn(body).reduce((text, { pointer, value }) => {
+  const document = parseJson(body);
+  return exactLeavesIn(body).reduce((text, { pointer, value }) => {
     if (typeof value !== "string" && typeof value !== "number") return text;
     const old = String(value);
     const changed = change({ kind: "field", name: slotName(pointer), value: old }) ?? inText(old, change);
     if (changed === old) return text;
-    return withValue(text, pointer, typeof value === "number" && /^\d+$/.test(changed) ? Number(changed) : changed);
+    const isNumber = /^\d+$/.test(changed) && typeof valueAt(document, pointer) === "number";
+    return withValue(text, pointer, isNumber ? Number(changed) : changed);
   }, body);
 }
 

@@ -33,6 +33,8 @@ export interface JourneyRequest extends FixedRequest, Exchanged, OnceEvidence {
   readonly changes: readonly StateChange[];
   /** A fingerprint that is equal for requests with the same route, status, and kinds of writes. */
   readonly shape: string;
+  /** The secrets with which `sign` signs. */
+  readonly signingSecrets?: readonly string[];
 }
 
 export function requestsOf(

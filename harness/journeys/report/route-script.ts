@@ -2,7 +2,14 @@
 import { type NoScript, responseFields, type TrialScript } from "../../model/run/script-plan.ts";
 import { routeHeadline } from "../../report/reported-route.ts";
 import { NEEDS_DELAY, NEEDS_FAULT, type ReportedScript } from "../../report/reported-script.ts";
-import { changedRetry, foreignResult, otherRead, severalResults, twoWinners } from "../../report/scripts/checks.ts";
+import {
+  changedRetry,
+  foreignResult,
+  lostUpdate,
+  otherRead,
+  severalResults,
+  twoWinners,
+} from "../../report/scripts/checks.ts";
 import type { Check, ScriptPlan } from "../../report/scripts/runtime.ts";
 import { scriptOf } from "../../report/scripts/script-text.ts";
 import { assessmentsOf } from "../judge/route-tallies.ts";
@@ -95,6 +102,10 @@ function comparisonOf(failed: FailedTrial, script: TrialScript): Comparison {
   if (field !== undefined) return { check: severalResults, fields: [field] };
   if (route.disturbance === "race" && assessmentsOf(group).get(trial)?.response?.kind === "extra-effect")
     return { check: twoWinners };
+  const columns = new Set(failed.wrong.flatMap(({ change }) => Object.keys(change.was ?? {})));
+  const isPair = script.members.length === 2 && script.steps.length === 1 && script.steps.flat().length === 2;
+  if (isPair && script.reads.length === 0 && columns.size > 0)
+    return { check: lostUpdate, fields: [...columns], steps: script.steps };
   const last = script.members[steps.at(-1)?.[0] ?? 0];
   const own = all.filter(({ member }) => member === last);
   if (steps.some(({ length }) => length > 1) || own.at(-1)?.reading !== "refusal") return {};

@@ -3,6 +3,8 @@
  * That must happen during the run: the history hides tokens, so it cannot show which response gave them.
  */
 
+import type { RecordedAction } from "../../actions/recorded-actions.ts";
+import { ScriptValues } from "../../actions/script-values.ts";
 import { onceFor } from "../../core/once-for.ts";
 import type { ConfirmedTrial } from "../../model/run/recipe.ts";
 import type { RouteTrial } from "../../model/run/route-group.ts";
@@ -12,10 +14,14 @@ import { withHashesAt } from "../../model/target/personal-data.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import type { FixedRequest } from "../play/play.ts";
 import { type Checkpoint, holds } from "../play/state/checkpoint.ts";
+import { isSealed } from "../record/identity/signers.ts";
+import { journeyActionsOf } from "../record/journey-actions.ts";
 import type { JourneyRequest } from "../record/journey-requests.ts";
 import { sequenceOf } from "../record/record-test.ts";
-import { ScriptValues } from "../record/script/script-values.ts";
 import type { JourneyRoute } from "./journey-route.ts";
+import { requestsUpToRival } from "./rivals/setup-requests.ts";
+
+type Linked = JourneyRequest & Pick<RecordedAction, "uses" | "takes">;
 
 /** These keep a script short, and its load small. */
 const LIMITS = { setup: 80, reads: 3, atOnce: 4 };
@@ -41,38 +47,42 @@ function scriptOf(route: JourneyRoute, plan: TrialPlan): TrialScript | NoScript 
   const steps = plan.steps.map((step) => ("members" in step ? step.members.slice(0, LIMITS.atOnce) : [step.member]));
   const members = [...new Set(steps.flat())];
   const sent = members.flatMap((name) => known.get(name) ?? []);
-  const [earlier, series] = [requestsBefore(route, plan, all), seriesBefore(plan, sent[0], known)];
-  if (series === undefined || sent.length < members.length)
+  const earlier = requestsBefore(route, plan, all)?.filter(({ response }) => response.status < 400);
+  const series = seriesBefore(plan, sent[0], known);
+  if (earlier === undefined || series === undefined || sent.length < members.length)
     return { whyNot: "a script cannot create the objects that this failure needs" };
   const [start, end] = [(all[0] ?? route.request).before, (all.at(-1) ?? route.request).after];
   const isSecret = (value: string): boolean => redacted(value, secrets) !== value;
-  const values = new ScriptValues({
-    isSecret,
-    isNew: (value) => {
-      const answers = newTextsOf(end);
-      if (!answers.has(value)) answers.set(value, !holds(start, value) && holds(end, value));
-      return answers.get(value) === true;
-    },
-    signingKeys: [...Object.values(target.file.start?.env ?? {}).map(String), ...secrets],
-  });
-  const linked = earlier.map((one) => ({ one, request: values.ofSetup(one) }));
-  const [repeats, requests] = [series.map((one) => values.of(one)), sent.map((one) => values.of(one))];
-  const readers = readsOf(route, all)
-    .filter((one) => values.canSend(one))
-    .slice(0, LIMITS.reads);
-  const reads = readers.map((one) => values.of(one));
-  const needed = linked.filter(
-    ({ one, request }) => one.changes.length > 0 || Object.keys(request.saves ?? {}).length > 0,
-  );
-  const setup = [...needed.map(({ request }) => request), ...repeats];
-  if (setup.length > LIMITS.setup) return { whyNot: `this failure needs more than ${LIMITS.setup} earlier requests` };
-  if ([...needed.map(({ one }) => one), ...sent].some(({ request }) => UPLOAD.test(request.body)))
+  const isNew = (value: string): boolean => {
+    const answers = newTextsOf(end);
+    if (!answers.has(value)) answers.set(value, !holds(start, value) && holds(end, value));
+    return answers.get(value) === true;
+  };
+  const later = [...series, ...sent].map((one) => ({
+    ...route.request,
+    ...(requestsUpToRival.get(one)?.at(-1) ?? one),
+  }));
+  const linked = linkedRequests(earlier, [...later, ...readsOf(route, all)]);
+  const readsFrom = earlier.length + later.length;
+  // Leaves out the reads of an object or a user that only a later part of the test creates.
+  const canSend = ({ uses }: Linked): boolean =>
+    uses.every(
+      ({ slot, variable, recorded }) =>
+        "source" in variable || variable.firstStep < readsFrom || !(slot.kind === "path" ? isNew : isSecret)(recorded),
+    );
+  const readers = linked.slice(readsFrom).filter(canSend).slice(0, LIMITS.reads);
+  const own = linked.slice(earlier.length, readsFrom);
+  const needed = neededOf(linked.slice(0, earlier.length), [...own, ...readers]);
+  if (needed.length + series.length > LIMITS.setup)
+    return { whyNot: `this failure needs more than ${LIMITS.setup} earlier requests` };
+  if ([...needed, ...sent].some(({ request }) => UPLOAD.test(request.body)))
     return { whyNot: "this failure needs an upload" };
-  if (
-    needed.some(({ one, request }) => one.isSigned && !request.hmac) ||
-    (route.request.isSigned && !requests.some(({ hmac }) => hmac))
-  )
+  if ([...needed, ...own].some(isSealed))
     return { whyNot: "a script can sign a webhook only with a plain HMAC, whose secret is in start.env" };
+  const values = new ScriptValues({ isSecret, isNew, signingSecrets: all.flatMap((one) => one.signingSecrets ?? []) });
+  const setup = [...needed, ...own.slice(0, series.length)].map((one) => values.of(one));
+  const requests = own.slice(series.length).map((one) => values.of(one));
+  const reads = readers.map((one) => values.of(one));
   const texts = [...setup, ...requests, ...reads].flatMap((one) => [
     one.path,
     one.body ?? "",
@@ -82,19 +92,16 @@ function scriptOf(route: JourneyRoute, plan: TrialPlan): TrialScript | NoScript 
     return { whyNot: "a request has a secret that a script cannot take from a variable" };
   // If the trial reuses an earlier request or its key, the script must compare with that request, so it is no setup.
   const isReused = ({ name, key }: FixedRequest) => sent.some((one) => one.name === name || (key && one.key === key));
-  const from = needed.findIndex(({ one }) => isReused(one));
-  const reused = from < 0 || repeats.length > 0 ? [] : needed.slice(from);
-  const order = [...new Set([...reused.map(({ one }) => one.name), ...members])];
-  const first = reused[0]?.one ?? sent[0];
-  const { secrets: variables, keys, names } = values;
+  const from = needed.findIndex(isReused);
+  const reused = from < 0 || series.length > 0 || plan.setup ? [] : needed.slice(from);
+  const order = [...new Set([...reused.map(({ name }) => name), ...members])];
+  const first = reused[0] ?? sent[0];
   return {
-    secrets: variables.filter(
-      (name) => name === "SIGNING_SECRET" || texts.some((text) => text.includes(`{{${name}}}`)),
-    ),
-    keys,
-    names,
+    secrets: values.secrets,
+    keys: values.keys,
+    names: values.names,
     setup: setup.slice(0, setup.length - reused.length),
-    requests: order.flatMap((name, at) => reused[at]?.request ?? requests[members.indexOf(name)] ?? []),
+    requests: order.flatMap((name, at) => (reused[at] ? setup[from + at] : requests[members.indexOf(name)]) ?? []),
     steps: [...reused.map((_, at) => [at]), ...steps.map((step) => step.map((name) => order.indexOf(name)))],
     reads,
     members: order,
@@ -104,10 +111,37 @@ function scriptOf(route: JourneyRoute, plan: TrialPlan): TrialScript | NoScript 
   };
 }
 
-function requestsBefore({ request }: JourneyRoute, { start }: TrialPlan, all: readonly JourneyRequest[]) {
+/** Only the setup gives values, because the `later` requests may run at once, or in another order. */
+function linkedRequests(setup: readonly JourneyRequest[], later: readonly JourneyRequest[]): readonly Linked[] {
+  const silent = later.map((one) => ({
+    ...one,
+    response: { ...one.response, headers: {}, body: { text: "", bytes: 0 } },
+    // A copy of an earlier request has not created that request's rows.
+    ...(setup.some(({ settled }) => settled === one.settled) && { settled: one.before }),
+  }));
+  const all = [...setup, ...silent];
+  return journeyActionsOf(all).map(({ uses, takes }, at) => ({ ...(all[at] as JourneyRequest), uses, takes }));
+}
+
+/** The requests of the setup that write, or whose responses a script needs. */
+function neededOf(setup: readonly Linked[], later: readonly Linked[]): readonly Linked[] {
+  const needed: Linked[] = [];
+  for (const one of setup.toReversed()) {
+    const used = new Set([...needed, ...later].flatMap(({ uses }) => uses.map(({ variable }) => variable)));
+    const takes = one.takes.filter((taken) => used.has(taken));
+    if (one.changes.length > 0 || takes.length > 0) needed.unshift({ ...one, takes });
+  }
+  return needed;
+}
+
+function requestsBefore({ request, run }: JourneyRoute, { start, setup }: TrialPlan, all: readonly JourneyRequest[]) {
+  if (setup) {
+    const rival = setup.followsAnchor ? undefined : run.plays.requests.get(setup.name);
+    return rival && requestsUpToRival.get(rival)?.slice(0, -1);
+  }
   const after = start && "after" in start ? start.after : undefined;
   const at = all.findIndex(({ name }) => name === (after ?? request.name));
-  return all.slice(0, after === undefined ? at : at + 1).filter(({ response }) => response.status < 400);
+  return all.slice(0, after === undefined ? at : at + 1);
 }
 
 /** The requests that use up a limit. Each has the name of `next` with another number. Undefined if one is not known. */

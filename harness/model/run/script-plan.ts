@@ -8,13 +8,34 @@ export interface ScriptRequest {
   readonly path: string;
   readonly headers: Readonly<Record<string, string>>;
   readonly body?: string;
-  /**
-   * The values to save for later requests. Maps each placeholder name to a response field, as `responseFields` names
-   * it.
-   */
+  /** The values of the response that later requests need, by the names of their placeholders. */
+  readonly takes?: Readonly<Record<string, ResponsePlace>>;
+  /** How to make `{{signature0}}`, `{{signature1}}`, and so on. */
+  readonly signatures?: readonly ScriptSignature[];
+  /** In histories of earlier releases: `takes`, with the fields as `responseFields` names them. */
   readonly saves?: Readonly<Record<string, string>>;
-  /** How to make `{{signature}}`: an HMAC of `prefix` and the body. */
-  readonly hmac?: { readonly hash: string; readonly prefix: string; readonly encoding: "hex" | "base64" };
+  /** In histories of earlier releases: how to make `{{signature}}`. */
+  readonly hmac?: ScriptSignature;
+}
+
+export interface ResponsePlace {
+  /** A field of a JSON body, which starts with `/`, or else a pattern whose group holds the value. */
+  readonly field: string;
+  /** The header that the pattern searches in place of the body. */
+  readonly header?: string;
+  /** True if a header's percent-encoding, or a page's entities, are decoded. */
+  readonly isDecoded?: true;
+}
+
+/** An HMAC of `prefix` and the body. */
+export interface ScriptSignature {
+  readonly hash: string;
+  readonly prefix: string;
+  readonly encoding: "hex" | "base64" | "base64url";
+  /** The environment variable with the secret. Default: `SIGNING_SECRET`. */
+  readonly variable?: string;
+  /** True if the key is the secret's base64 text after an optional `whsec_`. */
+  readonly isKeyEncoded?: boolean;
 }
 
 export interface ScriptRequests {

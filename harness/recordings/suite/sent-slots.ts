@@ -1,10 +1,9 @@
 /** The slots of a suite's request. Each cookie, and each claim of a JWT, is a slot of its own. */
 import { isUtf8 } from "node:buffer";
-import { type Change, type Slot, withWireSlots } from "../../actions/slots.ts";
+import { type Change, COOKIE_VALUE, type Slot, withWireSlots } from "../../actions/slots.ts";
 import type { Sample } from "../../detect/sample.ts";
 import type { SentRequest } from "../../model/run/suite-requests.ts";
 
-const COOKIE = /(?<=(?:^|; ?)([^=; ]+)=)[^;]+/g;
 const JWT_CLAIMS = /(?<=^eyJ[\w-]+\.)eyJ[\w-]+(?=\.)/;
 
 export function sampleOf({ method, path, headers, body }: SentRequest): Sample {
@@ -23,7 +22,7 @@ export function withSentSlots(request: SentRequest, ofSlot: Change): SentRequest
   const encoding = isUtf8(bytes) ? "utf8" : "latin1";
   const { path, headers, body } = withWireSlots({ ...request, body: bytes.toString(encoding) }, (slot) =>
     slot.kind === "header" && slot.name === "cookie"
-      ? slot.value.replace(COOKIE, (value, name) => change({ ...slot, name, value }) ?? value)
+      ? slot.value.replace(COOKIE_VALUE, (value, name) => change({ ...slot, name, value }) ?? value)
       : change(slot),
   );
   return { ...request, path, headers, body: Buffer.from(body, encoding).toString("base64") };

@@ -59,6 +59,28 @@ export const twoWinners: Check = async ({ replies }, _plan, play) => {
   return `${winners.length} requests succeeded at once, although the service refuses one when they come in turn`;
 };
 
+/** `fields` holds the harmed columns. It serves a test without a read, if two racing responses show such a column. */
+export const lostUpdate: Check = async (round, { fields, steps }, play) => {
+  const order = steps.flat().map((request) => [request]);
+  const [forth, back] = [await play(order), await play(order.toReversed())];
+  if (![round, forth, back].every(({ replies }) => replies.every(({ ok }) => ok))) return undefined;
+  const bare = (name: string) => name.replace(/.*\/|_/g, "").toLowerCase();
+  for (const column of fields) {
+    const seen = round.replies.map(({ request, fields: own }) => {
+      const [field = "", value] = [...own].find(([name]) => bare(name) === bare(column)) ?? [];
+      const [asFirst, asSecond] = [0, 1].map((at) =>
+        [forth.replies[at], back.replies[at]].find((one) => one?.request === request)?.fields.get(field),
+      );
+      // Times and ids differ in each play, so they equal neither value.
+      return { value, position: asFirst === asSecond ? -1 : [asFirst, asSecond].indexOf(value) };
+    });
+    if (seen.some(({ position }) => position < 0)) continue;
+    const values = seen.map(({ value }) => value).join(" and ");
+    return seen.every(({ position }) => position === 0) && `${column} became ${values}: each request missed the other`;
+  }
+  return undefined;
+};
+
 export const listedTwice: Check = ({ after: [list], values }) => {
   const own = [...(list?.fields ?? [])].filter(([, value]) => value.includes(values.get("marker") ?? ""));
   const { size } = new Set(own.flatMap(([field]) => /^.*?\/\d+(?=\/)/.exec(field) ?? []));

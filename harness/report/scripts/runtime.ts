@@ -1,5 +1,11 @@
 /** The code of every script. script-text.ts copies the text of these functions, so they may use only their arguments and globals. */
-import type { responseFields, ScriptRequest, ScriptRequests } from "../../model/run/script-plan.ts";
+import type {
+  ResponsePlace,
+  responseFields,
+  ScriptRequest,
+  ScriptRequests,
+  ScriptSignature,
+} from "../../model/run/script-plan.ts";
 
 export interface ScriptPlan extends ScriptRequests {
   readonly rounds: number;
@@ -47,9 +53,9 @@ export type Check = (
   memory: Map<string, Map<string, string>>,
 ) => Promise<string | false | undefined> | string | false | undefined;
 
-type Sign = (hmac: NonNullable<ScriptRequest["hmac"]>, text: string) => string;
+type Sign = (signature: ScriptSignature, text: string) => string;
 
-export function player(plan: ScriptPlan, urls: readonly string[], fieldsOf: typeof responseFields, sign?: Sign): Play {
+export function player(plan: ScriptPlan, urls: readonly string[], fieldsOf: typeof responseFields, sign: Sign): Play {
   let [sent, variesNames] = [0, true];
   const pause = () => new Promise((resolve) => setTimeout(resolve, plan.pauseMs));
   const random = (letters: string) => letters.charAt(Math.random() * letters.length);
@@ -62,10 +68,12 @@ export function player(plan: ScriptPlan, urls: readonly string[], fieldsOf: type
     if (++sent > plan.requestsMax) throw new Error(`stopped at the limit of ${plan.requestsMax} requests`);
     const fill = (text: string, encode: (value: string) => string = String) =>
       text.replace(/\{\{(\w*)\}\}/g, (_, name) => (name ? encode(values.get(name) ?? "") : "{{"));
-    const { method, path, headers, hmac, saves = {} } = request;
+    const { method, path, headers, hmac, signatures = [], saves = {}, takes = {} } = request;
     const isForm = headers["content-type"]?.includes("urlencoded");
     const body = fill(request.body ?? "", isForm ? encodeURIComponent : (one) => JSON.stringify(one).slice(1, -1));
-    if (hmac && sign) values.set("signature", sign(hmac, fill(hmac.prefix) + body));
+    values.set("now", String(Math.floor(Date.now() / 1000)));
+    for (const [at, one] of signatures.entries()) values.set(`signature${at}`, sign(one, fill(one.prefix) + body));
+    if (hmac) values.set("signature", sign(hmac, fill(hmac.prefix) + body));
     const url = `${urls[sent % urls.length]?.replace(/\/$/, "")}/${fill(path, encodeURIComponent).slice(1)}`;
     const filled = Object.fromEntries(Object.entries(headers).map(([name, value]) => [name, fill(value)]));
     const signal = AbortSignal.timeout(30_000);
@@ -74,12 +82,24 @@ export function player(plan: ScriptPlan, urls: readonly string[], fieldsOf: type
     const fields = fieldsOf(text, ...["set-cookie", "location"].map((name) => response.headers.get(name) ?? ""));
     for (const [name, field] of Object.entries(saves)) values.set(name, fields.get(field) ?? "");
     const [ok, isShed] = [status < 400 && !fields.has("/errors/0/message"), [429, 502, 503, 504].includes(status)];
-    return { status, ok, isShed, text, fields, headers: response.headers };
+    const reply = { status, ok, isShed, text, fields, headers: response.headers };
+    for (const [name, place] of Object.entries(takes)) values.set(name, valueIn(reply, place));
+    return reply;
+  }
+
+  function valueIn({ text, fields, headers }: Reply, { field, header, isDecoded }: ResponsePlace): string {
+    if (field.startsWith("/")) return fields.get(field) ?? "";
+    const [, value = ""] = new RegExp(field, "s").exec(header ? (headers.get(header) ?? "") : text) ?? [];
+    if (!isDecoded) return value;
+    if (header) return decodeURIComponent(value);
+    const named: Record<string, string> = { amp: "&", quot: '"', lt: "<", gt: ">" };
+    return value.replace(/&#(\w+);|&(\w+);/g, (all, code, name) =>
+      code ? String.fromCharCode(Number(`0${code}`)) : (named[name] ?? all),
+    );
   }
 
   return async function play(steps): Promise<Round> {
     const values = new Map(plan.secrets.map((name) => [name, process.env[name] ?? ""]));
-    values.set("now", String(Math.floor(Date.now() / 1000)));
     for (const [name, value] of Object.entries(plan.keys)) values.set(name, varied(value));
     for (const [name, value] of Object.entries(plan.names))
       values.set(name, variesNames ? varied(value.replace(/(?=@|$)/, "aaaaaaaa")) : value);

@@ -8,7 +8,10 @@ const HEADER = `${SCRIPT_MARK} It needs only Node.js 20.
 // Exit codes: 1 the harm shows, 0 it does not, 2 the script could not run, 3 the responses cannot tell.`;
 
 const SIGN = `import { createHmac } from "node:crypto";
-const sign = ({ hash, encoding }, text) => createHmac(hash, process.env.SIGNING_SECRET).update(text).digest(encoding);`;
+function sign({ hash, encoding, isKeyEncoded, variable = "SIGNING_SECRET" }, text) {
+  const secret = process.env[variable];
+  return createHmac(hash, isKeyEncoded ? Buffer.from(secret.replace(/^whsec_/, ""), "base64") : secret).update(text).digest(encoding);
+}`;
 
 /** `fetch` has no option for certificates, so they are added to each connection that it opens. */
 const CERTIFICATES = `import { readFileSync } from "node:fs";
@@ -19,17 +22,21 @@ function useCertificates({ SCRIPT_CACERT, SCRIPT_CERT, SCRIPT_KEY, SCRIPT_PASS: 
   if (ca || cert) tls.connect = (options) => connect({ ...options, ...own, ca, passphrase });
 }`;
 
-const mainOf = (isSigned: boolean): string => String.raw`const urls = process.argv.slice(2);
+const MAIN = String.raw`const urls = process.argv.slice(2);
 const hidden = (line) => plan.secrets.reduce((text, name) => text.replaceAll(process.env[name] || name, name), line);
 const say = (line) => console.log(hidden(line).replace(/\p{C}/gu, " "));
 try {
   const unset = plan.secrets.filter((name) => !process.env[name]);
+  for (const name of unset) {
+    const signed = [...plan.setup, ...plan.requests].find((one) => one.signatures?.some(({ variable }) => variable === name));
+    if (signed) say(name + " signs " + signed.method + " " + signed.path);
+  }
   if (unset.length > 0) throw new Error("set the environment variables " + unset.join(", "));
   if (urls.length < plan.urls || !urls.every((url) => /^https?:\/\/[^/]/.test(url)))
     throw new Error("expected " + plan.urls + " or more URLs as arguments, such as http://127.0.0.1:3000");
   useCertificates(process.env);
   say("Looking for: " + plan.failure + ". At most " + plan.requestsMax + " requests.");
-  const { code, lines } = await reproduce(plan, player(plan, urls, responseFields${isSigned ? ", sign" : ""}), checks, say);
+  const { code, lines } = await reproduce(plan, player(plan, urls, responseFields, sign), checks, say);
   lines.forEach(say);
   process.exitCode = code;
 } catch (error) {
@@ -42,16 +49,15 @@ try {
 }`;
 
 export function scriptOf(failure: string, plan: ScriptPlan, checks: readonly Check[]): ReportedScript {
-  const isSigned = [...plan.setup, ...plan.requests].some(({ hmac }) => hmac);
   const parts = [
     HEADER,
     `const plan = {\n${Object.entries({ failure, ...plan })
       .map(entryText)
       .join("\n")}\n};`,
     `const checks = [${checks.join(", ")}];`,
-    ...(isSigned ? [SIGN] : []),
+    SIGN,
     CERTIFICATES,
-    mainOf(isSigned),
+    MAIN,
     reproduce,
     player,
     responseFields,

@@ -2,55 +2,65 @@
 import { execFile } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
-import { createServer, type IncomingMessage } from "node:http";
+import { createServer, type IncomingMessage, type Server } from "node:http";
+import { createServer as createTlsServer } from "node:https";
 import type { AddressInfo } from "node:net";
+import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
-import { ScriptValues } from "../../journeys/record/script/script-values.ts";
-import { changedRetry, foreignResult, missingHeader, otherRead, severalResults, twoWinners } from "./checks.ts";
+import { actionsOf, type Exchange } from "../../actions/recorded-actions.ts";
+import { ScriptValues } from "../../actions/script-values.ts";
+import { selfSigned } from "../../dev/testing/certificate.ts";
+import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
+import { SENDER_SECRETS, SENDERS } from "../../dev/testing/webhook-senders.ts";
+import {
+  changedRetry,
+  foreignResult,
+  lostUpdate,
+  missingHeader,
+  otherRead,
+  severalResults,
+  twoWinners,
+} from "./checks.ts";
 import type { Check, ScriptPlan } from "./runtime.ts";
 import { scriptOf } from "./script-text.ts";
 
-const [PASSWORD, TOKEN] = ['se"cret-1', "recorded-token"];
+const [PASSWORD, TOKEN] = ['se"cret-1', "recorded-token-1"];
 const NOTE = "`${process.exit(9)}` */ \u2028 {{TEST_PASSWORD}}";
 
-function recordedPlan(): ScriptPlan {
-  const isSecret = (value: string) => [PASSWORD, TOKEN].includes(value);
-  const values = new ScriptValues({ isSecret, isNew: () => true, signingKeys: [] });
-  const sent = (route: string, body?: object, key?: string) => {
-    const [method = "", path = ""] = route.replace(":id", "1").split(" ");
-    const headers = {
-      ...(route.includes(":id") && { authorization: `Bearer ${TOKEN}` }),
-      ...(key && { "idempotency-key": key }),
-    };
-    const response = {
-      kind: "responded",
-      status: 201,
-      headers: {},
-      body: { text: JSON.stringify({ id: 1, token: TOKEN }), bytes: 0 },
-    } as const;
-    return { route, key, response, request: { method, path, headers, body: body ? JSON.stringify(body) : "" } };
-  };
-  const setup = [values.ofSetup(sent("POST /wallets", { email: "annabelle@example.com", password: PASSWORD }))];
-  const pay = (amount: number, key: string) => values.of(sent("POST /wallets/:id/pay", { amount, note: NOTE }, key));
-  const requests = [pay(1, "firstkey"), pay(60, "firstkey"), pay(60, "secondkey")];
-  const reads = [values.of(sent("GET /wallets/:id"))];
-  const { secrets, keys, names } = values;
-  const bounds = { rounds: 2, requestsMax: 60, pauseMs: 0, urls: 1 };
+function sent(line: string, body = "", headers: Record<string, string> = {}, text = "", given = {}): Exchange {
+  const [method = "", path = ""] = line.split(" ");
   return {
-    secrets,
-    keys,
-    names,
-    setup,
-    requests,
-    reads,
-    ...bounds,
-    steps: [[0], [0]],
-    once: [0],
-    fields: ["/id"],
-    query: ["select 1;"],
+    route: line.replace(/\d+/, ":id"),
+    key: headers["idempotency-key"] ?? headers["webhook-id"],
+    request: { method, path, headers, body },
+    response: { kind: "responded", status: 200, headers: given, body: { text, bytes: 0 } },
+    storesAs: () => undefined,
+    rowsWithId: () => [],
   };
+}
+
+function planOf(...lists: readonly [setup: Exchange[], requests: Exchange[], reads?: Exchange[]]): ScriptPlan {
+  const isSecret = (value: string) => [PASSWORD, TOKEN].includes(value);
+  const values = new ScriptValues({ isSecret, isNew: () => true, signingSecrets: SENDER_SECRETS });
+  const all = lists.flatMap((list) => list ?? []);
+  const written = actionsOf(all).map((action, at) => values.of({ ...(all[at] as Exchange), ...action }));
+  const [setup = [], requests = [], reads = []] = lists.map((list) => written.splice(0, list?.length));
+  const { secrets, keys, names } = values;
+  const usual = { rounds: 2, requestsMax: 60, pauseMs: 0, urls: 1, once: [0], fields: ["/id"], query: ["select 1;"] };
+  return { ...usual, secrets, keys, names, setup, requests, reads, steps: [[0], [0]] };
+}
+
+function recordedPlan(): ScriptPlan {
+  const [authorization, user] = [`Bearer ${TOKEN}`, { email: "annabelle@example.com", password: PASSWORD }];
+  const pay = (amount: number, key: string) =>
+    sent("POST /wallets/1/pay", JSON.stringify({ amount, note: NOTE }), { authorization, "idempotency-key": key });
+  return planOf(
+    [sent("POST /wallets", JSON.stringify(user), {}, JSON.stringify({ id: 1, token: TOKEN }))],
+    [pay(1, "firstkey"), pay(60, "firstkey"), pay(60, "secondkey")],
+    [sent("GET /wallets/1", "", { authorization })],
+  );
 }
 
 function walletWith(defect: string) {
@@ -69,10 +79,12 @@ function walletWith(defect: string) {
       return [200, { balance: wallet.balance, noise: Math.random(), pages: Math.ceil(payments.size / 2) }];
     const known = defect === "ignores keys" ? undefined : payments.get(key);
     if (note !== NOTE || ((!known || defect === "checks funds first") && wallet.balance < amount)) return [400];
+    if (known && defect === "is behind a rate limit") return [503];
     if (known) return known.amount === amount || defect === "ignores payloads" ? [201, known] : [422];
-    if (defect === "races for funds") await sleep(300);
-    const payment = { id: randomUUID(), amount };
-    wallet.balance -= amount;
+    const { balance } = wallet;
+    if (["races for funds", "loses updates"].includes(defect)) await sleep(300);
+    wallet.balance = (defect === "loses updates" ? balance : wallet.balance) - amount;
+    const payment = { id: randomUUID(), amount, balance: wallet.balance };
     payments.set(key, payment);
     return [201, payment];
   };
@@ -85,18 +97,22 @@ async function runScript(
   password = PASSWORD,
 ) {
   const handle = walletWith(defect);
-  await using server = createServer(async (request, response) => {
+  const server = createServer(async (request, response) => {
     const [status, body = {}] = await handle(request);
     response.writeHead(status).end(JSON.stringify(body));
-  }).listen(0, "127.0.0.1");
+  });
+  return outputOf(server, { ...recordedPlan(), ...plan }, checks, { TEST_PASSWORD: password });
+}
+
+async function outputOf(given: Server, plan: ScriptPlan, checks: readonly Check[], env = {}, scheme = "http") {
+  await using server = given.listen(0, "127.0.0.1");
   await once(server, "listening");
-  const script = scriptOf(NOTE, { ...recordedPlan(), ...plan }, checks);
+  const script = scriptOf(NOTE, plan, checks);
   const source = "text" in script ? script.text : "";
-  expect(source).not.toMatch(/cret-1|recorded-token/);
-  const words = ["--input-type=module", "-", `http://127.0.0.1:${(server.address() as AddressInfo).port}`];
+  expect(source).not.toMatch(/cret-|recorded-token-1/);
+  const words = ["--input-type=module", "-", `${scheme}://127.0.0.1:${(server.address() as AddressInfo).port}`];
   return await new Promise<string>((resolve) => {
-    const options = { env: { TEST_PASSWORD: password } };
-    execFile(process.execPath, words, options, (error, out, err) =>
+    execFile(process.execPath, words, { env }, (error, out, err) =>
       resolve(`${error?.code ?? 0} ${out}${err}`),
     ).stdin?.end(source);
   });
@@ -127,4 +143,93 @@ test("a script stops at a missing secret, a refused setup, and its limit of requ
   expect(await runScript("", [severalResults], {}, "")).toMatch(/^2 .*variables TEST_PASSWORD/s);
   expect(await runScript("", [severalResults], {}, "wrong")).toMatch(/^2 .*POST \/wallets got 400/s);
   expect(await runScript("", [severalResults], { requestsMax: 3 })).toMatch(/^2 .*limit of 3 requests/s);
+});
+
+test("a script sees a lost update in two responses, and not in a field that only echoes the request", async () => {
+  const run = (defect: string, column: string) =>
+    runScript(defect, [lostUpdate], { steps: [[0, 2]], fields: [column], rounds: 1 });
+  expect(await run("loses updates", "balance")).toMatch(/^1 .*missed the other/s);
+  expect(await run("", "balance")).toMatch(/^0 /);
+  expect(await run("loses updates", "amount")).toMatch(/^3 /);
+});
+
+test("a round with a 503 neither passes nor fails", async () => {
+  const output = await runScript("is behind a rate limit", [severalResults, changedRetry, otherRead]);
+  expect(output).toMatch(/^3 .*refused with 503/s);
+});
+
+test("a script takes values from a header, a cookie, a form, a redirect, and a 64-bit id", async () => {
+  const recording = (run: number) => [
+    sent("POST /carts", "", {}, `{"id":900719925474099${run}1}`, { "shop-token": `token-of-${run}` }),
+    sent("POST /orders", "", {}, `<input type="hidden" name="csrf" value="a&#43;bcdefg${run}">`, {
+      "content-type": "text/html",
+      "set-cookie": `sid=s%3Aabcdef${run}; Path=/`,
+      location: `/orders/${run}`,
+    }),
+    sent(`POST /orders/${run}/pay`, `csrf=a%2Bbcdefg${run}&cart=900719925474099${run}1&amount=1&item=a+mug`, {
+      "content-type": "application/x-www-form-urlencoded",
+      authorization: `Bearer token-of-${run}`,
+      cookie: `lang=en; sid=s%3Aabcdef${run}`,
+    }),
+  ];
+  const received: object[] = [];
+  const server = createServer(async (request, response) => {
+    const { headers, body } = recording(7)[received.length]?.response ?? {};
+    received.push({ method: request.method, path: request.url, headers: request.headers, body: await text(request) });
+    response.writeHead(200, headers).end(body?.text);
+  });
+  await outputOf(server, { ...planOf(recording(1).slice(0, 2), recording(1).slice(2)), steps: [[0]], rounds: 1 }, []);
+  expect(received).toMatchObject(recording(7).map(({ request }) => request));
+});
+
+/** Accepts a webhook at the path with its sender's name, if all its signatures are right for the current time. */
+function receiver(): Server {
+  return createServer(async (request, response) => {
+    const { headers, url = "" } = request;
+    const [time = ""] =
+      /\b(?!1700000000)\d{10}\b/.exec(`${headers["webhook-timestamp"] ?? headers["stripe-signature"]}`) ?? [];
+    const id = String(headers["webhook-id"] ?? headers["x-github-delivery"]);
+    const right = SENDERS[url.slice(1) as keyof typeof SENDERS](await text(request), id, time);
+    response
+      .writeHead(Object.entries(right).every(([name, value]) => headers[name] === value) ? 200 : 401)
+      .end('{"id":1}');
+  });
+}
+
+test("a script signs for three senders, with one variable for each secret", async () => {
+  const body = JSON.stringify({ id: randomUUID() });
+  const hooks = Object.entries(SENDERS).map(([name, sign]) =>
+    sent(`POST /${name}`, body, sign(body, "msg_1", "1700000000")),
+  );
+  const plan = planOf(hooks.slice(0, 2), hooks.slice(2));
+  const env = Object.fromEntries(["", "_2", "_3", "_4"].map((end, at) => [`SIGNING_SECRET${end}`, SENDER_SECRETS[at]]));
+  expect(await outputOf(receiver(), plan, [severalResults], env)).toMatch(/^0 /);
+  expect(await outputOf(receiver(), plan, [severalResults])).toMatch(/^2 .*SIGNING_SECRET_4 signs POST \/Standard/s);
+});
+
+test("the requests in a history of an earlier release still save and sign", async () => {
+  const received: string[] = [];
+  const server = createServer((request, response) => {
+    received.push(`${request.url} ${request.headers["x-signature"]}`);
+    response.setHeader("set-cookie", "sid=7").end();
+  });
+  const hmac = { hash: "sha256", prefix: "", encoding: "hex" } as const;
+  const setup = [{ method: "POST", path: "/", headers: {}, saves: { saved1: "cookie/sid" } }];
+  const requests = [{ method: "POST", path: "/{{saved1}}", headers: { "x-signature": "sha256={{signature}}" }, hmac }];
+  await outputOf(server, { ...planOf([], []), setup, requests }, [], { SIGNING_SECRET: SENDER_SECRETS[0] });
+  expect(received[1]).toBe(`/7 ${SENDERS.GitHub("", "")["x-hub-signature-256"]}`);
+});
+
+test("a script takes an authority and a client certificate from variables, and names them if they are missing", async () => {
+  using certificate = selfSigned();
+  const { key, cert, certPath } = certificate;
+  const run = (env: object) => {
+    const server = createTlsServer({ key, cert, ca: cert, requestCert: true }, (_, response) =>
+      response.end('{"id":1}'),
+    );
+    return outputOf(server, planOf([], [sent("POST /orders")]), [severalResults], env, "https");
+  };
+  const SCRIPT_KEY = join(await temporaryFiles({ "key.pem": key }), "key.pem");
+  expect(await run({ SCRIPT_CACERT: certPath, SCRIPT_CERT: certPath, SCRIPT_KEY })).toMatch(/^0 /);
+  expect(await run({ SCRIPT_CACERT: certPath })).toMatch(/^2 .*set SCRIPT_CERT(?!.*seed data)/s);
 });

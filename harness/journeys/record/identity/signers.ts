@@ -28,6 +28,6 @@ export async function withSigners(stage: Stage, all: readonly JourneyRequest[]):
         headers: headersOf(copy).map(([name, value]) => [name, signed[name.toLowerCase()] ?? value]),
       });
     };
-    return { ...one, sign };
+    return { ...one, sign, signingSecrets: signer.signatures.map(({ secret }) => secret) };
   });
 }
