@@ -36,11 +36,20 @@ export function routeScript(failures: readonly [FailedTrial, ...FailedTrial[]]):
   return best?.script ?? obstacleOf(lead) ?? (script && "whyNot" in script ? script : undefined);
 }
 
-function obstacleOf({ trial: { fault, plan, end } }: FailedTrial): NoScript | undefined {
+/** A service that needs a restart for each play gets no bursts, so only its script shows whether a race needs a delay. */
+function isUntriedRace({ plan, end }: FailedTrial["trial"]): boolean {
+  const [step, ...others] = plan?.steps ?? [];
+  const isRace = step?.do === "overtake" && step.members.length > 1 && step.pauseMs === undefined;
+  return isRace && others.length === 0 && !end.expects && !end.isInJob && !end.withoutHolding;
+}
+
+function obstacleOf({ trial }: FailedTrial): NoScript | undefined {
+  const { fault, plan, end } = trial;
   const [start = {}, steps = []] = [plan?.start, plan?.steps];
   if (end.bound) return { whyNot: "the responses do not show this failure" };
   if (fault || "hasCrashed" in start || steps.some((step) => step.do === "fail")) return NEEDS_FAULT;
-  if (steps.some((step) => step.do !== "deliver") && !end.withoutHolding?.failed) return NEEDS_DELAY;
+  if (steps.some((step) => step.do !== "deliver") && !end.withoutHolding?.failed && !isUntriedRace(trial))
+    return NEEDS_DELAY;
   return [start, ...steps].some((one) => "agedMs" in one) ? { whyNot: "this failure needs time to pass" } : undefined;
 }
 
@@ -82,7 +91,11 @@ function scriptFor(failed: FailedTrial, script: TrialScript) {
         ? PAUSES_MS.withJobs
         : PAUSES_MS.plain,
     urls: trial.end.needsTwoReplicas || trial.plan?.crossesReplicas ? 2 : 1,
-    query: [...(isRace ? ["A race can miss, or need two replicas: give one URL for each."] : []), ...queryFor(failed)],
+    query: [
+      ...(isRace ? ["A race can miss, or need two replicas: give one URL for each."] : []),
+      ...(isUntriedRace(trial) ? ["Idemproof saw this race with an injected delay, and did not try it without."] : []),
+      ...queryFor(failed),
+    ],
   };
   return { harm: violation.harm, canSee: checks.length > 0, script: scriptOf(routeHeadline(route), plan, checks) };
 }
