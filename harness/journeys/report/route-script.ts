@@ -115,6 +115,9 @@ function comparisonOf(failed: FailedTrial, script: TrialScript): Comparison {
   if (field !== undefined) return { check: severalResults, fields: [field] };
   if (route.disturbance === "race" && assessmentsOf(group).get(trial)?.response?.kind === "extra-effect")
     return { check: twoWinners };
+  const isDuplicate = script.members.length === 1 && script.steps.some(({ length }) => length > 1);
+  const successes = responses.filter(({ reading }) => reading === "success");
+  if (isDuplicate && successes.length > 1 && group.facts.repeat?.effect === "refused") return { check: twoWinners };
   const columns = new Set(failed.wrong.flatMap(({ change }) => Object.keys(change.was ?? {})));
   const isPair = script.members.length === 2 && script.steps.length === 1 && script.steps.flat().length === 2;
   if (isPair && script.reads.length === 0 && columns.size > 0)
