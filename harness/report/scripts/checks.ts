@@ -51,10 +51,17 @@ export const missingHeader: Check = ({ replies }, { wrong }) => {
 export const twoWinners: Check = async ({ replies }, _plan, play) => {
   const winners = replies.filter(({ ok }) => ok).map(({ request }) => [request]);
   if (winners.length < 2) return false;
+  const areRivals = new Set(winners.flat()).size > 1;
   for (const order of [winners, winners.toReversed()]) {
-    const inTurn = (await play(order)).replies;
+    const inTurn = await play(order).then(
+      (round) => round.replies,
+      (error) => (areRivals && error.usedUpAfter === 1 && !error.isInSetup ? undefined : Promise.reject(error)),
+    );
+    // The first round has used up a stock, so only the run's own control can show how far that stock reaches.
+    if (!inTurn) return `${winners.length} requests succeeded at once, although the test's seed data allows fewer`;
     if (inTurn.some(({ isShed }) => isShed)) return undefined;
-    if (inTurn.every(({ ok }) => ok)) return false;
+    // Rivals that all succeed in turn have not reached their limit.
+    if (inTurn.every(({ ok }) => ok)) return areRivals ? undefined : false;
   }
   return `${winners.length} requests succeeded at once, although the service refuses one when they come in turn`;
 };

@@ -43,6 +43,7 @@ export interface Round {
   readonly after: readonly Reply[];
 }
 
+/** If the service refuses what it accepted in earlier plays, the error has their number as `usedUpAfter`. */
 type Play = (steps: ScriptPlan["steps"]) => Promise<Round>;
 
 /** Returns the harm in words, false if there is none, or undefined if this round cannot tell. */
@@ -56,7 +57,7 @@ export type Check = (
 type Sign = (signature: ScriptSignature, text: string) => string;
 
 export function player(plan: ScriptPlan, urls: readonly string[], fieldsOf: typeof responseFields, sign: Sign): Play {
-  let [sent, variesNames] = [0, true];
+  let [sent, played, variesNames] = [0, 0, true];
   const pause = () => new Promise((resolve) => setTimeout(resolve, plan.pauseMs));
   const random = (letters: string) => letters.charAt(Math.random() * letters.length);
   const varied = (text: string) =>
@@ -103,14 +104,15 @@ export function player(plan: ScriptPlan, urls: readonly string[], fieldsOf: type
     for (const [name, value] of Object.entries(plan.keys)) values.set(name, varied(value));
     for (const [name, value] of Object.entries(plan.names))
       values.set(name, variesNames ? varied(value.replace(/(?=@|$)/, "aaaaaaaa")) : value);
-    const orAsRecorded = (problem: string) => {
+    const orAsRecorded = (problem: string, isInSetup = false) => {
+      if (played > 0) throw Object.assign(new Error(problem), { usedUpAfter: played, isInSetup });
       if (!variesNames || Object.keys(plan.names).length === 0) throw new Error(problem);
       variesNames = false;
       return play(steps);
     };
     for (const request of plan.setup) {
       const { ok, status } = await send(request, values);
-      if (!ok) return orAsRecorded(`${request.method} ${request.path} got ${status}`);
+      if (!ok) return orAsRecorded(`${request.method} ${request.path} got ${status}`, true);
     }
     const read = () => pause().then(() => Promise.all(plan.reads.map((one) => send(one, values))));
     const [before, replies] = [await read(), [] as Round["replies"][number][]];
@@ -122,6 +124,7 @@ export function player(plan: ScriptPlan, urls: readonly string[], fieldsOf: type
     }
     if (!replies.some(({ ok, isShed, status }) => ok || isShed || status === plan.wrong?.status))
       return orAsRecorded(`every request was refused (${replies.map(({ status }) => status)})`);
+    played += 1;
     return { values, replies, before, after: await read() };
   };
 }

@@ -36,7 +36,11 @@ try {
     throw new Error("expected " + plan.urls + " or more URLs as arguments, such as http://127.0.0.1:3000");
   useCertificates(process.env);
   say("Looking for: " + plan.failure + ". At most " + plan.requestsMax + " requests.");
-  const { code, lines } = await reproduce(plan, player(plan, urls, responseFields, sign), checks, say);
+  const { code, lines } = await reproduce(plan, player(plan, urls, responseFields, sign), checks, say).catch((error) => {
+    if (!error.usedUpAfter) throw error;
+    const advice = ". Earlier rounds may have used up a stock or a limit. Restore the seed data, and run the script again.";
+    return { code: 3, lines: ["UNDECIDED: " + error.message + advice, ...plan.query] };
+  });
   lines.forEach(say);
   process.exitCode = code;
 } catch (error) {

@@ -233,3 +233,14 @@ test("a script takes an authority and a client certificate from variables, and n
   expect(await run({ SCRIPT_CACERT: certPath, SCRIPT_CERT: certPath, SCRIPT_KEY })).toMatch(/^0 /);
   expect(await run({ SCRIPT_CACERT: certPath })).toMatch(/^2 .*set SCRIPT_CERT(?!.*seed data)/s);
 });
+
+test.each([
+  ["fails if both get the last item", 2, /^1 .*seed data allows fewer/s],
+  ["is undecided once one has got it", 1, /^3 .*Restore the seed data/s],
+  ["is undecided far from the limit", 99, /^3 /],
+])("a script with two rivals for a seeded stock %s", async (_, accepted, output) => {
+  let count = 0;
+  const server = createServer((_request, response) => response.writeHead(++count > accepted ? 409 : 201).end());
+  const plan = { ...planOf([], [sent("POST /ann"), sent("POST /ben")]), steps: [[0, 1]] };
+  expect(await outputOf(server, plan, [twoWinners])).toMatch(output);
+});
