@@ -2,15 +2,17 @@
  * Finds the response from which a request has taken a value. A long value is its own evidence. A short id, such as 1,
  * is in many tables, so it counts only if an earlier request has created such a row, and this request uses its table.
  */
+
 import { onceFor } from "../core/once-for.ts";
 import { isNamedAsQuantity } from "../model/run/usual-names.ts";
 import type { HttpRequest, Responded } from "../model/target/operation.ts";
 import { snakeCased } from "../model/target/secret-names.ts";
 import { replyOf, type Taken, takenText } from "./action.ts";
 import { type Offer, offersIn } from "./offers.ts";
-import { bestOrigin, isEcho, isId } from "./origins.ts";
+import { bestOrigin, fitOf, isEcho, isId } from "./origins.ts";
 import { pageOffers } from "./page-offers.ts";
 import type { Slot } from "./slots.ts";
+import { slotsIn } from "./templates.ts";
 
 export interface StoredRow {
   readonly table: string;
@@ -85,17 +87,27 @@ export class ValueSources {
     const isAmount = slot.kind !== "path" && isNamedAsQuantity(slot.name) && !/id$/i.test(slot.name);
     if (exchange === undefined || isAmount) return undefined;
     // Names only choose among the rows that have this id.
-    const fitOf = ({ table, isChanged, createdIn }: StoredRow): number =>
+    const scoreOf = ({ table, isChanged, createdIn }: StoredRow): number =>
       100 * likenessOf(slot.name, table) +
       10 * likenessOf(exchange.route, table) +
       Number(isChanged) +
       Number(createdIn !== undefined) / 2;
-    const [row] = exchange.rowsWithId(slot.value).toSorted((one, other) => fitOf(other) - fitOf(one));
+    const [row] = exchange.rowsWithId(slot.value).toSorted((one, other) => scoreOf(other) - scoreOf(one));
     if (row === undefined) return this.#byName(slot, step);
-    if (row.createdIn === undefined) return undefined;
+    const { createdIn } = row;
+    if (createdIn === undefined) return undefined;
     const rankOf = ({ name }: Offer): number =>
       likenessOf(`${slot.name} ${row.table}`, name) - nounsOf(name).length / 10 + Number(/id$/i.test(name));
-    return this.#firstOffers(slot, row.createdIn, step).toSorted((one, other) => rankOf(other) - rankOf(one))[0];
+    const [offer] = this.#firstOffers(slot, createdIn, step).toSorted((one, other) => rankOf(other) - rankOf(one));
+    const source = offer && this.#all[offer.step];
+    // `floor: 1` may equal an id by chance. It counts only if nothing else in the request can name the changed row.
+    const isOnlyOne =
+      row.isChanged && slotsIn(exchange.request).filter(({ value }) => value === slot.value).length === 1;
+    const isNamed =
+      isId(slot.name) ||
+      likenessOf(slot.name, row.table) > 0 ||
+      (source && fitOf(slot, { step: source, offer }) !== null);
+    return slot.kind === "path" || /\D/.test(slot.value) || isNamed || isOnlyOne ? offer : undefined;
   }
 
   /** For an id that is no primary key, such as the number of an order, or an id inside a Redis key. */

@@ -4,6 +4,8 @@
  * - `stock`: a checkout locks its customer, but checks the stock without a lock.
  * - `wallet`: a top-up and a payment each take a lock of their own.
  * - `job`: the job that prints a label marks it as done, even if the address has changed meanwhile.
+ * - `seats`: an enrolment counts the seats of its course without a lock.
+ * - `points`: a gift and a prize each sum up the points under a lock of their own.
  * - `closed`: no defect. There is room for only one customer.
  * - `cached`: a process remembers that a customer has left, and two requests can both pay the balance out.
  */
@@ -38,11 +40,27 @@ const routes: Record<string, Route> = {
   },
   "/topups": (row, user, { amount = 0 }) => book(row, user, amount),
   "/payments": (row, user, { amount = 0 }) => book(row, user, -amount),
-  "/parcels": async (row, _, { address }) => [200, await row("insert into parcels (address) values ($1) returning id", address)],
+  "/parcels": async (row, _, { address }) => [
+    200,
+    await row("insert into parcels (address) values ($1) returning id", address),
+  ],
   async "/redirects"(row, _, { parcel, address }) {
-    const found = await row("update parcels set address = $2, label = null where id = $1 returning id", parcel, address);
+    const found = await row(
+      "update parcels set address = $2, label = null where id = $1 returning id",
+      parcel,
+      address,
+    );
     return [found ? 200 : 404];
   },
+  async "/courses/1/seats"(row, user) {
+    const { size = 0 } = (await row(`select size from courses where id = 1 ${has("seats") ? "" : "for update"}`)) ?? {};
+    const { count = 0 } = (await row("select count(*)::int from seats where course_id = 1")) ?? {};
+    const seat =
+      count < size && (await row("insert into seats values (1, $1) on conflict do nothing returning 1", user));
+    return [seat ? 200 : 409];
+  },
+  "/gifts": (row, user, { amount = 0 }) => spendPoints(row, user, amount, 2),
+  "/prizes": (row, user, { amount = 0 }) => spendPoints(row, user, amount, has("points") ? 3 : 2),
   async "/leave"(row, user) {
     if (await row("select 1 from payouts where user_id = $1", user)) return [409];
     await row("insert into payouts select user_id, balance from wallets where user_id = $1", user);
@@ -55,6 +73,14 @@ async function book(row: Query, user: number, amount: number): Promise<Reply> {
   const { balance = 0 } = (await row("select balance from wallets where user_id = $1", user)) ?? {};
   if (balance + amount < 0) return [402];
   await row("update wallets set balance = $2 where user_id = $1", user, balance + amount);
+  return [200];
+}
+
+async function spendPoints(row: Query, user: number, amount: number, lock: number): Promise<Reply> {
+  await row("select pg_advisory_xact_lock($1, $2)", user, lock);
+  const { sum = 0 } = (await row("select sum(amount)::int from points where user_id = $1", user)) ?? {};
+  if (sum + amount > 1000) return [402];
+  await row("insert into points values ($1, $2)", user, amount);
   return [200];
 }
 
@@ -86,6 +112,10 @@ await pool.query(`select pg_advisory_xact_lock(1);
   create table if not exists payouts (user_id int references users, amount int);
   create table if not exists parcels (id uuid primary key default gen_random_uuid(), address text, label text);
   create table if not exists idempotency_keys (key text primary key, response json);
+  create table if not exists points (user_id int references users, amount int);
+  create table if not exists courses (id int primary key, size int);
+  create table if not exists seats (course_id int references courses, user_id int references users unique);
+  insert into courses values (1, 40) on conflict do nothing;
   create table if not exists products (id int primary key, stock int);
   insert into products values (1, 500) on conflict do nothing`);
 

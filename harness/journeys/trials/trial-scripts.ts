@@ -1,13 +1,5 @@
-/**
- * Stores with each confirmed trial the requests that lead to it, so that the report can write a script.
- * That must happen during the run: the history hides tokens, so it cannot show which response gave them.
- */
-
-import { fitOf, isId } from "../../actions/origins.ts";
-import type { RecordedAction, Use } from "../../actions/recorded-actions.ts";
+import type { RecordedAction } from "../../actions/recorded-actions.ts";
 import { ScriptValues } from "../../actions/script-values.ts";
-import { slotName } from "../../actions/slots.ts";
-import { isDistinct } from "../../actions/value-sources.ts";
 import { onceFor } from "../../core/once-for.ts";
 import type { ConfirmedTrial } from "../../model/run/recipe.ts";
 import type { RouteTrial } from "../../model/run/route-group.ts";
@@ -123,17 +115,7 @@ function linkedRequests(setup: readonly JourneyRequest[], later: readonly Journe
     ...(setup.some(({ settled }) => settled === one.settled) && { settled: one.before }),
   }));
   const all = [...setup, ...silent];
-  // `seats: 1` may equal an id by chance. No play checks a script, so a short value also needs a name that fits.
-  const isSure = ({ slot, variable, recorded }: Use): boolean => {
-    if (!("source" in variable) || slot.kind === "path" || isDistinct(recorded) || isId(slot.name)) return true;
-    const [step, name] = [all[variable.step] as JourneyRequest, slotName(variable.source.value ?? "")];
-    return /\D/.test(recorded) || fitOf(slot, { step, offer: { name } }) !== null;
-  };
-  return journeyActionsOf(all).map(({ uses, takes }, at) => ({
-    ...(all[at] as JourneyRequest),
-    uses: uses.filter(isSure),
-    takes,
-  }));
+  return journeyActionsOf(all).map(({ uses, takes }, at) => ({ ...(all[at] as JourneyRequest), uses, takes }));
 }
 
 /** The requests of the setup that write, or whose responses a script needs. */

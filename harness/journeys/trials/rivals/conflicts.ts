@@ -66,10 +66,14 @@ export function conflictsBetween(
   for (const pair of rows) {
     const [ours, theirs] = [columnsOf(one, pair[0], facts), columnsOf(other, pair[1], facts)];
     if (ours.length === 0 || theirs.length === 0) continue;
-    const isShared = pair.every(({ before }) => before) && ours.some((column) => theirs.includes(column));
+    const { place } = pair[0];
+    const isShared =
+      pair.every(({ before }) => before) &&
+      (ours.some((column) => theirs.includes(column) || sets(other, place, column)) ||
+        theirs.some((column) => sets(one, place, column)));
     // The two rows of a transfer have different guards, but the three items of a cart do not.
     const ways = [wayOf(pair[0], ours), wayOf(pair[1], theirs)];
-    const id = `${pair[0].place} ${one === other ? ways.sort() : ways}`;
+    const id = `${place} ${one === other ? ways.sort() : ways}`;
     if (!ofWrites.has(id)) ofWrites.set(id, on(isShared ? "column" : "row", pair));
   }
   const written = [...ofWrites.values()].flatMap(({ kind, sides }) => (kind === "column" ? sides[0].row?.place : []));
@@ -124,6 +128,14 @@ function columnsOf({ changes }: JourneyRequest, row: UsedRow, { isEffect }: Conf
   if (before === undefined || after === undefined) return Object.keys({ ...before, ...after });
   const compared = own.flatMap(({ was = {} }) => Object.keys(was).map((column) => column.replace(/\/.*/, "")));
   return [...new Set(compared)].filter((column) => before[column] !== after[column] && isEffect(place, column));
+}
+
+/** An ORM may save a whole row, and so write a column that it does not change. */
+function sets({ steps }: JourneyRequest, place: string, column: string): boolean {
+  return steps.some(({ at, tables }) => {
+    const [, list = ""] = /^update .*? set (.*?)(?: where |$)/.exec(at.statement?.name ?? "") ?? [];
+    return tables.includes(baseNameOf(place)) && list.match(/\w+(?= ?=)/g)?.includes(column.toLowerCase());
+  });
 }
 
 function wayOf({ before, after }: UsedRow, columns: readonly string[]): string {

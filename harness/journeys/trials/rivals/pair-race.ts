@@ -127,8 +127,7 @@ class Races {
     const { failureCount } = findings;
     if (!(await this.#once(tryRace, ready.rivals))) return false;
     this.#raced.push(ready);
-    const mayHaveLimit = kind === "column" && findings.failureCount === failureCount;
-    const last = mayHaveLimit && (await atLimit(this.#route, ready));
+    const last = findings.failureCount === failureCount && (await atLimit(this.#route, ready));
     if (last) await this.#once(tryRace, last);
     return true;
   }

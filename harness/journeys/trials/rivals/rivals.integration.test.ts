@@ -16,6 +16,8 @@ const BUY = `await post("/basket", { quantity: 2 }, ann); await post("/checkout"
 const PAY = `await post("/topups", { amount: 900 }, keyed()); await post("/payments", { amount: 200 }, keyed());`;
 const SEND = `const { id } = await post("/parcels", { address: "leeds" }, keyed());
 await post("/redirects", { parcel: id, address: "york" }, ann);`;
+const SPEND = `await post("/courses/1/seats", {}, ann);
+await post("/gifts", { amount: 70 }, keyed()); await post("/prizes", { amount: 90 }, keyed());`;
 const PAIRS = ["--only", "distinct-keys-at-once"];
 
 async function run(DEFECTS: string, steps: string, ...flags: string[]) {
@@ -27,7 +29,13 @@ async function run(DEFECTS: string, steps: string, ...flags: string[]) {
   const report: Report = JSON.parse(await readFile(join(directory, "reports/latest/report.json"), "utf8"));
   const racesOf = (path: string) =>
     report.routes?.find(({ route }) => route === `POST ${path}`)?.cells?.find(({ situation }) => situation === "races");
-  return { code, output: stdout + stderr, directory, racesOf, violations: report.invariants.flatMap((one) => one.violations) };
+  return {
+    code,
+    output: stdout + stderr,
+    directory,
+    racesOf,
+    violations: report.invariants.flatMap((one) => one.violations),
+  };
 }
 
 test("a test with one customer fails for a large stock, and a replay builds the second customer again", async () => {
@@ -35,7 +43,9 @@ test("a test with one customer fails for a large stock, and a replay builds the 
   expect(code, output).toBe(1);
   expect(output).toContain("POST /checkout as a new user with products.stock set to 2");
   expect(output).toContain("products.stock is -2, not 0");
-  const replay = await idemproof(["replay", "reports/latest/report.json", violations[0]?.id ?? "", "--times", "1"], { directory });
+  const replay = await idemproof(["replay", "reports/latest/report.json", violations[0]?.id ?? "", "--times", "1"], {
+    directory,
+  });
   expect(replay.code, replay.stdout + replay.stderr).toBe(1);
 });
 
@@ -51,8 +61,14 @@ test("an edit races the job of the request that has created its random id", asyn
   expect(output).toMatch(/✗ POST \/parcels: .*parcels.* in a race with POST \/redirects/);
 });
 
+test("rivals race at a limit that is a count or a sum of rows", async () => {
+  const { output } = await run("seats points", SPEND, ...PAIRS);
+  expect(output).toMatch(/trigger .* as a new user with courses\.size set to 1/);
+  expect(output).toMatch(/trigger .*POST \/prizes with the amount \d+/);
+});
+
 test("the correct market passes all of these pairs", async () => {
-  const { code, output, racesOf } = await run("none", BUY + PAY + SEND, ...PAIRS);
+  const { code, output, racesOf } = await run("none", BUY + PAY + SEND + SPEND, ...PAIRS);
   expect(code, output).toBe(0);
   const partners = { "/checkout": "POST /checkout", "/payments": "POST /topups", "/redirects": "POST /parcels" };
   for (const [path, partner] of Object.entries(partners))

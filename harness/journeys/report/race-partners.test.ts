@@ -1,0 +1,45 @@
+import { expect, test } from "vitest";
+import type { PairResult } from "../../model/run/rivals.ts";
+import type { RouteGroup } from "../../model/run/route-group.ts";
+import { withPartners } from "./race-partners.ts";
+
+const [PAY, SHIP, PAGE] = ["POST /pay", "POST /ship", "GET /cart"];
+
+function groupOf(route: string, pairs: readonly Omit<PairResult, "request">[], rival = route) {
+  const requests = { [route]: { route }, rival: { route: rival, isPage: rival === PAGE } };
+  return {
+    name: route,
+    facts: { route, mayRace: true, requests, pairs: pairs.map((one) => ({ ...one, request: one.route })) },
+    trials: [{ sent: [route, "rival"], end: { situation: "races" } }],
+  } as unknown as RouteGroup;
+}
+
+const cellOf = (own: RouteGroup, ...others: RouteGroup[]) =>
+  withPartners({ situation: "races", state: "pass", trials: [] }, own, [own, ...others]);
+const waiting = groupOf(SHIP, [{ route: PAY, result: "open" }]);
+
+test.for(["raced", "apart", "commutes"] as const)(
+  "a pair that the other route has found %s keeps the tick",
+  (result) => {
+    expect(cellOf(waiting, groupOf(PAY, [{ route: SHIP, result }])).state).toBe("pass");
+  },
+);
+
+test("a pair that neither route has finished takes the tick away", () => {
+  expect(cellOf(waiting, groupOf(PAY, [{ route: SHIP, result: "open" }]))).toMatchObject({
+    state: "limit",
+    reason: "not raced with POST /pay: the run did not finish that pair",
+  });
+});
+
+test("both routes name the step that failed in their setup", () => {
+  const first = groupOf(PAY, [{ route: SHIP, result: "unbuilt", reason: "POST /cart was refused with 409" }]);
+  expect([cellOf(first, waiting), cellOf(waiting, first)]).toMatchObject([
+    { state: "limit", reason: "not raced with POST /ship: POST /cart was refused with 409" },
+    { state: "limit", reason: "not raced with POST /pay: POST /cart was refused with 409" },
+  ]);
+});
+
+test("a race with a page view earns no tick", () => {
+  expect(cellOf(groupOf(PAY, [], PAGE)).state).toBe("limit");
+});
