@@ -1,10 +1,10 @@
 /** Runs that start from the reports and open failures of earlier releases. */
-import { cp, mkdtemp, rm, symlink } from "node:fs/promises";
+import { cp, mkdtemp, readFile, rm, symlink, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { idemproof, PROJECT } from "../dev/testing/command.ts";
-import { FIXTURES } from "../dev/testing/released-files.ts";
+import { FIXTURES, unpacked } from "../dev/testing/released-files.ts";
 
 const KEPT = join(FIXTURES, "9567da2");
 
@@ -44,3 +44,38 @@ test("a violation in a report of the first release is replayed", async () => {
   const { stdout, stderr } = await idemproof(["replay", report, ...args]);
   expect(stdout, stderr).toMatch(/^failed again in [01] of 1$/m);
 });
+
+test("`again` replays the races of e88784bf with made-up rivals, and sees their repair", async () => {
+  const project = await rivalsProject();
+  const broken = await idemproof(["again"], { directory: project });
+  expect(broken.stdout, broken.stderr).toContain("3 failed again");
+  expect(broken.code).toBe(1);
+
+  const server = join(project, "server.mjs");
+  await writeFile(server, (await readFile(server, "utf8")).replace('LOCK = ""', 'LOCK = "for update"'));
+  const repaired = await idemproof(["again"], { directory: project });
+  expect(repaired.stdout, repaired.stderr).toContain("3 fixed");
+  expect(repaired.code).toBe(0);
+});
+
+test("the known races of e88784bf with made-up rivals are neither new nor fixed", async () => {
+  const args = ["run", "target.yaml", "--quick", "--seed", "7", "--only", "race", "--json"];
+  const { code, stdout, stderr } = await idemproof(args, { directory: await rivalsProject() });
+  const { known, routes } = JSON.parse(stdout);
+  expect(known, stderr).toMatchObject({ result: "pass", new: [], fixed: [] });
+  expect(routes).toMatchObject(Array(4).fill({ result: "fail" }));
+  expect(code).toBe(0);
+});
+
+/** Its failures have a rival "with a new key", one "as the user of" another request, and one "for the same object". */
+async function rivalsProject(): Promise<string> {
+  const kept = join(FIXTURES, "e88784bf", "rivals");
+  const project = await mkdtemp(join(directory, "rivals-"));
+  const failures = join(project, ".idemproof", "failures", "rivals");
+  await cp(kept, project, { recursive: true });
+  await symlink(join(PROJECT, "node_modules"), join(project, "node_modules"));
+  await cp(join(kept, "open.json"), join(failures, "open.json"));
+  const [{ run }] = JSON.parse(await readFile(join(kept, "open.json"), "utf8"));
+  for (const name of ["report.json", "history.ndjson"]) await cp(await unpacked(kept, name), join(failures, run, name));
+  return project;
+}

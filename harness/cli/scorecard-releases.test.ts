@@ -11,12 +11,15 @@ import { differencesBetween } from "../dev/verdicts/differences.ts";
 import { comparedWith } from "../report/known.ts";
 import { readTarget } from "../target-file/target-file.ts";
 
-const FAILING = ["defects", "contract"];
-const RUNS = ["wallet", ...FAILING];
-
 const jsonAt = async (path: string) => JSON.parse(await readFile(path, "utf8"));
 
-describe.each(["e2d76d39", "b8c462a7"])("%s", (release) => {
+describe.each([
+  ["e2d76d39", []],
+  ["b8c462a7", []],
+  ["e88784bf", ["rivals"]],
+])("%s", (release, further) => {
+  const FAILING = ["defects", "contract", ...further];
+  const RUNS = ["wallet", ...FAILING];
   const KEPT = join(FIXTURES, release);
 
   test.each(RUNS)("the report in %s is read whole", async (folder) => {
