@@ -9,7 +9,8 @@ import { pathToFileURL } from "node:url";
 import { Reaper } from "../../../environment/process/reaper.ts";
 import type { Mutant } from "../mutant.ts";
 import { folderOf, writeProject } from "../project-folder.ts";
-import { type PlainService, startPlainly } from "./plain-service.ts";
+import { harmOfRaces } from "./plain-races.ts";
+import { effectsOf, type PlainService, startPlainly } from "./plain-service.ts";
 import { beginTrouble, endLeases, installTriggers, stepsSoFar, type Trouble } from "./trouble.ts";
 
 interface Experiment extends Trouble {
@@ -18,6 +19,7 @@ interface Experiment extends Trouble {
   readonly failsCall?: true;
 }
 
+const RIVALS = "rivals.mjs";
 const RETRIES = 3;
 /** A service counts as idle after this time without writes. It is longer than two polling intervals of any service. */
 const QUIET_MS = 250;
@@ -45,7 +47,7 @@ export async function plainHarmOf(mutant: Mutant, root: string): Promise<string 
     const actual = await run(experiment);
     if (actual !== expected) return `after ${experiment.name}: ${actual}, not ${expected}`;
   }
-  return undefined;
+  return RIVALS in mutant.files ? await harmOfRaces(join(folder, RIVALS), service, mutant.service.effects) : undefined;
 }
 
 function experimentsFor(steps: number): readonly Experiment[] {
@@ -74,9 +76,7 @@ async function effectsAfter(
   await untilQuiet(service);
   await endLeases(database);
   await untilQuiet(service);
-  const tables = [[...provider.effects.values()]];
-  for (const text of queries) tables.push((await database.query({ text, rowMode: "array" })).rows.map(String));
-  return JSON.stringify(tables.map((rows) => rows.sort()));
+  return await effectsOf(service, queries);
 }
 
 function retrying({ copies = 1 }: Experiment, { database }: PlainService): typeof fetch {

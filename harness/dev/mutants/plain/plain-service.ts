@@ -56,6 +56,13 @@ export async function startPlainly({ service }: Mutant, directory: string, reape
   return { url, database, provider, [Symbol.asyncDispose]: close };
 }
 
+/** Returns the calls that took effect and the rows of the queries, as a text to compare. */
+export async function effectsOf({ database, provider }: PlainService, queries: readonly string[]): Promise<string> {
+  const tables = [[...provider.effects.values()]];
+  for (const text of queries) tables.push((await database.query({ text, rowMode: "array" })).rows.map(String));
+  return JSON.stringify(tables.map((rows) => rows.sort()));
+}
+
 function providerServer(provider: Provider) {
   return createServer(async (request, response) => {
     await text(request);

@@ -35,6 +35,10 @@ export async function beginTrouble(database: pg.Client, { seconds = 0, failing =
     insert into plain.trouble values (${seconds}, ${failing})`);
 }
 
+export async function delayWrites(database: pg.Client, seconds: number): Promise<void> {
+  await database.query("update plain.trouble set seconds = $1", [seconds]);
+}
+
 export async function stepsSoFar(database: pg.Client): Promise<number> {
   return Number((await database.query("select last_value from plain.steps")).rows[0].last_value);
 }
