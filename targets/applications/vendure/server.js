@@ -1,0 +1,4 @@
+import vendure from "@vendure/core";
+import { config } from "./config.js";
+
+await vendure.bootstrap(config);
