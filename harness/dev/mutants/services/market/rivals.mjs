@@ -7,6 +7,7 @@ export async function prepare() {
   await delivery();
   await topUp();
   const { id } = await send("/orders", { quantity: 2 }, { hasKey: true });
+  await send(`/orders/${id}/consent`, {});
   return {
     card: () => send(`/orders/${id}/pay-by-card`, {}),
     wallet: () => send(`/orders/${id}/pay-by-wallet`, {}),

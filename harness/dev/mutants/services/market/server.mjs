@@ -11,6 +11,7 @@ await pool.query(`
   create table if not exists wallets (id int primary key, balance int);
   create table if not exists products (id int primary key, price int, stock int);
   create table if not exists orders (id serial primary key, quantity int, total int, status text default 'open');
+  create table if not exists consents (order_id int primary key);
   create table if not exists request_keys (key text primary key, request text, response json);
   insert into wallets values (1, 0) on conflict do nothing;
   insert into products values (1, 700, 0) on conflict do nothing`);
@@ -80,11 +81,17 @@ async function payByWallet(db, id) {
   await db.query("update orders set status = 'paid' where id = $1", [id]);
 }
 
+async function consent(db, id) {
+  await db.query("insert into consents select id from orders where id = $1 on conflict do nothing", [id]);
+}
+
 // No lock is held during the call. The state between the two commits keeps other routes out, and lets a retry in.
 async function payByCard(id) {
   const amount = await transaction(async (db) => {
     const order = await locked(db, "orders", id);
     if (!["open", "charging"].includes(order.status)) throw refusal(409, "too late to charge");
+    const consents = await db.query("select 1 from consents where order_id = $1", [id]);
+    if (consents.rowCount === 0) throw refusal(409, "a charge needs the customer's consent");
     await db.query("update orders set status = 'charging' where id = $1 and status <> 'charging'", [id]);
     return order.total;
   });
@@ -115,6 +122,7 @@ const ROUTES = {
   "/deliveries": keyed(restock),
   "/orders": keyed(placeOrder),
   "/orders/:id/pay-by-wallet": ({ id }) => transaction((db) => payByWallet(db, id)),
+  "/orders/:id/consent": ({ id }) => transaction((db) => consent(db, id)),
   "/orders/:id/pay-by-card": ({ id }) => payByCard(id),
   "/orders/:id/cancel": ({ id }) => transaction((db) => cancel(db, id)),
 };
