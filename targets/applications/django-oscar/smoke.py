@@ -1,11 +1,13 @@
-"""Ann buys two mugs with the voucher. Then Ben buys the last one."""
+"""Ann buys two mugs with the voucher. Then Ben buys the last one. An argument chooses one of them."""
 import os
 import re
+import sys
 
 import requests
 
 URL = os.environ["IDEMPROOF_URL"]
 PASSWORD = "only-for-tests"
+BASKETS = {"ann": (2, "WELCOME"), "ben": (1, None)}
 ADDRESS = {"last_name": "Test", "line1": "1 High St", "line4": "London", "postcode": "N1 9GU", "country": "GB"}
 
 
@@ -19,7 +21,8 @@ class Browser(requests.Session):
         return response
 
 
-for name, mugs, voucher in [("ann", 2, "WELCOME"), ("ben", 1, None)]:
+for name in sys.argv[1:] or BASKETS:
+    mugs, voucher = BASKETS[name]
     browser = Browser()
     browser.submit("/accounts/register/", {"email": f"{name}@shop.example", "password1": PASSWORD, "password2": PASSWORD})
     browser.submit("/catalogue/mug_1/", {"quantity": mugs}, to="/basket/add/1/")
