@@ -63,7 +63,13 @@ test("the known races of e88784bf with made-up rivals are neither new nor fixed"
   const { code, stdout, stderr } = await idemproof(args, { directory: await rivalsProject() });
   const { known, routes } = JSON.parse(stdout);
   expect(known, stderr).toMatchObject({ result: "pass", new: [], fixed: [] });
-  expect(routes).toMatchObject(Array(4).fill({ result: "fail" }));
+  expect(known.untested ?? []).not.toContainEqual(
+    expect.objectContaining({ cells: expect.arrayContaining(["races"]) }),
+  );
+  // That release listed the race of two routes under both. It is now played once.
+  expect(routes.filter(({ result }: { result: string }) => result !== "fail")).toMatchObject([
+    { route: "POST /orders/:id/cancel", reason: "it has a part in the failure of POST /orders/:id/ship" },
+  ]);
   expect(code).toBe(0);
 });
 

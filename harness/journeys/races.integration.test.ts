@@ -90,8 +90,11 @@ test("with locks, these races pass", async () => {
 test("in one process, each step of a held race has its request", async () => {
   const { output, violations } = await run("broken-process", " ", 1, "--route", "/payments");
   expect(
-    violations.map(({ advice }) => advice?.id),
+    violations.map(({ advice, route }) => [advice?.id, route?.identity?.name]),
     output,
-  ).toEqual(["guard-the-write"]);
+  ).toEqual([
+    ["guard-the-write", "a race for the last place"],
+    ["guard-the-write", "a race with POST /settlements"],
+  ]);
   expect(output).not.toContain("A or B");
 }, 300_000);

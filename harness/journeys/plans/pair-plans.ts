@@ -19,6 +19,10 @@ export function pairTrials(held: Handler, other: Handler, { contested, records }
   const points = held.points.filter(({ at }) => at.statement && !at.isImplicit);
   const deciding = contested.flatMap((table) => aroundCheck(points, table));
   const isLong = isQuick && usual.length > HOLDS_MAX && deciding.length > 0;
+  // A check in any other table is unguarded until the request takes its first lock, or that of the contested row.
+  const firstLock = points.find(({ at, isLocking }, index) => index > 0 && (at.kind === "write" || isLocking));
+  const locks = contested.map((table) => points.find(({ tables, isLocking }) => isLocking && tables.includes(table)));
+  if (isLong) deciding.push(...[firstLock, ...locks].filter((one) => one !== undefined));
   const isUsual = ({ at }: ObservedStep): boolean =>
     usual.some(({ steps: [step] }) => step?.do === "overtake" && step.at === at && !step.isAfter);
   const afterCommits = sampled(

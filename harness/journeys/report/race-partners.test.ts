@@ -5,11 +5,16 @@ import { withPartners } from "./race-partners.ts";
 
 const [PAY, SHIP, PAGE] = ["POST /pay", "POST /ship", "GET /cart"];
 
-function groupOf(route: string, pairs: readonly Omit<PairResult, "request">[], rival = route) {
+function groupOf(route: string, pairs: readonly Omit<PairResult, "id">[], rival = route) {
   const requests = { [route]: { route }, rival: { route: rival, isPage: rival === PAGE } };
   return {
     name: route,
-    facts: { route, mayRace: true, requests, pairs: pairs.map((one) => ({ ...one, request: one.route })) },
+    facts: {
+      route,
+      mayRace: true,
+      requests,
+      pairs: pairs.map((one) => ({ ...one, id: String([route, one.route].sort()) })),
+    },
     trials: [{ sent: [route, "rival"], end: { situation: "races" } }],
   } as unknown as RouteGroup;
 }

@@ -35,15 +35,11 @@ export function withPartners(cell: ScoreCell, group: RouteGroup, all: readonly R
 }
 
 /** One result for each pair of the route. If the route has left a pair open, the other route may have played it. */
-function resultsOf({ facts: { route, pairs = [] } }: RouteGroup, all: readonly RouteGroup[]): readonly PairResult[] {
+function resultsOf({ facts: { pairs = [] } }: RouteGroup, all: readonly RouteGroup[]): readonly PairResult[] {
   const isFinal = ({ result }: PairResult): boolean => result !== "open";
-  return [...grouped(pairs, ({ request }) => request).values()].map((own) => {
+  return [...grouped(pairs, ({ id }) => id).values()].map((own) => {
     const [first] = own;
-    const ofOther = all
-      .flatMap(
-        ({ facts, name }) => (facts.route === first.route && facts.pairs?.filter((one) => one.request !== name)) || [],
-      )
-      .filter((one) => one.route === route && isFinal(one));
+    const ofOther = all.flatMap(({ facts }) => facts.pairs ?? []).filter((one) => one.id === first.id && isFinal(one));
     const final = own.find(isFinal) ?? ofOther.find(({ result }) => result === "unbuilt") ?? ofOther[0];
     return { ...(final ?? own.find(({ reason }) => reason) ?? first), route: first.route };
   });

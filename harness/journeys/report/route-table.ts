@@ -40,13 +40,18 @@ function checkedCells(group: RouteGroup, { proof = [], reasons }: Report): Score
 }
 
 /** Credits a race between two routes to the later route too, because the trial is stored only under the earlier one. */
-function asPartner(cell: ScoreCell, route: string, all: readonly RouteGroup[]): ScoreCell {
-  if (cell.situation !== "races" || cell.state !== "impossible") return cell;
-  const trials = all.flatMap((group) => racesWith(group, route));
-  if (trials.length === 0) return cell;
-  return trials.every(({ result }) => result === "right")
-    ? { situation: cell.situation, state: "pass", trials }
-    : { ...cell, state: "limit", reason: "its race with another route did not end right", trials };
+function asPartner(cell: ScoreCell, { facts }: RouteGroup, all: readonly RouteGroup[]): ScoreCell {
+  if (cell.situation !== "races" || cell.state === "fail" || cell.state === "undecided") return cell;
+  const theirs = all.flatMap((group) => racesWith(group, facts.route));
+  // Up to 0.9.0, no route left a race to its partner.
+  if (theirs.length === 0 || (facts.pairs === undefined && cell.state !== "impossible")) return cell;
+  const trials = [...cell.trials, ...theirs];
+  if (theirs.some(({ result }) => result !== "right"))
+    return { ...cell, state: "limit", reason: "its race with another route did not end right", trials };
+  if (cell.state === "impossible") return { situation: cell.situation, state: "pass", trials };
+  const kinds = facts.gaps?.flatMap(({ situation, kind }) => (situation === "races" ? kind : [])) ?? [];
+  const lackedOnlyTrials = cell.trials.length === 0 && kinds.includes("impossible") && !kinds.includes("limit");
+  return { ...cell, trials, ...(lackedOnlyTrials && { state: "pass" }) };
 }
 
 /** Withdraws a route's pass for races if it took part in the failed race of another route. */
@@ -59,7 +64,7 @@ function besideRival(cell: ScoreCell, route: string, { invariants }: Report): Sc
 function rowOf(group: RouteGroup, all: readonly RouteGroup[], report: Report): ReportedRoute {
   const [{ route, snapshot }, repeat] = [group.facts, repeatOf(group.facts)];
   const cells = checkedCells(group, report).map((cell) =>
-    besideRival(withPartners(asPartner(cell, route, all), group, all), route, report),
+    besideRival(withPartners(asPartner(cell, group, all), group, all), route, report),
   );
   return {
     route,

@@ -54,8 +54,8 @@ export async function playRecipe(
 
 /** Recreates the checkpoints and the additional requests that the saved trials refer to. */
 export async function prepare(route: JourneyRoute, plans: readonly TrialPlan[]): Promise<void> {
-  const { run, all } = route;
-  const known = [...all, ...(await secondOperationsOf(route)), ...olderRivalsOf(route)];
+  const { run, all, recorded = all } = route;
+  const known = [...recorded, ...(await secondOperationsOf(route)), ...olderRivalsOf(route)];
   const named = <One extends { readonly name: string }>(some: readonly One[], name: string): One => {
     const named = some.find((one) => one.name === name);
     if (named === undefined) throw new Failure("usage", `the journey no longer sends ${name}: run all of it again`);

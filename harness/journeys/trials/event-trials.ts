@@ -7,7 +7,7 @@ import type { JourneyRequest } from "../record/journey-requests.ts";
 import { type JourneyRoute, join, laterThan } from "./journey-route.ts";
 import { type Extent, handlerOf, tryHolds } from "./own-trials.ts";
 import { nameOneRow } from "./requests/named-rows.ts";
-import { hasWorked } from "./rivals/meeting.ts";
+import { hasWorked } from "./rivals/probe.ts";
 import { tryBetweenCommits, tryRace } from "./rivals/race.ts";
 
 /** Limits the later requests for one route, so that the number of trials grows linearly with the routes. */

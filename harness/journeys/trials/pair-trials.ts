@@ -14,9 +14,9 @@ import { isSealed, NO_SIGNER } from "../record/identity/signers.ts";
 import type { JourneyRequest } from "../record/journey-requests.ts";
 import { triggersWebhook, tryOtherOrders } from "./event-trials.ts";
 import type { JourneyRoute, Phase } from "./journey-route.ts";
-import { UnsteadyRival } from "./rivals/meeting.ts";
 import { type Outcome, tryPair } from "./rivals/pair-race.ts";
 import { PARTNERS_MAX, type Pair, pairsOf } from "./rivals/pairs.ts";
+import { UnsteadyRival } from "./rivals/probe.ts";
 import { recordingOf } from "./rivals/recording.ts";
 
 const NO_RIVAL = "the test has no rival for it. Add a second user, or another request on the same object";
@@ -35,19 +35,25 @@ export const tryPairs: Phase = async (route, extent, routes) => {
     ({ other }) => !triggersWebhook(request, other) && !triggersWebhook(other, request),
   );
   const note = ({ other, isNeeded }: Pair, { result, reason }: Outcome): void => {
+    const id = [request, other]
+      .map(({ shape }) => recordingOf(route).all.find((one) => one.shape === shape)?.name)
+      .sort()
+      .join(" with ");
     const entry = {
-      request: other.name,
+      id,
       route: other.route,
       result,
       ...(reason && { reason: redacted(reason, run.plays.tools.stage.secrets) }),
     };
-    if (isNeeded) run.facts.pairs = [...(run.facts.pairs ?? []).filter((one) => one.request !== other.name), entry];
+    if (isNeeded) run.facts.pairs = [...(run.facts.pairs ?? []).filter((one) => one.id !== id), entry];
   };
   for (const pair of pairs) note(pair, { result: "open" });
   const unsteady = await withFreshCustomers(route, () => tryOtherOrders(route, extent, isTested));
   if (unsteady) run.noteGap("races", "limit", unsteady.reason);
   for (const pair of pairs) {
     if (pair.isBeyondLimit) note(pair, { result: "open", reason: limitInWords(extent.isQuick) });
+    else if (pair.other.answer === "untested")
+      note(pair, { result: "open", reason: "the target file leaves that route out" });
     else if (!isTested(pair.other)) note(pair, { result: "open", reason: "that request differs from its recording" });
     else if (!isLeftToEarlier(route, pair, routes, extent.isQuick))
       note(pair, await withFreshCustomers(route, () => tryPair(route, pair, extent)));

@@ -28,14 +28,17 @@ export interface RivalSetup {
   readonly amount?: { readonly field: string; readonly from: number; readonly to: number };
   /** If no amount reaches the limit, this number of a row of the anchor is written to the store before the race. */
   readonly cell?: RowAt & { readonly column: string; readonly value: number };
+  /** The race needs new aliases for its tokens or ids in each play, because the service caches by them. */
+  readonly aliases?: "customers" | "objects";
   /** The rival names an object that the anchor creates, so it takes that id from the anchor's response in each play. */
   readonly followsAnchor?: true;
 }
 
 /** What became of a pair of requests that must race. Both routes list the pair, and one of them plays it. */
 export interface PairResult {
-  /** The name and the route of the other request. */
-  readonly request: string;
+  /** Names the first request of each of the two kinds, and so is equal for both routes. */
+  readonly id: string;
+  /** The route of the other request. */
   readonly route: string;
   /**
    * - `open`: this route has not finished the pair.

@@ -1,8 +1,10 @@
 /** Says how a clean play differs from its recording, and what probably causes that. */
+
 import { bodyFields } from "../../../model/client/request-fields.ts";
 import type { StateDifference } from "../../../model/run/state-changes.ts";
 import { differenceInWords } from "../../../model/run/state-changes.ts";
-import { describe, excerpt, type Responded } from "../../../model/target/operation.ts";
+import { describe, excerpt, type Outcome, type Responded } from "../../../model/target/operation.ts";
+import { redactedOutcome } from "../../../model/target/secrets.ts";
 import type { ObservedStep } from "../../plans/route-plans.ts";
 import type { FixedRequest, Play } from "../play.ts";
 import { expiredTokenIn } from "./expired-token.ts";
@@ -12,15 +14,11 @@ import { isSlight } from "./noise.ts";
 const NAMED_MAX = 2;
 
 /** `cause` is used unless the request has an expired token. */
-export function refusalInWords(
-  { outcomes: [outcome] }: Play,
-  { request, response }: FixedRequest,
-  cause: string,
-): string {
+export function refusalInWords(play: Play, { request, response }: FixedRequest, cause: string): string {
+  const [outcome] = play.outcomes;
   const expired = expiredTokenIn(request);
-  const [actual = "", expected] = outcome?.kind === "responded" ? firstDifference(outcome, response) : [];
-  const shown = (text?: string): string => (text ? ` (${excerpt(text.replace(/\s+/g, " "))})` : "");
-  return `a clean play got ${outcome && describe(outcome)}${shown(actual)}, and the recording got ${describe(response)}${shown(expected)}${expired ? `: ${expired}` : `. ${cause}`}`;
+  const [actual = "", expected = ""] = outcome ? detailsOf(play, outcome, response) : [];
+  return `a clean play got ${outcome && describe(outcome)}${actual}, and the recording got ${describe(response)}${expected}${expired ? `: ${expired}` : `. ${cause}`}`;
 }
 
 export function changesInWords(what: string, differences: readonly StateDifference[], cause: string): string {
@@ -38,6 +36,14 @@ export function likelyCause(recorded: readonly ObservedStep[], played: readonly 
   if (isRead) return `It first leaves out a read of ${first.place}, so the service probably caches that in memory`;
   const step = first ? `It first leaves out the ${first.kind} of ${first.place}. ` : "";
   return `${step}The service probably depends on its memory, on the time, or on a store that the run does not restore`;
+}
+
+/** The first difference of two responses, with a remark in brackets for each, and without secrets or personal data. */
+export function detailsOf({ setting }: Play, actual: Outcome, recorded: Responded): readonly string[] {
+  const { secrets, target } = setting.tools.stage;
+  const [ours, theirs] = [actual, recorded].map((one) => redactedOutcome(one, secrets, target.file.redact));
+  if (ours?.kind !== "responded" || theirs?.kind !== "responded") return [];
+  return firstDifference(ours, theirs).map((text) => text && ` (${excerpt(text.replace(/\s+/g, " "))})`);
 }
 
 /** With equal statuses, this gives the redirect or the first new field, and what the recording has in its place. */

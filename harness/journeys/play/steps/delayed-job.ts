@@ -4,14 +4,17 @@ import { until } from "../../../environment/until.ts";
 import type { HandlerPoint } from "../../../model/run/trial-plan.ts";
 import type { Play } from "../play.ts";
 
-/** The job goes on after this time, because a request may need its lock or its connection. */
+/** The job goes on this long after the requests were due, because a request may need its lock or its connection. */
 const DELAY_MS_MAX = 2_000;
 
 /** A job that no poll starts waits at `at`, its first step. */
 export async function sendBeforeJob(play: Play, members: readonly string[], at: HandlerPoint): Promise<void> {
   const { gate } = play.setting.target;
   const { promise, resolve } = deferred();
-  const timer = setTimeout(resolve, DELAY_MS_MAX);
+  const timer = setTimeout(
+    resolve,
+    members.reduce((ms, one) => ms + 3 * play.setting.cleanMsOf(one) + play.setting.quietMs, DELAY_MS_MAX),
+  );
   gate.pollsWaitFor = promise;
   await until(() => gate.open.flights.size === 0, DELAY_MS_MAX / 4);
   const disarm = gate.arm({ at, isAfter: false, onHit: () => promise.then(() => "go") });

@@ -16,8 +16,9 @@ import { handlerOf, tryAll } from "../own-trials.ts";
 import { siblingsOf } from "../requests/siblings.ts";
 import type { Conflict } from "../rivals/conflicts.ts";
 import type { Rivals } from "../rivals/join-rival.ts";
-import { meetingOn, UnsteadyRival } from "../rivals/meeting.ts";
+import { meetingOn } from "../rivals/meeting.ts";
 import { pairsOf } from "../rivals/pairs.ts";
+import { UnsteadyRival } from "../rivals/probe.ts";
 
 /** How often one fuzzed sequence may skip time forward. The idempotency key must outlive all skips together. */
 export const AGEINGS_MAX = 2;
@@ -52,6 +53,7 @@ export async function ingredientsOf(route: JourneyRoute): Promise<Ingredients> {
     payloads: await refusedPayloadsOf(route),
     siblings: sibling ? [join(route, sibling)] : [],
     rivals: pairsOf(route, true)
+      .filter(({ other }) => other.answer !== "untested")
       .flatMap(({ conflicts, isNeeded }) => conflicts.filter(({ kind }) => isNeeded && kind === "column"))
       .map((conflict) => () => rivalsOn(route, conflict)),
   };

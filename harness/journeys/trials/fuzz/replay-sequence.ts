@@ -18,7 +18,7 @@ export async function replaySequence(journey: JourneyRun, group: string, plan: G
   const { run } = route;
   await tryLostReplies(run);
   if (plan.setup) await prepareRival(route, plan.setup, plan.story);
-  for (const one of route.all) if (plan.steps.flatMap(membersIn).includes(one.name)) join(route, one);
+  for (const one of route.recorded ?? route.all) if (plan.steps.flatMap(membersIn).includes(one.name)) join(route, one);
   const missing = () => plan.steps.flatMap(membersIn).find((name) => !run.plays.requests.has(name));
   if (missing()) await ingredientsOf(route);
   if (missing()) throw new Failure("usage", `the journey no longer sends ${missing()}: run \`fuzz\` again`);

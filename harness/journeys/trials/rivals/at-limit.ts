@@ -9,12 +9,13 @@ import type { JourneyRoute } from "../journey-route.ts";
 import { buildRival } from "./build-rival.ts";
 import { joinRival, type Rivals } from "./join-rival.ts";
 import { isMuchLarger, ofCount, ofNumber, ofSum } from "./limit-setups.ts";
-import { hasWorked, type Meeting } from "./meeting.ts";
+import type { Meeting } from "./meeting.ts";
 import { conflictFactsOf } from "./pairs.ts";
+import { hasWorked } from "./probe.ts";
 import { recordingOf } from "./recording.ts";
 
 /** A row may have many numbers, and each guess of its limit costs a setup. */
-const SETUPS_MAX = 4;
+const SETUPS_MAX = 8;
 
 /** Returns rivals of which each works alone, but not after the other. Undefined if the given ones are such, or none is found. */
 export async function atLimit(

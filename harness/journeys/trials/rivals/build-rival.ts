@@ -1,10 +1,10 @@
 /** Plays a setup: sends the prerequisites of a rival, takes a checkpoint, and sends the rival once to see what it does. */
 
 import { onceFor } from "../../../core/once-for.ts";
-import { describe, excerpt } from "../../../model/target/operation.ts";
+import { describe } from "../../../model/target/operation.ts";
 import { asLogin } from "../../../model/target/tokens.ts";
 import { sequenceTrial } from "../../plans/route-plans.ts";
-import { firstDifference } from "../../play/clean/play-difference.ts";
+import { detailsOf } from "../../play/clean/play-difference.ts";
 import type { Play } from "../../play/play.ts";
 import type { RouteRun } from "../../play/route-run.ts";
 import { POLL_MS_MAX } from "../../play/service/restorable-target.ts";
@@ -136,9 +136,7 @@ async function send({ run }: JourneyRoute, play: Play, recorded: JourneyRequest,
   };
   target.aliases.learn(exchange);
   if (read?.reading === "success") return { exchange };
-  const [detail] = response.status === recorded.response.status ? firstDifference(response, recorded.response) : [];
-  return {
-    exchange,
-    problem: `${recorded.route} was refused with ${describe(response)}${detail ? ` (${excerpt(detail.replace(/\s+/g, " "))})` : ""}`,
-  };
+  const [detail = ""] =
+    response.status === recorded.response.status ? detailsOf(play, response, recorded.response) : [];
+  return { exchange, problem: `${recorded.route} was refused with ${describe(response)}${detail}` };
 }

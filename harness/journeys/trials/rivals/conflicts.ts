@@ -68,7 +68,7 @@ export function conflictsBetween(
     if (ours.length === 0 || theirs.length === 0) continue;
     const { place } = pair[0];
     const isShared =
-      pair.every(({ before }) => before) &&
+      [one, other].every((request, at) => pair[at]?.before || upserts(request, place)) &&
       (ours.some((column) => theirs.includes(column) || sets(other, place, column)) ||
         theirs.some((column) => sets(one, place, column)));
     // The two rows of a transfer have different guards, but the three items of a cart do not.
@@ -136,6 +136,13 @@ function sets({ steps }: JourneyRequest, place: string, column: string): boolean
     const [, list = ""] = /^update .*? set (.*?)(?: where |$)/.exec(at.statement?.name ?? "") ?? [];
     return tables.includes(baseNameOf(place)) && list.match(/\w+(?= ?=)/g)?.includes(column.toLowerCase());
   });
+}
+
+function upserts({ steps }: JourneyRequest, place: string): boolean {
+  return steps.some(
+    ({ at, tables }) =>
+      tables.includes(baseNameOf(place)) && /\b(do|duplicate key) update\b/.test(at.statement?.name ?? ""),
+  );
 }
 
 function wayOf({ before, after }: UsedRow, columns: readonly string[]): string {

@@ -46,8 +46,13 @@ export function joinRival(route: JourneyRoute, built: BuiltRival, sent: JourneyR
   else plays.requests.set(name, request);
   const from = !hasOwnState ? startBefore(route, anchor.name) : { story: `after the setup of ${name}` };
   if (hasOwnState && from.story) plays.checkpoints.set(from.story, sent.before);
-  const isPlain = name === action.name && from.story === undefined;
-  const rivals = { anchor: anchor.name, rival: name, start: isPlain ? {} : { ...from, setup: { name, ...setup } } };
+  const { aliases } = plays.restoring;
+  const isPlain = !aliases && name === action.name && from.story === undefined;
+  const rivals = {
+    anchor: anchor.name,
+    rival: name,
+    start: isPlain ? {} : { ...from, setup: { name, ...setup, ...(aliases && { aliases }) } },
+  };
   // No script can write to the store.
   if (!isPlain && !setup.cell)
     requestsUpToRival.set(plays.requestOf(name), [...recording.before(anchor), ...built.sent, { ...sent, name }]);
@@ -56,8 +61,13 @@ export function joinRival(route: JourneyRoute, built: BuiltRival, sent: JourneyR
 }
 
 /** Makes the rival of a saved plan ready on a new recording. */
-export async function prepareRival(route: JourneyRoute, { name, ...setup }: RivalSetup, story: string | undefined) {
+export async function prepareRival(
+  route: JourneyRoute,
+  { name, aliases, ...setup }: RivalSetup,
+  story: string | undefined,
+) {
   const { plays } = route.run;
+  if (aliases) plays.restoring = { ...plays.restoring, aliases };
   if (plays.requests.has(name) && plays.requests.has(setup.anchor) && plays.checkpoints.has(story)) return;
   const built = await buildRival(route, setup);
   if (built.rival === undefined)

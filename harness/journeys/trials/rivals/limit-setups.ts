@@ -39,7 +39,7 @@ export function ofNumber(route: JourneyRoute, { setup, rival }: BuiltRival, ours
         const surplus = room - Math.max(from, Math.abs(own));
         const cell = { place: ours.place, nth: ours.nth, column, value: rounded(value + Math.sign(step) * surplus) };
         return [
-          ...(field === undefined || room > SEARCH.amount
+          ...(field === undefined || room > SEARCH.amount || rooms.length > 1
             ? []
             : [{ ...setup, amount: { field, from, to: rounded(room) } }]),
           { ...setup, cell },

@@ -9,8 +9,9 @@ import { usesNaming } from "./aim.ts";
 import { atLimit } from "./at-limit.ts";
 import { type Conflict, commute } from "./conflicts.ts";
 import type { Rivals } from "./join-rival.ts";
-import { hasWorked, type Meeting, meetingOn } from "./meeting.ts";
+import { type Meeting, meetingOn } from "./meeting.ts";
 import { isNeeded, type Pair } from "./pairs.ts";
+import { hasWorked } from "./probe.ts";
 import { tryBesideJob, tryBetweenCommits, tryRace } from "./race.ts";
 import { recordingOf } from "./recording.ts";
 
@@ -77,6 +78,7 @@ function lackBesideItself(
 class Races {
   /** Whether a second operation takes effect after the first one, without a setup. */
   runsTwice = false;
+  #second: Rivals | undefined;
   readonly #route: JourneyRoute;
   readonly #extent: Extent;
   readonly #raced: NonNullable<Meeting["ready"]>[] = [];
@@ -94,7 +96,8 @@ class Races {
       const rival = join(this.#route, request);
       if (!hasWorked(await plays.of([rival]))) continue;
       await this.#once(tryRace, { anchor: name, rival, start: {} });
-      this.runsTwice ||= hasWorked(await plays.of([name, rival]));
+      if (hasWorked(await plays.of([name, rival])))
+        [this.runsTwice, this.#second] = [true, { anchor: name, rival, start: {} }];
     }
   }
 
@@ -118,7 +121,7 @@ class Races {
   async of({ kind }: Conflict, { ready, between }: Meeting): Promise<boolean> {
     const { findings } = this.#route.run;
     if (kind === "job") {
-      const rivals = ready?.rivals ?? between[0];
+      const rivals = ready?.rivals ?? between[0] ?? this.#second;
       if (rivals) await this.#once(tryBesideJob, rivals);
       return rivals !== undefined;
     }

@@ -1,9 +1,11 @@
 /** Chooses the requests with which a route races. They come from the whole recording, whatever `--route` selects. */
+
 import { grouped } from "../../../core/grouped.ts";
+import { onceFor } from "../../../core/once-for.ts";
 import { isListed } from "../../../model/run/writes.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 import { isPage } from "../../record/journey-requests.ts";
-import { type JourneyRoute, laterThan } from "../journey-route.ts";
+import type { JourneyRoute } from "../journey-route.ts";
 import { CONFLICT_KINDS, type Conflict, type ConflictFacts, conflictsBetween, isSameRow } from "./conflicts.ts";
 import { recordingOf } from "./recording.ts";
 
@@ -19,7 +21,20 @@ export interface Pair {
 /** The most other requests for one route. Without a limit, the trials would grow with the square of the routes. */
 export const PARTNERS_MAX = { quick: { needed: 8, further: 3 }, whole: { needed: 24, further: 24 } };
 
+/** Of several requests of one kind, only so many are compared with the route. */
+const ALIKE_MAX = 6;
+
+const known = {
+  quick: onceFor((route: JourneyRoute) => choose(route, true)),
+  whole: onceFor((route: JourneyRoute) => choose(route, false)),
+};
+
 export function pairsOf(route: JourneyRoute, isQuick: boolean): readonly Pair[] {
+  return known[isQuick ? "quick" : "whole"](route);
+}
+
+function choose(route: JourneyRoute, isQuick: boolean): readonly Pair[] {
+  const { all } = recordingOf(route);
   const { request } = route;
   const facts = conflictFactsOf(route);
   const pairWith = (other: JourneyRequest): Pair => {
@@ -29,10 +44,11 @@ export function pairsOf(route: JourneyRoute, isQuick: boolean): readonly Pair[] 
     );
     return { other, conflicts, isNeeded: !hasPage && conflicts.some(isNeeded), isBeyondLimit: false };
   };
-  const others = [...new Set([...laterThan(route), ...facts.recording.all])].filter(
-    (one) => one !== request && one.answer !== "untested" && one.changes.length > 0 && one.response.status < 400,
+  const others = [...new Set([...all.slice(all.indexOf(request)), ...all.toReversed()])].filter(
+    (one) => one !== request && one.changes.length > 0 && one.response.status < 400,
   );
-  const closest = others
+  const closest = [...grouped(others, ({ shape }) => shape).values()]
+    .flatMap((alike) => alike.slice(0, ALIKE_MAX))
     .map(pairWith)
     .filter(({ conflicts }) => conflicts.length > 0)
     .sort((one, other) => rankOf(one) - rankOf(other));
@@ -40,7 +56,9 @@ export function pairsOf(route: JourneyRoute, isQuick: boolean): readonly Pair[] 
   const most = PARTNERS_MAX[isQuick ? "quick" : "whole"];
   // A second request of the same kind adds little to the rivals that are built from the first.
   const needed = pairs.filter((pair) => pair.isNeeded && pair.other.shape !== request.shape);
-  const further = pairs.filter((pair) => !needed.includes(pair)).slice(0, most.further);
+  const further = pairs
+    .filter((pair) => !needed.includes(pair) && pair.other.answer !== "untested")
+    .slice(0, most.further);
   const own = pairWith(request);
   // The race of two customers for one stock is the most common one.
   const isFirst = own.conflicts.some(

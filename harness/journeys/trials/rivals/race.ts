@@ -10,8 +10,8 @@ import type { JourneyRoute } from "../journey-route.ts";
 import { type Extent, handlerOf, tryAll, tryHolds } from "../own-trials.ts";
 import { isRefusedForSession } from "../requests/used-sessions.ts";
 import type { Rivals } from "./join-rival.ts";
-import { UnsteadyRival } from "./meeting.ts";
 import { conflictFactsOf } from "./pairs.ts";
+import { UnsteadyRival } from "./probe.ts";
 
 /** Races two requests that are both ready. Returns false if the first one ends the session that both use. */
 export async function tryRace(route: JourneyRoute, { anchor, rival, start }: Rivals, extent: Extent): Promise<boolean> {
@@ -72,17 +72,26 @@ export async function tryBetweenCommits({ run }: JourneyRoute, { anchor, rival, 
 /** Sends the rival while the anchor's job is paused. It may rightly end as if it came before that job, or after it. */
 export async function tryBesideJob({ run }: JourneyRoute, { anchor, rival, start }: Rivals, extent: Extent) {
   const { plays } = run;
-  const ours = await handlerOf(run, anchor, start);
+  const ours = await withJob(run, anchor, start);
   const { points } = await plays.of([anchor, rival], start, { isPatient: true });
   await playBeforeJob(run, [anchor, rival], start);
   await tryHolds(run, from(start, jobInputTrials(ours, { member: rival, points }, extent.isQuick)), ours, extent);
 }
 
 /** Plays the baseline in which the second request comes before the job of the first. */
-export async function playBeforeJob({ plays }: RouteRun, members: readonly string[], start: Start): Promise<void> {
-  const { points } = await plays.of(members.slice(0, 1), start);
+export async function playBeforeJob(run: RouteRun, members: readonly string[], start: Start): Promise<void> {
+  const { points } = await withJob(run, members[0] ?? run.name, start);
   const first = points.find(({ at }) => at.isLate && at.statement && !at.isImplicit);
-  if (first) await plays.of(members, start, { delaysJobAt: first.at, isPatient: true });
+  if (first) await run.plays.of(members, start, { delaysJobAt: first.at, isPatient: true });
+}
+
+/** A plain baseline does not wait for a slow poll. */
+async function withJob({ plays }: RouteRun, member: string, start: Start): Promise<Handler> {
+  const plain = await plays.of([member], start);
+  const { points } = plain.points.some(({ at }) => at.isLate)
+    ? plain
+    : await plays.of([member], start, { isPatient: true });
+  return { member, points };
 }
 
 function from(start: Rivals["start"], plans: readonly TrialPlan[]): readonly TrialPlan[] {

@@ -1,6 +1,6 @@
 /** A recording as a set of actions: who sent each request, where its values come from, and which rows it uses. */
 import { originOf, type RecordedAction, type Use } from "../../../actions/recorded-actions.ts";
-import { likenessOf } from "../../../actions/value-sources.ts";
+import { isDistinct, likenessOf } from "../../../actions/value-sources.ts";
 import { Failure } from "../../../core/fail.ts";
 import { onceFor } from "../../../core/once-for.ts";
 import type { RowAt } from "../../../model/run/rivals.ts";
@@ -22,10 +22,25 @@ export interface UsedRow extends ChangedRow, RowAt {
 /** The further rows of a bulk request are like the first ones. */
 const ROWS_OF_TABLE_MAX = 8;
 
-const known = onceFor((all: readonly JourneyRequest[]) => new Recording(all));
+/** Of a longer recording, only the first request of each kind becomes an action, with so many requests before it. */
+const LONG = { requests: 300, before: 40 };
 
-export function recordingOf({ all, recorded = all }: JourneyRoute): Recording {
-  return known(recorded);
+const shared = onceFor((all: readonly JourneyRequest[]) => new Recording(shortened(all)));
+
+export const recordingOf = onceFor(
+  ({ request, all, recorded = all }: JourneyRoute): Recording =>
+    shared(recorded).all.includes(request) ? shared(recorded) : new Recording(shortened(recorded, request)),
+);
+
+/** Linking takes quadratic time. A value from a request that is left out counts as a constant. */
+function shortened(all: readonly JourneyRequest[], own?: JourneyRequest): readonly JourneyRequest[] {
+  const [kept, shapes] = [new Set(all.slice(0, LONG.requests)), new Set<string>()];
+  for (const [at, one] of all.entries()) {
+    if (one === own || !shapes.has(one.shape))
+      for (const earlier of all.slice(Math.max(0, at - LONG.before), at + 1)) kept.add(earlier);
+    shapes.add(one.shape);
+  }
+  return all.filter((one) => kept.has(one));
 }
 
 export class Recording {
@@ -88,11 +103,15 @@ export class Recording {
     return ours.fixed === theirs.fixed && (isFixed || ours.issued.some((value) => theirs.issued.includes(value)));
   }
 
-  /** Whether the customer of the request has created the row. */
+  /** Whether the customer of the request has created the row, or it was created for that customer. */
   owns(request: JourneyRequest, { creator }: UsedRow): boolean {
-    return (
-      creator !== undefined && (this.signInOf(request).includes(creator) || this.haveOneCustomer(request, creator))
+    if (creator === undefined) return false;
+    const signIn = this.signInOf(request);
+    const named = this.sourcesOf(
+      creator,
+      this.actionOf(creator).uses.filter(({ slot }) => slot.kind !== "header"),
     );
+    return [creator, ...named].some((one) => signIn.includes(one)) || this.haveOneCustomer(request, creator);
   }
 
   /** The rows have the same order in each recording, although their ids may be random. */
@@ -105,9 +124,13 @@ export class Recording {
       byPlace.set(row.place, [...rows, { ...row, creator: creatorOf(row, earlier) }]);
     }
     const ageOf = ({ creator }: Pick<UsedRow, "creator">): number => (creator ? earlier.indexOf(creator) : -1);
+    const placeOf = ({ creator, id }: Omit<UsedRow, "nth">): number =>
+      (isDistinct(id) && creator?.response.body.text.indexOf(id)) || 0;
     return [...byPlace.values()].flatMap((rows) =>
       rows
-        .sort((one, other) => ageOf(one) - ageOf(other) || one.id.localeCompare(other.id))
+        .sort(
+          (one, other) => ageOf(one) - ageOf(other) || placeOf(one) - placeOf(other) || one.id.localeCompare(other.id),
+        )
         .map((row, nth) => ({ ...row, nth })),
     );
   });
