@@ -219,7 +219,16 @@ export class MigrationCache {
     // Without `inputs`, the install command need not be in the key, because its output is among the used files.
     const install = this.#inputs && start.install;
     return [
-      [this.#command, shellValues, install, start.env, start.files, file.versions, Boolean(sandbox?.copy)],
+      [
+        this.#command,
+        shellValues,
+        install,
+        start.env,
+        start.files,
+        start.skipMigrations,
+        file.versions,
+        Boolean(sandbox?.copy),
+      ],
       partsOf(this.#reaper, this.#options).map(({ name, madeFrom }) => [name, madeFrom]),
     ];
   }

@@ -1,5 +1,4 @@
 /** Refuses a start whose commands name some migrations of a folder and omit newer ones. It would test an old schema. */
-import { readFileSync } from "node:fs";
 import { basename, dirname, extname, relative, resolve } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import { grouped } from "../../core/grouped.ts";
@@ -7,32 +6,60 @@ import { orElse } from "../../core/or-else.ts";
 import type { TargetFile } from "../../model/target/target.ts";
 import { migrationOf } from "../../model/target/target-start.ts";
 import { pathsMatching } from "./file-pattern.ts";
-import { byVersion, changesSchema, hasOwnFolder, isForward, isInSeries, versionOf } from "./migration-files.ts";
+import {
+  byVersion,
+  changesSchema,
+  FLYWAY_NAME,
+  folderOfSeries,
+  hasOwnFolder,
+  isInSeries,
+  sqlTextAt,
+  versionOf,
+  whyNotForward,
+} from "./migration-files.ts";
+import { SQL_LOADER } from "./sql-command.ts";
 
 type Start = NonNullable<TargetFile["start"]>;
 
 const FILE_ENDING = /\.(sql|[cm]?[jt]s|py|sh)$|\/[^/]*\*$/;
 const DIALECT = /[._-](mysql|mariadb|postgres(?:ql)?|pg|sqlite3?|mssql)[._-]/i;
+/** Older target files list a folder, and drop each name that looks like an undo file. */
+const FILTERED_LIST = /\bls (\S+) \| grep -Eiv '([^']+)'(?: \| grep -Fxv((?: -e \S+)+))?/g;
+const LOADER_ARGUMENTS = new RegExp(`(?<=${SQL_LOADER} +\\S+ )[^;&|\\n]+`, "g");
 
 export function checkMigrations(start: Start, directory: string): void {
-  const omitted = omittedMigrations(start, directory);
+  const omitted = [...new Set(omittedMigrations(start, directory))];
   const [first] = omitted;
   if (first === undefined) return;
   const skipped = JSON.stringify([...(start.skipMigrations ?? []), ...omitted]);
-  const pattern = versionOf(first) === undefined ? "" : `, or use a pattern such as ${seriesOf(first)}`;
+  const folder = folderOfSeries(first, omitted);
+  const kind = JSON.stringify(start).includes("${mysql") ? "mysql" : "postgres";
+  const other = first.endsWith(".sql")
+    ? `\`${SQL_LOADER} '\${${kind}}' ${folder}\``
+    : `a pattern such as ${seriesOf(first)}`;
   throw new Failure(
     "usage",
-    `start.migrate: the target file applies some migrations and omits ${omitted.join(", ")}, so the run would test an old schema. Add each to the command${pattern}. If you intend that, set \`start.skipMigrations: ${skipped}\``,
+    `start.migrate: the target file applies some migrations and omits ${omitted.join(", ")}, so the run would test an old schema. Add each to the command, or use ${other}. If you intend that, set \`start.skipMigrations: ${skipped}\``,
   );
 }
 
 function omittedMigrations(start: Start, directory: string): readonly string[] {
   const find = (pattern: string, base = directory) =>
     pathsMatching(base, pattern).map((path) => relative(directory, path));
-  const textOf = (path: string): string => orElse(() => readFileSync(resolve(directory, path), "utf8"), "");
+  const textOf = (path: string): string => orElse(() => sqlTextAt(resolve(directory, path)), "");
   const commands = [migrationOf(start)?.command, start.prepare, start.seed, start.command].join("\n");
   const folders = [...commands.matchAll(/\bcd +["']?([^\s"';&)]+)/g)].map(([, one = ""]) => resolve(directory, one));
-  const named = fileWordsIn(commands).flatMap((word) => [directory, ...folders].flatMap((base) => find(word, base)));
+  const findAnywhere = (word: string) => [directory, ...folders].flatMap((base) => find(word, base));
+  const listed = [...commands.matchAll(FILTERED_LIST)].flatMap(([, pattern = "", filter = "", names = ""]) => {
+    const dropped = names.split(" -e ").slice(1).flatMap(findAnywhere);
+    const isFiltered = (path: string) => orElse(() => new RegExp(filter, "i").test(path), false);
+    return findAnywhere(pattern).filter((path) => !isFiltered(path) && !dropped.includes(path));
+  });
+  const named = [...listed, ...fileWordsIn(commands.replaceAll(FILTERED_LIST, "")).flatMap(findAnywhere)];
+  // The loader itself accounts for each file of a folder.
+  const loaded = (commands.match(LOADER_ARGUMENTS) ?? [])
+    .flatMap((line) => line.match(/[^\s"']+/g) ?? [])
+    .flatMap(findAnywhere);
   const covered = new Set([...named, ...(start.skipMigrations ?? []).flatMap((one) => find(one))]);
   // Consider only files that create tables. A command may list extension or seed files, and leave the schema to a
   // migration tool.
@@ -40,11 +67,16 @@ function omittedMigrations(start: Start, directory: string): readonly string[] {
     (path) => (path.endsWith(".sql") || versionOf(path) !== undefined) && /create[\s_]*table/i.test(textOf(path)),
   );
   return [...grouped(creating.sort(byVersion), seriesOf)].flatMap(([pattern, [oldest]]) => {
-    const series = find(pattern).filter((path) => isInSeries(path) && isFor(oldest, path));
+    const beside = FLYWAY_NAME.test(basename(oldest)) ? find(`${dirname(dirname(oldest))}/*/V*.sql`) : [];
+    const folder = folderOfSeries(oldest, beside);
+    if (loaded.includes(folder === "." ? "" : folder)) return [];
+    const series = [...find(pattern), ...beside.filter((path) => path.startsWith(`${folder}/`))].filter(
+      (path) => isInSeries(path) && isFor(oldest, path),
+    );
     const isSeed = (path: string): boolean => /seed|fixture|sample/i.test(path) && !changesSchema(textOf(path));
     return series
       .filter((path) => !covered.has(path) && mayFollow(oldest, path))
-      .filter((path) => isForward(path, textOf(path), series) && !isSeed(path))
+      .filter((path) => !whyNotForward(path, textOf, series) && !isSeed(path))
       .sort(byVersion);
   });
 }

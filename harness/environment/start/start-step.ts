@@ -5,11 +5,13 @@ import { Failure } from "../../core/fail.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import { unlessAborted } from "../abort.ts";
 import { exitInWords } from "../process/exit-in-words.ts";
-import { failedLines } from "../process/log-excerpt.ts";
+import { failedLines, logText } from "../process/log-excerpt.ts";
 import type { Exit, Reaper } from "../process/reaper.ts";
+import { sayOnce } from "../sandbox/say-once.ts";
 import type { Database } from "../store.ts";
 import { endOfLog, fixLine, likelyFix } from "./likely-fix.ts";
 import { Patience } from "./patience.ts";
+import { remarksIn } from "./sql-command.ts";
 import { type CommandOptions, type Names, targetCommand } from "./target-command.ts";
 
 export interface StepOptions extends CommandOptions {
@@ -39,7 +41,10 @@ export async function runStep(
   let exit: Exit | null;
   do exit = await withTimeLimit(exited, patience.betweenLooksMs);
   while (exit === null && !(await patience.isOver()));
-  if (exit?.code === 0) return;
+  if (exit?.code === 0) {
+    for (const remark of remarksIn(await logText(log), `${step}.log`)) sayOnce(remark);
+    return;
+  }
   const how = exit === null ? `was not done ${patience.inWords("start.prepareMs")}` : `ended with ${exitInWords(exit)}`;
   const lines = await failedLines(process);
   const fix = likelyFix(await endOfLog(log)) ?? undefined;

@@ -7,6 +7,7 @@ import { withProxy } from "../dependencies/proxy-settings.ts";
 import { ownEnvironment } from "../process/reaper.ts";
 import type { StartCommand } from "../process/reaper-messages.ts";
 import type { Sandbox } from "../sandbox/sandbox.ts";
+import { withSqlLoader } from "./sql-command.ts";
 
 export type TargetStart = NonNullable<TargetFile["start"]>;
 
@@ -28,7 +29,7 @@ export function targetCommand(
 ): StartCommand {
   const plain: StartCommand = {
     file: "/bin/sh",
-    args: ["-c", filledIn(command, names)],
+    args: ["-c", withSqlLoader(filledIn(command, names), directory, start.skipMigrations)],
     env: withDatabaseTls(withProxy(ownEnvironment(), environmentOf(start, names), names), command, names),
     directory,
     log,

@@ -86,7 +86,7 @@ function withNote(found: Findings, note: string): Findings {
 
 /** If the seed failed because its SQL client is missing, tells the user to install it and try again. */
 function withClientNote(found: Findings, { log = "" }: Failure, aim: string): Findings {
-  const [, client] = /\b(psql|mysql|python3): (?:command )?not found/.exec(log) ?? [];
+  const [, client] = /\b(python3): (?:command )?not found/.exec(log) ?? [];
   return client ? withNote(found, `init found no ${client} to ${aim}: install it, and run init again`) : found;
 }
 

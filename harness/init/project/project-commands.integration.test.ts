@@ -1,8 +1,7 @@
-/** These tests run the proposed commands, which need sed and awk. */
+/** These tests run the proposed commands, which need sed. */
 import { execSync } from "node:child_process";
 import { expect, test } from "vitest";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
-import { sqlMigration } from "./databases/sql-files.ts";
 import { projectAt, startOf } from "./project.ts";
 
 test("Go is built from a copy of the file with its fixed port and database, and that file stays", async () => {
@@ -16,12 +15,4 @@ test("Go is built from a copy of the file with its fixed port and database, and 
     /^package main; import run_ "os"\nvar dsn = run_.Getenv\("DATABASE_URL"\)\n.*Run\(run_.Getenv\("LISTEN_ADDRESS"\)\)/,
   );
   expect(project.files.text("main.go")).toContain(":8080");
-});
-
-test("files of SQL neither undo themselves nor switch to another database", async () => {
-  const sql =
-    "DROP DATABASE shop;\nCREATE DATABASE shop\n  ENCODING utf8;\n\\c shop\ncreate table a (\n  ic int);\n-- migrate:down\ndrop table a;";
-  const directory = await temporaryFiles({ "schema.sql": sql });
-  const reader = sqlMigration(projectAt(directory).files, "postgres")?.replace(/ \| psql.*/, "") ?? "";
-  expect(String(execSync(reader, { cwd: directory }))).toBe(";\ncreate table a (\n  ic int);\n");
 });

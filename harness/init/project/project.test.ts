@@ -292,12 +292,15 @@ test.each<[string, Files, object]>([
       "cmd/shop/main.go": `package main\nimport "github.com/jackc/pgx/v5"\nfunc main() { flag.Int("port", 4000, ""); flag.String("db-dsn", "", "") }`,
       "db/1_a.sql": "-- +goose Up\ncreate table a ();\n-- +goose Down\ndrop table a;",
     },
-    { command: "exec .idemproof/server -port ${port} -db-dsn '${postgres}'", migrate: has("goose Down") },
+    {
+      command: "exec .idemproof/server -port ${port} -db-dsn '${postgres}'",
+      migrate: "idemproof_sql '${postgres}' db",
+    },
   ],
   [
     "files of SQL in the order of their numbers, and then the seed",
     { ...EXPRESS, "sql/10_b.sql": "", "sql/2_a.sql": "create table a ()", "sql/0_seed.sql": "", "sql/2_down.sql": "" },
-    { migrate: has("sort -V; echo sql/0_seed.sql;") },
+    { migrate: has("' sql sql/0_seed.sql") },
   ],
   [
     "a script that watches for changes",

@@ -87,7 +87,7 @@ test("a service in a repository gets the environment at its root, and the schema
     "services/api/Procfile": "worker: .venv/bin/python -m jobs\nrelay: ./relay.sh",
   });
   expect(found?.steps).toMatchObject({
-    migrate: expect.stringMatching(/^psql .* < \.\.\/\.\.\/ddl\/shop\.sql$/),
+    migrate: expect.stringMatching(/^idemproof_sql .* \.\.\/\.\.\/ddl\/shop\.sql$/),
     beside: { worker: "exec ../../.venv/bin/python -m jobs", relay: "exec ./relay.sh" },
   });
 });
@@ -140,7 +140,7 @@ test.each([
     "src/main/resources/application.properties": `spring.jpa.hibernate.ddl-auto=${mode}`,
     "src/main/resources/db/migrations/V1__orders.sql": "create table orders ();",
   });
-  expect(String(found?.steps["migrate"]).includes("db/migrations/*.sql")).toBe(isMigrated);
+  expect(String(found?.steps["migrate"]).endsWith("db/migrations")).toBe(isMigrated);
 });
 
 test("a file of SQL that only removes is no migration, unless it is a numbered step", async () => {
@@ -149,9 +149,9 @@ test("a file of SQL that only removes is no migration, unless it is a numbered s
     "db/schema.sql": "create table a ();",
     "db/wipe.sql": "-- create anew\nDROP TABLE a;",
   };
-  expect((await proposed(files))?.steps["migrate"]).toMatch(/ < db\/schema\.sql$/);
+  expect((await proposed(files))?.steps["migrate"]).toMatch(/' db\/schema\.sql$/);
   const steps = { ...express(""), "db/1.sql": "create table a ();", "db/2.sql": "drop table a;" };
-  expect((await proposed(steps))?.steps["migrate"]).toContain(" db/*.sql ");
+  expect((await proposed(steps))?.steps["migrate"]).toMatch(/ db$/);
 });
 
 test("scripts that only print give way to the SQL that Compose mounts into the database", async () => {
@@ -165,7 +165,7 @@ test("scripts that only print give way to the SQL that Compose mounts into the d
   });
   const prints = "echo 'Docker does it; see db' && exit 0";
   expect((await proposed(files(prints)))?.steps).toMatchObject({
-    migrate: expect.stringContaining(" ../db/schema.sql ../db/seed.sql | mysql "),
+    migrate: expect.stringContaining("'${mysql}' ../db/schema.sql ../db/seed.sql"),
     prepare: undefined,
   });
   expect((await proposed(files(prints, "postgres")))?.steps["migrate"]).toBeUndefined();

@@ -114,7 +114,7 @@ test("the next script follows a build that lacks a file of the project", async (
 test("the files of SQL follow a failed migration, and without any migration the seed waits for the service", async () => {
   const [withFiles, without] = await tries(failedStep("migrate", 127), built({}));
   expect(withFiles).toMatchObject({
-    migrate: expect.stringMatching(/^psql .* db\/schema.sql$/),
+    migrate: expect.stringMatching(/^idemproof_sql .* db\/schema.sql$/),
     prepare: "npm run seed",
   });
   expect(without).toMatchObject({ seed: "npm run seed" });
@@ -139,7 +139,7 @@ test("the files of SQL replace a migration of Prisma whose engine cannot be down
   const failure = failedStep("install", 1, "request to /schema-engine.gz.sha256 failed");
   const [start] = await tries(failure, { ...built({}), ...prisma });
   expect(start?.["install"]).toMatch(/^export PRISMA_SCHEMA_ENGINE_BINARY=.*npx prisma generate/);
-  expect(start?.["migrate"]).toContain("ls prisma/migrations/*/migration.sql |");
+  expect(start?.["migrate"]).toBe("idemproof_sql '${postgres}' prisma/migrations");
 });
 
 test("a service that connects late gets the files of SQL only if it reads the address of the database", async () => {
@@ -177,7 +177,7 @@ test("the tables of the README follow a missing table, unless the code creates t
   };
   expect(await tries(failure, files)).toEqual([]);
   expect(await tries(failure, { ...files, "src/db.js": "process.env.DATABASE_URL" })).toMatchObject([
-    { migrate: expect.stringMatching(/^awk .* README\.md \| psql /) },
+    { migrate: expect.stringMatching(/^awk .* README\.md \| idemproof_sql /) },
   ]);
 });
 

@@ -207,7 +207,7 @@ function withSchemas(failure: Failure, given: Given, { steps, project: { files }
     files.text(path).match(/(?<=create schema (if not exists )?"?)\w+(?="?;)/gi) ?? [];
   const lists: readonly string[][] = files.paths.filter((path) => /\.(sql|sh)$/.test(path)).map(schemasIn);
   const names = [...new Set(lists.find((list) => list.includes(missing)) ?? [missing])];
-  const creating = `${SQL_CLIENTS.postgres} -c '${names.map((name) => `create schema if not exists "${name}"`).join("; ")}'`;
+  const creating = `echo '${names.map((name) => `create schema if not exists "${name}"`).join("; ")}' | ${SQL_CLIENTS.postgres}`;
   const migrate = [creating, start["migrate"] ?? []].flat().join(" && ");
   const note = `the schema ${missing} was missing, so start.migrate creates it`;
   return [

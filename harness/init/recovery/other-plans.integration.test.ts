@@ -86,7 +86,7 @@ test("a service that creates its tables gets the project's sample data, and Redi
     ".env.example": "REDIS_URL=localhost:6379",
   };
   const { first } = await plans(ended(), files);
-  expect(first["seed"]).toMatch(/^psql .* < db\/seed.sql$/);
+  expect(first["seed"]).toMatch(/^idemproof_sql .* db\/seed.sql$/);
   expect(first["env"]).toMatchObject({ REDIS_URL: "${redis.host}:${redis.port}" });
 });
 
@@ -140,16 +140,6 @@ test("the command of the Dockerfile is the first plan, and one of Cobra the next
     "exec .idemproof/server",
     "exec .idemproof/server serve",
   ]);
-});
-
-test("files of SQL without numbers come after those that create their tables", async () => {
-  const { first } = await plans(ended(), {
-    ...main(""),
-    "db/a_index.sql": "ALTER TABLE entries ADD INDEX (wallet);",
-    "db/entries.sql": "CREATE TABLE entries (wallet int REFERENCES wallets (id));",
-    "db/wallets.sql": "CREATE TABLE wallets (id int);",
-  });
-  expect(first["migrate"]).toContain("db/wallets.sql db/entries.sql db/a_index.sql |");
 });
 
 test("a limiter of the project gets a higher limit in a copy, unless that lacks a file", async () => {

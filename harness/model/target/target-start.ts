@@ -157,7 +157,7 @@ export const start = z.strictObject({
     .array(z.string().min(1))
     .optional()
     .describe(
-      "The paths or patterns of migrations that `migrate` omits on purpose. Any other omitted one stops the run",
+      "The paths or patterns of migrations that `migrate` omits on purpose. `idemproof_sql` leaves them out of a folder. Any other omitted one stops the run",
     ),
 });
 

@@ -1,24 +1,59 @@
-import { execSync } from "node:child_process";
 import { expect, test } from "vitest";
 import { ProjectFiles } from "../../../detect/source/project-files.ts";
 import { temporaryFiles } from "../../../dev/testing/temporary-files.ts";
-import { SQL_CLIENTS, sqlFilesCommand } from "./sql-files.ts";
+import { listedFiles } from "../../../stores/sql-loader/listed-files.ts";
+import { sqlFilesCommand } from "./sql-files.ts";
 
-const projectOf = (paths: readonly string[]) =>
-  temporaryFiles(
-    Object.fromEntries(paths.map((one) => [one, `-- ${one}\n${/seed/.test(one) ? "" : "create table a ();"}`])),
-  );
+async function loaded(atInit: Record<string, string>, later = atInit, skipped: readonly string[] = []) {
+  const command = sqlFilesCommand(new ProjectFiles(await temporaryFiles(atInit)), "postgres") ?? "";
+  const named: string[] = [];
+  const applied = listedFiles(await temporaryFiles(later), command.split(" ").slice(2), skipped, {
+    dialect: "postgres",
+    remark: (_, path) => named.push(path),
+  });
+  return { applied, named: named.sort() };
+}
 
-test.each<[string[], string[], string[]]>([
-  [["db/001_a.sql"], ["db/001_a.sql", "db/002_drop.sql", "db/003 it's new.sql"], ["db/002_drop.down.sql"]],
-  [["db/2_a.sql", "db/0_seed.sql"], ["db/2_a.sql", "db/10_b.sql", "db/0_seed.sql"], []],
-  [["db/1_a.sql", "db/2_password_reset.sql"], ["db/1_a.sql", "db/2_password_reset.sql"], []],
-  [["db/s_1_up_a.sql", "db/s_1_down_a.sql"], ["db/s_1_up_a.sql", "db/s_2_up_b.sql"], ["db/s_2_down_b.sql"]],
-  [["db/9_a/up.sql"], ["db/9_a/up.sql", "db/10_b/up.sql"], ["db/10_b/down.sql"]],
-  [["db/V1__a.sql"], ["db/V1__a.sql", "db/V1_1__b.sql", "db/V10__c.sql"], ["db/U1__a.sql"]],
-])("the command for %j later applies %j", async (atFirst, applied, others) => {
-  const command = sqlFilesCommand(new ProjectFiles(await projectOf(atFirst)), "postgres") ?? "";
-  const cwd = await projectOf([...applied, ...others]);
-  const sql = execSync(command.replace(SQL_CLIENTS.postgres, "cat"), { cwd, encoding: "utf8" });
-  expect(sql.match(/(?<=^-- ).*/gm)).toEqual(applied);
+// The files are in the right order. `-` marks one that must be left out, and `+` one that is added after `init`.
+test.each([
+  ["migrations", "V1__a V1_1__b V1.2__c V2__undo -U2__undo +V10__d"],
+  ["migrations", "beforeMigrate V1__a +V2__b R__10_views R__2_views afterMigrate -notes"],
+  ["migrations", "-B1__old -V1__a -V2.0__b B2__all V3__c"],
+  ["migrations", "tables/V1__a keys/V2__b +tables/V3__c"],
+  ["migrations", "2025/001_a +2026/002_b"],
+  ["migrations", "1_a.up -1_a.down 2_cool_down.up -2_cool_down.down +10_c.up -schema"],
+  ["migrations", "0_init/migration 10_cool_down/migration +2_c/migration -2_c/down +later/migration"],
+  ["migrations", "001_a +002_cool_down +003_allow_undo +004_payment_rollback -004_payment_rollback_undo"],
+  ["migrations", "2026_01_01_a 2026_01_02_allow_undo -old/2025_01_01_b"],
+  ["migrations", "1_a.pg -1_a.sqlite 2_import_from_mysql"],
+  ["db", "001_a 002_seed_plans 003_password_reset +004_it's"],
+  ["db", "2_a -2_down +10_b 0_seed"],
+  ["db", "s_1_up_a -s_1_down_a +s_2_up_b"],
+  ["db", "9_a/up +10_b/up -10_b/down"],
+  ["db", "orders -orders_down password_reset seed"],
+])("%s with %s is loaded in that order, and each omitted file is named", async (folder, list) => {
+  const pathsOf = (mark: RegExp) =>
+    list.split(" ").flatMap((one) => (mark.test(one) ? `${folder}/${one.replace(/^[+-]/, "")}.sql` : []));
+  const filesOf = (mark: RegExp) =>
+    Object.fromEntries(pathsOf(mark).map((path) => [path, /seed/.test(path) ? "" : "create table a ();"]));
+  expect(await loaded(filesOf(/^[^+]/), filesOf(/./))).toEqual({
+    applied: pathsOf(/^[^-]/),
+    named: pathsOf(/^-/).sort(),
+  });
+});
+
+test("files without numbers follow the tables that they need", async () => {
+  const files = {
+    "db/a_index.sql": "ALTER TABLE entries ADD INDEX (wallet);",
+    "db/dev_reset.sql": "DROP TABLE wallets; CREATE TABLE wallets (id int);",
+    "db/entries.sql": "CREATE TABLE entries (wallet int REFERENCES wallets (id));",
+    "db/wallets.sql": "CREATE TABLE wallets (id int);",
+  };
+  expect((await loaded(files)).applied).toEqual(["db/wallets.sql", "db/entries.sql", "db/a_index.sql"]);
+});
+
+test("a migration in code stops the loader, unless the target file skips it", async () => {
+  const files = { "db/1_a.sql": "create table a ();", "db/2_b.go": "", "db/embed.go": "" };
+  await expect(loaded(files)).rejects.toThrow("db/2_b.go is a migration in code");
+  expect(await loaded(files, files, ["db/2_b.go"])).toEqual({ applied: ["db/1_a.sql"], named: ["db/2_b.go"] });
 });

@@ -1,24 +1,22 @@
 /** Builds a migration command from the project's SQL files, if the project's code does not run them. */
 
 import { basename, dirname, join } from "node:path";
+import { shellWord } from "../../../core/shell-word.ts";
 import { ranked } from "../../../detect/sample.ts";
 import { ProjectFiles, type SourceFile } from "../../../detect/source/project-files.ts";
 import {
   byVersion,
-  hasOwnFolder,
-  isForward,
+  CREATED_TABLE,
+  folderOfSeries,
   isInSeries,
-  onlyRemoves,
+  versionOf,
+  whyNotForward,
 } from "../../../environment/start/migration-files.ts";
+import { SQL_LOADER } from "../../../environment/start/sql-command.ts";
 import { mountedSql } from "../processes.ts";
 import type { SqlKind } from "../stacks/stack.ts";
-import { listingOf } from "./sql-listing.ts";
-import { CREATED_TABLE, inOrderOfNeed } from "./sql-order.ts";
 
-export const SQL_CLIENTS = {
-  postgres: "psql '${postgres}' -q -v ON_ERROR_STOP=1",
-  mysql: "mysql -h ${mysql.host} -P ${mysql.port} -u ${mysql.user} --password=${mysql.password} ${mysql.database}",
-};
+export const SQL_CLIENTS = { postgres: `${SQL_LOADER} '\${postgres}'`, mysql: `${SQL_LOADER} '\${mysql}'` };
 const RUNS_THEM =
   /create table|["'`/][\w*.-]+\.sql\b|go:embed|AutoMigrate|migrate\.New|goose\.Up|create_all|synchronize: *true/i;
 /** Matches code that belongs to the service, and so is not a standalone script. */
@@ -28,12 +26,6 @@ const WORKER_PATH =
   /(^|\/)(?![^/]*(init|setup|create|schema|migrat))([^/]*[_.-])?(worker|consumer|relay|scheduler)s?(\/(index|main))?\.\w+$/;
 const LOOPS = /\bsetInterval\(|\bwhile ?\(?true\b|\bfor ?\(;;\)/i;
 const ENDS = /\b(break|return|clearInterval)\b/;
-/** Marks the start of a down migration. goose and dbmate keep up and down migrations in one file. */
-const DOWN = "goose Down|migrate:down|migrate Down";
-/** Matches `\connect` and `use`, which would switch later statements away from the run's database. */
-const OTHER_DATABASE = "^ *([\\\\]c(onnect)? |use )";
-/** Statements to skip, because the run has its own database and user. They may span several lines. */
-const WHOLE_DATABASE = "^ *((create|drop) database|(grant|revoke) |alter .* owner to )";
 
 export function sqlMigration(files: ProjectFiles, kind: SqlKind | null): string | undefined {
   return files.find(RUNS_THEM) ? undefined : sqlFilesCommand(files, kind);
@@ -43,38 +35,22 @@ export function sqlMigration(files: ProjectFiles, kind: SqlKind | null): string 
 export function sqlFilesCommand(files: ProjectFiles, kind: SqlKind | null): string | undefined {
   if (kind !== "postgres" && kind !== "mysql") return undefined;
   const hasOwn = files.paths.some((path) => path.endsWith(".sql") && /create table/i.test(files.text(path)));
-  const paths = (hasOwn ? files.paths : schemaAbove(files, kind)).filter((path) => /^[\w/.-]+\.sql$/.test(path));
-  const isApplied = (path: string): boolean =>
-    isInSeries(path)
-      ? isForward(path, files.text(path), paths)
-      : !/down\.sql$|roll[_-]?back|drop|reset|(^|\/)quer/i.test(path) && !onlyRemoves(path, files.text(path));
-  const all = paths.filter(isApplied).sort(byVersion);
+  const paths = (hasOwn ? files.paths : schemaAbove(files, kind)).filter(
+    (path) => path.endsWith(".sql") && !path.includes("${"),
+  );
+  const all = paths.filter((path) => !whyNotForward(path, (one) => files.text(one), paths)).sort(byVersion);
   const creating = all.filter((path) => /create table/i.test(files.text(path)));
   // Prefers migrations, because a project may also have a dump of their result.
   const [first] = ranked(creating, (path) => Number(!/migrat/.test(path)));
   if (first === undefined) return undefined;
-  const isSeed = (path: string): boolean => /seed/i.test(path) && !creating.includes(path) && !/migrat/.test(path);
-  const hasFolders = hasOwnFolder(first);
-  const placeOf = (path: string): string => (hasFolders ? dirname(dirname(path)) + basename(path) : dirname(path));
-  const named = all.filter((path) => placeOf(path) === placeOf(first) && !isSeed(path));
-  const schema = hasFolders ? named : inOrderOfNeed(named, files);
-  const steps = [...schema, ...all.filter(isSeed)];
-  const has = (pattern: RegExp): boolean => steps.some((path) => pattern.test(files.text(path)));
-  const listing = listingOf(schema, files.directory);
-  const rules = [
-    has(new RegExp(`${DOWN}|goose Up|migrate[: ][uU]p`)) ? `/${DOWN}/ { up = 0 } ` : "",
-    has(new RegExp(WHOLE_DATABASE, "im")) ? `tolower($0) ~ /${WHOLE_DATABASE}/, /;/ { next } ` : "",
-    has(new RegExp(OTHER_DATABASE, "im")) ? `tolower($0) ~ /${OTHER_DATABASE}/ { next } ` : "",
-  ].join("");
-  const reader = `awk 'FNR == 1 { up = 1; print ";" } ${rules}up'`;
-  if (listing !== undefined) {
-    const seeds = all.filter(isSeed).map((path) => `echo ${path}; `);
-    const names = seeds.length === 0 ? listing : `{ ${listing}; ${seeds.join("")}}`;
-    return `${names} | tr '\\n' '\\0' | xargs -0 ${reader} | ${SQL_CLIENTS[kind]}`;
-  }
-  return steps.length === 1 && rules === ""
-    ? `${SQL_CLIENTS[kind]} < ${first}`
-    : `${reader} ${steps.join(" ")} | ${SQL_CLIENTS[kind]}`;
+  const folder = folderOfSeries(first, all);
+  const isStep = (path: string): boolean =>
+    /migrat/.test(path) || (dirname(path) === folder && versionOf(path) !== undefined && byVersion(first, path) < 0);
+  const seeds = all.filter((path) => /seed/i.test(path) && !creating.includes(path) && !isStep(path));
+  const schema = all.filter((path) => dirname(path) === folder && !seeds.includes(path));
+  // A folder also covers the files that are added later. One above the project may hold the schemas of other services.
+  const isWhole = isInSeries(first) || folder !== dirname(first) || (hasOwn && schema.length > 1);
+  return [SQL_CLIENTS[kind], ...[...(isWhole ? [folder] : schema), ...seeds].map(shellWord)].join(" ");
 }
 
 /** Loads the SQL from a README that tells its reader to create the tables by hand. */
@@ -93,8 +69,7 @@ export function sqlSeed(files: ProjectFiles, kind: SqlKind | null, migration = "
   if (path === undefined || (kind !== "postgres" && kind !== "mysql")) return undefined;
   const isLoaded =
     migration.includes(SQL_CLIENTS[kind]) || files.sources.some(({ text }) => text.includes(basename(path)));
-  const leaves = new RegExp(`${OTHER_DATABASE}|${WHOLE_DATABASE}|\\b(create|drop) table`, "im").test(files.text(path));
-  return isLoaded || leaves ? undefined : `${SQL_CLIENTS[kind]} < ${path}`;
+  return isLoaded || /\b(create|drop) table/i.test(files.text(path)) ? undefined : `${SQL_CLIENTS[kind]} ${path}`;
 }
 
 /**

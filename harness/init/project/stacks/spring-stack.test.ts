@@ -105,7 +105,7 @@ test("scripts that a restart must not repeat run once, and others stay with Spri
   });
   const harmful = scripts("drop table if exists t; create table t ();", "insert into t values (1);");
   const once = await proposed("postgresql", always, harmful);
-  expect(once.steps["migrate"]).toMatch(/schema\.sql && psql .*data\.sql$/);
+  expect(once.steps["migrate"]).toMatch(/schema\.sql .*data\.sql$/);
   expect(once.env["SPRING_SQL_INIT_MODE"]).toBe("never");
   const late = await proposed("postgresql", `${always} spring.jpa.defer-datasource-initialization=true`, harmful);
   expect(late.steps).toMatchObject({ migrate: undefined, seed: once.steps["migrate"] });
@@ -119,7 +119,7 @@ test("the sample data of H2 in memory follows the tables of Hibernate", async ()
     [`${RESOURCES}/import.sql`]: "insert into t values (1);",
     [`${RESOURCES}/data.sql`]: "insert into t values (2);",
   });
-  expect(steps["seed"]).toMatch(/import\.sql && psql .*data\.sql$/);
+  expect(steps["seed"]).toMatch(/import\.sql .*data\.sql$/);
 });
 
 test("placeholders without a value get a time, and a key in the form that the code reads", async () => {

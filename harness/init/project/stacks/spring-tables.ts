@@ -6,7 +6,7 @@ import type { ProjectFiles } from "../../../detect/source/project-files.ts";
 import { SQL_CLIENTS, sqlFilesCommand, sqlMigration } from "../databases/sql-files.ts";
 import type { SpringDatabase } from "./spring-database.ts";
 import type { SpringSettings } from "./spring-settings.ts";
-import { chained, type Stack } from "./stack.ts";
+import type { Stack } from "./stack.ts";
 
 type Tables = Pick<Stack, "migrate" | "seed" | "env" | "notes">;
 
@@ -40,9 +40,7 @@ export function springTables(
   // Hibernate runs import.sql only with `create`.
   const imported = /create/.test(mode ?? (wasInMemory ? "create" : "")) ? resources(files, module, ["import"]) : [];
   const once = (paths: readonly string[]) =>
-    kind === "postgres" || kind === "mysql"
-      ? chained(...paths.map((path) => `${SQL_CLIENTS[kind]} < ${path}`))
-      : undefined;
+    (kind === "postgres" || kind === "mysql") && paths.length > 0 ? [SQL_CLIENTS[kind], ...paths].join(" ") : undefined;
   const taken = scripts.isTaken ? scripts.paths : [];
   const early = isLate || !hasSchema ? [] : taken;
   return {
