@@ -45,6 +45,8 @@ export interface Refusal {
 /** A likely fix, guessed from the log of a failed command. */
 export interface LikelyFix {
   readonly text: string;
+  /** The cause does not depend on hooks or proxies, so a start without them would fail too. */
+  readonly failsAnyStart?: boolean;
   /** The format of the database address that the service's driver expects. */
   readonly address?: string;
   readonly variable?: { readonly name: string; readonly value: string };

@@ -11,6 +11,8 @@ export interface EnvironmentOptions extends ServerOptions {
    * If true, replicas and workers preload the hook that maps statements to source lines. The hook starts switched off.
    */
   readonly hasLineHook?: boolean;
+  /** The `start.env` of earlier tries of `init`, whose migration may serve again. */
+  readonly triedVariables?: readonly object[] | undefined;
   /**
    * Called twice: before `start.prepare` with empty `urls`, and before `start.seed` with the replica URLs. An error
    * aborts the start.

@@ -194,7 +194,7 @@ async function startTarget(
   await stack?.startBeforeReplicas(names, new Map(services.map((one) => [one.name, one.names])));
   const beforeData = async (urls: readonly URL[] = []) =>
     options.beforeData?.({ ...given, names, urls, directory: shared.directory });
-  const migrating = { ...shared, start, file };
+  const migrating = { ...shared, start, file, triedVariables: options.triedVariables };
   await options.preparation.apply(reaper, migrating, beforeData);
   await options.beforeReplicas?.();
   const afterStart = await options.preparation.ofStart.apply(reaper, migrating);

@@ -35,7 +35,10 @@ export interface EnvironmentsOptions {
    */
   readonly isPlain?: boolean;
   /** Options for `init`, which does not know yet whether the service starts correctly. */
-  readonly firstStart?: Pick<EnvironmentOptions, "takesAnyResponse" | "beforeData" | "endsAtOtherPort">;
+  readonly firstStart?: Pick<
+    EnvironmentOptions,
+    "takesAnyResponse" | "beforeData" | "triedVariables" | "endsAtOtherPort"
+  >;
 }
 
 type Opened = readonly [StageName, Environment];

@@ -19,7 +19,13 @@ export async function firstLook<Result>(
   target: Target,
   options: Pick<
     EnvironmentOptions,
-    "database" | "toxiproxy" | "skipAddressCheck" | "takesAnyResponse" | "showsChanges" | "beforeData"
+    | "database"
+    | "toxiproxy"
+    | "skipAddressCheck"
+    | "takesAnyResponse"
+    | "showsChanges"
+    | "beforeData"
+    | "triedVariables"
   > & { readonly stores?: EnvironmentOptions["stores"] },
   look: (running: RunningTarget, signal: AbortSignal, progress: ReturnType<typeof progressOn>) => Promise<Result>,
 ): Promise<Result> {

@@ -103,7 +103,7 @@ export class LineHook implements Disposable {
       // Do not retry a start that only timed out, because that would double the wait for the error.
       if (error.service.isLate && !namesHook) throw error;
       const isInvolved = this.isLoaded || error.log?.includes(PREFIX);
-      if (!namesHook && (!isInvolved || blamesServiceVariable(error.log))) throw error;
+      if (!namesHook && (!isInvolved || error.fix?.failsAnyStart || blamesServiceVariable(error.log))) throw error;
       this.#isLeftOut = true;
       // Prefer the first error, because the second contains the logs of both starts.
       const started = await start().catch((second: unknown) =>

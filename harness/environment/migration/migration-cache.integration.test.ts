@@ -40,11 +40,12 @@ afterEach(() => vi.unstubAllEnvs());
 /** Returns a function that starts environments in turn, and resolves to their schemas. `!` marks a new migration. */
 function starter(env: Record<string, string>, more: object) {
   const seen = new Set<number>();
-  return async (environments = 1): Promise<string> => {
+  const usual = { PORT: "${port}", DATA: "${scratch}/data", ...env };
+  return async (environments = 1, added = {}): Promise<string> => {
     const start = { command: "exec node server.mjs", ready: "GET /", replicas: 1, sandbox: true, ...more };
     const file = {
       name: "cached",
-      start: { ...start, env: { PORT: "${port}", DATA: "${scratch}/data", ...env } },
+      start: { ...start, env: { ...usual, ...added } },
       operations: { order: { request: { path: "/orders", body: {} } } },
     };
     await writeFile(join(folder, "target.yaml"), JSON.stringify(file));
@@ -54,6 +55,7 @@ function starter(env: Record<string, string>, more: object) {
       const { signal } = new AbortController();
       await using one = await Environment.open(target, {
         ...shared,
+        ...(Object.keys(added).length > 0 && { triedVariables: [usual] }),
         stage: "calm",
         usesLinks: false,
         signal,
@@ -93,6 +95,12 @@ test("a slow migration is reused until something changes that it has used", asyn
   vi.stubEnv("FLAVOUR", " strict");
   expect([await start(), await start()]).toEqual(["uno+FAR strict!", "uno+FAR strict"]);
   expect(warnings.at(-1)).toMatch(/^the migration runs again, .* the variable FLAVOUR, /);
+});
+
+test("a try of init keeps the migration, unless that may read the new variable", async () => {
+  const start = starter({ SLOW_MS: "2100" }, { migrate: "node migrate.mjs" });
+  const results = [await start(), await start(1, { CHAT_TOKEN: "a" }), await start(1, { FLAVOUR: " strict" })];
+  expect(results).toEqual(["one!", "one", "one strict!"]);
 });
 
 test("a package or an editable library that changes but keeps its size is migrated again", async () => {

@@ -39,6 +39,13 @@ import {
  */
 const SLOW_MS = 2_000;
 
+/** The name of a mock does not count, because the migration sees only an address that differs in each run. */
+function comparable(env: object): Readonly<Record<string, string>> {
+  return Object.fromEntries(
+    Object.entries(env).map(([name, value]) => [name, String(value).replaceAll(/(?<=\$\{dependency)\.\w+/g, "")]),
+  );
+}
+
 export class MigrationCache {
   readonly #reaper: Reaper;
   readonly #options: MigrationOptions;
@@ -126,24 +133,32 @@ export class MigrationCache {
       return this.#archiveOfInputs;
     }
     const copy = this.#options.sandbox?.copy;
-    // Treat a missing input or a damaged note as a cache miss.
-    return copy ? this.#archiveOfNote(copy).catch(() => undefined) : undefined;
+    if (!copy) return undefined;
+    const { start, triedVariables = [] } = this.#options;
+    for (const env of [start.env, ...triedVariables]) {
+      // Treat a missing input or a damaged note as a cache miss.
+      const archive = await this.#archiveOfNote(copy, env).catch(() => undefined);
+      if (archive !== undefined) return archive;
+    }
+    return undefined;
   }
 
-  async #archiveOfNote(copy: ProjectCopy): Promise<string | undefined> {
-    const noted = (await readNote(this.#noteOfInputs(copy))) as UsedInputs | undefined;
+  async #archiveOfNote(copy: ProjectCopy, env: object): Promise<string | undefined> {
+    const noted = (await readNote(this.#noteOfInputs(copy, env))) as UsedInputs | undefined;
     if (noted === undefined || (noted.onlyAt ?? copy.root) !== copy.root) return undefined;
     const used = withPaths(noted, (path) => withRoot(path, copy.root));
-    const archive = await this.#archiveOfUsed(used, copy);
-    if (used.variables === undefined || !existsSync(archive)) return archive;
-    this.#changedVariable = changedVariable(used.variables, variableDigests(), {
+    const archive = await this.#archiveOfUsed(used, copy, env);
+    if (!existsSync(archive)) return undefined;
+    const code = {
       settings: JSON.stringify([this.#command, this.#options.start.files, this.#options.start.beside]),
       files: used.files,
       project: [...(this.#before ?? [])].flatMap(([path, { kind }]) =>
         kind === "file" && !isByproduct(path) ? path : [],
       ),
       trees: [...used.trees, ...this.#outsideCode(copy)],
-    });
+    };
+    if (changedVariable(comparable(env), comparable(this.#options.start.env), code) !== undefined) return undefined;
+    this.#changedVariable = used.variables && changedVariable(used.variables, variableDigests(), code);
     return this.#changedVariable === undefined ? archive : undefined;
   }
 
@@ -176,12 +191,12 @@ export class MigrationCache {
 
   async #archiveFor(inputs: readonly string[]): Promise<string> {
     const { file, directory } = this.#options;
-    return cachedFileOf(file.name, [...this.#settings, await digestOfInputs(directory, inputs)]);
+    return cachedFileOf(file.name, [...this.#settings(), await digestOfInputs(directory, inputs)]);
   }
 
-  async #archiveOfUsed(used: UsedInputs, copy: ProjectCopy): Promise<string> {
+  async #archiveOfUsed(used: UsedInputs, copy: ProjectCopy, env?: object): Promise<string> {
     const { file } = this.#options;
-    const [note, code, entries] = [this.#noteOfInputs(copy), this.#outsideCode(copy), this.#before ?? new Map()];
+    const [note, code, entries] = [this.#noteOfInputs(copy, env), this.#outsideCode(copy), this.#before ?? new Map()];
     if (this.#scope === undefined)
       return cachedFileOf(file.name, [note, used.variables, code.map(stampOfTree), await digestOfUsed(used, entries)]);
     return cachedFileOf(file.name, [
@@ -201,11 +216,11 @@ export class MigrationCache {
    * The file that lists the inputs. Its key includes the date, because a migration may create rows or partitions for
    * today.
    */
-  #noteOfInputs({ directory, root }: ProjectCopy): string {
+  #noteOfInputs({ directory, root }: ProjectCopy, env?: object): string {
     const place = this.#scope === undefined ? [directory] : [withoutRoot(directory, root), this.#scope];
     const today = new Date().toISOString().slice(0, 10);
     const { file, start } = this.#options;
-    return cachedFileOf(file.name, [...this.#settings, start.beside, ...place, today], "json");
+    return cachedFileOf(file.name, [...this.#settings(env), start.beside, ...place, today], "json");
   }
 
   /** A marker file that exists if the cache has ever held a result of this project. */
@@ -213,7 +228,7 @@ export class MigrationCache {
     return cachedFileOf(this.#options.file.name, ["project", directory], "json");
   }
 
-  get #settings(): readonly unknown[] {
+  #settings(env: object = this.#options.start.env): readonly unknown[] {
     const { file, start, sandbox } = this.#options;
     const shellValues = [...this.#command.matchAll(/\$\{?(\w+)/g)].map(([, name = ""]) => process.env[name]);
     // Without `inputs`, the install command need not be in the key, because its output is among the used files.
@@ -223,7 +238,7 @@ export class MigrationCache {
         this.#command,
         shellValues,
         install,
-        start.env,
+        comparable(env),
         start.files,
         start.skipMigrations,
         file.versions,

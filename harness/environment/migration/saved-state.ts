@@ -17,6 +17,8 @@ import { addressStoredIn } from "./stored-address.ts";
 export interface MigrationOptions extends StepOptions {
   readonly file: Pick<TargetFile, "name" | "versions">;
   readonly databases: readonly StartedDatabase[];
+  /** The `start.env` of earlier tries of `init`. Their migration is reused if its code names no variable that differs. */
+  readonly triedVariables?: readonly object[] | undefined;
 }
 
 /** The copy of the project before and after a migration. */

@@ -99,7 +99,9 @@ const RULES: readonly Rule[] = [
   [
     /extension \\?"([\w-]+)\\?" is not available|could not open extension control file \S*\/([\w-]+)\.control/,
     (name) =>
-      `this PostgreSQL lacks the extension ${name}. Give --database the URL of a server that has it, or use --database container with an image in IDEMPROOF_POSTGRES_IMAGE`,
+      ofAnyStart(
+        `this PostgreSQL lacks the extension ${name}. Give --database the URL of a server that has it, or use --database container with an image in IDEMPROOF_POSTGRES_IMAGE`,
+      ),
   ],
   [
     /pg_(?:type_typname_nsp|class_relname_nsp|namespace_nspname)_index|relation "[^"]+" already exists/,
@@ -109,7 +111,8 @@ const RULES: readonly Rule[] = [
   [
     // Exclude PostgreSQL's notice about a skipped `drop … if exists`, which Hibernate sends at each start.
     /relation \\?"([\w.]+)\\?" does not exist(?!, skipping)|Table '([\w.]+)' doesn't exist|no such table: ([\w.]+)/,
-    (name) => `the database of a run is empty, and lacks the table ${name}. Create the schema in start.migrate`,
+    (name) =>
+      ofAnyStart(`the database of a run is empty, and lacks the table ${name}. Create the schema in start.migrate`),
   ],
   [
     /ECONNREFUSED \S+:5432\b|(?:port |:)5432\b.{0,40}(?:onnection refused|refused)|Can't reach database server at \S+5432\b/,
@@ -122,15 +125,17 @@ const RULES: readonly Rule[] = [
   ],
   [
     /KeyError: '([A-Z][A-Z\d_]+)'|[Ee]nvironment variable not found: (\w+)|Could not resolve placeholder '([A-Z][A-Z\d_]+)'|Set the (\w+) environment variable/,
-    (name) => `the service needs the variable ${name}. Add it to start.env`,
+    (name) => ofAnyStart(`the service needs the variable ${name}. Add it to start.env`),
   ],
   [
     /sh: (?:(?:line )?\d+: )?(?:exec: )?([\w./-]+): (?:command )?not found/,
-    (name) => `the shell does not find ${name}. Install it, or write its path from the folder of the target file`,
+    (name) =>
+      ofAnyStart(`the shell does not find ${name}. Install it, or write its path from the folder of the target file`),
   ],
   [
     /Cannot find (?:module|package) '([@\w][\w@./-]*)'|ModuleNotFoundError: No module named '([\w.]+)'/,
-    (name) => `${name} is not installed for this command. Install the dependencies first, or in start.install`,
+    (name) =>
+      ofAnyStart(`${name} is not installed for this command. Install the dependencies first, or in start.install`),
   ],
 ];
 
@@ -155,8 +160,12 @@ export function likelyFix(log: string, ports?: readonly string[]): LikelyFix | n
   return isPortTaken(log) ? { text: portFix("seems to listen on a fixed port") } : null;
 }
 
+function ofAnyStart(text: string): LikelyFix {
+  return { text, failsAnyStart: true };
+}
+
 function addressFix(before: string, address: string, after = ""): LikelyFix {
-  return { text: `${before} "${address}"${after}`, address };
+  return { ...ofAnyStart(`${before} "${address}"${after}`), address };
 }
 
 /** The port that the log reports as already in use, ignoring those in `ports`. */

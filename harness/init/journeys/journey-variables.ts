@@ -8,8 +8,10 @@ import type { ProjectFiles } from "../../detect/source/project-files.ts";
 import { TOOL_LIMIT } from "../../environment/machine/program.ts";
 import { plainSettingsIn, testEnvFilesIn, testSettingsIn } from "../../journeys/record/suite/suite-variables.ts";
 import type { InitOptions } from "../options.ts";
+import { isDefault } from "../project/settings/choices.ts";
 import { NO_HOST, namesSecret, upperName } from "../project/settings/env-values.ts";
-import { emptyAddresses, optionalAddresses } from "../project/settings/optional-features.ts";
+import { emptyAddresses, optionalAddresses, unaskedKeys } from "../project/settings/optional-features.ts";
+import { hasOtherSource } from "../project/settings/outside-keys.ts";
 import { type Read, readVariables } from "../project/settings/read-variables.ts";
 import { isShownAddress, type Variable, variablesFor } from "../project/settings/variables.ts";
 import type { Service } from "../start/service.ts";
@@ -41,8 +43,16 @@ export function forJourneys(service: Service, options: InitOptions): Service {
     .map((one) => withValueIn(ofTests, one));
   // Only a test can go without the generated secrets. A saved journey sends them in place of the recorded ones.
   const isTest = options.recordCommand !== undefined;
+  const { files, stack } = service.project;
+  const unasked = unaskedKeys(variables, files).filter(
+    ({ name }) => !hasOtherSource(name, files) && !stack?.required?.some((one) => one.name === name),
+  );
+  const repeatsDefault = ({ name, value }: Variable): boolean =>
+    !reads.some((read) => read.name === name) && isDefault(name, value, files);
   const withheld = variables.filter((one) =>
-    isCopied(one) ? SWITCH_VALUE.test(one.value) : isTest && isNeedless(one, reads),
+    isCopied(one)
+      ? SWITCH_VALUE.test(one.value) || repeatsDefault(one)
+      : isTest && (isNeedless(one, reads) || unasked.includes(one)),
   );
   return {
     ...service,

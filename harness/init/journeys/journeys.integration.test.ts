@@ -1,4 +1,4 @@
-import { readFile, writeFile } from "node:fs/promises";
+import { readdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
@@ -56,6 +56,17 @@ journeys: { smoke: { command: "echo $((6 * 7)) apples; ${end}", timeoutMs: ${mes
   const { code, stderr } = await idemproof([...INIT, "target.yaml"], { directory });
   expect([code, await readFile(join(directory, "target.yaml"), "utf8")], stderr).toEqual([2, text]);
   expect(stderr).toMatch(new RegExp(`${message}.*42 apples`, "s"));
+});
+
+test("a start that lacks a table is not repeated without hooks or proxies", async () => {
+  const server = `console.log("it starts"); throw new Error('relation "orders" does not exist');`;
+  const directory = await temporaryFiles({ ...PROJECT, "server.js": server });
+  const { code, stderr } = await idemproof([...INIT, "--run", "--record-command", "node client.mjs"], { directory });
+  expect([code, stderr.match(/starting PostgreSQL/g)?.length], stderr).toEqual([2, 1]);
+  expect(stderr).toContain("Create the schema in start.migrate");
+  const logs = join(directory, "reports/latest/logs");
+  const [log = ""] = (await readdir(logs, { recursive: true })).filter((name) => name.endsWith("replica-0.log"));
+  expect((await readFile(join(logs, log), "utf8")).match(/^it starts/gm)).toHaveLength(1);
 });
 
 test("a test that fails right after a guessed response gets the call and the key to edit", async () => {

@@ -24,6 +24,7 @@ import { initSnapshots, withSnapshotNames } from "./snapshots.ts";
 import { provedEitherWay, withLikelyKind } from "./suites.ts";
 import { type Look, type Proof, provedForRun } from "./test-for-run.ts";
 import { runTest } from "./test-run.ts";
+import { withSharedMock } from "./uncalled-mocks.ts";
 
 /** `untested` lists the routes that were recorded, but are not part of any journey. */
 export async function initJourneys(
@@ -102,6 +103,9 @@ function lookAt(given: Given, session: Session): Look {
     );
     const calls = running.dependencies?.log.calls ?? [];
     const requests = await withAnsweredCalls(given, calls, test(), () => true);
+    // The requests of a suite and of further journeys come later, so their calls are not known yet.
+    const isWhole = requests.length > 0 && Object.keys(given.journeys ?? {}).length === 1;
+    const lean = isWhole ? withSharedMock(given, calls, session.options.dependency) : given;
     const hasGuessedKey = ({ dependency, key, undeclaredKey }: SeenCall): boolean =>
       Boolean(undeclaredKey ?? key) && valueIn(given.place, ["dependencies", dependency, "preset"]) === undefined;
     const hasWritten = (one: string): boolean =>
@@ -109,10 +113,8 @@ function lookAt(given: Given, session: Session): Look {
     // Also checks the source code for keys, because a background job may make its call after the test has ended.
     const hasKeys = (one: string): boolean =>
       calls.some((call) => call.dependency === one && hasGuessedKey(call)) ||
-      (valueIn(given.place, ["dependencies", one, "respond"]) !== undefined &&
-        !hasWritten(one) &&
-        sendsCallKeys(files));
-    const keyed = withKeysAt(withStart({ ...given, isInstalled: true }, { ...found }), hasKeys);
+      (valueIn(lean.place, ["dependencies", one, "respond"]) !== undefined && !hasWritten(one) && sendsCallKeys(files));
+    const keyed = withKeysAt(withStart({ ...lean, isInstalled: true }, { ...found }), hasKeys);
     return {
       ...keyed,
       requests: requests.length,

@@ -80,6 +80,8 @@ export async function provedForRun(
 
 function failsAnyStart(failure: Failure): boolean {
   const isNeverReady = (one: Failure) => one instanceof OtherPort || (one.service?.isLate && one.service.replica === 0);
+  // A second replica may lack a table that the first one is still creating.
+  if (failure.fix?.failsAnyStart && failure.service?.at === "start" && failure.service.replica === 0) return true;
   return failure.step !== undefined || unseenDatabaseOf(failure) !== undefined || causesOf(failure).some(isNeverReady);
 }
 

@@ -113,6 +113,7 @@ function tryOnce(trial: Trial): Promise<Findings> {
   const environment = {
     ...(isStarted && { database: databaseOf(options, true) }),
     takesAnyResponse: !isReadyKnown,
+    triedVariables: given.triedVariables,
     showsChanges: true,
     beforeData: trial.check,
   };

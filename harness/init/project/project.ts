@@ -10,8 +10,7 @@ import { MONGO, missingMongo, mongoServer, needsMongo } from "./databases/mongo-
 import { scratchCopy } from "./databases/scratch-copy.ts";
 import { sqlMigration, sqlSeed } from "./databases/sql-files.ts";
 import { processesOf } from "./processes.ts";
-import { type Assignment, envAssignments } from "./settings/env-files.ts";
-import { isHarmless, upperName } from "./settings/env-values.ts";
+import { type Assignment, envAssignments, isKept } from "./settings/env-files.ts";
 import { emptyAddresses, optionalAddresses, optionalKeys } from "./settings/optional-features.ts";
 import { withEmptyOutsideKeys } from "./settings/outside-keys.ts";
 import { readVariables } from "./settings/read-variables.ts";
@@ -208,7 +207,7 @@ export function requiredBeside(known: readonly Variable[], stack: Stack | null):
 }
 
 function hiddenIn(assignments: readonly Assignment[]): readonly Assignment[] {
-  return assignments.filter(({ name, value, mayBeLoaded }) => mayBeLoaded && !isHarmless(upperName(name), value));
+  return assignments.filter((one) => one.mayBeLoaded && !isKept(one));
 }
 
 /** Returns a PostgreSQL extension that the project needs and Idemproof's server lacks, if there is one. */

@@ -44,7 +44,7 @@ test("variables with one beginning are the address of a store if their port or t
 
 test("topics, routes, and issuers keep their plain values, and other texts that differ still differ", async () => {
   const sample =
-    "TOPIC_PAID=payment.completed QUEUE_HOST=mq.internal METRICS_PATH=/metrics UPLOAD_PATH=/data JWT_ISSUER=shop A=one.a B=one.b C=one.a";
+    "TOPIC_PAID=payment.completed QUEUE_HOST=mq.internal METRICS_PATH=/metrics UPLOAD_PATH=/data JWT_ISSUER=shop A=one/a! B=one/b! C=one/a!";
   expect((await proposed(express(sample)))?.env).toEqual({
     TOPIC_PAID: "payment.completed",
     QUEUE_HOST: "unset.invalid",

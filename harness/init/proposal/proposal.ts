@@ -125,6 +125,8 @@ export interface Given {
   readonly keyNames?: readonly string[];
   /** True if `start.install` has already run, so it is skipped. */
   readonly isInstalled?: boolean;
+  /** The `start.env` of each earlier try, whose migration may serve again. */
+  readonly triedVariables?: readonly Written[];
   /** A shorter start timeout, used after an earlier start timed out. The target file keeps the full timeout. */
   readonly shortReadyMs?: number;
   /**

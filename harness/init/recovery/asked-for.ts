@@ -9,6 +9,7 @@ import { TEST_SECRET } from "../../detect/test-values.ts";
 import { COMPLAINT, variableNamesIn } from "../../environment/start/blamed-variables.ts";
 import { valuesFor } from "../guessing/field-values.ts";
 import type { Project } from "../project/project.ts";
+import { offeredChoice } from "../project/settings/choices.ts";
 import { namesSecret, testSecretOf, upperName } from "../project/settings/env-values.ts";
 import { readVariables } from "../project/settings/read-variables.ts";
 import { requiredValue } from "../project/settings/required-value.ts";
@@ -46,7 +47,7 @@ export function askedVariables(log: string, known: readonly string[], { files, s
   const [certain = [], likely = []] = [named, meant].map((all) => all.filter((name) => !hasValue(name)));
   return [...new Set(certain.length > 0 ? certain : likely)].map((name) => ({
     name,
-    value: requiredValue(name, files, stack ?? { libraries: "" }),
+    value: requiredValue(name, files, stack ?? { libraries: "" }, offeredChoice(name, log)),
   }));
 }
 

@@ -95,3 +95,18 @@ test("an empty secret of a provider stays empty, and a switch against TLS keeps 
   const sample = "GOOGLE_CLIENT_SECRET=\nMAIL_IGNORE_TLS=true";
   expect(await starts(failedTest(401), "use(process.env.GOOGLE_CLIENT_SECRET)", sample)).toEqual([{}]);
 });
+
+test("the key of a provider is made up only when the service asks for it", async () => {
+  const [code, sample] = ["new Chat(process.env.CHAT_API_KEY)", "CHAT_API_KEY=your-key"];
+  expect(await starts(ended("TypeError: a is not a function"), code, sample)).toEqual([{}]);
+  for (const failure of [ended("Error: CHAT_API_KEY is required"), ended("Error: Missing API key"), failedTest(401)])
+    expect(await starts(failure, code, sample)).toEqual([{}, { CHAT_API_KEY: TEST_SECRET }]);
+});
+
+test.each([
+  'Error: "FILE_STORAGE" must be one of [local, s3]',
+  "Error: missing FILE_STORAGE: Invalid enum value. Expected 'local' | 's3'",
+])("a choice comes from the error %j", async (log) => {
+  for (const sample of ["", "FILE_STORAGE=<storage>"])
+    expect((await starts(ended(log), "", sample))[1]).toEqual({ FILE_STORAGE: "local" });
+});

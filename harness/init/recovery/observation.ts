@@ -30,7 +30,7 @@ import { errorsOf, mayCureSuite, namesAddition, namesVariable } from "./named-ca
 import { evidentLeads, lastLeads } from "./other-plans.ts";
 import { portMoves, provenMove } from "./port-moves.ts";
 import { secretLeads } from "./secrets.ts";
-import { variableLeads, withheldLeads, withheldText } from "./variable-leads.ts";
+import { choiceLeads, variableLeads, withheldLeads, withheldText } from "./variable-leads.ts";
 
 /** Limits the tries, because each needs a start of the service. */
 const TRIES_MAX = 16;
@@ -103,6 +103,7 @@ async function withChanges<Result>(
       ...callLeads(failure, given, service.project.files),
       ...evidentLeads(failure, given, service),
       ...secretLeads(failure, given, service.project, recorded()),
+      ...choiceLeads(failure, given),
       ...withheldLeads(failure, given, service),
       ...[leadOf(failure, given, service, recorded()) ?? []].flat(),
       ...variableLeads(failure, given, service),
@@ -146,7 +147,8 @@ async function withChanges<Result>(
       `${tried?.subject === PORT ? "the service does not listen on its ${port}" : (tried?.why ?? "that failed")}, so init tries ${next.title}\n`,
     );
     const installs = [open.base, given, next.given].map(({ place }) => valueIn(place, ["start", "install"]));
-    given = { ...next.given, isInstalled: new Set(installs).size === 1 };
+    const triedVariables = [mapIn(given.place, ["start", "env"]), ...(given.triedVariables ?? [])];
+    given = { ...next.given, triedVariables, isInstalled: new Set(installs).size === 1 };
   }
 }
 

@@ -9,6 +9,8 @@ import { mapIn } from "../../target-file/file-value.ts";
 import { isMadeUp } from "../journeys/journey-variables.ts";
 import { FailedTest } from "../journeys/test-run.ts";
 import { unansweredOf } from "../operations/unanswered.ts";
+import { offeredChoice } from "../project/settings/choices.ts";
+import { ANY_TEXT } from "../project/settings/env-values.ts";
 import { partyOf } from "../project/settings/outside-keys.ts";
 import { isProviderKey, type Variable } from "../project/settings/variables.ts";
 import type { Given } from "../proposal/proposal.ts";
@@ -22,6 +24,15 @@ const SINGLE_TRIES_MAX = 3;
 const NO_ADDRESS = /\b(UR[LI]|address|endpoint|host|protocol)\b|ERR_INVALID_URL|MissingSchema/i;
 const WRONG_SECRET = /signature|secret|\bCORS\b|\borigin\b/i;
 const SWITCHED_OFF = /disabled|not enabled|(switched|turned) off/i;
+
+/** Replaces a made-up value by one that the error offers. */
+export function choiceLeads(failure: Failure, given: Given): readonly Lead[] {
+  const choices = Object.entries(mapIn(given.place, ["start", "env"])).flatMap(([name, guess]) => {
+    const value = String(guess).startsWith(ANY_TEXT) ? offeredChoice(name, errorsOf(failure)) : undefined;
+    return value === undefined ? [] : { name, value };
+  });
+  return choices.length === 0 ? [] : [{ subject: `choice of ${namesOf(choices)}`, changes: adding(given, choices) }];
+}
 
 /** Proposes to set the withheld variables that the error names. */
 export function withheldLeads(failure: Failure, given: Given, service: Service): readonly Lead[] {
@@ -49,6 +60,12 @@ export function variableLeads(failure: Failure, given: Given, service: Service):
   const isOff = failure.refusal?.status === 404 || SWITCHED_OFF.test(error);
   // A background job may fail because an address is missing. The test then sees only that the job's result is missing.
   const lacksAddress = test ? test.requests.length > 0 : gotServerError(failure) || NO_ADDRESS.test(error);
+  // A provider's library reports a missing key without the name of the variable.
+  const keys = unset.filter((one) => isProviderKey(one.name) && !service.optional?.includes(one));
+  const lacksKey = isOfSecret || gotServerError(failure) || /key\b|token|credential/i.test(error);
+  const words = errorsOf(failure)
+    .toLowerCase()
+    .split(/[\W_]+/);
   const changes = [
     ...(test && isOfSecret ? withoutMadeUp(given, service) : []),
     ...adding(
@@ -56,6 +73,10 @@ export function variableLeads(failure: Failure, given: Given, service: Service):
       unset.filter((one) => (one.isCopied ? isOff : isOfSecret && isMadeUp(one) && !isProviderKey(one.name))),
     ),
     ...(lacksAddress ? withMocks(given, unset) : []),
+    ...adding(
+      given,
+      keys.filter(({ name }) => lacksKey || words.includes(partyOf(name))),
+    ),
   ];
   // A new unanswered call counts as progress, because it shows that the service uses the added mock.
   const isUnsolved = (next: Failure) =>

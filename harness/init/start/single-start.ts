@@ -23,6 +23,7 @@ export function singleStart(given: Given, { options, check }: Session) {
     ...("start" in given.place && { database: databaseOf(options, true) }),
     takesAnyResponse: ready === undefined,
     beforeData: check,
+    triedVariables: given.triedVariables,
   };
   return { alone, environment };
 }

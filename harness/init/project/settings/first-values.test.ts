@@ -6,8 +6,8 @@ import { madeUpValue } from "./env-values.ts";
 
 const GO = { "go.mod": "module shop", "main.go": "package main\nfunc main() { http.ListenAndServe() }\n" };
 
-async function variablesOf(files: Record<string, string>) {
-  const project = projectAt(await temporaryFiles(files));
+async function variablesOf(files: Record<string, string>, folder = "") {
+  const project = projectAt((await temporaryFiles(files)) + folder);
   const { variables } = startOf(project, project.stack ?? expect.unreachable(), []);
   return Object.fromEntries(variables.map(({ name, value }) => [name, value]));
 }
@@ -73,4 +73,54 @@ test("each placeholder of Spring without a default has a value of its type befor
   });
   expect(variables).toMatchObject({ SHOP_TITLE: "idemproof", STRICT: "false", SHOP_VAT_RATE: "10" });
   expect(["COLOUR", "USER_HOME", "OWN_NUMBER"].filter((name) => name in variables)).toEqual([]);
+});
+
+test.each([".env", ".env.example"])(
+  "the booleans and choices of %s stay, whatever their names suggest",
+  async (file) => {
+    const kept = {
+      DEBUG_DATABASE: "False",
+      TRUST_FORWARDED_HOST: "true",
+      DB_MAX_CONN: "10",
+      DB_SCHEMA_NAME: "public",
+      MAIL_TRANSPORT: "smtp",
+      AUTH_ALLOWED_METHODS: "user-id-only, username-password",
+      CACHE_BACKEND: "django.core.cache.backends.locmem.LocMemCache",
+      FUNDING: "FakeWallet",
+    };
+    const lines = Object.entries(kept).map((pair) => pair.join("="));
+    expect(await variablesOf({ ...GO, "wallets.go": 'case "FakeWallet":', [file]: lines.join("\n") })).toMatchObject(
+      kept,
+    );
+  },
+);
+
+test("secrets and addresses are replaced, even if the code spells them out", async () => {
+  const values = {
+    AUTH_SECRET: "mineMine",
+    PARTNER_AUTH: "mineToo",
+    SEARCH_BACKEND: "mine.com",
+    TENANT: "mine4f9a8c7b6d5e4f3a",
+  };
+  const lines = [...Object.entries(values).map((pair) => pair.join("=")), "OWNER=mineAlone"];
+  const variables = await variablesOf({ ...GO, "a.go": JSON.stringify(values), ".env": lines.join("\n") });
+  expect(Object.keys(variables)).toEqual(expect.arrayContaining([...Object.keys(values), "OWNER"]));
+  expect(JSON.stringify(variables)).not.toContain("mine");
+});
+
+test("a variable that the code reads as a boolean gets no database", async () => {
+  const code = "app = FastAPI()\nclass Settings(BaseSettings):\n    debug_database: bool = False\n";
+  expect(await variablesOf({ "requirements.txt": "fastapi", "main.py": code })).not.toHaveProperty("DEBUG_DATABASE");
+});
+
+test("a sample at the repository's root gives the variables that this service names", async () => {
+  const files = {
+    ".git/HEAD": "",
+    ".env.example": "SHOP_PLAN=SelfHosted\nREGION=eu\nOTHER_URL=http://other",
+    "api/.env.example": "REGION=us",
+    "api/go.mod": GO["go.mod"],
+    "api/main.go": `${GO["main.go"]}need("SHOP_PLAN", "REGION")`,
+  };
+  const { SHOP_PLAN, REGION, OTHER_URL } = await variablesOf(files, "/api");
+  expect([SHOP_PLAN, REGION, OTHER_URL]).toEqual(["SelfHosted", "us", undefined]);
 });

@@ -61,6 +61,23 @@ export function optionalKeys(
   assignments: readonly Assignment[],
   files: ProjectFiles,
 ): readonly Variable[] {
+  return keysWithoutMock(variables).filter(({ name }) => {
+    const isTagged = hasOptionalTag(name, files);
+    if (!isProviderKey(name) && (!isTagged || OWN_SECRET.test(name) || OWN_KEY.test(name))) return false;
+    const tests = testsOf(name, files);
+    const isLeftEmpty = assignments.some((one) => one.name === name && one.value === "");
+    return (isLeftEmpty || isTagged || tests.length > 0) && !tests.includes("demands");
+  });
+}
+
+/** The generated keys of providers without a mock. Each may switch a feature on, so it can wait until the service asks. */
+export function unaskedKeys(variables: readonly Variable[], files: ProjectFiles): readonly Variable[] {
+  return keysWithoutMock(variables).filter(
+    ({ name }) => isProviderKey(name) && !testsOf(name, files).includes("demands"),
+  );
+}
+
+function keysWithoutMock(variables: readonly Variable[]): readonly Variable[] {
   const mocked = variables.filter(({ value }) => value.includes("${dependency.")).map(({ name }) => name);
   // All variables of a service may begin with its own name, which is then not that of a provider.
   const [prefix = ""] = variables.flatMap(({ name, value }) =>
@@ -69,12 +86,7 @@ export function optionalKeys(
   const providerOf = (name: string) => partyOf(name.startsWith(prefix) ? name.slice(prefix.length) : name);
   return variables.filter(({ name, value, replaces }) => {
     const isMadeUp = value === TEST_SECRET && replaces === undefined && !process.env[name];
-    if (!isMadeUp || mocked.map(providerOf).includes(providerOf(name))) return false;
-    const isTagged = hasOptionalTag(name, files);
-    if (!isProviderKey(name) && (!isTagged || OWN_SECRET.test(name) || OWN_KEY.test(name))) return false;
-    const tests = testsOf(name, files);
-    const isLeftEmpty = assignments.some((one) => one.name === name && one.value === "");
-    return (isLeftEmpty || isTagged || tests.length > 0) && !tests.includes("demands");
+    return isMadeUp && !mocked.map(providerOf).includes(providerOf(name));
   });
 }
 

@@ -51,7 +51,7 @@ function isOutside(party: string, files: ProjectFiles, libraries: string): boole
 /**
  * Whether an empty variable could make the service fall back to a real key from a file, its code, or a cloud profile.
  */
-function hasOtherSource(name: string, files: ProjectFiles): boolean {
+export function hasOtherSource(name: string, files: ProjectFiles): boolean {
   const alternative = new RegExp(`${name}["'\\])]* *(\\|\\||or ) *(?!["']{2}|null|undefined|None| )`);
   return (
     name.includes("ACCESS_KEY") ||

@@ -7,6 +7,8 @@ export interface Read {
   readonly name: string;
   /** The default in the code. Undefined if there is none, and empty if it is not a string literal. */
   readonly fallback: string | undefined;
+  /** The code reads it as a boolean. */
+  readonly isSwitch?: boolean;
 }
 
 const NAME = "([A-Z][A-Z0-9_]+)";
@@ -43,9 +45,15 @@ export function readVariables(files: ProjectFiles): readonly Read[] {
       ...destructured(text),
       ...throughHelper(text),
       ...settingsIn(source).filter((read) => read.fallback === undefined || isUsed(read, source, sources)),
-    ];
+    ].map((read) => (readsBoolean(read.name, text) ? { ...read, isSwitch: true } : read));
   });
   return [...new Map([...viperReads(files), ...reads].map((read) => [read.name, read])).values()];
+}
+
+/** Matches `NAME === "true"`, `env.bool("NAME")`, `name: bool =`, and a Go field of that type. */
+function readsBoolean(name: string, text: string): boolean {
+  const after = `["'\\])]* ?===? ?["']true["']|: (bool =|(\\w+\\.)+boolean\\()`;
+  return new RegExp(`\\b${name}(${after})|bool(ean)?(\\(| +\`\\w+:)["']${name}["',]`, "i").test(text);
 }
 
 /**

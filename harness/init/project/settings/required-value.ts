@@ -21,8 +21,9 @@ const TYPICAL = [
 /** `ofType` is a fallback value that fits the type that the code declares for the variable. */
 export function requiredValue(name: string, files: ProjectFiles, drivers: Drivers, ofType?: string): string {
   if (/(^|_)(DB|DATABASE|SQLITE)_(FILE|PATH)$/.test(name)) return "${scratch}/app.db";
-  const [usual] = variablesFor([{ name, fallback: undefined }], [], drivers, false);
-  const own = envAssignments(files, [], "").find((one) => one.name === name && one.value !== "")?.value ?? "";
+  const assigned = envAssignments(files, [], "", name).filter((one) => one.name === name && one.value !== "");
+  const [usual] = variablesFor([{ name, fallback: undefined }], assigned, drivers, false);
+  const own = assigned[0]?.value ?? "";
   const kind = /DIALECT$|^(DB|DATABASE)_(CLIENT|TYPE|DRIVER)$/.test(name) ? sqlKindOf(drivers.libraries) : null;
   const [, typical] = TYPICAL.find(([ending]) => ending.test(name)) ?? [];
   return usual?.value ?? (isHarmless(name, own) ? own : (kind ?? typical ?? ofType ?? madeUpValue(name, own)));

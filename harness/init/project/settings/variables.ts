@@ -8,7 +8,8 @@ import { MODE_VARIABLE, SAMPLE } from "../../../target-file/text/env-text.ts";
 import { withDatabasesApart } from "../databases/database-names.ts";
 import { KAFKA_ADDRESS } from "../databases/kafka-broker.ts";
 import { type Drivers, nameInFamily, storeValue, usualKind } from "../databases/store-variables.ts";
-import type { Assignment } from "./env-files.ts";
+import type { SqlKind } from "../stacks/stack.ts";
+import { type Assignment, isKept } from "./env-files.ts";
 import { ANY_TEXT, hostBefore, isHarmless, madeUpValue, NO_HOST, namesSecret, upperName } from "./env-values.ts";
 import type { Read } from "./read-variables.ts";
 
@@ -92,6 +93,7 @@ export function variablesFor(
     if (OF_THE_MACHINE.test(name) || (OF_OTHERS.test(name) && !(isInherited && known.read))) return [];
     if (OF_TESTS.test(name) && !isInherited) return [];
     const upper = { ...known, name: upperName(name) };
+    if (isSetting(upper, usual)) return plainVariable(known, loadsEnvFiles);
     const port = portValue(upper);
     if (port !== undefined) return { name, value: port };
     if (RATE_LIMIT.test(upper.name) && /^\d*$/.test(value))
@@ -117,10 +119,16 @@ export function variablesFor(
     const isNeeded = /^((https?|smtps?):|whsec_)/.test(value) || (OWN_KEY.test(upper.name) && value !== "");
     if (store === undefined && !isInherited && isOptional && !isNeeded && !ofMail.includes(known)) return [];
     if (store === undefined && safe === TEST_SECRET && switchesCallsOn(upper)) return [];
-    // Copy plain text from a sample env file unchanged, because that file is public.
-    const sample = assignments.find((one) => one.name === name && one.value === value && SAMPLE.test(one.file));
-    if (safe === ANY_TEXT && sample && PLAIN_TEXT.test(value)) return { name, value, why: `from ${sample.file}` };
     const replaces = assigned?.mayBeLoaded && assigned.value !== "" ? assigned.file : undefined;
+    // A sample env file is public, and its text is more likely to work than a made-up one.
+    const sample = assignments.find((one) => one.name === name && SAMPLE.test(one.file));
+    if (safe === ANY_TEXT && sample && (sample.isChoice || PLAIN_TEXT.test(sample.value)))
+      return {
+        name,
+        value: sample.value,
+        why: `from ${sample.file}`,
+        ...(replaces && sample.value !== value && { replaces }),
+      };
     const why = safe.includes(NO_HOST)
       ? "no server has this name: write one for tests, if the service calls it"
       : assigned?.value && `not copied from ${assigned.file}`;
@@ -167,6 +175,19 @@ export function hasStripeKey(variables: readonly Variable[]): boolean {
 function switchesCallsOn({ name, value, read, assigned, isInherited }: Known): boolean {
   if (assigned === undefined || isInherited || !isCallingKey(name)) return false;
   return value === "" || read?.fallback === "";
+}
+
+/**
+ * Whether the value shows that the variable holds no address or secret, whatever its name suggests. Examples are
+ * `DEBUG_DATABASE=False`, `DB_MAX_CONN=10`, and `MAIL_TRANSPORT=smtp`. TLS and MySQL's schema are parts of an address.
+ */
+function isSetting({ name, value, read }: Known, usual: SqlKind): boolean {
+  if (/(SSL|TLS|SECURE)(_?MODE)?$/.test(name) || (usual === "mysql" && name.includes("SCHEMA_NAME"))) return false;
+  if (/^(true|false|yes|no|on|off)$/i.test(value) || (read?.isSwitch && /^[01]?$/.test(value))) return true;
+  if (/^\d{1,6}$/.test(value))
+    return /(CONN(ECTION)?|UR[LI]|DSN|PER_[A-Z]*(HOST|USER)|DEBUG_(DB|DATABASE))$/.test(name);
+  const isOtherName = /(TRANS|EX|IM|RE|SUP)PORT$|_(SCHEMA|TABLE|DRIVER|QUEUE|STREAM|EXCHANGE|CHANNEL)_NAME$/.test(name);
+  return isOtherName && (value === "" || isHarmless(name, value));
 }
 
 function hasDriver(store: string, { libraries }: Drivers): boolean {
@@ -233,10 +254,10 @@ function otherValue({ name, value, assigned, isInherited }: Known): string | und
   const isAddress =
     ADDRESS.test(value) || /(_URL|_URI|_ENDPOINT|_DSN|.HOST(NAME)?|_API_BASE|_BROKERS|_SERVERS)$/.test(name);
   const isSecret = isInherited ? namesSecret(name) : NEEDS_SECRET.test(name);
-  const isKept = isHarmless(name, value) || (!assigned?.value && !isSecret);
-  if (TELEMETRY.test(name) && (isAddress || !isKept)) return isInherited ? "" : undefined;
+  const stays = assigned?.isChoice || isHarmless(name, value) || (!assigned?.value && !isSecret);
+  if (TELEMETRY.test(name) && (isAddress || !stays)) return isInherited ? "" : undefined;
   if (isAddress && !/^[[{/]/.test(value)) return addressValue(name, value);
-  if (isKept) return undefined;
+  if (stays) return undefined;
   return OWN_KEY.test(name) ? TEST_SECRET : madeUpValue(name, value);
 }
 
@@ -251,7 +272,7 @@ function addressValue(name: string, value: string): string {
 }
 
 function plainVariable({ name, read, assigned }: Known, loadsEnvFiles: boolean): readonly Variable[] {
-  if (assigned === undefined || !isHarmless(upperName(name), assigned.value)) return [];
+  if (assigned === undefined || !isKept(assigned)) return [];
   const isLoaded = assigned.mayBeLoaded && loadsEnvFiles;
   // For a variable that selects a mode, a default such as `None` does not count as a default.
   const lacksMode = MODE_VARIABLE.test(name) && read?.fallback === "";

@@ -34,6 +34,24 @@ test("a write of another test process does not count for the open request", asyn
   expect(routes, output).toEqual({ "POST /vouchers/:id/redeem": "fail" });
 });
 
+test("a bad id that an error middleware refuses does not become a route", async () => {
+  const suite = `const store = await inPostgres();
+    await store.add("vouchers", "v-77", "of a fixture");
+    await post(build(store), "/vouchers/v-77/redeem");
+    // Express makes these assignments on the way to an error middleware.
+    const server = (await import("node:http")).createServer((request, response) => {
+      request.route = {};
+      request.params = { id: "not-a-uuid" };
+      request.params = {};
+      response.writeHead(400).end();
+    }).listen(0, "127.0.0.1");
+    await new Promise((go) => server.once("listening", go));
+    await fetch("http://127.0.0.1:" + server.address().port + "/vouchers/not-a-uuid/redeem", { method: "POST" });
+    server.close();`;
+  const { routes, output } = await runVouchers(await voucherProject(suite));
+  expect(routes, output).toEqual({ "POST /vouchers/:id/redeem": "fail" });
+});
+
 test("a request that overlaps with another one of its process is tested too", async () => {
   const suite = `const app = build(await inPostgres());
     await Promise.all([post(app, "/signup", { email: "ann@example.com" }), post(app, "/rpc/withdraw", {}, keyed())]);`;

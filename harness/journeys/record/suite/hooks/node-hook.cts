@@ -8,7 +8,7 @@ const http: typeof import("node:http") = require("node:http");
 const net: typeof import("node:net") = require("node:net");
 const { threadId }: typeof import("node:worker_threads") = require("node:worker_threads");
 
-type Incoming = import("node:http").IncomingMessage & { params?: object };
+type Incoming = import("node:http").IncomingMessage & { params?: object; route?: object };
 type Outgoing = import("node:http").ServerResponse;
 type Message = import("./hook-message.ts", { with: { "resolution-mode": "import" }}).HookMessage;
 
@@ -82,10 +82,11 @@ function watch(request: Incoming, response: Outgoing, application: unknown): voi
     if (chunk) chunks.push(Buffer.from(chunk));
     return push.call(request, chunk, encoding);
   };
+  const paramsOfRoute = watchParams(request, response);
   const responseWith = watchResponse(response);
   let hasEnded = false;
   response.end = (...args: unknown[]) => {
-    const params = Object.values(fastifyParams.get(request) ?? request.params ?? {}).map(String);
+    const params = Object.values(fastifyParams.get(request) ?? paramsOfRoute() ?? {}).map(String);
     const body = Buffer.concat(chunks.splice(0)).toString("base64");
     const sent = { ...line, headers, body, status: response.statusCode };
     if (!hasEnded) tell({ ...origin, step: "after", sent, params, response: responseWith(args[0]) });
@@ -94,6 +95,22 @@ function watch(request: Incoming, response: Outgoing, application: unknown): voi
     return Reflect.apply(end, response, args);
   };
   tell({ ...origin, ...line, step: "before" });
+}
+
+/** Express sets `params` for each layer, so an error middleware replaces those that came right after the route. */
+function watchParams(request: Incoming, response: Outgoing): () => object | undefined {
+  let { params, route } = request;
+  let ofRoute: object | undefined;
+  Object.defineProperty(request, "params", {
+    configurable: true,
+    enumerable: true,
+    get: () => params,
+    set(value: object | undefined) {
+      if (request.route !== route) [route, ofRoute] = [request.route, value];
+      params = value;
+    },
+  });
+  return () => (response.statusCode >= 400 && ofRoute) || request.params;
 }
 
 /** The returned function takes the last chunk of the body, and gives the whole response. */
