@@ -113,6 +113,22 @@ test("a variable that the code reads as a boolean gets no database", async () =>
   expect(await variablesOf({ "requirements.txt": "fastapi", "main.py": code })).not.toHaveProperty("DEBUG_DATABASE");
 });
 
+test("inherited settings are read, so their defaults need no made-up value", async () => {
+  const code = `app = FastAPI()
+class Wallet(BaseModel):
+    macaroon: str | None = None
+class Store(BaseModel):
+    database_url: str
+class Settings(
+    Wallet, Store, BaseSettings
+):
+    pass
+connect(settings.database_url)`;
+  const sample = "MACAROON=/home/bob/wallet/admin.macaroon";
+  const variables = await variablesOf({ "requirements.txt": "fastapi", "main.py": code, ".env.example": sample });
+  expect(["DATABASE_URL", "MACAROON"].filter((name) => name in variables)).toEqual(["DATABASE_URL"]);
+});
+
 test("a sample at the repository's root gives the variables that this service names", async () => {
   const files = {
     ".git/HEAD": "",

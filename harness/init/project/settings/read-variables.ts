@@ -92,15 +92,36 @@ function throughHelper(text: string): readonly Read[] {
     .map(([, name = ""]) => ({ name, fallback: undefined }));
 }
 
-/** Finds the variables that a pydantic `BaseSettings` class reads, one for each field. */
+/** Finds the variables that a pydantic `BaseSettings` class reads, one for each own or inherited field. */
 function settingsIn({ text }: SourceFile): readonly Read[] {
-  return [...text.matchAll(/^class \w+\(.*BaseSettings.*\n((?:(?: .*)?\n)*)/gm)].flatMap(([, body = ""]) => {
-    const [, prefix = ""] = /env_prefix\s*=\s*["'](\w+)/.exec(body) ?? [];
-    return [...body.matchAll(/^ {2,4}(\w+):[^=\n]+(=\s*(?!\s|Field\(\.\.\.)(?:[^"'\n]*["']([^"'\n]*))?)?/gm)].map(
-      ([, name, hasFallback, fallback = ""]) => ({
-        name: `${prefix}${name}`.toUpperCase(),
-        fallback: hasFallback ? fallback : undefined,
-      }),
-    );
-  });
+  if (!text.includes("BaseSettings")) return [];
+  const classes = [...text.matchAll(/^class (\w+)\(([^)]*)\).*\n((?:(?: .*)?\n)*)/gm)].map(
+    ([, name, bases = "", body = ""]) => ({ name, bases: bases.split(/\W+/), body }),
+  );
+  const lineOf = (at: number): typeof classes =>
+    classes
+      .slice(at, at + 1)
+      .flatMap((own) => [
+        own,
+        ...classes.slice(0, at).flatMap(({ name = "" }, index) => (own.bases.includes(name) ? lineOf(index) : [])),
+      ]);
+  const isRoot = ({ bases }: (typeof classes)[number]) => bases.some((base) => base.includes("BaseSettings"));
+  // A subclass for tests or production has other defaults than the class that runs here.
+  const lines = classes.flatMap((one, at) =>
+    isRoot(one) || !/Test|Prod|Stag/.test(one.name ?? "") ? [lineOf(at)] : [],
+  );
+  return lines
+    .filter((line) => line.some(isRoot))
+    .flatMap((line) => {
+      const bodies = line.map((one) => one.body);
+      const [, prefix = ""] = /env_prefix\s*=\s*["'](\w*)/.exec(bodies.join("")) ?? [];
+      // The last read of a name counts, so a class comes after its bases.
+      const body = bodies.reverse().join("");
+      return [...body.matchAll(/^ {2,4}(\w+):[^=\n]+(=\s*(?!\s|Field\(\.\.\.)(?:[^"'\n]*["']([^"'\n]*))?)?/gm)].map(
+        ([, name, hasFallback, fallback = ""]) => ({
+          name: `${prefix}${name}`.toUpperCase(),
+          fallback: hasFallback ? fallback : undefined,
+        }),
+      );
+    });
 }

@@ -115,7 +115,8 @@ export function variablesFor(
     if (safe === undefined) return plainVariable(known, loadsEnvFiles);
     // An empty value in a sample file, or a default in the code, marks an optional feature.
     const hasDefault = known.read?.fallback !== undefined;
-    const isOptional = assigned ? (value === "" && !known.read) || (hasDefault && safe === ANY_TEXT) : hasDefault;
+    const isText = safe === ANY_TEXT || (safe === TEST_SECRET && !namesSecret(upper.name));
+    const isOptional = assigned ? (value === "" && !known.read) || (hasDefault && isText) : hasDefault;
     const isNeeded = /^((https?|smtps?):|whsec_)/.test(value) || (OWN_KEY.test(upper.name) && value !== "");
     if (store === undefined && !isInherited && isOptional && !isNeeded && !ofMail.includes(known)) return [];
     if (store === undefined && safe === TEST_SECRET && switchesCallsOn(upper)) return [];
