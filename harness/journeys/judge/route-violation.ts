@@ -2,6 +2,7 @@
 
 import type { Proof } from "../../model/run/invariant.ts";
 import { plainPlaces } from "../../model/run/plain-places.ts";
+import type { ConfirmedTrial } from "../../model/run/recipe.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import { siteOfDifference } from "../../model/run/state-changes.ts";
 import type { Harm } from "../../model/target/harm.ts";
@@ -23,6 +24,7 @@ export function factsOfFailure(group: RouteGroup, trial: RouteTrial, assessment:
   const ranked = byHarm(
     group,
     differences.flatMap(({ level, difference }) => (level === "failure" ? difference : [])),
+    (trial as ConfirmedTrial).plan?.contested,
   );
   const worst = ranked[0] && mainDifference(ranked[0], ranked);
   const others = ranked.filter((one) => one !== worst);

@@ -52,7 +52,7 @@ export function jobInputTrials(held: Handler, other: Handler, isQuick: boolean):
  * Any read of the table before its first write may be the deciding one, and the next write may take a lock that keeps
  * the rival out. So this gives the step after the last read, and the write that follows the first.
  */
-function aroundCheck(points: readonly ObservedStep[], table: string): readonly ObservedStep[] {
+export function aroundCheck(points: readonly ObservedStep[], table: string): readonly ObservedStep[] {
   const write = points.findIndex(({ at, tables }) => at.kind === "write" && tables.includes(table));
   const reads = points.flatMap(({ at, tables }, index) =>
     index < write && at.kind === "read" && tables.includes(table) ? index : [],

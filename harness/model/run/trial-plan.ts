@@ -32,6 +32,8 @@ export interface TrialPlan {
   readonly start?: AfterRequest | AfterRepeats;
   /** Journeys only: how to make the second request of a race ready. It also gives the starting state. */
   readonly setup?: RivalSetup;
+  /** Journeys only: the tables that both rivals read and then change in one row. A failure names those first. */
+  readonly contested?: readonly string[];
   /** Journeys only: for how long the client retries. Default: the target file's setting. */
   readonly patienceMs?: number;
   /**

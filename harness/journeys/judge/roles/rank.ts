@@ -13,9 +13,13 @@ import { promisesOnce } from "./roles.ts";
 const MOVES_MONEY = /refund|pay|transfer|withdraw|disburse|charge|capture|debit/i;
 const NOTIFIES = /hook|notif|callback|mail|sms|message|slack|receipt|\bevents?\b/i;
 
-/** Sorts the differences so that the most harmful comes first. */
-export function byHarm(group: RouteGroup, differences: readonly StateDifference[]): readonly StateDifference[] {
-  const ranks = new Map(differences.map((one) => [one, ranksOf(group, one)]));
+/** Sorts the differences so that the most harmful comes first. Among equal harms, the tables in `contested` lead. */
+export function byHarm(
+  group: RouteGroup,
+  differences: readonly StateDifference[],
+  contested: readonly string[] = [],
+): readonly StateDifference[] {
+  const ranks = new Map(differences.map((one) => [one, ranksOf(group, one, contested)]));
   return differences.toSorted((one, other) => byRanks(ranks.get(one) ?? [], ranks.get(other) ?? []));
 }
 
@@ -52,7 +56,7 @@ function damageOfCell(group: RouteGroup, difference: StateDifference & { side: "
   return change.kind === "update" && !isText && !isBookkeeping(column) ? "undone-state" : "other";
 }
 
-function ranksOf(group: RouteGroup, difference: StateDifference): readonly number[] {
+function ranksOf(group: RouteGroup, difference: StateDifference, contested: readonly string[]): readonly number[] {
   const { change, column = "" } = difference;
   const { route, evidence } = group.facts;
   const damage = damageOf(group, difference);
@@ -63,6 +67,7 @@ function ranksOf(group: RouteGroup, difference: StateDifference): readonly numbe
     mayOnlyReport ? DAMAGES.indexOf("row-with-amount") + 0.5 : DAMAGES.indexOf(damage),
     Number(isCopyOfWork(change.place)) + Number(/audit/i.test(change.place)),
     Number(change.kind !== "call"),
+    Number(!contested.includes(baseNameOf(change.place))),
     Number(!isState(column)),
     Number(!hasClearQuantity(group, difference)),
     -(size || 0),

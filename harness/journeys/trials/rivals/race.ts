@@ -2,7 +2,7 @@
 
 import type { TrialPlan } from "../../../model/run/trial-plan.ts";
 import { baseNameOf } from "../../../model/run/writes.ts";
-import { jobInputTrials, pairTrials } from "../../plans/pair-plans.ts";
+import { aroundCheck, jobInputTrials, pairTrials } from "../../plans/pair-plans.ts";
 import { afterFirstEffect, burstTrials, type Handler, heldTrials, twoJobTrials } from "../../plans/route-plans.ts";
 import type { Start } from "../../play/clean/clean-plays.ts";
 import type { RouteRun } from "../../play/route-run.ts";
@@ -47,7 +47,13 @@ export async function tryRace(route: JourneyRoute, { anchor, rival, start }: Riv
   const isBrief = extent.isQuick && areIndependent && (start.setup !== undefined || !runsSameCode);
   for (const [held, other] of turns) {
     const plans = pairTrials(withoutJob(held), other, tables, extent.isQuick);
-    await tryHolds(run, from(start, plans.slice(isBrief ? -1 : 0)), held, extent);
+    const contested = tables.contested.filter((table) => aroundCheck(held.points, table).length > 0);
+    await tryHolds(
+      run,
+      from({ ...start, ...(start.setup && { contested }) }, plans.slice(isBrief ? -1 : 0)),
+      held,
+      extent,
+    );
   }
   for (const [held, other] of turns)
     await tryHolds(run, from(start, twoJobTrials(held, other, extent.isQuick)), held, extent);
@@ -94,7 +100,7 @@ async function withJob({ plays }: RouteRun, member: string, start: Start): Promi
   return { member, points };
 }
 
-function from(start: Rivals["start"], plans: readonly TrialPlan[]): readonly TrialPlan[] {
+function from(start: Partial<TrialPlan>, plans: readonly TrialPlan[]): readonly TrialPlan[] {
   return plans.map((plan) => ({ ...plan, ...start }));
 }
 
