@@ -5,6 +5,7 @@ import type { TrialReview } from "../../model/run/route-facts.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import type { StateDifference } from "../../model/run/state-changes.ts";
 import { breachIn } from "./bounds.ts";
+import { brokenRulesIn } from "./broken-rules.ts";
 import { misledClientIn } from "./client/views.ts";
 import { afterFinalFailure } from "./final-failures.ts";
 import { type Level, type Weight, weightOf } from "./policy.ts";
@@ -29,8 +30,18 @@ export interface Assessment {
 
 const LEVELS = ["failure", "question", "note"] as const;
 
-/** Judges a trial against its closest baseline. Returns undefined if no suitable baseline was run. */
+/** Judges a trial against its closest baseline and the `rules`. Returns undefined if no suitable baseline was run. */
 export function assess(group: RouteGroup, trial: RouteTrial): Assessment | undefined {
+  const closest = againstBaselines(group, trial);
+  if (closest === undefined) return undefined;
+  const broken = brokenRulesIn(trial);
+  if (trial.end.isOfRules) return { ...closest, differences: [], response: broken ?? null };
+  // A trial that fails anyway keeps its repair and its entry in a file of known failures. A bound may be only a question.
+  const failsAnyway = levelOf(closest) === "failure" && !trial.end.bound;
+  return broken && !failsAnyway ? { ...closest, response: broken } : closest;
+}
+
+function againstBaselines(group: RouteGroup, trial: RouteTrial): Assessment | undefined {
   const failed = trial.end.unknownCall ? undefined : afterFinalFailure(group, trial);
   if (failed !== undefined) {
     const misled =

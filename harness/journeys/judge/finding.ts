@@ -1,4 +1,4 @@
-/** One way in which the responses of a trial are wrong. */
+/** One way in which a trial is wrong, apart from a difference to its baseline. */
 import type { Told, WEIGHTS } from "../../judge/ledger/harm.ts";
 import type { ViolationKind } from "../../model/run/violation-kind.ts";
 
@@ -18,4 +18,6 @@ export interface Finding {
   readonly reservedIn?: string | undefined;
   /** The response field whose amount differs between the first response and a replay. */
   readonly field?: string;
+  /** The names of the broken `rules` of the target file. */
+  readonly ownerRules?: readonly string[];
 }

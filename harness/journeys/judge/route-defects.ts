@@ -57,7 +57,7 @@ export function victimsIn(group: RouteGroup): readonly RouteTrial[] {
   return [...assessmentsOf(group)].flatMap(([trial, assessment]) => {
     const readings = trial.end.responses.map(({ reading }) => reading);
     const isDuplicate = readings.length > 1 && new Set(trial.sent).size === 1;
-    const isOwnRace = isDuplicate && !trial.fault && !trial.story;
+    const isOwnRace = isDuplicate && !trial.fault && !trial.story && !trial.end.isOfRules;
     const isOpen = readings.includes("unknown") && !promisesOnce(group);
     const hasEndedRight = readings.includes("success") && !isOpen && !isWrong(assessment);
     return isOwnRace && hasEndedRight ? { ...trial, end: { ...trial.end, changes: assessment.clean.end.changes } } : [];

@@ -4,6 +4,7 @@ import type { TrialReview } from "../../model/run/route-facts.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import type { RouteJudge } from "../../model/run/route-judge.ts";
 import { type StateDifference, siteOfDifference } from "../../model/run/state-changes.ts";
+import { placeOfRule } from "../../model/run/wrong-place.ts";
 import { type Assessment, assess, levelOf, weighed } from "./assessment.ts";
 import { isListedIn, isSurplus } from "./differences.ts";
 import { questionedRepeat } from "./repeat-question.ts";
@@ -42,9 +43,11 @@ export function reviewTrial(group: RouteGroup, trial: RouteTrial): TrialReview {
   const sites = worst.map(
     (one) => `${isSurplus(one) ? "more" : "less"} ${siteOfDifference(one).replace(JSON_PATH, "$1")}`,
   );
+  const { response } = assessment;
+  const kinds = response?.level === level ? (response.ownerRules?.map(placeOfRule) ?? [response.kind]) : [];
   return {
     level,
-    sites: [...new Set([...sites, ...(assessment.response?.level === level ? [assessment.response.kind] : [])])].sort(),
+    sites: [...new Set([...sites, ...kinds])].sort(),
     places: [...new Set(worst.map(({ change }) => change.place))],
     wrong: wrongPlacesOf(assessment),
     hasSurplus: worst.some(isSurplus),

@@ -8,6 +8,7 @@ import { siteOfDifference } from "../../model/run/state-changes.ts";
 import type { Harm } from "../../model/target/harm.ts";
 import { repeatInWords } from "../../model/target/journeys.ts";
 import type { Assessment } from "./assessment.ts";
+import { brokenRulesText } from "./broken-rules.ts";
 import { byHarm } from "./roles/rank.ts";
 import { mainDifference } from "./roles/shown-difference.ts";
 import { amountsOf, routeLineOf, wordsOf } from "./route-tallies.ts";
@@ -30,12 +31,13 @@ export function factsOfFailure(group: RouteGroup, trial: RouteTrial, assessment:
   const others = ranked.filter((one) => one !== worst);
   const state = worst && amountsOf(worst, assessment);
   const also = new Set(others.map(siteOfDifference).filter((site) => worst && site !== siteOfDifference(worst)));
-  const { frequency, withoutHolding, needsTwoReplicas, responses, repeat } = trial.end;
+  const { frequency, withoutHolding, needsTwoReplicas, responses, repeat, brokenRules } = trial.end;
   const [last] = Object.values(trial.refused);
   const kept =
     response && !worst && clean.sent.length === 0 ? differences.map((one) => one.difference.change.place) : [];
   const details = [
     also.size > 0 && `Also wrong: ${[...also].slice(0, OTHERS_NAMED_MAX).join(", ")}`,
+    brokenRules && !response?.ownerRules && `Also, ${brokenRulesText(brokenRules)}`,
     kept.length > 0 && `The failed try has left a write in ${[...new Set(kept)].join(", ")}`,
     `Responses: ${[...responses, ...(repeat ? [repeat] : [])].map(({ status }) => status || "none").join(", ")}${last ? ` (${last})` : ""}`,
     frequency && `It does not happen each time: ${frequency.failed} of ${frequency.tries} plays showed it`,
@@ -72,14 +74,15 @@ export function routeProof(group: RouteGroup, trial: RouteTrial, assessment: Ass
     expected: state ? `${state.what}: ${state.expected}` : (response?.expected ?? ""),
     actual: state ? `${state.what}: ${state.found}` : (response?.actual ?? ""),
     markers: [trial.reference],
+    ...(response?.ownerRules?.[0] !== undefined && { rule: { name: response.ownerRules[0] } }),
     ...(mayRecover && { permit: "work.comesBackMs (how long a job may take to repair it)" }),
   };
 }
 
 /** A sentence, if the trial shows that the route is no longer as safe as its snapshot says. */
-export function regressionIn(group: RouteGroup, { kind }: RouteTrial): readonly string[] {
+export function regressionIn(group: RouteGroup, { kind, end }: RouteTrial): readonly string[] {
   const { wasSafe } = group.facts;
-  if (wasSafe === undefined || kind !== "repeat") return [];
+  if (wasSafe === undefined || kind !== "repeat" || end.isOfRules) return [];
   return [
     `The snapshot says "${repeatInWords(wasSafe)}", and now a repeat runs again. If you intend that, add \`${routeLineOf(group, "allowed")}\``,
   ];

@@ -3,12 +3,13 @@
  * They omit columns, values, and counts, so they are stable between runs.
  */
 import { grouped } from "../../core/grouped.ts";
-import { RESPONSE, wrongAt } from "../../model/run/wrong-place.ts";
+import { placeOfRule, RESPONSE, wrongAt } from "../../model/run/wrong-place.ts";
 import type { Assessment } from "./assessment.ts";
 import { isSurplus } from "./differences.ts";
 
 /** Returns sorted labels for everything that fails the trial, or an empty list if nothing does. */
 export function wrongPlacesOf({ differences, response }: Assessment): string[] {
+  if (response?.ownerRules) return response.ownerRules.map((name) => wrongAt(placeOfRule(name), "broken")).sort();
   const failing = differences.flatMap(({ level, difference }) => (level === "failure" ? difference : []));
   const ofState = [...grouped(failing, ({ change }) => change.place)].map(([place, all]) =>
     wrongAt(place, all.some(isSurplus) ? "extra" : "missing"),

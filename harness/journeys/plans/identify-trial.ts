@@ -28,6 +28,7 @@ export function identityOf(plan: TrialPlan, facts: Pick<RouteFacts, "route" | "r
   const sent = steps.flatMap(membersIn);
   const routeOf = (member: string): string => (facts.requests?.[member] ?? olderMemberFacts(member)).route;
   const partner = sent.map(routeOf).find((route) => route !== facts.route);
+  if (plan.isOfRules) return { family: "late-repeat", name: "a clean sequence" };
   if (plan.bound)
     return {
       family: plan.bound.kind === "lostWebhook" ? "order" : "late-repeat",

@@ -116,8 +116,9 @@ export function hasKill({ steps }: TrialPlan): boolean {
 }
 
 /** The key under which similar trials are grouped. Races with different requests get different keys. */
-function familyOf({ plan: { kind, steps, bound }, identity }: NamedPlan): string {
+function familyOf({ plan: { kind, steps, bound, isOfRules }, identity }: NamedPlan): string {
   if (bound) return bound.kind;
+  if (isOfRules) return "rules";
   const members = kind === "variation" ? [] : [...new Set(steps.flatMap(membersIn))].sort();
   return JSON.stringify([identity.family, kind === "repeat", members]);
 }

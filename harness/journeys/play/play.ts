@@ -15,6 +15,7 @@ import { signalsOf } from "./responses/signals.ts";
 import type { RestorableTarget } from "./service/restorable-target.ts";
 import type { ChangedRow, Checkpoint } from "./state/checkpoint.ts";
 import { changedRows } from "./state/checkpoint.ts";
+import type { PlayRules } from "./state/play-rules.ts";
 
 /** The client's timeout: `ms`, plus `times` the duration of the recorded request. */
 const GIVES_UP = { ms: 6_000, times: 5 };
@@ -80,6 +81,7 @@ export class Play {
   readonly setting: PlaySetting;
   readonly trial: Trial;
   readonly base: Checkpoint;
+  readonly rules: PlayRules | undefined;
   readonly outcomes: Outcome[] = [];
   readonly end: { -readonly [Key in keyof TrialEnd]: TrialEnd[Key] };
   /** Whether the second request had to wait for a lock of the paused one. */
@@ -113,11 +115,12 @@ export class Play {
   /** The positions among the sent requests that the record leaves out. */
   readonly #unlisted = new Set<number>();
 
-  constructor(setting: PlaySetting, plan: TrialPlan, base: Checkpoint) {
+  constructor(setting: PlaySetting, plan: TrialPlan, base: Checkpoint, rules?: PlayRules) {
     const { tools } = setting;
     const { trialPlans } = tools.stage.state;
     this.setting = setting;
     this.base = base;
+    this.rules = rules;
     this.trial = new Trial(
       tools,
       tools.builder.namesOf(`${tools.stage.idPrefix ?? ""}trial-${trialPlans.size + 1}`),
@@ -125,6 +128,7 @@ export class Play {
     );
     this.end = { responses: [], changes: [], ...(plan.expects && { expects: plan.expects }) };
     if (plan.bound) this.end.bound = plan.bound;
+    if (plan.isOfRules) this.end.isOfRules = true;
     trialPlans.set(this.trial.marker, plan);
   }
 
@@ -222,7 +226,11 @@ export class Play {
       if (!this.agedTimes.has(site)) this.agedTimes.set(site, epochMs <= Date.now());
       return true;
     };
-    await this.setting.target.age(this.base, ms - (this.end.agedMs ?? 0), wakesQueues, mayMove);
+    const backdate = async () => {
+      await this.setting.target.age(this.base, ms - (this.end.agedMs ?? 0), wakesQueues, mayMove);
+      return [...this.agedTimes.keys()];
+    };
+    await (this.rules ? this.rules.across(backdate) : backdate());
     this.end.agedMs = ms;
     this.hasAgedSuccess ||= ms > this.retentionMs && this.end.responses.some(({ reading }) => reading === "success");
     if (this.end.isSecondPlay) this.end.ageings = [...(this.end.ageings ?? []), { at, ms }];
@@ -246,7 +254,15 @@ export class Play {
       if (response.unstored.length === 0 && this.#unverified.delete(response)) delete response.unstored;
     }
     this.end.changes = target.changesOfPlay(this.base, now, (place) => this.setting.writes(place));
+    await this.rules?.look(now);
+    this.noteRules();
     return this.end.changes;
+  }
+
+  /** Copies the latest reading of the rules into the record of a trial. */
+  noteRules(): void {
+    if (this.rules?.broken.length && this.trial.plan.kind !== "clean") this.end.brokenRules = this.rules.broken;
+    else delete this.end.brokenRules;
   }
 
   /** The trial's entry for the history, with the changes from the latest call of `look`. */

@@ -52,7 +52,7 @@ export function groupOf({ name, plays, facts, trials, omitted, gaps }: RouteSoFa
     dependencies: Object.keys(file.dependencies ?? {}),
     queries: [],
     ignoredFields: null,
-    omitted: [...omitted].map((one) => redacted(one, tools.stage.secrets)),
+    omitted: [...omitted, ...uncheckedRulesOf(plays)].map((one) => redacted(one, tools.stage.secrets)),
     obstacles: [],
     isQuiet: true,
     hasBackgroundWork: target.polls.size > 0,
@@ -69,6 +69,12 @@ export function trialsApart({ trials }: RouteGroup): readonly RouteTrial[] {
     ...trial,
     story: `${trial.story ?? ""} in the recording of ${trials[0]?.reference}`,
   }));
+}
+
+function uncheckedRulesOf({ breaches }: CleanPlays): readonly string[] {
+  return [...breaches.unchecked].map(
+    (rule) => `some trials did not check the rule ${rule}, because it returned rows before they began`,
+  );
 }
 
 function polledPlacesOf(plays: CleanPlays): readonly string[] {

@@ -128,8 +128,28 @@ export class RouteRun {
     const { trialPlans } = tools.stage.state;
     if (target.hasMemory && target.lastPlayed !== this.name && !restoring.restarts) await this.control();
     this.#provenIn = trialPlans.size;
+    await this.tryCleanBreaches();
     await work();
+    await this.tryCleanBreaches();
     if (this.#provenIn < trialPlans.size) await this.control();
+  }
+
+  /** Makes a trial of each clean sequence that has seemed to break one of the target file's `rules`. */
+  async tryCleanBreaches(): Promise<void> {
+    const { plays } = this;
+    for (const plan of plays.breaches.plans((sequence) => plays.rulesBrokenBy(sequence))) {
+      const { play } = (await this.#try(plan)) ?? {};
+      if (!play?.end.isSecondPlay) continue;
+      for (const { rule } of play.end.brokenRules ?? []) plays.breaches.confirmed.add(rule);
+      // This includes the rules that a later request repairs, because each trial would break those too.
+      const rules = [...(play.end.brokenRules ?? []).map(({ rule }) => rule), ...(play.rules?.healed ?? [])];
+      if (!plays.isPlainRuleCheck(plan)) continue;
+      plays.target.noise.brokenRules.set(plays.main.route, [...plays.rulesBrokenBy([this.name]), ...rules]);
+      for (const rule of play.rules?.healed ?? [])
+        this.omitted.add(
+          `the trials of ${this.facts.route} did not check the rule ${rule}, which holds only after a later webhook or scheduled request`,
+        );
+    }
   }
 
   /**

@@ -184,7 +184,8 @@ export class TrialPlayer {
 
   /** The writes among `changes` that would fail the trial. For Redis only extra keys count, because others may have expired. */
   wrongWritesOf(play: Play, changes: readonly StateChange[] = play.end.changes): readonly string[] {
-    const { wrong } = this.route.judge.review(groupOf(this.route), { ...play.record(), end: { ...play.end, changes } });
+    const end = { ...play.end, changes, brokenRules: undefined };
+    const { wrong } = this.route.judge.review(groupOf(this.route), { ...play.record(), end });
     const hasExpired = (one: string): boolean => isInRedis({ table: placeOfWrong(one) }) && !isExtra(one);
     return wrong.filter((one) => placeOfWrong(one) !== RESPONSE && !hasExpired(one));
   }

@@ -10,7 +10,7 @@ import type { ConfirmedTrial } from "../../model/run/recipe.ts";
 import type { TrialKind } from "../../model/run/related.ts";
 import { hasRoutes, isRouteGroup, type RouteGroup } from "../../model/run/route-group.ts";
 import type { StateDifference } from "../../model/run/state-changes.ts";
-import { RESPONSE } from "../../model/run/wrong-place.ts";
+import { placeOfRule, RESPONSE } from "../../model/run/wrong-place.ts";
 import { entryOf } from "../../report/failures/keyless-symptom.ts";
 import type { Trigger } from "../../report/failures/trigger.ts";
 import type { FailedRoute } from "../../report/reported-route.ts";
@@ -52,7 +52,9 @@ export function failedTrialOf(history: History, violation: Violation): FailedTri
   if (assessment === undefined) return undefined;
   const { wrong, kept, state, got, details } = factsOfFailure(group, trial, assessment);
   const bounded = trial.end.bound?.effects.map(({ place }) => place) ?? [];
-  const places = [...new Set([...wrong.map(({ change }) => change.place), ...kept, ...bounded])];
+  const places = assessment.response?.ownerRules?.map(placeOfRule) ?? [
+    ...new Set([...wrong.map(({ change }) => change.place), ...kept, ...bounded]),
+  ];
   const { route: name, formerRoute } = group.facts;
   const sent = trial.sent.map((member) => group.facts.requests?.[member] ?? olderMemberFacts(member));
   const partners = [...new Set(sent.map(({ route }) => route))].filter((other) => other !== name);

@@ -134,6 +134,8 @@ const OF_SEQUENCE: readonly Rule[] = [
 
 export function repairOf(seen: Seen): Repair | undefined {
   const { history } = seen;
+  // Only the owner knows which write a rule is about.
+  if (seen.violation.rule) return undefined;
   if (seen.trial.end.bound) return boundRepair(seen, seen.trial.end.bound);
   if (history.trace === undefined || history.trace.isCut) return undefined;
   const matched = rulesFor(seen).reduce<Repair | undefined>((earlier, rule) => earlier ?? rule(seen), undefined);

@@ -105,7 +105,7 @@ function withFurtherSteps([lead, ...others]: readonly [Listed, ...Listed[]]): Li
 
 function listed(failed: FailedTrial, invariant: string, number: number, writers: readonly string[]): Listed {
   const { violation, history, route, trigger } = failed;
-  const { kind, message, expected, actual, harm, permit } = violation;
+  const { kind, message, expected, actual, harm, permit, rule } = violation;
   const { run, scenario } = history;
   const id = `${invariant}.${number}`;
   const seen = seenIn(failed);
@@ -127,6 +127,7 @@ function listed(failed: FailedTrial, invariant: string, number: number, writers:
     key: null,
     harm,
     trigger,
+    ...(rule && { rule }),
     ...(permit && { permit }),
     ...(repair && { advice: adviceOf(repair) }),
     attempts: [...violation.attempts],
@@ -155,6 +156,7 @@ function adviceOf({ id, title, text, facts, about }: Repair): ReportedViolation[
  * then by the fewest concurrent requests.
  */
 function rankOf({ repair, trigger, trial }: Listed): number {
+  if (trial.end.isOfRules) return 0;
   const [step] = trial.plan?.steps ?? [];
   const atOnce =
     trial.kind === "at-once"

@@ -49,6 +49,10 @@ const OF_SECOND_CALLS = [
 export function problemOf(outcome: Outcome): string {
   const { trial, assessment, kind, worst } = outcome;
   const { name } = trial.end.identity ?? {};
+  if (assessment.response?.ownerRules) {
+    const isClean = trial.end.isOfRules || trial.end.bound;
+    return `${isClean ? "without a race or a fault" : occasionOf(outcome)}, ${assessment.response.actual}`;
+  }
   if (trial.end.bound && assessment.response) return assessment.response.actual;
   if (assessment.response?.isHeadline) return `${occasionOf(outcome)}, ${assessment.response.actual}`;
   if (name === RETRY_AT_LIMIT.name && !worst)

@@ -32,6 +32,7 @@ export function routeRemarks(failure: Case, route: FailedRoute): readonly Remark
 
 function marksOf(failure: Case, { places, column, disturbance, isOfNewRows }: FailedRoute): readonly Remark[] {
   const { kind } = failure.violation;
+  if (kind === "broken-rule") return [];
   const there = wrongSteps(failure).filter(
     (one) => isAt(one, places.slice(0, 1)) && (!isOfNewRows || placeOf(one).startsWith("insert")),
   );

@@ -42,6 +42,7 @@ function isInSameKeyLayer(lead: Listed, other: Listed): boolean {
 
 /** Whether `one` is a race that the repair of the simpler race `other` ends too. */
 export function followsFrom(one: Listed, other: Listed): boolean {
+  if (one.violation.rule || other.violation.rule) return false;
   // A claim stops only requests with the same key.
   if (other.repair?.isWholeClaim || !followsFromRace(one.route, other.route)) return false;
   return !blameOtherTables(one, other);
@@ -60,6 +61,7 @@ function blameOtherTables(one: Listed, other: Listed): boolean {
  */
 export function haveOneCause(lead: Listed, other: Listed): boolean {
   const [ours, theirs] = [lead.route, other.route];
+  if (lead.violation.rule || other.violation.rule) return String(ours.places) === String(theirs.places);
   const [repair, otherRepair] = [lead.reported.advice, other.reported.advice];
   if (ours.name === theirs.name && lead.repair?.includes?.includes(otherRepair?.id ?? "")) return true;
   if (isInSameKeyLayer(lead, other)) return true;

@@ -74,6 +74,8 @@ export async function prepare(route: JourneyRoute, plans: readonly TrialPlan[]):
     else if (start && "after" in start) run.plays.checkpoints.set(story, named(all, start.after).after);
     else if (start && !run.plays.checkpoints.has(story)) await prepareSeries(route, start);
     for (const name of steps.flatMap(membersIn)) if (!run.plays.requests.has(name)) join(route, named(known, name));
+    if (plan.isOfRules && !run.plays.checkpoints.has(story))
+      throw new Failure("usage", `only a whole run reaches the state ${story}: run all of it again`);
     for (const sequence of expects) await run.plays.of(sequence, plan);
     if (isInJob(plan) && steps[0]?.do === "overtake" && new Set(steps[0].members).size === 2)
       await playBeforeJob(run, steps[0].members, plan);

@@ -22,6 +22,9 @@ export interface RuleRows {
   readonly rows: readonly RuleRow[];
 }
 
+/** The rows that one rule returns at the end of a trial of a journey. */
+export type BrokenRule = Pick<RuleRows, "rule" | "count" | "rows">;
+
 export interface RuleReading {
   /** Why a rule could not be read, or null. */
   readonly failure: string | null;

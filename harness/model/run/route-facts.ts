@@ -5,6 +5,7 @@ import type { RepeatEffect, RouteAnswer } from "../target/journeys.ts";
 import type { EffectBound } from "./effect-bound.ts";
 import type { RouteKey } from "./key-checks.ts";
 import type { KeyLife } from "./key-life.ts";
+import type { BrokenRule } from "./owner-rules.ts";
 import type { PairResult } from "./rivals.ts";
 import type { RoleEvidence } from "./role-evidence.ts";
 import type { RouteIdentity } from "./route-identity.ts";
@@ -199,6 +200,10 @@ export interface TrialEnd {
   /** The responses in the order of their arrival. */
   readonly responses: readonly ReadResponse[];
   readonly changes: readonly StateChange[];
+  /** The `rules` of the target file that the trial has broken. Absent if there are none, and for a baseline. */
+  readonly brokenRules?: readonly BrokenRule[] | undefined;
+  /** Copied from the plan: only `brokenRules` can fail the trial. */
+  readonly isOfRules?: true;
   /** For a baseline: the changes before its background job began. A trial that reaches this state will run the same job. */
   readonly beforeJobs?: readonly StateChange[];
   /** The changes at the moment when the client got its error, before any retry. */

@@ -51,6 +51,8 @@ export interface TrialPlan {
   readonly expects?: readonly (readonly string[])[];
   /** Journeys only: judges the trial in place of a baseline. */
   readonly bound?: EffectBound;
+  /** Journeys only: the trial is a clean sequence, which only the `rules` of the target file can fail. */
+  readonly isOfRules?: true;
 }
 
 /**

@@ -5,6 +5,10 @@
 
 export const RESPONSE = "response";
 
+export function placeOfRule(name: string): string {
+  return `rule ${name}`;
+}
+
 export function wrongAt(place: string, how: string): string {
   return `${place}: ${how}`;
 }

@@ -61,7 +61,9 @@ export function summaryRows(report: Report): readonly SummaryRow[] {
 function ruleRows(report: Report): readonly SummaryRow[] {
   const { rules = [] } = report.watched ?? {};
   const found = report.invariants.find(({ id }) => id === OF_RULES);
-  return found === undefined ? [] : [{ id: "rules", label: "broken rules", ...ruleWords(report, found, rules.length) }];
+  // A journey reports a broken rule with its route.
+  if (found === undefined || (found.verdict === "skip" && report.routes !== undefined)) return [];
+  return [{ id: "rules", label: "broken rules", ...ruleWords(report, found, rules.length) }];
 }
 
 function ruleWords(

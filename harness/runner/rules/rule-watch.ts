@@ -7,7 +7,13 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { grouped } from "../../core/grouped.ts";
 import { probeDirectory } from "../../environment/running-target.ts";
 import { SerialQueue } from "../../environment/serial-queue.ts";
-import { type RuleReading, type RuleRow, type RuleRows, rowsText } from "../../model/run/owner-rules.ts";
+import {
+  type BrokenRule,
+  type RuleReading,
+  type RuleRow,
+  type RuleRows,
+  rowsText,
+} from "../../model/run/owner-rules.ts";
 import { EFFECT_WITHIN_MS, QUIET_READINGS_MS, RULE_QUERY_MS, WORKER_BACKLOG_MS } from "../../model/run/tolerances.ts";
 import { onlyTableOf } from "../../model/target/rule-sql.ts";
 import { redacted } from "../../model/target/secrets.ts";
@@ -15,7 +21,7 @@ import type { Row } from "../../probes/reading.ts";
 import { ruleRowOf } from "../../probes/rule-rows.ts";
 import type { StageParts } from "../stage-parts.ts";
 import { type PlacedRule, placedRules, ruleMistake } from "./placed-rules.ts";
-import { type RuleResult, readRules } from "./read-rules.ts";
+import { type RuleReader, type RuleResult, readRules } from "./read-rules.ts";
 import { type Sighting, Sightings, spanOf, textOfRow } from "./sightings.ts";
 
 /** How many of the rows that appear between two reads are recorded. The others are only counted. */
@@ -106,6 +112,26 @@ export class RuleWatch {
   }
 
   /**
+   * Reads the rules without remembering their rows, for a journey, which restores the stores before each trial.
+   * Throws a `usage` failure if a query keeps failing.
+   */
+  async brokenNow(signal: AbortSignal): Promise<readonly BrokenRule[]> {
+    const { target, running } = this.#parts;
+    for (const end = performance.now() + FAILING_MS; ; await sleep(QUIET_READINGS_MS, undefined, { signal })) {
+      const results = await readRules(placedRules(target, running.databases), this.#readerWith(signal));
+      const failed = results.find((result) => "failure" in result);
+      if (failed === undefined) return results.flatMap((result) => this.#brokenIn(result) ?? []);
+      if (performance.now() > end) throw ruleMistake(target, failed.rule.name, this.#problemOf(failed));
+    }
+  }
+
+  #brokenIn(result: RuleResult): BrokenRule | undefined {
+    if (!("rows" in result) || result.rows.length === 0) return undefined;
+    const rows = result.rows.slice(0, ROWS_RECORDED_MAX).map((row) => this.#shown(row));
+    return { rule: result.rule.name, count: result.rows.length, rows };
+  }
+
+  /**
    * Repeats the queries until the violating rows seen by the time `since` are gone, or until no row has disappeared for
    * `quietMs`.
    */
@@ -159,22 +185,22 @@ export class RuleWatch {
 
   /** Reads all rules, and resolves to the first that failed. Reads from parallel scenarios are queued. */
   #read(signal: AbortSignal): Promise<Failed | undefined> {
-    const { target, running, now } = this.#parts;
-    const reader = {
-      directory: probeDirectory(target.directory, running),
-      names: running.names,
-      limitMs: this.#limitMs,
-      signal,
-    };
+    const { now } = this.#parts;
     return this.#queue.run(async () => {
       const from = now();
-      const results = await readRules([...this.#watched.keys()], reader);
+      const results = await readRules([...this.#watched.keys()], this.#readerWith(signal));
       const at = now();
       for (const result of results) if ("rows" in result) this.#watched.get(result.rule)?.note(result.rows, from, at);
       const failed = results.filter((result) => "failure" in result);
       this.#unread = failed.map(({ rule }) => rule);
       return failed[0];
     });
+  }
+
+  #readerWith(signal: AbortSignal): RuleReader {
+    const { target, running } = this.#parts;
+    const directory = probeDirectory(target.directory, running);
+    return { directory, names: running.names, limitMs: this.#limitMs, signal };
   }
 
   #shown(row: Row): RuleRow {

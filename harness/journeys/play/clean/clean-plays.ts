@@ -14,6 +14,7 @@ import {
   type Varying,
 } from "../../../model/run/state-changes.ts";
 import type { HandlerPoint, TrialPlan } from "../../../model/run/trial-plan.ts";
+import { membersIn } from "../../../plan/trials/trial-steps.ts";
 import type { TrialTools } from "../../../runner/trials/trial.ts";
 import { type ObservedStep, sequenceTrial } from "../../plans/route-plans.ts";
 import { AGES_MS } from "../ending/ending.ts";
@@ -21,8 +22,10 @@ import { type FixedRequest, Play, type PlaySetting } from "../play.ts";
 import { ResultFields } from "../responses/result-fields.ts";
 import { POLL_MS_MAX, QUIET_MS, type RestorableTarget, type RestoreOptions } from "../service/restorable-target.ts";
 import type { Checkpoint } from "../state/checkpoint.ts";
+import { PlayRules } from "../state/play-rules.ts";
 import { sendBeforeJob } from "../steps/delayed-job.ts";
 import { takeSteps } from "../steps/play-steps.ts";
+import { CleanBreaches } from "./clean-breaches.ts";
 import { isSlight, shardedCountersIn } from "./noise.ts";
 
 /** The extra time that a control run gets to finish its work on a busy machine. */
@@ -70,6 +73,7 @@ export class CleanPlays implements PlaySetting {
   readonly checkpoints = new Map<string | undefined, Checkpoint>();
   readonly varyingFields = new Set<string>();
   readonly results = new ResultFields();
+  readonly breaches = new CleanBreaches();
   tools: TrialTools;
   keptTimes: ReadonlySet<string> = new Set();
   replicas = 1;
@@ -176,7 +180,34 @@ export class CleanPlays implements PlaySetting {
       this.#cost.restartsMs += performance.now() - from;
     }
     this.target.lastPlayed = this.main.name;
-    return new Play(this, plan, base);
+    return new Play(this, plan, base, await this.#rulesFor(plan, base));
+  }
+
+  /** The `rules` that one of these requests is known to break by itself. */
+  rulesBrokenBy(members: readonly string[]): readonly string[] {
+    return members.flatMap((name) => this.target.noise.brokenRules.get(this.requests.get(name)?.route ?? "") ?? []);
+  }
+
+  /** Whether the plan only checks the `rules` after the recorded request. */
+  isPlainRuleCheck({ isOfRules, story, steps }: TrialPlan): boolean {
+    return isOfRules === true && story === undefined && String(steps.flatMap(membersIn)) === this.main.name;
+  }
+
+  async #rulesFor(plan: TrialPlan, base: Checkpoint): Promise<PlayRules | undefined> {
+    // Without its webhook, the work of a request has not ended.
+    const rules = plan.bound?.kind === "lostWebhook" ? undefined : await PlayRules.from(this.tools.stage, base);
+    if (rules === undefined) return undefined;
+    this.breaches.noteOrigin(plan);
+    for (const rule of rules.brokenAtStart) this.breaches.unchecked.add(rule);
+    if (!this.isPlainRuleCheck(plan)) rules.excuse(this.rulesBrokenBy(plan.steps.flatMap(membersIn)));
+    return rules;
+  }
+
+  /** Notes the `rules` that a clean play had broken at its latest look. */
+  noteBreaches(play: Play): void {
+    if (play.rules === undefined) return;
+    const { sent, story } = play.record();
+    this.breaches.note({ sequence: sent, story, rules: play.rules.broken.map(({ rule }) => rule) });
   }
 
   /**
@@ -190,7 +221,9 @@ export class CleanPlays implements PlaySetting {
   }
 
   /** Returns the baseline for a sequence of requests. The sequence runs once, and the result is cached. */
-  async of(sequence: readonly string[], { story }: Start = {}, options: CleanPlayOptions = {}): Promise<CleanPlay> {
+  async of(sequence: readonly string[], start: Start = {}, options: CleanPlayOptions = {}): Promise<CleanPlay> {
+    const { story } = start;
+    this.breaches.noteOrigin(start);
     const id = JSON.stringify([sequence, story, options]);
     const known = this.#played.get(id);
     if (known !== undefined) return known;
@@ -221,6 +254,7 @@ export class CleanPlays implements PlaySetting {
     if (play.end.beforeJobs && this.isEqual(play.end.beforeJobs, play.end.changes)) delete play.end.beforeJobs;
     const clean = { play, trial: play.record(), points: [...points] };
     this.#played.set(id, clean);
+    this.noteBreaches(play);
     return clean;
   }
 

@@ -17,6 +17,8 @@ export function isSlight({ side, change }: StateDifference): boolean {
 }
 
 export class Noise {
+  /** For each route: the `rules` that its recorded request breaks by itself. Trials with that route leave them out. */
+  readonly brokenRules = new Map<string, readonly string[]>();
   readonly doubts = new Doubts();
   readonly guesses = new GuessedReplies();
   /** The dependency routes for whose slow response the service has waited longer than a trial does. */

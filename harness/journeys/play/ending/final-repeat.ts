@@ -36,7 +36,7 @@ export async function sendRepeats(play: Play, plays: CleanPlays): Promise<boolea
   const members = membersToRepeat(play, plays);
   if (members.length === 0) return false;
   const { target, quietMs, main } = plays;
-  const before = play.end.changes;
+  const { changes: before, brokenRules } = play.end;
   const usual: string[] = [];
   for (const member of members) {
     usual.push(...(await usualSitesOf(member, play.trial.plan, plays)));
@@ -55,6 +55,8 @@ export async function sendRepeats(play: Play, plays: CleanPlays): Promise<boolea
   const isUsual = [before, ...ends.map(({ end }) => end.changes)].some((expected) =>
     plays.differences(after, expected, sent).every((one) => usual.includes(siteOfDifference(one))),
   );
+  // An ordinary retry may start a job, during which a rule need not hold.
+  if (isUsual && play.rules) play.end.brokenRules = brokenRules;
   if (isUsual) play.end.changes = before;
   else play.end.beforeRepeat ??= before;
   return !isUsual;

@@ -12,7 +12,7 @@ import { settledReview } from "./settling.ts";
 export async function waitInRealTime(ending: Ending, retries: Retries, last: TrialReview): Promise<TrialReview> {
   const { play } = ending;
   if (last.isFinal || !play.end.isSecondPlay || !isWrong(last)) return last;
-  const realMs = REAL_WAIT_MS[isDisturbed(play) ? "afterFault" : "afterRace"];
+  const realMs = REAL_WAIT_MS[isDisturbed(play) || play.end.brokenRules ? "afterFault" : "afterRace"];
   return retries.again(await settledReview(ending, Math.max(realMs, comesBackMsOf(play))));
 }
 

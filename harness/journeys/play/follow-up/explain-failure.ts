@@ -16,7 +16,7 @@ import type { Play } from "../play.ts";
 import { groupOf } from "../recorded-group.ts";
 import type { Checkpoint } from "../state/checkpoint.ts";
 import type { Played, TrialPlayer } from "../trial-player.ts";
-import { healerOf } from "./healing.ts";
+import { dropHealedRules, healerOf } from "./healing.ts";
 import { placeOfStoredWork } from "./late-recovery.ts";
 import { conditionsOf } from "./race-conditions.ts";
 
@@ -29,7 +29,8 @@ export async function explainFailure(player: TrialPlayer, plan: TrialPlan, secon
   const ended = await target.checkpoint();
   const hasMetJob = target.gate.job.worker !== undefined;
   const statements = target.gate.observed.map(({ at }) => at.statement?.name);
-  const mayBeLate = plan.kind === "fault" && tools.stage.target.file.work?.comesBackMs === undefined;
+  const isOnlyRule = play.end.brokenRules !== undefined && second.review.places.length === 0;
+  const mayBeLate = (plan.kind === "fault" || isOnlyRule) && tools.stage.target.file.work?.comesBackMs === undefined;
   const slowPoll = mayBeLate && !second.review.hasSurplus && slowPollOf(play, ended);
   if (slowPoll) play.end.slowPoll = slowPoll;
   // Check that the request still works, because the trial may have destroyed an in-memory login session.
@@ -37,6 +38,7 @@ export async function explainFailure(player: TrialPlayer, plan: TrialPlan, secon
   const tookMs = ended.atMs - play.base.atMs;
   await observeTimers(plays, second, tookMs);
   await waitAsLong(player, second, tookMs, hasMetJob);
+  await dropHealedRules(plays, later, play, ended);
   const review = await player.reviewInFull(second);
   if (!isWrong(review)) return;
   const healedBy = plan.story === undefined && !plan.expects && (await healerOf(plays, later, { play, ended, review }));
@@ -49,7 +51,7 @@ export async function explainFailure(player: TrialPlayer, plan: TrialPlan, secon
     (review.reservedIn ?? (await placeOfStoredWork(plays, { play, ended, review, statements, reviewWith })));
   if (healedBy) play.end.healedBy = healedBy;
   else if (storedIn) play.end.storedIn = storedIn;
-  else if (!findings.hasFailedLike(player.named(plan)))
+  else if (!plan.isOfRules && !findings.hasFailedLike(player.named(plan)))
     Object.assign(play.end, await conditionsOf(plan, plays, (other) => fails(player, other)));
 }
 

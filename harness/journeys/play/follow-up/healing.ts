@@ -45,3 +45,26 @@ export async function healerOf(plays: CleanPlays, later: readonly FixedRequest[]
   }
   return undefined;
 }
+
+/** Drops the broken `rules` of a trial that hold again after the requests of `later`. */
+export async function dropHealedRules(
+  plays: CleanPlays,
+  later: readonly FixedRequest[],
+  play: Play,
+  ended: Checkpoint,
+) {
+  const { rules, end } = play;
+  const healers = later.filter(({ name }) => end.responses.every(({ member }) => member !== name));
+  if (rules === undefined || end.brokenRules === undefined || healers.length === 0) return;
+  await plays.target.restore(ended, { ...plays.restoring, keepsTimes: true });
+  for (const healer of healers) {
+    plays.requests.set(healer.name, healer);
+    await new Play(plays, sequenceTrial("clean", [healer.name]), play.base).send([healer.name], 0);
+    await plays.target.drain(plays.quietMs);
+    await plays.target.settle(plays.quietMs, POLL_MS_MAX);
+  }
+  const left = (await rules.read()).map(({ rule }) => rule);
+  rules.healed.push(...end.brokenRules.flatMap(({ rule }) => (left.includes(rule) ? [] : rule)));
+  rules.excuse(rules.healed);
+  play.noteRules();
+}

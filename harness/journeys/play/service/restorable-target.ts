@@ -89,6 +89,7 @@ export class RestorableTarget implements AsyncDisposable {
   readonly #locks: LockWaits;
   readonly #endWatch: (() => void) | undefined;
   #beforeStart: Checkpoint | undefined;
+  #isEdited = false;
 
   static async open(stage: Stage): Promise<RestorableTarget> {
     const rights = new UserRights();
@@ -163,7 +164,11 @@ export class RestorableTarget implements AsyncDisposable {
     const from = performance.now();
     const atMs = Date.now();
     const states = await settleAll(this.#opened.stores.map((store) => store.read()));
-    const checkpoint = { atMs, states: this.aliases.fromStores(states) };
+    const checkpoint = {
+      atMs,
+      states: this.aliases.fromStores(states),
+      ...(this.#isEdited && { isEdited: this.#isEdited }),
+    };
     this.jobs.note(checkpoint);
     this.polls.noteQueues(jobsIn(checkpoint) !== undefined && !hasNearJob(checkpoint), from);
     return checkpoint;
@@ -201,6 +206,7 @@ export class RestorableTarget implements AsyncDisposable {
       const states = shiftedStates(checkpoint, this.first, seconds, this.namedTimes);
       this.aliases.renew(checkpoint, options.aliases);
       await this.#write(options.skipsIds ? states.map(withSkippedIds) : states);
+      this.#isEdited = checkpoint.isEdited ?? false;
       this.#deadlines.forgetAges();
       this.polls.forgetWrites();
       this.startWrites.forgetPlay();
@@ -219,6 +225,7 @@ export class RestorableTarget implements AsyncDisposable {
 
   /** Changes the present rows. Returns false if a store refuses that, as a constraint may. */
   edit(change: (now: Checkpoint) => Checkpoint): Promise<boolean> {
+    this.#isEdited = true;
     const write = async () => this.#write(change(await this.checkpoint()).states);
     return this.gate.paused(QUIET_MS, write).then(
       () => true,

@@ -4,6 +4,8 @@ import { hasText } from "../../../model/run/row-search.ts";
 import type { Row, StoreState, TableState } from "../../../model/run/store-state.ts";
 
 export interface Checkpoint {
+  /** Idemproof has written a value itself, so that the service may be unable to reach this state. */
+  readonly isEdited?: true;
   /** When the checkpoint was taken, as a `Date.now()` value. */
   readonly atMs: number;
   /** One state for each store, in the order in which the stores were opened. */

@@ -83,6 +83,12 @@ async function notesBreach(
   await plays.of([], plan);
   let played = await player.play(plan, false);
   if (played?.review.level === "failure") played = await player.play(plan, true);
+  // A rule of the owner has answered the question.
+  if (played?.play.end.brokenRules) {
+    if (await confirmsRule(run, plan)) return true;
+    delete played.play.end.brokenRules;
+    played = { ...played, review: player.review(played.play) };
+  }
   if (played?.review.level !== "failure") {
     // A trial that can give only a footnote must not keep the run from passing.
     if (level === "note") return false;
@@ -108,4 +114,13 @@ async function notesBreach(
         };
   run.gaps.push(gap);
   return true;
+}
+
+/** Keeps the trial only if it fails by one of the `rules`. */
+async function confirmsRule(run: JourneyRoute["run"], plan: Omit<BoundPlan, "byDefault">): Promise<boolean> {
+  const { length } = run.trials;
+  const isBroken = (await run.confirm(plan))?.play.end.brokenRules !== undefined;
+  if (isBroken) run.plays.tools.stage.trialWatch?.fail(run.record());
+  else run.trials.length = length;
+  return isBroken;
 }

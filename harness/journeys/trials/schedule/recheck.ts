@@ -60,6 +60,7 @@ export class Recheck {
       this.#unprepared.set(trial, `the test no longer sends ${trial.request}`);
       await this.#on(trial.request, async (route) => {
         await route.run.control();
+        if (!trial.plan.isOfRules) await route.run.tryCleanBreaches();
         if (!(await this.#prepare(route, trial))) return;
         for (let left = this.#saved.times; left > 0 && !hasFailed; left -= 1)
           hasFailed = await failsAgain(route.run, trial);
@@ -73,7 +74,7 @@ export class Recheck {
     // Such a route now promises nothing about a repeat, so only its cell can say what a run would.
     const isUnpromised =
       !run.plays.requestOf(run.name).onceBy && !run.facts.wasSafe && run.facts.repeat?.effect === "runs-again";
-    if (isUnpromised && trial.plan.kind === "repeat" && trial.plan.start === undefined) {
+    if (isUnpromised && trial.plan.kind === "repeat" && trial.plan.start === undefined && !trial.plan.isOfRules) {
       this.#unprepared.set(trial, "a repeat runs again, and the request has no key");
       return false;
     }
