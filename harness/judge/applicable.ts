@@ -30,7 +30,8 @@ export function invariantsOfRun(run: RunFacts | null, invariants: readonly Invar
   const endpoints = Object.values(run?.endpoints ?? {});
   const isKeylessLoad = endpoints.length > 0 && endpoints.every(({ keylessContract }) => keylessContract);
   return invariants.filter(({ id }) => {
-    if (id === "owner-rules-hold") return run?.rules !== undefined;
+    // A journey checks the rules in each trial, as a part of its own invariant.
+    if (id === "owner-rules-hold") return run?.rules !== undefined && String(run.groupKinds) !== "journey";
     if (id === "failure-is-refunded") return endpoints.some(({ isCompensated }) => isCompensated);
     if (isKeylessLoad) return AT_ANY_LOAD.includes(id);
     return run?.isRelated ? own.includes(id) : !Object.values(OF_GROUPS).flat().includes(id);

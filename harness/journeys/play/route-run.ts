@@ -145,10 +145,6 @@ export class RouteRun {
       const rules = [...(play.end.brokenRules ?? []).map(({ rule }) => rule), ...(play.rules?.healed ?? [])];
       if (!plays.isPlainRuleCheck(plan)) continue;
       plays.target.noise.brokenRules.set(plays.main.route, [...plays.rulesBrokenBy([this.name]), ...rules]);
-      for (const rule of play.rules?.healed ?? [])
-        this.omitted.add(
-          `the trials of ${this.facts.route} did not check the rule ${rule}, which holds only after a later webhook or scheduled request`,
-        );
     }
   }
 
@@ -256,6 +252,10 @@ export class RouteRun {
     }
     const { play } = second;
     if (isWrong(second.review)) await explainFailure(this.player, plan, second);
+    for (const rule of play.rules?.healed ?? [])
+      this.omitted.add(
+        `after ${this.facts.route}, the rule ${rule} may hold only once a later webhook or scheduled request has come`,
+      );
     this.trials.push(play.record());
     return { play, review: this.player.review(play) };
   }

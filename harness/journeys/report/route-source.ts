@@ -8,6 +8,11 @@ import type { Repair, Seen } from "./repairs/seen.ts";
  * If it has none, as when a library sent it, the next most likely statement is used.
  */
 export function routeSource(seen: Seen, repair: Repair | undefined): Source | undefined {
+  if (seen.violation.rule) {
+    // A rule that reads several tables does not show which write is wrong.
+    const tables = seen.trial.end.brokenRules?.flatMap(({ table }) => table ?? []) ?? [];
+    return seen.deeds.findLast((one) => isLasting(one) && isAt(one, tables))?.step.source;
+  }
   const steps = [repair?.about, repair?.sharedStep, ...likelyDeeds(seen).map(({ step }) => step)];
   const step = steps.find((one) => one?.source);
   // A search finds only some statements, so the next one with a line may be far from the defect.

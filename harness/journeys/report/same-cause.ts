@@ -61,7 +61,7 @@ function blameOtherTables(one: Listed, other: Listed): boolean {
  */
 export function haveOneCause(lead: Listed, other: Listed): boolean {
   const [ours, theirs] = [lead.route, other.route];
-  if (lead.violation.rule || other.violation.rule) return String(ours.places) === String(theirs.places);
+  if (lead.violation.rule || other.violation.rule) return breakOneRule(lead, other);
   const [repair, otherRepair] = [lead.reported.advice, other.reported.advice];
   if (ours.name === theirs.name && lead.repair?.includes?.includes(otherRepair?.id ?? "")) return true;
   if (isInSameKeyLayer(lead, other)) return true;
@@ -91,6 +91,13 @@ export function haveOneCause(lead: Listed, other: Listed): boolean {
     lead.violation.harm === other.violation.harm &&
     !hasOtherStatement
   );
+}
+
+/** A failure that only a rule shows joins others of that rule, or a like trial of its route that breaks the rule too. */
+function breakOneRule(lead: Listed, other: Listed): boolean {
+  const [ours, theirs] = [lead, other].map(({ trial }) => String(trial.end.brokenRules?.map(({ rule }) => rule)));
+  const isAlike = lead.route.name === other.route.name && lead.route.disturbance === other.route.disturbance;
+  return ours === theirs && other.violation.rule !== undefined && (lead.violation.rule !== undefined || isAlike);
 }
 
 /** Whether both failures suggest the same fix at the same source line. */

@@ -1,6 +1,6 @@
 /** Races of different requests for one limit or one row, such as two payments from a wallet that covers only one. */
 
-import type { RaisedAmount } from "../../model/run/trial-plan.ts";
+import type { AfterRepeats, RaisedAmount } from "../../model/run/trial-plan.ts";
 import { baseNameOf } from "../../model/run/writes.ts";
 import { sequenceTrial } from "../plans/route-plans.ts";
 import { ANY_TABLE } from "../play/background/polls.ts";
@@ -60,7 +60,11 @@ async function raceForLast(
 ): Promise<void> {
   const findsLimit = async (tried: SeriesKind): Promise<boolean> => {
     const series = await seriesOf(route, tried);
-    const repeats = series ? (await acceptedOf(route, series, mostOf(extent))) - 1 : -1;
+    const heldFor = new Map<string, number>();
+    const repeats = series ? (await acceptedOf(route, series, mostOf(extent), heldFor)) - 1 : -1;
+    if (series)
+      for (const count of new Set(heldFor.values()))
+        await tryBreach(route, series, { ...tried, repeats: count, hasRoom: true });
     // If the limit allows only one request with the recorded amount, other trials already cover that race.
     if (series && repeats < Infinity && repeats >= (tried.raised ? 0 : 1))
       await raceAfter(route, series, { ...tried, repeats }, extent);
@@ -75,6 +79,13 @@ async function raceForLast(
   };
   if ((await findsLimit(kind)) || !(await readsWhatItWrites(route, () => true))) return;
   for await (const raised of raisedAmountsOf(withAmount, fits)) if (await findsLimit({ ...kind, raised })) return;
+}
+
+/** Checks the request of a series that has seemed to break one of the `rules`, as a payment beyond the balance may. */
+async function tryBreach(route: JourneyRoute, series: Series, after: AfterRepeats): Promise<void> {
+  const { one, story, start } = await startAfter(route, series, after);
+  await route.run.plays.of([one], { story, start });
+  await route.run.tryCleanBreaches();
 }
 
 /**

@@ -94,18 +94,32 @@ export async function startAfter(route: JourneyRoute, series: Series, start: Aft
   return { story, start, one: join(route, series.nth(repeats + 1)), other: join(route, series.nth(repeats + 2)) };
 }
 
-/** Counts the requests of the series that succeed before the first refusal. Returns Infinity if none is refused. */
-export async function acceptedOf(route: JourneyRoute, series: Series, most: number): Promise<number> {
+/**
+ * Counts the requests of the series that succeed before the first refusal. Returns Infinity if none is refused.
+ * `heldFor` receives, for each of the `rules` that the series leaves broken, the number of requests before that.
+ */
+export async function acceptedOf(
+  route: JourneyRoute,
+  series: Series,
+  most: number,
+  heldFor = new Map<string, number>(),
+): Promise<number> {
   const { plays } = route.run;
   let accepted = Infinity;
   await plays.send(sequenceTrial("clean", [], series.from), async (play) => {
-    accepted = await repeatUntilRefused(route, series, play, Math.min(most, series.length));
+    accepted = await repeatUntilRefused(route, series, play, Math.min(most, series.length), heldFor);
   });
   await plays.target.settle(plays.quietMs);
   return accepted;
 }
 
-async function repeatUntilRefused(route: JourneyRoute, { nth }: Series, play: Play, most: number): Promise<number> {
+async function repeatUntilRefused(
+  route: JourneyRoute,
+  { nth }: Series,
+  play: Play,
+  most: number,
+  heldFor: Map<string, number>,
+): Promise<number> {
   const { plays } = route.run;
   for (let count = 0; count < most; count += 1) {
     const before = play.end.changes;
@@ -116,7 +130,10 @@ async function repeatUntilRefused(route: JourneyRoute, { nth }: Series, play: Pl
     // Wait briefly, since the commit may follow the response.
     const hasChanged = async (): Promise<boolean> => !plays.target.isEqual(await play.look(), before);
     if (count > 0 && before.length > 0 && !(await until(hasChanged, LATE_COMMIT_MS, LOOK_EVERY_MS))) return count;
-    if (count === 0) await play.look();
+    if (count === 0 || play.rules) await play.look();
+    const broken = play.rules?.broken.map(({ rule }) => rule) ?? [];
+    for (const rule of heldFor.keys()) if (!broken.includes(rule)) heldFor.delete(rule);
+    for (const rule of broken) heldFor.set(rule, heldFor.get(rule) ?? count);
   }
   return Infinity;
 }

@@ -19,8 +19,6 @@ export const ownerRulesHold = {
   check(history: History): Verdict {
     const { run, scenario, ruleReadings = [] } = history;
     if (run.rules === undefined) return { result: "skip", reason: "the target file has no `rules`", excused: true };
-    if (String(run.groupKinds) === "journey")
-      return { result: "skip", reason: "a journey checks its `rules` under ends-as-clean-sequence", excused: true };
     const own = blamesIn(history).filter((blame) => blame.scenario === scenario.id);
     const proved = own.filter((blame) => !mayBeHalfDone(history, blame));
     const checked = history.attemptCount === 0 ? 0 : run.rules.length;

@@ -23,7 +23,7 @@ export interface RuleRows {
 }
 
 /** The rows that one rule returns at the end of a trial of a journey. */
-export type BrokenRule = Pick<RuleRows, "rule" | "count" | "rows">;
+export type BrokenRule = Pick<RuleRows, "rule" | "table" | "count" | "rows">;
 
 export interface RuleReading {
   /** Why a rule could not be read, or null. */

@@ -61,9 +61,7 @@ export function summaryRows(report: Report): readonly SummaryRow[] {
 function ruleRows(report: Report): readonly SummaryRow[] {
   const { rules = [] } = report.watched ?? {};
   const found = report.invariants.find(({ id }) => id === OF_RULES);
-  // A journey reports a broken rule with its route.
-  if (found === undefined || (found.verdict === "skip" && report.routes !== undefined)) return [];
-  return [{ id: "rules", label: "broken rules", ...ruleWords(report, found, rules.length) }];
+  return found === undefined ? [] : [{ id: "rules", label: "broken rules", ...ruleWords(report, found, rules.length) }];
 }
 
 function ruleWords(

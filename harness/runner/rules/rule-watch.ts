@@ -128,7 +128,7 @@ export class RuleWatch {
   #brokenIn(result: RuleResult): BrokenRule | undefined {
     if (!("rows" in result) || result.rows.length === 0) return undefined;
     const rows = result.rows.slice(0, ROWS_RECORDED_MAX).map((row) => this.#shown(row));
-    return { rule: result.rule.name, count: result.rows.length, rows };
+    return { rule: result.rule.name, table: onlyTableOf(result.rule.sql), count: result.rows.length, rows };
   }
 
   /**

@@ -2,7 +2,9 @@
  * Collects the clean sequences of a route that seem to break one of the target file's `rules`. A baseline may end before
  * its jobs do, so each such sequence becomes a trial, with the waits and the second play of a trial.
  */
+
 import type { TrialPlan } from "../../../model/run/trial-plan.ts";
+import { endingWith } from "../../../plan/trials/trial-steps.ts";
 import { sequenceTrial } from "../../plans/route-plans.ts";
 
 type Origin = Pick<TrialPlan, "story" | "start" | "setup">;
@@ -44,7 +46,12 @@ export class CleanBreaches {
     for (const [id, { sequence, story, rules }] of sorted) {
       const told = [...this.confirmed, ...excusedFor(sequence)];
       if (this.#tried.has(id) || rules.every((rule) => told.includes(rule))) continue;
-      yield sequenceTrial("repeat", sequence, { ...this.#origins.get(story), expects: [sequence], isOfRules: true });
+      const plan = sequenceTrial("repeat", sequence, {
+        ...this.#origins.get(story),
+        expects: [sequence],
+        isOfRules: true,
+      });
+      yield story === undefined ? plan : endingWith(plan, `, ${story}`);
       this.#tried.add(id);
     }
   }

@@ -204,7 +204,7 @@ export class CleanPlays implements PlaySetting {
   }
 
   /** Notes the `rules` that a clean play had broken at its latest look. */
-  noteBreaches(play: Play): void {
+  #noteBreaches(play: Play): void {
     if (play.rules === undefined) return;
     const { sent, story } = play.record();
     this.breaches.note({ sequence: sent, story, rules: play.rules.broken.map(({ rule }) => rule) });
@@ -254,7 +254,7 @@ export class CleanPlays implements PlaySetting {
     if (play.end.beforeJobs && this.isEqual(play.end.beforeJobs, play.end.changes)) delete play.end.beforeJobs;
     const clean = { play, trial: play.record(), points: [...points] };
     this.#played.set(id, clean);
-    this.noteBreaches(play);
+    this.#noteBreaches(play);
     return clean;
   }
 
