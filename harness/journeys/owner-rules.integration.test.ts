@@ -29,7 +29,7 @@ test("a rule that the recorded request breaks fails once, and a rule that holds 
   ]);
 });
 
-test("a query that fails only on the rows of a play is a mistake in the target file", async () => {
+test("a query that fails only on the rows of a play ends the run with its error", async () => {
   const { code, stdout, stderr } = await runWith({ share: "select 1 from bonuses having 1 / (count(*) - 1) > 0" });
-  expect([code, stdout + stderr]).toEqual([2, expect.stringMatching(/rules\.share: .*division by zero/)]);
+  expect([code, stdout + stderr]).toEqual([3, expect.stringMatching(/rules\.share: .*division by zero/)]);
 });

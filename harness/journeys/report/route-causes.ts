@@ -155,8 +155,9 @@ function adviceOf({ id, title, text, facts, about }: Repair): ReportedViolation[
  * Orders failures for grouping: those with the widest fix first, then by the most common trigger,
  * then by the fewest concurrent requests.
  */
-function rankOf({ repair, trigger, trial }: Listed): number {
-  if (trial.end.isOfRules) return 0;
+function rankOf({ repair, trigger, trial, violation }: Listed): number {
+  // A broken rule suggests no fix, and a clean sequence shows it best.
+  if (violation.rule) return trial.end.isOfRules ? 1000 : 1001;
   const [step] = trial.plan?.steps ?? [];
   const atOnce =
     trial.kind === "at-once"

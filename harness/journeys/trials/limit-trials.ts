@@ -9,6 +9,7 @@ import { type JourneyRoute, join, type Phase } from "./journey-route.ts";
 import type { Extent } from "./own-trials.ts";
 import { makerOf, shareState } from "./requests/further-objects.ts";
 import { hasUsualSize, raisedAmountsOf } from "./requests/raised-amounts.ts";
+import type { Series } from "./requests/siblings.ts";
 import { acceptedOf, raceAfter, type SeriesKind, seriesOf, startAfter } from "./series.ts";
 
 /**

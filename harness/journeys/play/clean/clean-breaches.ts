@@ -51,7 +51,8 @@ export class CleanBreaches {
         expects: [sequence],
         isOfRules: true,
       });
-      yield story === undefined ? plan : endingWith(plan, `, ${story}`);
+      // The words identify a trial, so they must differ from those of a repeat.
+      yield endingWith(plan, ` as a clean sequence${story === undefined ? "" : `, ${story}`}`);
       this.#tried.add(id);
     }
   }

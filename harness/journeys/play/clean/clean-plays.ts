@@ -207,6 +207,8 @@ export class CleanPlays implements PlaySetting {
   #noteBreaches(play: Play): void {
     if (play.rules === undefined) return;
     const { sent, story } = play.record();
+    // The trial of the plain repeat sends this sequence anyway.
+    if (this.main.onceBy && story === undefined && String(sent) === String([this.main.name, this.main.name])) return;
     this.breaches.note({ sequence: sent, story, rules: play.rules.broken.map(({ rule }) => rule) });
   }
 
