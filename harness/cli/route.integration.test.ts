@@ -16,17 +16,17 @@ const FILE = {
     replicas: 1,
   },
   journeys: { smoke: { command } },
-  rules: { "one-bonus": "select count(*) from bonuses having count(*) > 1" },
+  rules: { "no-debit": "select id from bonuses where amount < 0" },
 };
 
 test("one route of a journey fails with its trace and its repair, and `again` sees its fix", async () => {
   const directory = await temporaryFiles({ "target.yaml": JSON.stringify(FILE), forgets: "bonuses rewards" });
   const { stdout } = await idemproof(["run", ".", "--quick", "--json", "--route", "/bonuses"], { directory });
-  const { routes, causes, invariants } = reportSchema.parse(JSON.parse(stdout));
+  const { routes, causes, watched, invariants } = reportSchema.parse(JSON.parse(stdout));
   expect(routes).toMatchObject([{ route: "POST /webhooks/bonuses", result: "fail", repeat: "runs-again" }]);
   expect(causes).toMatchObject([{ repair: "recognise-retries" }]);
   expect(causes?.[0]?.recipe?.failure.trace?.rows.find(({ mark }) => mark)?.text).toContain("insert into bonuses");
-  expect(stdout).toContain("the rule one-bonus returned 1 row");
+  expect(watched?.rules).toEqual(["no-debit"]);
   expect(invariants.map(({ id }) => id)).not.toContain("owner-rules-hold");
 
   await writeFile(join(directory, "forgets"), "rewards");
