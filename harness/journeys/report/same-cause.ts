@@ -95,12 +95,13 @@ export function haveOneCause(lead: Listed, other: Listed): boolean {
 
 /** A failure that only a rule shows joins others of that rule, or a like trial of its route that breaks the rule too. */
 function breakOneRule(lead: Listed, other: Listed): boolean {
-  const [ours, theirs] = [lead, other].map(({ trial }) => String(trial.end.brokenRules?.map(({ rule }) => rule)));
+  const [ours = [], theirs = []] = [lead, other].map(({ trial }) => trial.end.brokenRules?.map(({ rule }) => rule));
+  if (other.violation.rule === undefined || !theirs.every((rule) => ours.includes(rule))) return false;
   const isAlike =
     !other.trial.end.isOfRules &&
     lead.route.name === other.route.name &&
     lead.route.disturbance === other.route.disturbance;
-  return ours === theirs && other.violation.rule !== undefined && (lead.violation.rule !== undefined || isAlike);
+  return lead.violation.rule !== undefined || isAlike;
 }
 
 /** Whether both failures suggest the same fix at the same source line. */
