@@ -27,7 +27,8 @@ export function groupOf({ name, plays, facts, trials, omitted, gaps }: RouteSoFa
   const { file } = tools.stage.target;
   const onceBy = [...requests.values()].flatMap((one) => (one.onceBy ? [[one.name, one.onceBy] as const] : []));
   const members = [...requests.values()].map(
-    ({ name: member, route, otherField, isPage }) => [member, { route, otherField, isPage }] as const,
+    ({ name: member, route, otherField, isPage, hasOtherValues }) =>
+      [member, { route, otherField, isPage, hasOtherValues }] as const,
   );
   return {
     name,

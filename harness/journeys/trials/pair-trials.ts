@@ -8,10 +8,12 @@
  * 3. rivals/meeting.ts plays that setup, and confirms that both checkouts then work and write the same row.
  * 4. rivals/race.ts pauses one checkout after it has read the stock, and lets the other one run.
  */
+
 import { redacted } from "../../model/target/secrets.ts";
 import { ALIAS_LEVELS } from "../play/service/aliases.ts";
 import { isSealed, NO_SIGNER } from "../record/identity/signers.ts";
 import type { JourneyRequest } from "../record/journey-requests.ts";
+import { LEFT_BY_QUICK } from "./common-gaps.ts";
 import { triggersWebhook, tryOtherOrders } from "./event-trials.ts";
 import type { JourneyRoute, Phase } from "./journey-route.ts";
 import { type Outcome, tryPair } from "./rivals/pair-race.ts";
@@ -28,11 +30,15 @@ export const tryPairs: Phase = async (route, extent, routes) => {
     !routes.some((other) => other.request.shape === one.shape && other.run.facts.notTested);
   if (!isTested(request))
     return run.noteGap("races", "limit", "another request of this route differs from its recording");
+  const noRival = pairsOf(route, extent.isQuick).length < pairsOf(route, false).length ? LEFT_BY_QUICK : NO_RIVAL;
   // The report turns this mark into "not tested" if the route may race, and no other route has raced with it either.
-  run.noteGap("races", "impossible", run.facts.mayRace ? NO_RIVAL : "it reads nothing, and only inserts rows");
+  run.noteGap("races", "impossible", run.facts.mayRace ? noRival : "it reads nothing, and only inserts rows");
   if (isSealed(request)) run.noteGap("races", "limit", `it did not race a second one of its kind: ${NO_SIGNER}`);
   const pairs = pairsOf(route, extent.isQuick).filter(
-    ({ other }) => !triggersWebhook(request, other) && !triggersWebhook(other, request),
+    ({ other }) =>
+      !run.findings.finishedPairs.has(other.name) &&
+      !triggersWebhook(request, other) &&
+      !triggersWebhook(other, request),
   );
   const note = ({ other, isNeeded }: Pair, { result, reason }: Outcome): void => {
     const id = [request, other]
@@ -55,8 +61,15 @@ export const tryPairs: Phase = async (route, extent, routes) => {
     else if (pair.other.answer === "untested")
       note(pair, { result: "open", reason: "the target file leaves that route out" });
     else if (!isTested(pair.other)) note(pair, { result: "open", reason: "that request differs from its recording" });
-    else if (!isLeftToEarlier(route, pair, routes, extent.isQuick))
-      note(pair, await withFreshCustomers(route, () => tryPair(route, pair, extent)));
+    else if (!isLeftToEarlier(route, pair, routes, extent.isQuick)) {
+      run.plays.delaysPolls = pair.conflicts.some(({ kind }) => kind === "job");
+      try {
+        note(pair, await withFreshCustomers(route, () => tryPair(route, pair, extent)));
+      } finally {
+        run.plays.delaysPolls = false;
+      }
+      run.findings.finishedPairs.add(pair.other.name);
+    }
   }
 };
 

@@ -26,6 +26,8 @@ export interface MemberFacts {
   readonly route: string;
   /** Set for a copy of a recorded request that keeps the idempotency key: the field whose value was changed. */
   readonly otherField?: string | undefined;
+  /** The request is a rival that overwrites a row with other values than the recorded one. */
+  readonly hasOtherValues?: true | undefined;
   /** The request only views an HTML page. */
   readonly isPage?: true | undefined;
 }

@@ -213,7 +213,9 @@ function likeBestEffort(difference: StateDifference, { group, trial, clean }: Co
 function likeLastWriter(difference: StateDifference, { group, trial }: Comparison): string | undefined {
   const { change, column = "" } = difference;
   const isOverwrittenText = change.kind === "update" && !isOtherAmount(difference) && !isState(column);
-  if (trial.fault || !isOverwrittenText) return undefined;
+  // If an edit came while the job ran, a value of the other order is the job's result for the text before that edit.
+  const isStale = trial.end.isInJob && trial.sent.some((member) => group.facts.requests?.[member]?.hasOtherValues);
+  if (trial.fault || isStale || !isOverwrittenText) return undefined;
   const site = siteOfDifference(difference);
   const isOfOtherOrder = playsFor(group, trial).some(
     (other) =>

@@ -80,6 +80,8 @@ export class CleanPlays implements PlaySetting {
   quietMs = QUIET_MS;
   restoring: RestoreOptions = {};
   isInstallerOrSignIn = false;
+  /** Keeps polls out of a baseline until its last response. A job that met a request by chance would put their race into it. */
+  delaysPolls = false;
   lastControl: Play | undefined;
   /** The longest polling interval to wait for by default. Slower polls found no work during the recording. */
   readonly #jobPeriodMs: number;
@@ -231,8 +233,9 @@ export class CleanPlays implements PlaySetting {
     if (known !== undefined) return known;
     const plan = sequenceTrial("clean", sequence, story === undefined ? {} : { story });
     const { delaysJobAt, isPatient } = options;
+    const isDelayed = delaysJobAt !== undefined || (this.delaysPolls && !isPatient && new Set(sequence).size > 1);
     const work = (one: Play) =>
-      delaysJobAt ? sendBeforeJob(one, sequence, delaysJobAt) : takeSteps(one, isPatient ? POLL_MS_MAX : 0);
+      isDelayed ? sendBeforeJob(one, sequence, { at: delaysJobAt }) : takeSteps(one, isPatient ? POLL_MS_MAX : 0);
     const play = await this.send(plan, work, options);
     await this.lookBeforeJobs(play);
     if (options.waitsMs) await sleep(options.waitsMs, undefined, { signal: this.tools.stage.signal });
@@ -321,6 +324,7 @@ export class CleanPlays implements PlaySetting {
     if (this.replicas === 1 || members.length === 0 || this.#onOtherReplica.has(clean)) return;
     this.#onOtherReplica.add(clean);
     const play = await this.send(clean.play.trial.plan, async (one) => {
+      if (this.delaysPolls) return sendBeforeJob(one, members, { replica: 1 });
       for (const member of members) await one.send([member], 1).then(() => this.target.settle(this.quietMs));
     });
     await this.lookBeforeJobs(play);

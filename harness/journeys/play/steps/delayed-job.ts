@@ -7,8 +7,17 @@ import type { Play } from "../play.ts";
 /** The job goes on this long after the requests were due, because a request may need its lock or its connection. */
 const DELAY_MS_MAX = 2_000;
 
-/** A job that no poll starts waits at `at`, its first step. */
-export async function sendBeforeJob(play: Play, members: readonly string[], at: HandlerPoint): Promise<void> {
+interface Options {
+  /** The first step of the job. A job that no poll starts waits there. */
+  readonly at?: HandlerPoint | undefined;
+  readonly replica?: number;
+}
+
+export async function sendBeforeJob(
+  play: Play,
+  members: readonly string[],
+  { at, replica = 0 }: Options,
+): Promise<void> {
   const { gate } = play.setting.target;
   const { promise, resolve } = deferred();
   const timer = setTimeout(
@@ -17,16 +26,16 @@ export async function sendBeforeJob(play: Play, members: readonly string[], at: 
   );
   gate.pollsWaitFor = promise;
   await until(() => gate.open.flights.size === 0, DELAY_MS_MAX / 4);
-  const disarm = gate.arm({ at, isAfter: false, onHit: () => promise.then(() => "go") });
+  const disarm = at && gate.arm({ at, isAfter: false, onHit: () => promise.then(() => "go") });
   try {
     for (const member of members) {
-      await play.send([member], 0);
+      await play.send([member], replica);
       await play.setting.target.settle(play.setting.quietMs);
       // The next request may send the same statement.
-      disarm();
+      disarm?.();
     }
   } finally {
-    disarm();
+    disarm?.();
     clearTimeout(timer);
     resolve();
     gate.pollsWaitFor = undefined;

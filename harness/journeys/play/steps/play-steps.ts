@@ -27,6 +27,8 @@ const BEFORE_KILL_MS = 30;
 /** The extra time that background work gets to reach a breakpoint on a busy machine. */
 const LATE_MS = 300;
 
+/** The job of a competing request counts as finished after this silence. If it wrote last, it could hide a stale write. */
+const OTHER_JOB_MS = 80;
 /** A server notices a closed connection in this time. */
 const AFTER_DISCONNECT_MS = 50;
 
@@ -291,7 +293,8 @@ class Rival {
     const isOver = async (): Promise<boolean> => {
       if (this.hasWaited) return true;
       if (goal !== undefined && target.gate.observed.slice(length).some(isAtGoal)) return true;
-      if (isDone && target.isSettled(quietMs - QUIET_MS, needsPolls() ? POLL_MS_MAX : 0)) return true;
+      const stillMs = quietMs - QUIET_MS + (member !== undefined && needsPolls() ? OTHER_JOB_MS : 0);
+      if (isDone && target.isSettled(stillMs, needsPolls() ? POLL_MS_MAX : 0)) return true;
       play.wasBlocked = target.gate.silentMs > QUIET_MS / 2 && (await target.isBlocked());
       if (isDone) endsAt = Math.min(endsAt, performance.now() + HOLD_MS.most);
       return play.wasBlocked || (isDone ? performance.now() > endsAt : progress.hasStopped());

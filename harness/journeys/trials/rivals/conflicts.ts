@@ -138,7 +138,7 @@ function sets({ steps }: JourneyRequest, place: string, column: string): boolean
   });
 }
 
-function upserts({ steps }: JourneyRequest, place: string): boolean {
+export function upserts({ steps }: JourneyRequest, place: string): boolean {
   return steps.some(
     ({ at, tables }) =>
       tables.includes(baseNameOf(place)) && /\b(do|duplicate key) update\b/.test(at.statement?.name ?? ""),

@@ -39,6 +39,7 @@ export function joinRival(route: JourneyRoute, built: BuiltRival, sent: JourneyR
     request: sent.request,
     key: sent.key,
     amountFields: [],
+    hasOtherValues: setup.hasOtherValues,
     ...(setup.followsAnchor && { follows: { member: anchor.name, after } }),
   };
   join(route, anchor);

@@ -1,9 +1,14 @@
 /** Lists the earlier requests that an action may need. Only a play confirms that a list is enough. */
+
 import type { Variable } from "../../../actions/action.ts";
+import type { Use } from "../../../actions/recorded-actions.ts";
+import { hasText } from "../../../model/run/row-search.ts";
+import { isNumeric } from "../../../model/run/state-changes.ts";
 import { baseNameOf } from "../../../model/run/writes.ts";
 import { tablesIn } from "../../play/state/checkpoint.ts";
 import { creatorOf } from "../../record/journey-actions.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
+import { usesNaming } from "./aim.ts";
 import { isSameRow, mayRead, type Side } from "./conflicts.ts";
 import type { Recording } from "./recording.ts";
 
@@ -46,6 +51,33 @@ export function prerequisitesOf(recording: Recording, { request: action, row }: 
     }
   }
   return earlier.filter((one) => chain.has(one));
+}
+
+/** The requests that name a row of another table which the anchor locks, such as a voucher. That lock could hide the race. */
+export function extrasOf(
+  recording: Recording,
+  { request, row }: Side,
+  action: JourneyRequest,
+): readonly JourneyRequest[] {
+  const locked = request.steps.flatMap(({ at, isLocking, tables }) =>
+    isLocking && !at.statement?.name.startsWith("insert") ? tables : [],
+  );
+  const textsOf = (uses: readonly Use[]) =>
+    uses.filter(({ slot, variable, recorded }) => slot.kind !== "header" && !isNumeric(recorded) && "kind" in variable);
+  return recording.before(action).filter((one) => {
+    if (
+      !row ||
+      recording.signInOf(action).includes(one) ||
+      textsOf(usesNaming(recording, one, row).map(({ use }) => use)).length > 0
+    )
+      return false;
+    const tables = [...tablesIn(one.before)].filter(
+      ([place]) => locked.includes(baseNameOf(place)) && mayRead(one, place),
+    );
+    return textsOf(recording.actionOf(one).uses).some(({ recorded }) =>
+      tables.some(([, { rows }]) => hasText(rows, JSON.stringify(recorded))),
+    );
+  });
 }
 
 /** Whether `one` wrote a row that was still there for `next`, and that `next` may have used. */

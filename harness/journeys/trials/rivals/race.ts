@@ -84,8 +84,9 @@ export async function tryBesideJob({ run }: JourneyRoute, { anchor, rival, start
   await tryHolds(run, from(start, jobInputTrials(ours, { member: rival, points }, extent.isQuick)), ours, extent);
 }
 
-/** Plays the baseline in which the second request comes before the job of the first. */
+/** Plays the baseline in which the second request comes before the job of the first. Later baselines keep that order too. */
 export async function playBeforeJob(run: RouteRun, members: readonly string[], start: Start): Promise<void> {
+  run.plays.delaysPolls = true;
   const { points } = await withJob(run, members[0] ?? run.name, start);
   const first = points.find(({ at }) => at.isLate && at.statement && !at.isImplicit);
   if (first) await run.plays.of(members, start, { delaysJobAt: first.at, isPatient: true });

@@ -1,5 +1,7 @@
 /** Fills in the actions of one setup, as a client would: with fresh keys and names, and the values of its own responses. */
+
 import { replyOf, requestFor, takenText, type UserValues } from "../../../actions/action.ts";
+import { isId } from "../../../actions/origins.ts";
 import type { ClientValue, Use } from "../../../actions/recorded-actions.ts";
 import { exactRequest } from "../../../actions/request/exact-request.ts";
 import { isNumeric } from "../../../model/run/state-changes.ts";
@@ -8,6 +10,7 @@ import { cellsOf } from "../../play/state/row-cells.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 import { copyOf, UNUSED_KEY, withCredentialsOf, withNewKey } from "../requests/variants.ts";
 import { aimedValues } from "./aim.ts";
+import { upserts } from "./conflicts.ts";
 import type { Recording } from "./recording.ts";
 import type { Setup } from "./setups.ts";
 
@@ -103,14 +106,18 @@ export class RivalClient {
 
 /** The values of a request that replace those of a stored row. An amount that replaces 0 may have been added. */
 export function overwritesOf(recording: Recording, request: JourneyRequest): readonly Use[] {
-  const written = recording.rowsOf(request).flatMap(({ before, after }) => {
-    const [old, now] = [cellsOf(before ?? {}), cellsOf((before && after) ?? {})];
-    return Object.keys(now).flatMap((column) =>
-      now[column] === old[column] || /^0(\.0+)?$/.test(old[column] ?? "") ? [] : now[column],
-    );
+  const written = recording.rowsOf(request).flatMap(({ place, table, before, after = {} }) => {
+    if (!before && !upserts(request, place)) return [];
+    const [old, now] = [cellsOf(before ?? {}), cellsOf(after)];
+    return Object.keys(now)
+      .filter((column) => before || ![...table.key, ...(table.unique ?? [])].includes(column))
+      .flatMap((column) => (now[column] === old[column] || /^0(\.0+)?$/.test(old[column] ?? "") ? [] : now[column]));
   });
   return recording
     .actionOf(request)
     .uses.filter(({ slot, variable }) => "kind" in variable && (slot.kind === "field" || slot.kind === "query"))
-    .filter(({ recorded }) => recorded !== request.key && written.includes(recorded));
+    .filter(
+      ({ slot, recorded }) =>
+        !(isNumeric(recorded) && isId(slot.name)) && recorded !== request.key && written.includes(recorded),
+    );
 }

@@ -55,10 +55,11 @@ test.for(["/topups", "/payments"])("a top-up races the payment that needs it, wi
   expect(output).toMatch(/wallets\.balance .* in a race with POST/);
 });
 
-test("an edit races the job of the request that has created its random id", async () => {
-  const { code, output } = await run("job", SEND, ...PAIRS, "--route", "/parcels");
+test("an edit races the job of an earlier edit, and that of the request which has created its random id", async () => {
+  const { code, output } = await run("job", SEND, ...PAIRS);
+  expect(output).toContain("failed: POST /redirects with a race with another request of its route");
   expect(code, output).toBe(1);
-  expect(output).toMatch(/✗ POST \/parcels: .*parcels.* in a race with POST \/redirects/);
+  expect(output).toContain("failed: POST /parcels with a race with POST /redirects");
 });
 
 test("rivals race at a limit that is a count or a sum of rows", async () => {

@@ -8,13 +8,12 @@
 
 import { isDistinct } from "../../../actions/value-sources.ts";
 import type { RivalSetup } from "../../../model/run/rivals.ts";
-import { isNumeric } from "../../../model/run/state-changes.ts";
 import { isSecretField } from "../../../model/target/secret-names.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
-import { aimedValues, usesNaming } from "./aim.ts";
+import { aimedValues } from "./aim.ts";
 import { type Conflict, isSameRow, mirrored, type Side } from "./conflicts.ts";
-import { type Depth, prerequisitesOf } from "./prerequisites.ts";
-import type { Recording, UsedRow } from "./recording.ts";
+import { type Depth, extrasOf, prerequisitesOf } from "./prerequisites.ts";
+import type { Recording } from "./recording.ts";
 
 export type Setup = Omit<RivalSetup, "name">;
 
@@ -83,7 +82,10 @@ class Setups {
     const strangers =
       this.#kind === "column" && hasOneCustomer
         ? [
-            ...this.#ofOtherCustomers([...this.#creators, ...this.#extras], ["rows"]).slice(0, 1),
+            ...this.#ofOtherCustomers(
+              [...this.#creators, ...extrasOf(recording, anchor, rival.request)],
+              ["rows"],
+            ).slice(0, 1),
             ...this.#ofOtherCustomers(this.#creators),
           ]
         : [];
@@ -100,19 +102,6 @@ class Setups {
 
   get #creators(): readonly JourneyRequest[] {
     return [this.#anchor, this.#rival].flatMap(({ row }) => row?.creator ?? []);
-  }
-
-  /** The requests that name another row which the anchor writes, such as a voucher. Its lock could hide the race. */
-  get #extras(): readonly JourneyRequest[] {
-    const [recording, { request, row: contested }] = [this.#recording, this.#anchor];
-    const rows = recording
-      .rowsOf(request)
-      .filter((row) => row.before && row.before !== row.after && !recording.owns(request, row));
-    const names = (one: JourneyRequest, row: UsedRow): boolean =>
-      usesNaming(recording, one, row).some(({ use }) => !isNumeric(use.recorded));
-    return recording
-      .before(this.#rival.request)
-      .filter((one) => contested && !names(one, contested) && rows.some((row) => names(one, row)));
   }
 
   get #aim() {
@@ -174,7 +163,9 @@ class Setups {
       return { ...candidate, setup: { ...candidate.setup, isNewCustomer: true } };
     });
     const recorded = depths.flatMap((depth) => others.map((one) => this.#candidate("customer", depth, kept, one)));
-    return sent.some(isMade) ? [...fresh, ...recorded] : [...recorded, ...fresh];
+    // Without a new name, a sign-in may give a guest or the same customer. One who uses this route is the safer choice.
+    const isSure = !sent.some(isMade) && others[0]?.route === request.route;
+    return isSure ? [...recorded, ...fresh] : [...fresh, ...recorded];
   }
 
   #haveLikeCredentials(other: JourneyRequest): boolean {

@@ -219,7 +219,10 @@ export class JourneyRun {
       // Keep the existing route if this request was already analysed while tracing a delayed write,
       // since that saw more of its work.
       if (stretch.includes(request) && this.routes.get(request.name)?.request === request) continue;
-      if (!stretch.includes(request)) this.agenda.doneOn(request.name).clear();
+      if (!stretch.includes(request)) {
+        this.agenda.doneOn(request.name).clear();
+        this.agenda.findingsOf(request.name).finishedPairs.clear();
+      }
       routes.push(await this.routeOf(writer, all));
     }
     return routes;

@@ -252,6 +252,7 @@ async function unlessControlIsLost({ run }: JourneyRoute, title: string, work: (
     run.trials = run.trials.filter(({ end }, at) => at < length || end.isSecondPlay);
     run.gaps.length = gapCount;
     run.facts.pairs = pairs;
+    run.findings.finishedPairs.clear();
     run.facts.notTested = `during the ${title}, ${error.message}`;
   }
 }
