@@ -34,11 +34,12 @@ export const tryPairs: Phase = async (route, extent, routes) => {
   // The report turns this mark into "not tested" if the route may race, and no other route has raced with it either.
   run.noteGap("races", "impossible", run.facts.mayRace ? noRival : "it reads nothing, and only inserts rows");
   if (isSealed(request)) run.noteGap("races", "limit", `it did not race a second one of its kind: ${NO_SIGNER}`);
+  // A webhook cannot come before the call that causes it. So the calling route plays that pair, as an early event.
+  const isEarlyEvent = ({ other }: Pair): boolean =>
+    triggersWebhook(request, other) ||
+    (triggersWebhook(other, request) && routes.some((one) => one.request.shape === other.shape));
   const pairs = pairsOf(route, extent.isQuick).filter(
-    ({ other }) =>
-      !run.findings.finishedPairs.has(other.name) &&
-      !triggersWebhook(request, other) &&
-      !triggersWebhook(other, request),
+    (pair) => !run.findings.finishedPairs.has(pair.other.name) && !isEarlyEvent(pair),
   );
   const note = ({ other, isNeeded }: Pair, { result, reason }: Outcome): void => {
     const id = [request, other]
@@ -57,10 +58,8 @@ export const tryPairs: Phase = async (route, extent, routes) => {
   const unsteady = await withFreshCustomers(route, () => tryOtherOrders(route, extent, isTested));
   if (unsteady) run.noteGap("races", "limit", unsteady.reason);
   for (const pair of pairs) {
-    if (pair.isBeyondLimit) note(pair, { result: "open", reason: limitInWords(extent.isQuick) });
-    else if (pair.other.answer === "untested")
-      note(pair, { result: "open", reason: "the target file leaves that route out" });
-    else if (!isTested(pair.other)) note(pair, { result: "open", reason: "that request differs from its recording" });
+    const reason = obstacleOf(route, pair, isTested(pair.other), extent.isQuick);
+    if (reason) note(pair, { result: "open", reason });
     else if (!isLeftToEarlier(route, pair, routes, extent.isQuick)) {
       run.plays.delaysPolls = pair.conflicts.some(({ kind }) => kind === "job");
       try {
@@ -72,6 +71,13 @@ export const tryPairs: Phase = async (route, extent, routes) => {
     }
   }
 };
+
+function obstacleOf({ request }: JourneyRoute, { other, isBeyondLimit }: Pair, isTested: boolean, isQuick: boolean) {
+  if (isBeyondLimit) return limitInWords(isQuick);
+  if (other.answer === "untested") return "the target file leaves that route out";
+  if (!isTested) return "that request differs from its recording";
+  return triggersWebhook(other, request) ? "that route causes this webhook, and is no part of the run" : undefined;
+}
 
 /** A pair is played once: by the route that the test sends first, if that is a part of the run. */
 function isLeftToEarlier(
