@@ -5,6 +5,7 @@ import type { RepeatEffect, RouteAnswer } from "../target/journeys.ts";
 import type { EffectBound } from "./effect-bound.ts";
 import type { RouteKey } from "./key-checks.ts";
 import type { KeyLife } from "./key-life.ts";
+import type { ObjectStates } from "./object-states.ts";
 import type { BrokenRule } from "./owner-rules.ts";
 import type { PairResult } from "./rivals.ts";
 import type { RoleEvidence } from "./role-evidence.ts";
@@ -125,6 +126,8 @@ export interface RouteFacts {
   readonly mayRace?: boolean;
   /** The pairs that the cell `races` needs. A later entry replaces an `open` one. Absent in older histories. */
   readonly pairs?: readonly PairResult[];
+  /** The objects on which the request acts. Each of their routes has a copy, in which only its own steps are `failed` or `asked`. */
+  readonly objects?: readonly ObjectStates[];
   /** The journey's snapshot file, if any, and the tables that it lists as logs. Earlier releases wrote no `logs`. */
   readonly snapshot?: { readonly name: string; readonly logs?: readonly string[] };
   /** Open questions only produce warnings, because the target file sets `tables.undecided: warn`. */
