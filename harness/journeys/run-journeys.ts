@@ -28,7 +28,11 @@ import { joinedRecords, recordOf } from "./trials/schedule/route-record.ts";
 import { compareWithSnapshot } from "./trials/schedule/saved-repeats.ts";
 import { SpareCapacity } from "./trials/schedule/spare-capacity.ts";
 import { Tiers } from "./trials/schedule/tiers.ts";
+import { explore, noteStates } from "./trials/states/explore.ts";
 import { unchosenInWords } from "./trials/untested-phases.ts";
+
+/** `init` searches states for at most this long. A later run says which objects the snapshot lacks. */
+const SEARCH_MS_MAX = 120_000;
 
 export async function runJourneys(step: RelatedStep, tools: TrialTools, first?: FirstRecording): Promise<void> {
   const { only, chosen } = step;
@@ -123,10 +127,17 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools, first?: 
   await target.restore(start);
 }
 
-/** Learns what each route does when its request is sent twice, without races or faults. */
+/** Learns what each route does when its request is sent twice, and in each state of its objects, without races or faults. */
 async function survey(journey: JourneyRun): Promise<void> {
   await recoverByRestarts(journey, await journey.record(() => true));
-  compareWithSnapshot(journey.routes.values(), journey.file);
+  const routes = [...journey.routes.values()];
+  compareWithSnapshot(routes, journey.file);
+  const endsAt = performance.now() + SEARCH_MS_MAX;
+  for (const route of routes.filter(({ run }) => !run.facts.notTested)) {
+    const slice = { title: "the states of objects", ms: endsAt - performance.now() };
+    journey.tools.stage.trialWatch?.tell(`${slice.title}: ${route.run.name}`, slice.title);
+    if (slice.ms > 0) await route.run.turn.take(slice, async () => noteStates(route, await explore(route, routes)));
+  }
 }
 
 /** Fuzzes one journey. The remaining time is shared equally among the journeys that are left. */

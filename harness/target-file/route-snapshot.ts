@@ -2,40 +2,43 @@
  * Reads a journey's snapshot file. For each route, it holds either the observed result of a repeated request, or the
  * user's decision, such as `once`.
  */
+
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import { messageOf } from "../core/fail.ts";
 import { isMap } from "../core/json.ts";
 import { suggestion } from "../core/nearest-name.ts";
+import type { SavedState } from "../model/target/saved-state.ts";
 import {
   type JourneyFile,
   plainRoute,
   REPEAT_EFFECTS,
   type RepeatEffect,
-  ROUTE_ANSWERS,
-  type RouteAnswer,
   repeatInWords,
   snapshotNameOf,
 } from "../model/target/journeys.ts";
+import { ROUTE_ANSWERS, SCOPED_EXAMPLES, scopeOf } from "../model/target/route-answer.ts";
 import type { TargetFile } from "../model/target/target.ts";
 import type { Mistake } from "./mistake.ts";
+import { readStates, STATES_KEY } from "./saved-states.ts";
 import { ROUTE_KEY } from "./schema/dotted-keys.ts";
 import { withoutHiddenMarks } from "./text/file-text.ts";
 import { decodedText } from "./text/text-encoding.ts";
 import { YamlSource } from "./text/yaml-source.ts";
 
-const WORDS = [...ROUTE_ANSWERS, ...REPEAT_EFFECTS.map(repeatInWords)];
+const WORDS = [...ROUTE_ANSWERS, ...REPEAT_EFFECTS.map(repeatInWords), ...SCOPED_EXAMPLES];
 const LOGS_KEY = /^\s*logs\s*$/i;
 export const NOT_REPLAYED_KEY = /^\s*not[\s_-]*replayed\s*$/i;
 const ROUTE = /^\s*[a-z-]+\s+\//i;
 const EXAMPLE = "such as `POST /orders: once`";
 
 interface Snapshot {
-  readonly answers: Record<string, RouteAnswer>;
+  readonly answers: Record<string, string>;
   /** The saved effects, keyed by `plainRoute`. */
   readonly saved: Record<string, readonly RepeatEffect[]>;
   /** Missing in snapshots that earlier releases wrote. */
   logs?: readonly string[];
+  states?: Record<string, readonly SavedState[]>;
   /** For a recorded test suite: the routes with a request that cannot be replayed. */
   notReplayed?: readonly string[];
   /** Each problem begins with its line number. */
@@ -80,6 +83,12 @@ export function parseSnapshot(text: string): Snapshot {
   const lines = source.value ?? {};
   if (!isMap(lines)) return { ...snapshot, problems: [`1: found no map, expected a line for each route, ${EXAMPLE}`] };
   for (const [key, value] of Object.entries(lines)) {
+    if (STATES_KEY.test(key)) {
+      const read = readStates(source, key, value);
+      snapshot.states = { ...snapshot.states, ...read.states };
+      problems.push(...read.problems);
+      continue;
+    }
     const problem = LOGS_KEY.test(key)
       ? addLogs(snapshot, value)
       : NOT_REPLAYED_KEY.test(key)
@@ -117,14 +126,14 @@ function addNotReplayed(snapshot: Snapshot, value: unknown): string | undefined 
 /** Adds one route's line to the snapshot. Returns an error message if the line is invalid. */
 function addLine({ answers, saved }: Snapshot, route: string, value: unknown): string | undefined {
   if (!ROUTE.test(route))
-    return `found ${JSON.stringify(route)}, expected \`logs\`, or a method and a path, ${EXAMPLE}`;
+    return `found ${JSON.stringify(route)}, expected \`logs\`, \`states\`, or a method and a path, ${EXAMPLE}`;
   const words = [value].flat().map((one) =>
     (typeof one === "string" ? one : "")
       .trim()
       .toLowerCase()
       .replaceAll(/[\s_-]+/g, " "),
   );
-  const answer = ROUTE_ANSWERS.find((one) => one === words.join());
+  const answer = scopeOf(String(value)) ? String(value).trim() : ROUTE_ANSWERS.find((one) => one === words.join());
   const effects = words.flatMap((word) => REPEAT_EFFECTS.find((one) => repeatInWords(one) === word) ?? []);
   if (Object.keys(answer ? answers : saved).some((one) => plainRoute(one) === plainRoute(route)))
     return `found ${route} a second time, expected one line for each route`;

@@ -7,7 +7,7 @@ import { withoutHiddenMarks } from "./text/file-text.ts";
 
 const HEAD = `# What each route does when its request comes again. Commit this file.
 # A run fails if a route that is safe here runs again. \`idemproof run --update-routes\` updates the file.
-# To decide, replace a value: once (it must not run again), allowed (it may), or untested.
+# To decide, replace a value: once (it must not run again), once per :id, allowed (it may run again), or untested.
 `;
 const ABOUT_LOGS = `# A difference in these logs fails nothing, unless it is a quantity or its route must count once.
 # Remove each name that holds an effect. Keep the line, even if it is empty.

@@ -15,7 +15,8 @@ import { type RouteGroup, routeGroupsIn } from "../../model/run/route-group.ts";
 import { type JourneyFile, plainRoute, snapshotNameOf } from "../../model/target/journeys.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 import type { Target } from "../../model/target/target.ts";
-import { snapshotTextAt } from "../../target-file/route-snapshot.ts";
+import { parseSnapshot, snapshotTextAt } from "../../target-file/route-snapshot.ts";
+import { withStates } from "../../target-file/saved-states.ts";
 import { withUnreplayed } from "../../target-file/unreplayed-routes.ts";
 import { type SeenRoute, updatedSnapshot } from "../../target-file/updated-snapshot.ts";
 import { shownPath } from "./shown-path.ts";
@@ -52,7 +53,10 @@ export async function saveSnapshots(
     const logs = isWhole && journey.logs === undefined ? logsIn(own) : undefined;
     const isComplete = extent === "only" && own.length > 0;
     const gaps = own.flatMap(({ facts }) => facts.notReplayed ?? []);
-    const updated = updatedSnapshot(old, seen, isComplete, logs);
+    const objects = own.flatMap(({ facts }) => facts.objects ?? []);
+    const ofRoutes = updatedSnapshot(old, seen, isComplete, logs);
+    const hasAllObjects = isComplete && own.every(({ facts }) => facts.objects || facts.answer === "untested");
+    const updated = withStates(ofRoutes, parseSnapshot(ofRoutes).states ?? {}, objects, hasAllObjects);
     const text = acceptsUnreplayed ? withUnreplayed(updated, gaps, isComplete) : updated;
     if (text !== old) await write(path, text);
     const { length } = seen.filter(({ effects }) => effects.length > 0);
@@ -65,6 +69,11 @@ export async function saveSnapshots(
       ...(logs?.length
         ? [`it lists ${logs.join(", ")} as logs, by their names: remove each that holds an effect`]
         : []),
+      ...new Set(
+        objects.flatMap(({ object, hasLostGuard }) =>
+          hasLostGuard ? `a step of ${object} had no effect and now books, so the lines of its states stay` : [],
+        ),
+      ),
       ...[...unsafe].map(
         (route) =>
           `${route} was safe and now runs again, so its line stays. If you intend that, write \`allowed\` there`,

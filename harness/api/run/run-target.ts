@@ -105,7 +105,9 @@ async function beginRunShard(
   const { quick, rounds, concurrency, timeoutMs, budgetMs, failOnLimits } = choices;
   const divided = parts.map((part) => ({ folder: part.folder ?? "", division: divisions.get(part.target) }));
   const journeys = parts.flatMap(({ target }): JourneyFile[] => Object.values(target.file.journeys ?? {}));
-  const snapshots = journeys.flatMap(({ saved, routes }) => (saved ? { saved, routes } : []));
+  const snapshots = journeys.flatMap(({ saved, routes, states }) =>
+    saved ? { saved, routes, ...(states && { states }) } : [],
+  );
   const settings = {
     "--quick": quick,
     "--only": listSetting(choices.only),

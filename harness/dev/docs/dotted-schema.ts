@@ -1,13 +1,13 @@
 /** Adds the keys with a path, such as `tables.count`, to the schema of a target file. See `target-file/schema/dotted-keys.ts`. */
 
 import { grouped } from "../../core/grouped.ts";
-import { BOUND_KINDS } from "../../model/run/effect-bound.ts";
+import { BOUND_SETTINGS } from "../../model/run/effect-bound.ts";
 import type { Json } from "../../target-file/file-value.ts";
 import { DOTTED_ROOTS } from "../../target-file/schema/dotted-keys.ts";
 import type { Form } from "../../target-file/schema/form.ts";
 
 /** The maps whose keys are routes, which may have any character. */
-const BY_ROUTE = ["routes", "respond", "differentRequest", ...Object.keys(BOUND_KINDS)];
+const BY_ROUTE = ["routes", "respond", "differentRequest", ...Object.keys(BOUND_SETTINGS)];
 
 interface Place {
   /** The regular expression for the dotted key. */

@@ -2,12 +2,10 @@
 
 import { grouped } from "../../core/grouped.ts";
 import { answerLine } from "../../model/run/answer-line.ts";
-import type { AskedGap, BoundKind, EffectBound } from "../../model/run/effect-bound.ts";
-import { BOUND_KINDS, breachOf } from "../../model/run/effect-bound.ts";
+import type { AskedGap, BoundKind } from "../../model/run/effect-bound.ts";
+import { BOUND_NAMES, BOUND_SETTINGS, breachOf, lastingWorkIn } from "../../model/run/effect-bound.ts";
 import type { Question } from "../../model/run/footprint.ts";
-import { routeAt } from "../../model/run/outbound.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
-import type { StateChange } from "../../model/run/state-changes.ts";
 import type { Finding } from "./finding.ts";
 
 /** Describes the breach of a trial's bound. Only a success can lose its work, but any request can do too much. */
@@ -17,7 +15,7 @@ export function breachIn({ end: { bound, responses, changes, hasLookedUp } }: Ro
   if (hasFailed && !isSurplusKind(bound.kind)) return null;
   // The mock may report the payment as still open, so the service need only ask for it.
   if (bound.kind === "lostWebhook" && hasLookedUp) return null;
-  const actual = breachOf(bound, hasFailed ? lastingWorkIn(changes, bound) : changes);
+  const actual = breachOf(bound, hasFailed ? lastingWorkIn(changes, bound.effects) : changes);
   if (actual === undefined) return null;
   return isSurplusKind(bound.kind)
     ? {
@@ -25,38 +23,33 @@ export function breachIn({ end: { bound, responses, changes, hasLookedUp } }: Ro
         told: hasFailed ? "success-and-refusal" : "success",
         work: "surplus",
         actual,
-        expected: "one effect",
+        expected: bound.kind === "savedState" ? "no booking, as in the snapshot" : "one effect",
       }
     : { kind: "missing-effect", told: "success", work: "lacking", actual, expected: "the work of the request" };
-}
-
-/** The work of a request without a success. A new row may only record the attempt, and another call to a provider may undo the first. */
-function lastingWorkIn(changes: readonly StateChange[], { effects }: EffectBound): readonly StateChange[] {
-  const undoneAt = changes
-    .filter(({ kind, place }) => kind === "call" && effects.every((effect) => effect.place !== place))
-    .map(({ place }) => routeAt(place).dependency);
-  return changes.filter(({ kind, place }) => kind !== "insert" && !undoneAt.includes(routeAt(place).dependency));
 }
 
 export function boundQuestions(groups: readonly RouteGroup[]): readonly Question[] {
   const all = groups.flatMap(({ facts }) =>
     (facts.gaps ?? []).flatMap(({ asked }: AskedGap): Question | [] => {
       if (asked === undefined) return [];
-      const { name, strict, lenient } = BOUND_KINDS[asked.kind];
+      const { strict, lenient } = asked.answers ?? BOUND_SETTINGS[asked.kind];
+      const setting = asked.answers ? "routes" : asked.kind;
       return {
-        name: `${facts.route} with ${name}`,
+        name: `${facts.route} with ${BOUND_NAMES[asked.kind]}`,
         harms: [isSurplusKind(asked.kind) ? "twice" : "lost"],
         message: `${facts.route}: ${asked.breach}`,
         choices: [
-          { when: "if that is wrong", line: answerLine(facts, asked.kind, strict) },
-          { when: "if you intend that", line: answerLine(facts, asked.kind, lenient) },
+          { when: "if that is wrong", line: answerLine(facts, setting, strict) },
+          { when: "if you intend that", line: answerLine(facts, setting, lenient) },
         ],
       };
     }),
   );
-  return [...grouped(all, ({ choices }) => String(choices[0]?.line)).values()].map(([first]) => first);
+  // A route takes one answer. That about a second booking also settles the others.
+  const bySetting = grouped(all, ({ choices }) => choices[0]?.line.replace(/: (?!.*: ).*/, ""));
+  return [...bySetting.values()].map((same) => same.find(({ harms }) => harms.includes("twice")) ?? same[0]);
 }
 
 function isSurplusKind(kind: BoundKind): boolean {
-  return BOUND_KINDS[kind].strict === "once";
+  return ["savedState", "secondUse", "equalEffects"].includes(kind);
 }

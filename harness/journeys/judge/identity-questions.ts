@@ -10,13 +10,17 @@ export function identityQuestions(groups: readonly RouteGroup[]): readonly Quest
   return [...grouped(asked, ({ journey, route }) => `${journey} ${route}`)].map(([, [facts]]): Question => {
     const { route, identity } = facts;
     const fields = identity?.ignored?.map((field) => `\`${field}\``).join(" or ");
+    const parts = (identity?.parts ?? []).map((part) => (part === "path" ? ":id" : part.replaceAll("`", "")));
     return {
       name: `a different request to ${route}`,
       harms: ["lost"],
       message: `${route} ignores a second request without a key that has another ${fields}, and reports a success`,
       choices: [
-        { when: "if it must run or be refused", line: answerLine(facts, "differentRequest", "runs") },
-        { when: "if it is the same operation", line: answerLine(facts, "differentRequest", "ignored") },
+        { when: "if it must run or be refused", line: answerLine(facts, "routes", "once") },
+        {
+          when: "if it is the same operation",
+          line: answerLine(facts, "routes", `once per ${parts.join(", ") || "user"}`),
+        },
       ],
     };
   });

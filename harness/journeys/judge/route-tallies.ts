@@ -14,7 +14,7 @@ import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import { type StateDifference, siteOfDifference, valueInWords } from "../../model/run/state-changes.ts";
 import type { Tally } from "../../model/run/tally.ts";
 import { choicesFor, lineFor } from "../../model/run/writes.ts";
-import type { RouteAnswer } from "../../model/target/journeys.ts";
+import type { RouteAnswer } from "../../model/target/route-answer.ts";
 import { type Assessment, assess, isWrong, type WeighedDifference } from "./assessment.ts";
 import { isSurplus } from "./differences.ts";
 import { fallbackChoices } from "./fallbacks.ts";

@@ -3,7 +3,7 @@
  * Unlike a trial's description, this name never changes between releases.
  */
 
-import { BOUND_KINDS } from "../../model/run/effect-bound.ts";
+import { BOUND_NAMES } from "../../model/run/effect-bound.ts";
 import { FAULT_FORMS } from "../../model/run/fault-form.ts";
 import { hasNewKey, hasSecondCredential, type KeyUse, keyUseIn } from "../../model/run/key-use.ts";
 import { olderMemberFacts } from "../../model/run/older-files.ts";
@@ -32,8 +32,10 @@ export function identityOf(plan: TrialPlan, facts: Pick<RouteFacts, "route" | "r
   if (plan.bound)
     return {
       family: plan.bound.kind === "lostWebhook" ? "order" : "late-repeat",
-      name: BOUND_KINDS[plan.bound.kind].name,
+      name: BOUND_NAMES[plan.bound.kind],
     };
+  if (plan.walk && kind === "repeat")
+    return { family: "late-repeat", name: `a repeat after ${plan.walk.after.at(-1)}` };
   const form = formIn({ sent });
   if (form && kind === "repeat") return { family: "late-repeat", name: `a repeat ${FORMS[form]}` };
   if (form) return { family: "other-request", name: `a second request ${FORMS[form]}` };

@@ -71,6 +71,7 @@ export class RouteRun {
     this.facts.requests = { ...record.facts.requests };
     this.gaps.push(...earlier.gaps);
     this.facts.pairs = earlier.facts.pairs ?? [];
+    if (earlier.facts.objects) this.facts.objects = earlier.facts.objects;
     if (earlier.facts.keyLife) this.facts.keyLife = earlier.facts.keyLife;
     for (const text of earlier.omitted) this.omitted.add(text);
   }

@@ -46,6 +46,11 @@ export class Turn<Result> {
     }
   }
 
+  /** Ends the turn if its time is over. The caller must remember the work that it has done. */
+  yieldIfLate(): void {
+    if (this.#slice && performance.now() > this.#slice.endsAt) throw new TurnOver();
+  }
+
   async play(plan: TrialPlan, work: () => Promise<Result>): Promise<Result> {
     const [id, slice] = [JSON.stringify(plan), this.#slice];
     if (slice === undefined) return work();

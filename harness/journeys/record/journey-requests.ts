@@ -3,8 +3,10 @@
 import type { StateChange } from "../../model/run/state-changes.ts";
 import { isVolatileField } from "../../model/run/trace-ids.ts";
 import type { Contract } from "../../model/target/contract.ts";
-import { type JourneyFile, plainRoute, type RouteAnswer } from "../../model/target/journeys.ts";
+import { type JourneyFile, plainRoute } from "../../model/target/journeys.ts";
 import type { Responded } from "../../model/target/operation.ts";
+import type { Scope } from "../../model/target/route-answer.ts";
+import { plainAnswerOf, type RouteAnswer, scopeOf } from "../../model/target/route-answer.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 import type { FixedRequest } from "../play/play.ts";
 import type { RestorableTarget } from "../play/service/restorable-target.ts";
@@ -27,6 +29,8 @@ export interface JourneyRequest extends FixedRequest, Exchanged, OnceEvidence {
   /** The route's name in earlier releases with secret tokens masked, which is safe to print. */
   readonly formerName: string;
   readonly answer: RouteAnswer | undefined;
+  /** What the answer says beyond `once`. */
+  readonly scope?: Scope | undefined;
   /** The checkpoint before the next request. */
   readonly after: Checkpoint;
   /** What the request and its background work changed in the stores. */
@@ -71,7 +75,8 @@ export function requestsOf(
         route,
         formerRoute,
         formerName: one.inSuite?.formerRoute ?? routeOf(one.request, wasId, one.pathTokens),
-        answer,
+        answer: plainAnswerOf(answer) ?? (answer && !evidence.onceBy ? "allowed" : undefined),
+        scope: scopeOf(answer),
         response,
         ...(isPage({ ...one, response }) && { isPage: true }),
         after: one.inSuite?.sequence === next?.inSuite?.sequence ? (next?.before ?? end) : one.settled,

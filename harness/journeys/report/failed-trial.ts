@@ -80,7 +80,7 @@ export function failedTrialOf(history: History, violation: Violation): FailedTri
     expected: state
       ? `${state.expected}, as after ${assessment.clean.words.replace(/ with new key \d+/g, "")}`
       : violation.expected,
-    details: [...regression, ...details],
+    details: [...regression, ...(trial.end.bound?.advice ? [trial.end.bound.advice] : []), ...details],
   };
   const operations = new Set<unknown>(use.attempts.map(({ attempt }) => attempt.operation));
   const faults = history.faults

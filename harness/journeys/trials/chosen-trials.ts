@@ -10,6 +10,7 @@ import type { Stage } from "../../runner/stage.ts";
 import type { RelatedStep } from "../../runner/trials/related/group-run.ts";
 import { isInJob } from "../play/findings.ts";
 import { prepareBound } from "./bounds/bound-trials.ts";
+import { olderUsesOf } from "./bounds/older-bounds.ts";
 import { type JourneyRoute, join } from "./journey-route.ts";
 import { prepareKeyTrials } from "./key-trials.ts";
 import { agedAnew } from "./life/aged-key.ts";
@@ -19,11 +20,12 @@ import { secondOperationsOf } from "./requests/siblings.ts";
 import { prepareRival } from "./rivals/join-rival.ts";
 import { olderRivalsOf } from "./rivals/older-rivals.ts";
 import { playBeforeJob } from "./rivals/race.ts";
-
 import type { JourneyRun } from "./schedule/journey-run.ts";
 import { recoverByRestarts } from "./schedule/restart-recovery.ts";
 import { secondOperationPlans } from "./second-operation.ts";
 import { prepareSeries } from "./series.ts";
+import { answerPlans } from "./states/answer-trials.ts";
+import { prepareWalk } from "./states/join-walk.ts";
 
 /** The run context of `idemproof again --keep`, which leaves the service running for inspection. */
 export interface KeptStage extends Stage {
@@ -64,8 +66,12 @@ export async function prepare(route: JourneyRoute, plans: readonly TrialPlan[]):
   for (const plan of plans) {
     const { start, story, steps, expects = [] } = plan;
     if (plan.setup) await prepareRival(route, plan.setup, story);
-    if (plan.bound) await prepareBound(route, plan.bound);
-    else if (plan.kind === "variation" || (plan.kind === "repeat" && !start))
+    if (plan.walk) await prepareWalk(route, story ?? "", plan.walk);
+    else if (plan.bound) {
+      await prepareBound(route, plan.bound);
+      await answerPlans(route);
+      known.push(...olderUsesOf(route, plan));
+    } else if (plan.kind === "variation" || (plan.kind === "repeat" && !start))
       await prepareKeyTrials(route, steps.flatMap(membersIn));
     if (plan.kind === "variation" && steps.flatMap(membersIn).some((one) => !run.plays.requests.has(one)))
       await secondOperationPlans(route);

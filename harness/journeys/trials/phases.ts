@@ -44,6 +44,8 @@ import { tryPairs } from "./pair-trials.ts";
 import { tryRetryErrors } from "./retry-errors.ts";
 import { tryRetryRaces } from "./retry-races.ts";
 import { trySecondOperation } from "./second-operation.ts";
+import { tryRacesInStates, tryRetriesInStates } from "./states/from-states.ts";
+import { tryStates } from "./states/state-trials.ts";
 
 interface Tier {
   readonly title: string;
@@ -81,6 +83,9 @@ export const OPENING: readonly ListedPhase[] = [
     needsFirstEnvironment: true,
   },
 ];
+
+/** The routes of an object share one search, whose checkpoints belong to one environment. */
+const OF_STATES = { plays: 4, needsAllRoutes: true, needsFirstEnvironment: true } as const;
 
 const DUPLICATES: readonly ListedPhase[] = [
   ...OPENING,
@@ -154,6 +159,14 @@ const DUPLICATES: readonly ListedPhase[] = [
     isBasic: true,
   },
   { title: "related operations in turn", situation: "retry", play: tryBounds, plays: 1, scenarios: ["same-fact"] },
+  { title: "the states of objects", situation: "retry", play: tryStates, scenarios: ["same-fact"], ...OF_STATES },
+  {
+    title: "repeats in other states",
+    situation: "retry",
+    play: tryRetriesInStates,
+    scenarios: ["same-fact"],
+    ...OF_STATES,
+  },
   { title: "finished jobs", situation: "retry", play: tryFinishedJob, scenarios: ["work-paused"] },
   { title: "checks of the key", situation: "retry", ...keyChecks(false) },
 ];
@@ -178,6 +191,7 @@ const RACES: readonly ListedPhase[] = [
   },
   { title: "races after a first request", situation: "races", play: tryLaterRace, scenarios: ["race"] },
   { title: "races on two objects", situation: "races", play: tryOtherObjects, scenarios: ["race"] },
+  { title: "races in other states", situation: "races", play: tryRacesInStates, scenarios: ["race"], ...OF_STATES },
   { title: "lost webhooks", situation: "races", play: tryLostWebhook, plays: 0, scenarios: ["out-of-order"] },
 ];
 

@@ -129,7 +129,8 @@ function neededOf(setup: readonly Linked[], later: readonly Linked[]): readonly 
   return needed;
 }
 
-function requestsBefore({ request, run }: JourneyRoute, { start, setup }: TrialPlan, all: readonly JourneyRequest[]) {
+function requestsBefore({ request, run }: JourneyRoute, { start, setup, walk }: TrialPlan, all: readonly JourneyRequest[]) {
+  if (walk) return undefined;
   if (setup) {
     const rival = setup.followsAnchor ? undefined : run.plays.requests.get(setup.name);
     return rival && requestsUpToRival.get(rival)?.slice(0, -1);

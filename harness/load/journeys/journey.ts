@@ -1,8 +1,8 @@
 /** A journey as a load plays it, with the facts learned from its recordings and baseline runs. */
 
 import type { Action } from "../../actions/action.ts";
-import type { RouteAnswer } from "../../model/target/journeys.ts";
 import type { Responded } from "../../model/target/operation.ts";
+import type { RouteAnswer } from "../../model/target/route-answer.ts";
 import type { StepEvidence } from "./step-evidence.ts";
 import type { Sums } from "./sums.ts";
 

@@ -1,12 +1,5 @@
 /** What a search has learned about one kind of object: its states, and what each step does in each of them. */
-
-/**
- * - `books`: the step moves an amount or calls a provider.
- * - `runs`: it changes only other data.
- * - `ignored`: it gets a success, and changes nothing.
- */
-export const STEP_OUTCOMES = ["books", "runs", "ignored", "refused"] as const;
-export type StepOutcome = (typeof STEP_OUTCOMES)[number];
+import type { StepOutcome } from "../target/saved-state.ts";
 
 /** `new`: the snapshot has other lines of this object, but not this outcome. `asked`: a question about it is open. */
 export const STEP_MARKS = ["failed", "asked", "new"] as const;
@@ -30,6 +23,8 @@ export interface StateStep {
   /** The outcome in the snapshot, if that differs. */
   readonly was?: StepOutcome | undefined;
   readonly mark?: (typeof STEP_MARKS)[number] | undefined;
+  /** The step is only drawn. The snapshot leaves it out. */
+  readonly isExtra?: true | undefined;
 }
 
 export interface ObjectState {
@@ -48,6 +43,8 @@ export interface ObjectStates {
   readonly bound?: string | undefined;
   /** The journey has a snapshot, but that has no line of this object. */
   readonly isUnsaved?: true | undefined;
+  /** A step books that has no effect in the snapshot. */
+  readonly hasLostGuard?: true | undefined;
   /** The lines of the snapshot that the search could not reach, or could check only in part. */
   readonly unchecked?: readonly string[] | undefined;
   /** How many requests the search has sent, and how long it took. */

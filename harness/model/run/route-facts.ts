@@ -1,7 +1,8 @@
 /** The data that the history stores about one route of a journey, and about the result of each of its trials. */
 
 import type { Source } from "../../core/source-line.ts";
-import type { RepeatEffect, RouteAnswer } from "../target/journeys.ts";
+import type { RepeatEffect } from "../target/journeys.ts";
+import type { RouteAnswer } from "../target/route-answer.ts";
 import type { EffectBound } from "./effect-bound.ts";
 import type { RouteKey } from "./key-checks.ts";
 import type { KeyLife } from "./key-life.ts";

@@ -3,6 +3,7 @@
 import type { SqliteWrite } from "./controls.ts";
 import type { EffectBound } from "./effect-bound.ts";
 import type { FaultForm } from "./fault-form.ts";
+import type { Walk } from "./object-states.ts";
 import type { RelatedTrial, TrialKind } from "./related.ts";
 import type { RivalSetup } from "./rivals.ts";
 
@@ -32,6 +33,8 @@ export interface TrialPlan {
   readonly start?: AfterRequest | AfterRepeats;
   /** Journeys only: how to make the second request of a race ready. It also gives the starting state. */
   readonly setup?: RivalSetup;
+  /** Journeys only: the steps that bring an object into the starting state, and those that make the requests. */
+  readonly walk?: Walk;
   /** Journeys only: the tables that both rivals read and then change in one row. A failure names those first. */
   readonly contested?: readonly string[];
   /** Journeys only: for how long the client retries. Default: the target file's setting. */

@@ -1,13 +1,12 @@
 /** `journeys` in a target file: the team's own tests, which each run records. */
 
 import { z } from "zod";
+import type { SavedState } from "./saved-state.ts";
 import type { Contract } from "./contract.ts";
+import { ROUTE_ANSWERS, SCOPED_ANSWER, SCOPED_EXAMPLES } from "./route-answer.ts";
 import { field, pointer, text } from "./schema-text.ts";
 import { setupRequest } from "./setup.ts";
 import { signSchema } from "./signature.ts";
-
-export const ROUTE_ANSWERS = ["once", "allowed", "untested"] as const;
-export type RouteAnswer = (typeof ROUTE_ANSWERS)[number];
 
 /** What the same request does when it comes a second time. */
 export const REPEAT_EFFECTS = ["same-response", "changes-nothing", "refused", "server-error", "runs-again"] as const;
@@ -157,16 +156,24 @@ export const journey = z.strictObject({
       "The file that says what a repeat does on each route. `init` and `run --update-routes` write it. Default: `NAME.routes.yaml`, if it exists",
     ),
   routes: z
-    .record(z.string(), z.enum(ROUTE_ANSWERS))
+    .record(
+      z.string(),
+      z.union([
+        z.enum(ROUTE_ANSWERS),
+        text(SCOPED_ANSWER, `${[...ROUTE_ANSWERS, ...SCOPED_EXAMPLES].join(", ")}, or the like`),
+      ]),
+    )
     .optional()
     .describe(
-      "What a repeated request may do on each route. `once`: a repeat must not run again. `allowed`: it may. `untested`: the run leaves the route out",
+      "What a repeated request may do on each route. `once`: a repeat must not run again. `once per :id` or `once per user, code`: nor must a request that agrees in these parts. `once up to orders.total`: the bookings on one object must not exceed that column. `allowed`: a repeat may run again. `untested`: the run leaves the route out",
     ),
 });
 
 export type JourneyFile = z.output<typeof journey> & {
   /** From the snapshot file, keyed by `plainRoute`: what a duplicate did for each use of the route. */
   readonly saved?: Readonly<Record<string, readonly RepeatEffect[]>>;
+  /** From the snapshot file: the states of each object. Earlier releases did not save them. */
+  readonly states?: Readonly<Record<string, readonly SavedState[]>>;
   /** From the snapshot file: the tables and columns that count as logs. Earlier releases did not save them. */
   readonly logs?: readonly string[];
   /** From the snapshot file of a test suite: the routes with a recorded request that is known to fail when replayed. */

@@ -7,7 +7,7 @@ import type { TrialPlan } from "../../../model/run/trial-plan.ts";
 import { endingWith } from "../../../plan/trials/trial-steps.ts";
 import { sequenceTrial } from "../../plans/route-plans.ts";
 
-type Origin = Pick<TrialPlan, "story" | "start" | "setup">;
+type Origin = Pick<TrialPlan, "story" | "start" | "setup" | "walk">;
 
 interface Suspect {
   readonly sequence: readonly string[];
@@ -25,13 +25,14 @@ export class CleanBreaches {
   readonly #origins = new Map<string | undefined, Origin>();
 
   /** Remembers how to reach a checkpoint, which a saved failure needs. */
-  noteOrigin({ story, start, setup }: Origin): void {
+  noteOrigin({ story, start, setup, walk }: Origin): void {
     if (story !== undefined)
       this.#origins.set(story, {
         ...this.#origins.get(story),
         story,
         ...(start && { start }),
         ...(setup && { setup }),
+        ...(walk && { walk: { ...walk, members: { ...this.#origins.get(story)?.walk?.members, ...walk.members } } }),
       });
   }
 

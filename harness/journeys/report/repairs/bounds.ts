@@ -5,6 +5,16 @@ import { isAt, isLasting } from "../../../report/trace/timeline.ts";
 import type { Repair, Seen } from "./seen.ts";
 
 const REPAIRS = {
+  savedState: {
+    id: "restore-guard",
+    title: "check the state and the limit of the object before this step books",
+    text: "This step had no effect here when the snapshot was written. Look for a condition, a sum, or a unique index that has changed since.",
+  },
+  otherOperation: {
+    id: "know-operation-by-its-parts",
+    title: "know a repeat by all parts that your answer names",
+    text: "Put each of those parts into the unique index and into its lookup. If the request cannot run, refuse it.",
+  },
   secondUse: {
     id: "finish-object-once",
     title: "let the object, and not the key, decide whether the work is done",

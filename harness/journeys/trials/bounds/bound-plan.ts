@@ -1,20 +1,19 @@
-/** Builds the plan of a trial with a bound, and reads the user's answer about it. */
+/** Builds the plan of a trial with a bound. */
 
-import type { BoundKind, EffectBound } from "../../../model/run/effect-bound.ts";
-import { BOUND_KINDS } from "../../../model/run/effect-bound.ts";
+import type { Answers, EffectBound } from "../../../model/run/effect-bound.ts";
 import type { TrialPlan } from "../../../model/run/trial-plan.ts";
-import { plainRoute } from "../../../model/target/journeys.ts";
 import { inTurn, trialOf } from "../../../plan/trials/trial-steps.ts";
 import type { FixedRequest } from "../../play/play.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 import type { JourneyRoute } from "../journey-route.ts";
 import { join, startAfterRequest } from "../journey-route.ts";
-import { settingsOf } from "../life/key-life.ts";
 
 export interface BoundPlan extends TrialPlan {
   readonly bound: EffectBound;
   /** What a breach means if the target file has no answer. */
   readonly byDefault: "note" | "question" | "failure";
+  /** The values for `routes` that a question offers. Without them, it offers the setting of its kind. */
+  readonly answers?: Answers;
 }
 
 /** Plans `request` on the state after the recorded request `earlier`. Without that, it starts before the route's request. */
@@ -28,13 +27,4 @@ export function boundPlan(
   const phrases = earlier ? [earlier.name, request.name] : [`${request.name} alone`];
   const steps = inTurn([join(route, request)]);
   return { ...trialOf("variation", steps, { ...start, phrases, expects: [[]] }), bound, byDefault: "question" };
-}
-
-export function answerOf(route: JourneyRoute, setting: BoundKind | "differentRequest"): string | undefined {
-  const answers = Object.entries<string>(settingsOf(route)[setting] ?? {});
-  return answers.find(([name]) => plainRoute(name) === plainRoute(route.request.route))?.[1];
-}
-
-export function isStrict(route: JourneyRoute, kind: BoundKind): boolean {
-  return answerOf(route, kind) === BOUND_KINDS[kind].strict;
 }

@@ -1,36 +1,34 @@
 /**
  * Finds defects that requests have even one after another, so that each baseline has them too.
  *
- * Take `POST /invoices/7/pay`, which sets the invoice to `paid` and charges a card. second-use.ts plans the same request
- * with a new key, and the bound "no such charge". If the service charges again, the run asks whether that is intended.
- * After the answer `once`, the trial fails.
+ * Take a request that charges a card twice. equal-effects.ts plans it alone, with the bound "one such charge". The run
+ * then asks whether the second one is intended. After the answer `once`, the trial fails.
  */
 
 import { answerLine } from "../../../model/run/answer-line.ts";
-import type { AskedGap, BoundKind, EffectBound } from "../../../model/run/effect-bound.ts";
-import { BOUND_KINDS, breachOf } from "../../../model/run/effect-bound.ts";
+import type { Answers, AskedGap, BoundSetting, EffectBound } from "../../../model/run/effect-bound.ts";
+import { BOUND_NAMES, BOUND_SETTINGS, breachOf } from "../../../model/run/effect-bound.ts";
 import { redacted } from "../../../model/target/secrets.ts";
+import { membersIn } from "../../../plan/trials/trial-steps.ts";
 import type { JourneyRoute, Phase } from "../journey-route.ts";
+import { answerOf, isStrict, mustRun } from "./answers.ts";
 import type { BoundPlan } from "./bound-plan.ts";
-import { answerOf, isStrict } from "./bound-plan.ts";
 import { equalEffectPlans } from "./equal-effects.ts";
-import { afterUndoPlans, otherSenderPlans, whileQueuedPlans } from "./false-duplicates.ts";
+import { otherSenderPlans, whileQueuedPlans } from "./false-duplicates.ts";
 import { lostWebhookPlans } from "./lost-webhook.ts";
 import { repeatedStepPlans } from "./repeated-step.ts";
-import { secondUsePlans } from "./second-use.ts";
 
-const PLANNERS: Readonly<Record<BoundKind, (route: JourneyRoute) => Promise<readonly BoundPlan[]>>> = {
+type PlannedKind = Exclude<BoundSetting, "secondUse" | "afterUndo">;
+
+const PLANNERS: Readonly<Record<PlannedKind, (route: JourneyRoute) => Promise<readonly BoundPlan[]>>> = {
   equalEffects: async (route) => [...(await equalEffectPlans(route)), ...repeatedStepPlans(route)],
-  secondUse: secondUsePlans,
-  afterUndo: afterUndoPlans,
   whileQueued: whileQueuedPlans,
   otherSender: otherSenderPlans,
   lostWebhook: lostWebhookPlans,
 };
 
 export const tryBounds: Phase = async (route) => {
-  for (const kind of ["equalEffects", "secondUse", "afterUndo", "whileQueued", "otherSender"] as const)
-    await tryKind(route, kind);
+  for (const kind of ["equalEffects", "whileQueued", "otherSender"] as const) await tryKind(route, kind);
 };
 
 export const tryLostWebhook: Phase = async (route, { isQuick }) => {
@@ -39,11 +37,11 @@ export const tryLostWebhook: Phase = async (route, { isQuick }) => {
 
 /** Recreates the requests and checkpoints of a saved trial. */
 export async function prepareBound(route: JourneyRoute, bound: EffectBound): Promise<void> {
-  const plans = await PLANNERS[bound.kind](route);
+  const plans = bound.kind in PLANNERS ? await PLANNERS[bound.kind as PlannedKind](route) : [];
   if (bound.repeatsStep !== undefined) bound.repeatsStep = plans.some((plan) => plan.bound.repeatsStep);
 }
 
-async function tryKind(route: JourneyRoute, kind: BoundKind): Promise<void> {
+async function tryKind(route: JourneyRoute, kind: PlannedKind): Promise<void> {
   const { run } = route;
   const situation = kind === "lostWebhook" ? "races" : "retry";
   // A later checkpoint does not bring back the state that the service keeps in its memory.
@@ -52,17 +50,33 @@ async function tryKind(route: JourneyRoute, kind: BoundKind): Promise<void> {
       run.noteGap(situation, "limit", `${kind} was not tested, because the service keeps its state in memory`);
     return;
   }
-  if (answerOf(route, kind) === BOUND_KINDS[kind].lenient) return;
+  if (answerOf(route, kind) === BOUND_SETTINGS[kind].lenient) return;
   const plans = await PLANNERS[kind](route);
   if (plans.length === 0 && kind !== "equalEffects" && isStrict(route, kind))
-    run.noteGap(situation, "partial", `the test has no requests for ${BOUND_KINDS[kind].name}`);
-  for (const { byDefault, ...plan } of plans) {
-    const level = isStrict(route, kind) ? "failure" : byDefault;
-    const isBroken =
-      level === "failure" ? (await run.try(plan))?.review.level === "failure" : await notesBreach(route, plan, level);
-    if (isBroken) return;
-    noteServerError(route, plan);
-  }
+    run.noteGap(situation, "partial", `the test has no requests for ${BOUND_NAMES[kind]}`);
+  for (const plan of plans.flatMap((one) => asAnswered(route, one, kind))) if (await tryBound(route, plan)) return;
+}
+
+function asAnswered(route: JourneyRoute, plan: BoundPlan, kind: PlannedKind): BoundPlan | [] {
+  if (kind === "equalEffects" || kind === "lostWebhook")
+    return isStrict(route, kind) ? { ...plan, byDefault: "failure" } : plan;
+  const { request, run } = route;
+  const must = mustRun(route, kind, request, run.plays.requestOf(plan.steps.flatMap(membersIn).at(-1) ?? run.name));
+  const answers = {
+    strict: request.onceBy ? "once" : "allowed",
+    lenient: kind === "whileQueued" ? "once per job" : "once per key",
+  };
+  return must === false ? [] : { ...plan, answers, ...(must && { byDefault: "failure" }) };
+}
+
+/** Returns whether two plays break the bound. */
+export async function tryBound(route: JourneyRoute, { byDefault, answers, ...plan }: BoundPlan): Promise<boolean> {
+  const isBroken =
+    byDefault === "failure"
+      ? (await route.run.try(plan))?.review.level === "failure"
+      : await notesBreach(route, plan, byDefault, answers);
+  if (!isBroken) noteServerError(route, plan);
+  return isBroken;
 }
 
 /** A server error is no refusal, and no success. Its client retries, so the trial cannot say whether work is lost. */
@@ -70,7 +84,7 @@ function noteServerError({ run }: JourneyRoute, plan: Omit<BoundPlan, "byDefault
   const trial = run.trials.findLast(({ end }) => end.bound === plan.bound);
   const error = trial?.end.responses.find(({ status }) => status >= 500);
   if (error)
-    run.noteGap(run.player.situationOf(plan), "partial", `${BOUND_KINDS[plan.bound.kind].name} gets ${error.status}`);
+    run.noteGap(run.player.situationOf(plan), "partial", `${BOUND_NAMES[plan.bound.kind]} gets ${error.status}`);
 }
 
 /** Plays a trial that must not fail the route. If two plays break its bound, notes that in the scorecard. */
@@ -78,6 +92,7 @@ async function notesBreach(
   { run }: JourneyRoute,
   plan: Omit<BoundPlan, "byDefault">,
   level: "question" | "note",
+  answers: Answers | undefined,
 ): Promise<boolean> {
   const { player, plays, facts } = run;
   await plays.of([], plan);
@@ -96,13 +111,14 @@ async function notesBreach(
     else run.trials.push(played.play.record());
     return false;
   }
-  const [{ kind }, situation] = [plan.bound, player.situationOf(plan)];
+  const [kind, situation] = [plan.bound.kind as BoundSetting, player.situationOf(plan)];
   const { changes, beforeRepeat = changes } = played.play.end;
   const breach = redacted(
     breachOf(plan.bound, changes) ?? breachOf(plan.bound, beforeRepeat) ?? plan.words,
     plays.tools.stage.secrets,
   );
-  const { name, strict } = BOUND_KINDS[kind];
+  const [name, { strict }] = [BOUND_NAMES[kind], BOUND_SETTINGS[kind]];
+  const way = plan.walk && plan.walk.after.length > 1 ? ` (${plan.words})` : "";
   const gap: AskedGap =
     level === "note"
       ? { situation, kind: "partial", reason: `${breach}. To fail that, add \`${answerLine(facts, kind, strict)}\`` }
@@ -110,7 +126,7 @@ async function notesBreach(
           situation,
           kind: facts.acceptsQuestions ? "limit" : "undecided",
           reason: `${name} may be wrong: answer the question`,
-          asked: { kind, breach },
+          asked: { kind, breach: breach + way, answers },
         };
   run.gaps.push(gap);
   return true;

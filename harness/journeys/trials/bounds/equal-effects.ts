@@ -11,8 +11,9 @@ import { changedRows } from "../../play/state/checkpoint.ts";
 import { partsOf, quantitiesOf } from "../../record/identity/request-parts.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 import type { JourneyRoute } from "../journey-route.ts";
+import { isStrict } from "./answers.ts";
 import type { BoundPlan } from "./bound-plan.ts";
-import { boundPlan, isStrict } from "./bound-plan.ts";
+import { boundPlan } from "./bound-plan.ts";
 
 export async function equalEffectPlans(route: JourneyRoute): Promise<readonly BoundPlan[]> {
   const { request, run } = route;

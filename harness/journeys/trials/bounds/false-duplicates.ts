@@ -1,8 +1,6 @@
 /** Plans new operations that look like an earlier one, so that the service or its provider may drop them as repeats. */
 
-import type { EffectPattern } from "../../../model/run/effect-bound.ts";
 import { EFFECT } from "../../../model/run/effect-bound.ts";
-import { routeAt } from "../../../model/run/outbound.ts";
 import { baseNameOf } from "../../../model/run/writes.ts";
 import { snakeCased } from "../../../model/target/secret-names.ts";
 import { inTurn, worded } from "../../../plan/trials/trial-steps.ts";
@@ -12,59 +10,15 @@ import { RANDOM_ID } from "../../play/state/row-cells.ts";
 import { partsOf } from "../../record/identity/request-parts.ts";
 import { isSealed } from "../../record/identity/signers.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
-import { sharesRow } from "../event-trials.ts";
 import type { JourneyRoute } from "../journey-route.ts";
 import { join, laterThan, startAfterRequest } from "../journey-route.ts";
 import { UNUSED_KEY, withKey, withNewKey } from "../requests/variants.ts";
+import { isStrict } from "./answers.ts";
 import type { BoundPlan } from "./bound-plan.ts";
-import { boundPlan, isStrict } from "./bound-plan.ts";
-import { newerThan } from "./newer-event.ts";
-import { isSameCell, stateInWords, transitionsIn } from "./transitions.ts";
+import { boundPlan } from "./bound-plan.ts";
 
 /** The header or top-level field by which one route tells its senders apart. */
 const SENDER = /^(x_\w*?)?(source|provider|sender|tenant|project|store|shop|platform|gateway)(_(id|domain))?$/;
-
-/** Sends the request as a new operation after a later one has undone it, as in "cancel, resume, cancel". */
-export async function afterUndoPlans(route: JourneyRoute): Promise<readonly BoundPlan[]> {
-  const { request, run } = route;
-  const made = transitionsIn(route, request.changes);
-  const [first] = made;
-  const isNew = request.onceBy === undefined || (request.key !== undefined && !isSealed(request));
-
-  if (first === undefined || !isNew || request.isScheduled) return [];
-  const undo = laterThan(route).find((other) => {
-    const theirs = sharesRow(request, other) ? transitionsIn(route, other.changes) : [];
-    return made.every((one) => theirs.some((back) => isSameCell(one, back) && back.to === one.from));
-  });
-  if (undo === undefined) return [];
-  // A service may rightly drop an event that is older than the undo.
-  const newest = request.onceBy === "event" ? newerThan(request, undo.request) : request.request;
-  const own =
-    newest === request.request ? request : { ...request, name: `${request.name} as the newest event`, request: newest };
-  const again = withNewKey(own, UNUSED_KEY);
-  const planOf = (effects: readonly EffectPattern[], result: string): BoundPlan => {
-    const words = `after ${undo.route} has undone it, a new request gets a success, but ${result}`;
-    return boundPlan(route, again, { kind: "afterUndo", effects, least: 1, words }, undo);
-  };
-  const ofState = planOf([{ place: first.place, column: first.column }], stateInWords(first, first.from));
-  // If the undo has reached a provider, that provider now needs the new call too.
-  const told = undo.changes.flatMap(({ kind, place }) => (kind === "call" ? routeAt(place).dependency : []));
-  if (told.length === 0) return [ofState];
-  const { points } = await run.plays.of([again.name], ofState, { isPatient: true });
-  const calls = run.judge
-    .bookingsIn(run.record(), request.changes)
-    .filter(
-      ({ place }) =>
-        points.some(({ at }) => at.kind === "call" && at.place === place) && told.includes(routeAt(place).dependency),
-    );
-  const ofCalls = planOf(
-    calls.map(({ place }) => ({ place })),
-    `its call to ${EFFECT} has the key of the first one, and no effect`,
-  );
-  // A service may rightly charge a period only once, so only a call without an amount fails at once.
-  const hasAmount = calls.some(({ cells = {} }) => Object.keys(cells).length > 0);
-  return calls.length === 0 ? [ofState] : [ofState, { ...ofCalls, byDefault: hasAmount ? "question" : "failure" }];
-}
 
 /** Sends a second operation before the job of the first has ended. It must do what it does after that job. */
 export async function whileQueuedPlans(route: JourneyRoute): Promise<readonly BoundPlan[]> {

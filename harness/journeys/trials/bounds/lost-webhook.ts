@@ -8,14 +8,14 @@ import type { JourneyRoute } from "../journey-route.ts";
 import { join, laterThan } from "../journey-route.ts";
 import type { BoundPlan } from "./bound-plan.ts";
 import { boundPlan } from "./bound-plan.ts";
-import { stateInWords, transitionsIn } from "./transitions.ts";
+import { effectsOf, stateInWords } from "./step-effects.ts";
 
 const SCHEDULED_MAX = 3;
 
 export async function lostWebhookPlans(route: JourneyRoute): Promise<readonly BoundPlan[]> {
   const { request, all } = route;
   const event = laterThan(route).find((one) => triggersWebhook(request, one));
-  const waiting = transitionsIn(route, event?.changes ?? []).find(({ place }) =>
+  const waiting = (event ? effectsOf(route, event).transitions : []).find(({ place }) =>
     request.changes.some((one) => one.place === place),
   );
   if (event === undefined || waiting === undefined) return [];

@@ -17,7 +17,7 @@ import { laterThan } from "../journey-route.ts";
 import type { BoundPlan } from "./bound-plan.ts";
 import { boundPlan } from "./bound-plan.ts";
 import { newRowsOf, onePerSite } from "./equal-effects.ts";
-import { transitionsIn } from "./transitions.ts";
+import { effectsOf } from "./step-effects.ts";
 
 const ALIKE_MAX = 3;
 const EARLIER_MAX = 20;
@@ -60,7 +60,7 @@ function repeatedSum(
   // A sum that grows by an amount that no client has sent, such as a flat fee, may rightly count each step.
   const isSent = earlier.some((one) => quantitiesOf(one).includes(size));
   if (!isSent || !movesOf(first).some((one) => isDeepStrictEqual(one, move))) return undefined;
-  const states = new Set(transitionsIn(route, request.changes).map((one) => one.place));
+  const states = new Set(effectsOf(route, request).transitions.map((one) => one.place));
   const rowsOf = (one: JourneyRequest): readonly string[] =>
     changedRows(one.before, one.settled).flatMap((row) =>
       row.place !== place && states.has(row.place) ? `${row.place} ${row.id}` : [],
@@ -79,7 +79,7 @@ function repeatedCall(
   effect: EffectPattern,
 ): EffectBound | undefined {
   const isCall = event.changes.some(({ kind, place }) => kind === "call" && place === effect.place);
-  if (event.onceBy !== "event" || !isCall || transitionsIn(route, event.changes).length > 0) return undefined;
+  if (event.onceBy !== "event" || !isCall || effectsOf(route, event).transitions.length > 0) return undefined;
   const calls = new Set(newRowsOf(event, effect.place));
   const isRepeat = earlier.some(
     (one) =>

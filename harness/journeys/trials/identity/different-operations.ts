@@ -9,7 +9,7 @@ import { clientIdsOf, freshId, suggestsKey } from "../../record/identity/client-
 import type { Probe } from "../../record/identity/probe.ts";
 import { withId } from "../../record/identity/request-parts.ts";
 import { isSealed } from "../../record/identity/signers.ts";
-import { answerOf } from "../bounds/bound-plan.ts";
+import { mustRun } from "../bounds/answers.ts";
 import { hasOwnKey, type JourneyRoute, join, type Phase } from "../journey-route.ts";
 import { withKey } from "../keys/key-place.ts";
 import { noteQuestion } from "../life/key-life.ts";
@@ -98,14 +98,15 @@ async function getsFirstObject(route: JourneyRoute, other: FixedRequest): Promis
   return one?.kind === "responded" && two?.kind === "responded" && sameBody(one.body, two.body);
 }
 
-/** Asks about the ignored requests, unless `differentRequest` in the target file has the answer. */
+/** Asks about the ignored requests, unless the owner has answered. */
 function asAnswered(route: JourneyRoute, first: FixedRequest, ignored: readonly FixedRequest[]): readonly TrialPlan[] {
   if (ignored.length === 0) return [];
-  const answer = answerOf(route, "differentRequest");
-  if (answer === "runs") return ignored.slice(0, 1).map((other) => planOf(route, first, other));
+  const mustOf = (other: FixedRequest) => mustRun(route, "differentRequest", first, other);
+  const lost = ignored.find(mustOf);
+  if (lost) return [planOf(route, first, lost)];
   const fields = ignored.flatMap(({ otherField }) => otherField ?? []);
   const reason = `a request without a key is ignored if only ${fields.join(" or ")} differs`;
-  if (answer === "ignored") route.run.noteGap("payload", "partial", reason);
+  if (mustOf(first) !== undefined) route.run.noteGap("payload", "partial", reason);
   else {
     noteIdentity(route, { ignored: fields });
     noteQuestion(route, "payload", reason);

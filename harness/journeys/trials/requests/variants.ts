@@ -113,6 +113,6 @@ export function copyOf(
   };
 }
 
-export function credentialsOf({ request, key }: JourneyRequest) {
+export function credentialsOf({ request, key }: Pick<FixedRequest, "request" | "key">) {
   return headersOf(request).filter(([name, value]) => isCredentialHeader(name) && value !== key);
 }

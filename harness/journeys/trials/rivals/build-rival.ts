@@ -1,19 +1,15 @@
 /** Plays a setup: sends the prerequisites of a rival, takes a checkpoint, and sends the rival once to see what it does. */
 
 import { onceFor } from "../../../core/once-for.ts";
-import { describe } from "../../../model/target/operation.ts";
-import { asLogin } from "../../../model/target/tokens.ts";
 import { sequenceTrial } from "../../plans/route-plans.ts";
-import { detailsOf } from "../../play/clean/play-difference.ts";
 import type { Play } from "../../play/play.ts";
 import type { RouteRun } from "../../play/route-run.ts";
-import { POLL_MS_MAX } from "../../play/service/restorable-target.ts";
 import { withCells } from "../../play/state/checkpoint.ts";
-import { isSealed, NO_SIGNER } from "../../record/identity/signers.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 import type { JourneyRoute } from "../journey-route.ts";
 import { recordingOf } from "./recording.ts";
 import { RivalClient } from "./rival-client.ts";
+import { type Sent, sendAction } from "./send-action.ts";
 import type { Setup } from "./setups.ts";
 
 export interface BuiltRival {
@@ -24,11 +20,6 @@ export interface BuiltRival {
   /** The rival with its response and changes. Its race starts from `before`. Absent if the setup ended earlier. */
   readonly rival?: JourneyRequest;
   /** The step that failed, in words. */
-  readonly problem?: string;
-}
-
-interface Sent {
-  readonly exchange?: JourneyRequest;
   readonly problem?: string;
 }
 
@@ -79,7 +70,7 @@ async function playSetup(route: JourneyRoute, play: Play, setup: Setup): Promise
   const lack = problemOfSource(action) ?? (await writeCell(route, setup));
   if (lack) return { ...built, problem: lack };
   client.renewAction();
-  const { exchange, problem } = await send(route, play, action, client.copyOf(action));
+  const { exchange, problem } = await sendAction(route, play, action, client.copyOf(action));
   const words = problem && [...[...failed.values()].slice(0, 1), problem].join(", and then ");
   return { ...built, ...(exchange && { rival: exchange }), ...(words && { problem: words }) };
 }
@@ -96,47 +87,11 @@ async function writeCell(route: JourneyRoute, { anchor, cell }: Setup): Promise<
 /** If the service refuses a copy, one of its plain texts may have to be unique. */
 async function sendAnew(route: JourneyRoute, play: Play, client: RivalClient, step: JourneyRequest): Promise<Sent> {
   client.renew(step, ["key", "id", "name"]);
-  let sent = await send(route, play, step, client.copyOf(step));
+  let sent = await sendAction(route, play, step, client.copyOf(step));
   if (sent.problem && client.renew(step, ["text"])) {
     client.renew(step, ["key"]);
-    sent = await send(route, play, step, client.copyOf(step));
+    sent = await sendAction(route, play, step, client.copyOf(step));
   }
   if (sent.exchange && !sent.problem) client.take(step, sent.exchange.response);
   return sent;
-}
-
-async function send({ run }: JourneyRoute, play: Play, recorded: JourneyRequest, copy: JourneyRequest): Promise<Sent> {
-  if (copy !== recorded && isSealed(recorded)) return { problem: NO_SIGNER };
-  const { target, requests, quietMs } = run.plays;
-  const [name, before] = [`${recorded.name} in a setup`, await target.checkpoint()];
-  requests.set(name, { ...copy, name });
-  play.forget(name);
-  // The response may have a new token, which the log of the service must not show.
-  const [read] = await asLogin(() => play.send([name], 0));
-  requests.delete(name);
-  const response = play.outcomes.at(-1);
-  if (response?.kind !== "responded") return { problem: `${recorded.route} got no response` };
-  const hasJob =
-    recorded.steps.some(({ at }) => at.isLate) ||
-    !target.isEqual(target.changes(recorded.responded, recorded.settled), []);
-  await target.drain(quietMs);
-  if (hasJob && read?.reading === "success") await target.settle(quietMs, POLL_MS_MAX);
-  const settled = await target.checkpoint();
-  const changes = target.changes(before, settled).filter((one) => !target.isEqual([one], []));
-  const exchange = {
-    ...copy,
-    name,
-    response,
-    outcome: response,
-    before,
-    responded: settled,
-    settled,
-    after: settled,
-    changes,
-  };
-  target.aliases.learn(exchange);
-  if (read?.reading === "success") return { exchange };
-  const [detail = ""] =
-    response.status === recorded.response.status ? detailsOf(play, response, recorded.response) : [];
-  return { exchange, problem: `${recorded.route} was refused with ${describe(response)}${detail}` };
 }

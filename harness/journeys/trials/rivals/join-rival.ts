@@ -14,7 +14,7 @@ import { requestsUpToRival } from "./setup-requests.ts";
 export interface Rivals {
   readonly anchor: string;
   readonly rival: string;
-  readonly start: Pick<TrialPlan, "story" | "setup">;
+  readonly start: Pick<TrialPlan, "story" | "setup" | "walk">;
 }
 
 const joined = new WeakMap<BuiltRival, Rivals>();

@@ -88,11 +88,7 @@ export class RivalClient {
   }
 
   #filled(recorded: JourneyRequest): HttpRequest {
-    const action = this.#recording.actionOf(recorded);
-    if (action.uses.every((use) => this.#textOf(use) === use.recorded)) return recorded.request;
-    const values = new Map(action.uses.map((use) => [use.variable, this.#textOf(use)]));
-    const { method, path, headers, body, exact } = requestFor(action, values) ?? recorded.request;
-    return exactRequest(method, path, Object.entries(headers), exact?.body ?? Buffer.from(body));
+    return filledRequest(this.#recording, recorded, (use) => this.#textOf(use));
   }
 
   #textOf(use: Use): string {
@@ -102,6 +98,19 @@ export class RivalClient {
       this.#aimed.get(use.variable) ?? (isRaised ? String(amount.to) : this.#values.get(use.variable)) ?? use.recorded
     );
   }
+}
+
+/** Returns the recorded request itself if none of its values changes. */
+export function filledRequest(
+  recording: Recording,
+  recorded: JourneyRequest,
+  textOf: (use: Use) => string,
+): HttpRequest {
+  const action = recording.actionOf(recorded);
+  if (action.uses.every((use) => textOf(use) === use.recorded)) return recorded.request;
+  const values = new Map(action.uses.map((use) => [use.variable, textOf(use)]));
+  const { method, path, headers, body, exact } = requestFor(action, values) ?? recorded.request;
+  return exactRequest(method, path, Object.entries(headers), exact?.body ?? Buffer.from(body));
 }
 
 /** The values of a request that replace those of a stored row. An amount that replaces 0 may have been added. */

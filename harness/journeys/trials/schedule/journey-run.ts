@@ -8,6 +8,7 @@ import { until } from "../../../environment/until.ts";
 import type { RouteGap } from "../../../model/run/route-facts.ts";
 import type { Contract } from "../../../model/target/contract.ts";
 import { contractOfJourney, type JourneyFile, plainRoute } from "../../../model/target/journeys.ts";
+import { plainAnswerOf } from "../../../model/target/route-answer.ts";
 import type { TrialTools } from "../../../runner/trials/trial.ts";
 import { CleanPlays } from "../../play/clean/clean-plays.ts";
 import { RouteRun } from "../../play/route-run.ts";
@@ -261,7 +262,7 @@ export class JourneyRun {
     const known = [...new Set(all.map(({ route }) => route))];
     const sent = [...known, ...all.map((one) => one.formerRoute)].map(plainRoute);
     for (const [route, answer] of Object.entries(this.file.routes ?? {}))
-      if (answer !== "once" && !sent.includes(plainRoute(route)))
+      if (plainAnswerOf(answer) !== "once" && !sent.includes(plainRoute(route)))
         this.omitted.add(
           `found \`${route}: ${answer}\`, but the journey ${this.name} did not send that route${suggestion(route, known)}`,
         );

@@ -1,5 +1,6 @@
 /** Reports the routes that got no trials although the snapshot lists them or the target file marks them `once`. */
 
+import { plainAnswerOf } from "../../../model/target/route-answer.ts";
 import { suggestion } from "../../../core/nearest-name.ts";
 import type { RouteGap } from "../../../model/run/route-facts.ts";
 import type { JourneyFile } from "../../../model/target/journeys.ts";
@@ -19,7 +20,7 @@ export function lostRoutesOf(
   unreplayed: readonly RouteGap[] = [],
 ): readonly RouteGap[] {
   const answered = Object.keys(routes).map(plainRoute);
-  const promised = Object.keys(routes).filter((route) => routes[route] === "once");
+  const promised = Object.keys(routes).filter((route) => plainAnswerOf(routes[route]) === "once");
   const listed = updatesSnapshots ? [] : Object.keys(saved).filter((route) => !answered.includes(plainRoute(route)));
   const lost = [...promised, ...listed].flatMap((route) => {
     const isOfRoute = (one: JourneyRequest) => [one.route, one.formerRoute].map(plainRoute).includes(plainRoute(route));

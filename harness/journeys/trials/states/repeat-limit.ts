@@ -1,0 +1,60 @@
+/** Repeats a step for as long as it books, as the instalments of a loan do. */
+
+import type { Move } from "../bounds/step-effects.ts";
+import { rounded } from "../bounds/step-effects.ts";
+import { ownNumbersAt } from "./position.ts";
+import type { Step } from "./steps.ts";
+import type { Passage, Visit, Walker } from "./walker.ts";
+
+/** A limit that the snapshot knows is searched for longer, because the owner may have raised it. */
+const REPEATS_MAX = { unknown: 13, saved: 60 };
+
+/**
+ * Returns the state in which the step has reached its limit, or undefined if none was found. If the snapshot has a limit
+ * and the service has none, it returns the last state, in which the step still books.
+ */
+export async function atLimitOf(walker: Walker, from: Visit, step: Step, isSaved: boolean): Promise<Visit | undefined> {
+  let visit = from;
+  for (let left = REPEATS_MAX[isSaved ? "saved" : "unknown"]; left > 0; left -= 1) {
+    const passage = await walker.take(visit, step);
+    if (passage === undefined) return undefined;
+    if (passage.outcome !== "books") {
+      // A guard that is off by one lets a single step pass after the object is used up.
+      const before = visit === from ? visit : (visit.path.at(-1)?.from ?? visit);
+      return isUsedUp(before, step) && !isUsedUp(visit, step) ? before : visit;
+    }
+    const lowered = passage.moves.filter(({ amount = 0, now }) => amount < 0 && now !== undefined);
+    if (isSaved && lowered.some(({ amount = 0, now = 0 }) => now < 0 && now === amount)) return visit;
+    // A number that is still running down shows that the limit is only far away.
+    if (left === 1 && lowered.some(({ now = 0 }) => now >= 0) && !firstUsedUp(visit, from, step)) return undefined;
+    visit = passage.to;
+  }
+  return isSaved ? (firstUsedUp(visit, from, step) ?? visit) : undefined;
+}
+
+function firstUsedUp({ path }: Visit, from: Visit, step: Step): Visit | undefined {
+  return path.slice(from.path.length).find(({ to }) => isUsedUp(to, step))?.to;
+}
+
+/** Whether a sum has reached 0, or the number or the total of the bookings equals a fixed number of the object. */
+function isUsedUp(visit: Visit, { action }: Step): boolean {
+  const own = visit.path.filter((one) => one.step.action === action && one.outcome === "books");
+  const [first, last] = [own[0], own.at(-1)];
+  if (!first || !last) return false;
+  const before = ownNumbersAt(first.from, action);
+  const fixed = [...ownNumbersAt(visit, action)].flatMap(([site, value]) => (before.get(site) === value ? value : []));
+  const totals = last.moves.map((move) => totalOf(own, move));
+  return (
+    last.moves.some(({ now }) => now === 0) || [own.length, ...totals].some((one) => one > 1 && fixed.includes(one))
+  );
+}
+
+/** The sum that these steps have booked at the site of `move`, and in its direction. */
+export function totalOf(passages: readonly Passage[], move: Move): number {
+  const same = passages.flatMap(({ moves }) => moves.filter((one) => haveOneDirection(one, move)));
+  return rounded(same.reduce((sum, { amount = 0 }) => sum + Math.abs(amount), 0));
+}
+
+export function haveOneDirection(one: Move, other: Move): boolean {
+  return one.site === other.site && Math.sign(one.amount ?? 0) === Math.sign(other.amount ?? 0);
+}
