@@ -23,6 +23,7 @@ export function ownCommand(
     | "explore"
     | "fuzz"
     | "replay"
+    | "again"
     | "bench"
     | "load"
     | "check"

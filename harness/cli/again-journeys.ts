@@ -1,4 +1,5 @@
 /** Rechecks all open failures of one target's journeys. Starts the service and records the tests only once. */
+
 import { join, resolve } from "node:path";
 import { failingCauses } from "../api/failures/failing-causes.ts";
 import { isUnrelated, type RecheckOutcome, recheckOutcome } from "../api/failures/recheck-outcome.ts";
@@ -10,6 +11,9 @@ import { ONLY_PROGRESS } from "../api/run/only-progress.ts";
 import { invariants } from "../judge/invariants/list.ts";
 import { SITUATIONS } from "../model/run/scorecard.ts";
 import { cellsOfViolation } from "../report/failure-cells.ts";
+import { findingOf, findingWith } from "../report/findings/findings.ts";
+import { runSummaryOf } from "../report/findings/run-summary.ts";
+import type { ReportedFinding, RunSummary } from "../report/findings/summary-schema.ts";
 import type { ReportedViolation } from "../report/report.ts";
 import { routeHeadline } from "../report/reported-route.ts";
 import { runAll } from "../runner/running-order.ts";
@@ -21,14 +25,23 @@ export interface Outcome {
   /** `unrelated`: a failure that no earlier run had found. */
   readonly state: RecheckOutcome["state"] | "unrelated";
   readonly lines: readonly string[];
+  /** Replaces the saved headline, whose trial may pass by now. */
+  readonly headline?: string | undefined;
+  /** What the new run has found. */
+  readonly finding?: ReportedFinding | undefined;
 }
 
-/** Resolves to one outcome for each failure, and then to those of unrelated failures. */
+export interface Rechecked {
+  /** One for each failure, and then those of unrelated failures. */
+  readonly outcomes: readonly Outcome[];
+  readonly questions?: RunSummary["questions"];
+}
+
 export async function recheckJourneys(
   all: readonly SavedFailure[],
   options: Repeating,
   signal: AbortSignal,
-): Promise<readonly Outcome[]> {
+): Promise<Rechecked> {
   // Uses the settings of the largest earlier run, because a full run includes all trials of a quick run.
   const { replay } = all.reduce((best, one) =>
     one.replay.recipe.size.rounds > best.replay.recipe.size.rounds ? one : best,
@@ -46,18 +59,35 @@ export async function recheckJourneys(
   const unrelated = failingCauses(report).filter(({ lead, others }) =>
     [lead, ...others].every((one) => isUnrelated(one, all, report)),
   );
-  return [
-    ...all.map((saved) => {
+  const outcomes = [
+    ...all.map((saved): Outcome => {
       const outcome = recheckOutcome(saved, all, report);
-      return { state: outcome.state, lines: linesOf(outcome, saved, page) };
+      const now = "violation" in outcome ? outcome.violation : undefined;
+      return {
+        state: outcome.state,
+        lines: linesOf(outcome, saved, page),
+        headline: now && outcome.state === "still-fails" && !isAsBefore(now, saved) ? headlineOf(now) : undefined,
+        finding: now && findingWith(report, now.id),
+      };
     }),
     ...unrelated.map(
-      ({ lead }): Outcome => ({ state: "unrelated", lines: [headlineOf(lead), `see it in full: ${lead.repeat}`] }),
+      (cause): Outcome => ({
+        state: "unrelated",
+        headline: headlineOf(cause.lead),
+        lines: [`see it in full: ${cause.lead.repeat}`],
+        finding: findingOf(cause),
+      }),
     ),
   ];
+  return { outcomes, questions: runSummaryOf(report).questions };
 }
 
-function linesOf(outcome: RecheckOutcome, { report, violations }: SavedFailure, page: string): readonly string[] {
+function isAsBefore(violation: ReportedViolation, { replay }: SavedFailure): boolean {
+  return headlineOf(replay.violation) === headlineOf(violation);
+}
+
+function linesOf(outcome: RecheckOutcome, saved: SavedFailure, page: string): readonly string[] {
+  const { report, violations, replay } = saved;
   if (outcome.state === "cannot-tell") return [outcome.reason];
   if (outcome.state === "fixed") {
     const cells = violations.flatMap((one) => cellsOfViolation(report, one)).map((one) => SITUATIONS[one].title);
@@ -65,10 +95,12 @@ function linesOf(outcome: RecheckOutcome, { report, violations }: SavedFailure, 
     return [`tested on ${[...new Set(routes)].join(", ")}: ${[...new Set(cells)].join(", ")}`];
   }
   const { violation } = outcome;
-  const isAsBefore = violations[0] && headlineOf(violations[0]) === headlineOf(violation);
+  const changes = [
+    outcome.state === "still-fails" ? `was: ${headlineOf(replay.violation)}` : `now: ${headlineOf(violation)}`,
+    ...(violation.advice ? [`repair: ${violation.advice.title}`] : []),
+  ];
   return [
-    ...(isAsBefore ? [] : [`now: ${headlineOf(violation)}`]),
-    ...(violation.advice && !isAsBefore ? [`repair: ${violation.advice.title}`] : []),
+    ...(isAsBefore(violation, saved) ? [] : changes),
     `trial: ${violation.route?.identity?.name ?? violation.scenario}. See ${page}`,
   ];
 }

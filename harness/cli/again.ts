@@ -1,7 +1,7 @@
 /** `idemproof again [target]`: replays the failures that are still open, and says which of them are fixed. */
 
 import { dirname, join } from "node:path";
-import { Command } from "commander";
+import { Command, Option } from "commander";
 import { closeFailure, type OpenFailure, openFailures } from "../api/failures/open-failures.ts";
 import { type RecordedViolation, recordedViolation } from "../api/failures/recorded-violation.ts";
 import { countOf, replayVerdict } from "../api/failures/replay.ts";
@@ -16,10 +16,13 @@ import { grouped } from "../core/grouped.ts";
 import { shellWord } from "../core/shell-word.ts";
 import { ReportDirectory } from "../history/report-directory.ts";
 import type { RouteGroup } from "../model/run/route-group.ts";
+import { summaryText, summaryWith } from "../report/findings/run-summary.ts";
+import type { ReportedFinding, RunSummary } from "../report/findings/summary-schema.ts";
 import { PART_NAMES } from "../report/parts/whole.ts";
 import { interruption } from "../terminal/interruption.ts";
 import { collect, several } from "../terminal/repeatable-options.ts";
-import { type Outcome, recheckJourneys } from "./again-journeys.ts";
+import { recheckedFinding } from "./again-findings.ts";
+import { type Outcome, type Rechecked, recheckJourneys } from "./again-journeys.ts";
 import { debugFailure } from "./again-keep.ts";
 import { countsLine, outcomeText, verdictOf } from "./again-lines.ts";
 import { addEnvironmentOptions } from "./options/environment-options.ts";
@@ -36,6 +39,7 @@ interface Options extends EnvironmentChoices, Pick<GivenAgain, "header"> {
   readonly hasTimes: boolean;
   /** The id of a violation, or `true` for the first open failure. */
   readonly keep?: string | true;
+  readonly json?: boolean;
   readonly allowHost?: readonly string[];
 }
 
@@ -60,6 +64,7 @@ export function againCommand(): Command {
       TIMES,
     )
     .option("--keep [violation]", "keep one failure's service running, and print curl commands")
+    .addOption(new Option("--json", "print the result as JSON").conflicts("keep"))
     .option("--allow-host <host>", "allow requests to this remote host (repeatable)", several)
     .option("--header <line>", "after a run with --url: its header, 'name: value' (repeatable)", collect)
     .action(async (target: string | undefined, given: Options) => {
@@ -71,25 +76,35 @@ export function againCommand(): Command {
 async function replayOpen(target: string | undefined, options: Options): Promise<number> {
   const signal = interruption();
   const outcomes: Outcome[] = [];
+  const findings: ReportedFinding[] = [];
+  const questions: RunSummary["questions"] = [];
   for (const { directory, failures } of await openFailures()) {
     const listed = await readFailures(directory, failures, target, options);
     const runs = grouped(listed, (one) => (one.saved ? JSON.stringify(one.saved.replay.recipe.source) : one));
     for (const together of runs.values()) {
       // A service that does not start proves nothing about its failures. The others can still be replayed.
-      const found = await outcomesOf(together, outcomes.length + 1, options, signal).catch((error: unknown) =>
-        signal.aborted ? [] : together.map((_, index) => cannotTell(asFailure(error), index)),
+      const found = await outcomesOf(together, outcomes.length + 1, options, signal).catch(
+        (error: unknown): Rechecked => ({
+          outcomes: signal.aborted ? [] : together.map((_, index) => cannotTell(asFailure(error), index)),
+        }),
       );
+      if (options.json) signal.throwIfAborted();
       if (signal.aborted) return exitCodes.interrupted;
-      for (const [index, { state, lines }] of found.entries()) {
+      for (const [index, outcome] of found.outcomes.entries()) {
         const failure = together[index]?.failure;
-        const headline = failure ? [escaped(failure.headline ?? failure.message)] : [];
-        process.stdout.write(outcomeText({ state, lines: [...headline, ...lines] }));
+        const { state, lines, headline = failure?.headline ?? failure?.message ?? "" } = outcome;
+        const finding = options.json && (await recheckedFinding(outcome, together[index]));
+        if (finding) findings.push(finding);
+        if (!options.json) process.stdout.write(outcomeText({ state, lines: [escaped(headline), ...lines] }));
         if (failure && state === "fixed") await closeFailure(directory, failure);
       }
-      outcomes.push(...found);
+      outcomes.push(...found.outcomes);
+      questions.push(...(found.questions ?? []));
     }
   }
-  process.stdout.write(`${countsLine(outcomes)}\n`);
+  const reasons = outcomes.flatMap(({ state, lines }) => (state === "cannot-tell" ? lines : []));
+  const summary = summaryWith(verdictOf(outcomes), { findings, questions, reasons: [...new Set(reasons)] });
+  process.stdout.write(options.json ? summaryText(summary) : `${countsLine(outcomes)}\n`);
   return exitCodeOf(verdictOf(outcomes));
 }
 
@@ -158,12 +173,12 @@ async function outcomesOf(
   number: number,
   options: Options,
   signal: AbortSignal,
-): Promise<readonly Outcome[]> {
+): Promise<Rechecked> {
   const [{ replay, path }] = together;
   if (replay instanceof Failure) throw replay;
   await using _ = await ReportDirectory.claim(REPORT_DIR);
   const saved = together.flatMap((one) => one.saved ?? []);
-  if (saved.length === 0) return [await replayAlone(replay, path, options, signal)];
+  if (saved.length === 0) return { outcomes: [await replayAlone(replay, path, options, signal)] };
   const times = options.hasTimes ? options.times : 1;
   return await recheckJourneys(saved, { ...options, times, reportDir: join(REPORT_DIR, String(number)) }, signal);
 }

@@ -28,7 +28,7 @@ test("without a terminal, the output has no control characters", () => {
   expect(`${ran.stdout}${ran.stderr}`).not.toContain("\u001b");
 });
 
-test("a run writes its history, four reports, and logs", async () => {
+test("a run writes its history, five reports, and logs", async () => {
   expect((await readdir(join(directory, "run"))).sort()).toEqual([
     "history.ndjson",
     "junit.xml",
@@ -36,6 +36,7 @@ test("a run writes its history, four reports, and logs", async () => {
     "report.html",
     "report.json",
     "report.md",
+    "summary.json",
   ]);
   const report: unknown = JSON.parse(await readFile(join(directory, "run", "report.json"), "utf8"));
   expect(reportSchema.parse(report)).toMatchObject({ verdict: "pass", seed: 7, target: "reference" });

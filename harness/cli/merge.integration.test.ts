@@ -56,6 +56,7 @@ test("shards add up to the unsharded run, and merge notices one that is missing,
     "report.json",
     "report.md",
     "reproduce-replay-is-marked-1.mjs",
+    "summary.json",
   ]);
 
   const missing = await merged("shards/1", "shards/none", "shards/3", "shards/4");

@@ -36,6 +36,15 @@ for (const stream of [process.stdout, process.stderr]) {
   });
 }
 
+// A stream to a file does not count its bytes, so this notes whether the command has printed anything.
+let hasPrinted = false;
+process.stdout.write = new Proxy(process.stdout.write, {
+  apply: (write, stream, words) => {
+    hasPrinted = true;
+    return Reflect.apply(write, stream, words);
+  },
+});
+
 try {
   // Drops `help` before a misspelt command. Commander suggests a name for `rnu`, but not for `help rnu`.
   const isMisspelt =
@@ -47,4 +56,6 @@ try {
     const hint = error.exitCode === 0 ? "" : (await import("./output/did-you-mean.ts")).didYouMean(error.message);
     if (hint !== "") console.error(hint);
   } else process.exitCode = (await import("./output/report-failure.ts")).reportFailure(error);
+  const command = program.commands.find((one) => one.name() === given);
+  if (command && !hasPrinted) await (await import("./output/error-summary.ts")).summariseError(error, command);
 }

@@ -18,7 +18,7 @@ import { addSizeOptions, folderPath } from "./options/options.ts";
 import { addShardOptions } from "./options/shard.ts";
 import { addUrlOptions } from "./options/url-options.ts";
 import { keylessNotice } from "./output/keyless-notice.ts";
-import { knownNotice } from "./output/known-notice.ts";
+import { againNotice, knownNotice } from "./output/known-notice.ts";
 import { outlineText } from "./output/outline-text.ts";
 import { showVerdict } from "./output/verdict.ts";
 import { forUpdate, updateRoutes } from "./update-routes.ts";
@@ -97,7 +97,9 @@ export async function runAndPrint(
         json,
         directory: resolve(options.reportDir),
         isNarrowed,
-        notice: [notice, ofLimit, knownNotice(parts[0], whole, options.reportDir)].filter(Boolean).join("\n"),
+        notice: [notice, ofLimit, againNotice(whole), knownNotice(parts[0], whole, options.reportDir)]
+          .filter(Boolean)
+          .join("\n"),
         open: options.open,
       });
     },

@@ -65,7 +65,15 @@ export async function makeLogs(logs: string): Promise<void> {
  * The files that a run writes. It removes them at its start, so that a run without a verdict does not leave a stale one
  * behind.
  */
-export const RUN_FILES = ["history.ndjson", "report.json", "junit.xml", "report.md", "report.html", "logs"];
+export const RUN_FILES = [
+  "history.ndjson",
+  "report.json",
+  "summary.json",
+  "junit.xml",
+  "report.md",
+  "report.html",
+  "logs",
+];
 
 /** Removes what an earlier run wrote. */
 export async function emptyOf(directory: string, names: readonly string[]): Promise<void> {

@@ -29,6 +29,8 @@ export const knownFileSchema = z.strictObject({
        */
       differs: z.string().optional(),
       scenarios: names,
+      /** The id of the finding that the entry belongs to. It only groups entries, and accepts nothing. */
+      finding: z.string().optional(),
       /** A free-text note, such as a ticket number. */
       note: z.string().optional(),
     }),

@@ -2,11 +2,13 @@
  * The known failures of journeys. An entry covers its trials on its route, as long as nothing else is wrong. A full run
  * has more trials than a quick one, so the entry also covers a trial that never ran before if it does the same harm.
  */
+
 import { raceWith } from "../model/run/trial-identity.ts";
 import { placeOfWrong } from "../model/run/wrong-place.ts";
 import type { KnownFailure, KnownFile } from "./known-file.ts";
 import type { Report } from "./report.ts";
 import type { ReportedTrial } from "./reported-route.ts";
+import type { ToldCause } from "./reporters/failures/told-causes.ts";
 import { isSameRace, RACES } from "./same-race.ts";
 
 export interface PlayedTrial extends ReportedTrial {
@@ -31,16 +33,20 @@ export function unknownIn(trial: PlayedTrial, files: readonly KnownFile[]): read
 }
 
 /** Builds a known-failure entry for each failed trial, and for each unconfirmed wrong trial of the same family. */
-export function trialFailuresIn({ invariants, routes = [] }: Report): readonly KnownFailure[] {
+export function trialFailuresIn(
+  { invariants, routes = [] }: Report,
+  causes: readonly ToldCause[] = [],
+): readonly KnownFailure[] {
   const violations = invariants.flatMap((one) =>
     one.verdict === "fail" && one.level === "must" ? one.violations : [],
   );
-  return violations.flatMap(({ invariant, scenario, harm, route }) => {
+  return violations.flatMap(({ id, invariant, scenario, harm, route }) => {
     if (!route?.identity?.wrong) return [];
     const { identity, disturbance: cause, name: operation } = route;
     const others = (routes.find((one) => one.route === operation)?.trials ?? []).filter(
       ({ family, wrong }) => family === identity.family && wrong,
     );
+    const finding = causes.find((one) => [one.lead, ...one.others].some((member) => member.id === id))?.id;
     return [identity, ...others].map(({ family, name, wrong = [], mayVary }, index) => ({
       invariant,
       operation,
@@ -51,6 +57,7 @@ export function trialFailuresIn({ invariants, routes = [] }: Report): readonly K
       wrong,
       ...(mayVary && { mayVary }),
       scenarios: [scenario],
+      ...(finding && { finding }),
     }));
   });
 }

@@ -25,6 +25,7 @@ import { routesToday, withRenames } from "./known-renames.ts";
 import { newOnRoute, routeViolationsIn, unknownOnRoute } from "./known-routes.ts";
 import { isFixedIn, trialFailuresIn, triedIn } from "./known-trials.ts";
 import type { Report } from "./report.ts";
+import { causeWith, toldCauses } from "./reporters/failures/told-causes.ts";
 
 type Known = NonNullable<Report["known"]>;
 
@@ -48,15 +49,28 @@ export function comparedWith(report: Report, files: readonly (Report | KnownFile
   const isCoarse = ofRoutes.some(
     (one) => unknownOnRoute(one, earlier).length > 0 && newOnRoute(one, earlier, ofRoutes).length === 0,
   );
-  const fixed = earlier.flatMap(({ failures }) => failures).flatMap((one) => fixedPartsOf(one, report));
   return {
     result: resultOf(report, earlier, fresh),
     new: fresh,
-    fixed: withoutRepetitions(fixed),
+    fixed: fixedIn(report, earlier),
     ...(untested.length > 0 && { untested }),
     ...(renamed.length > 0 && { renamed }),
     ...(isCoarse && { isCoarse }),
   };
+}
+
+function fixedIn(report: Report, earlier: readonly KnownFile[]): Known["fixed"] {
+  const all = earlier
+    .flatMap(({ failures }) => failures)
+    .map((entry) => ({ ...entry, parts: fixedPartsOf(entry, report) }));
+  const open = all.filter(({ parts, trials, scenarios }) => parts.length < (trials ? 1 : scenarios.length));
+  return withoutRepetitions(
+    all.flatMap(({ finding, parts }) => {
+      if (finding === undefined) return parts;
+      const isPartial = open.some((one) => one.finding === finding);
+      return parts.map((part) => ({ ...part, finding, ...(isPartial && { isPartial }) }));
+    }),
+  );
 }
 
 /** The parts of a known failure that the run tested and no longer found. */
@@ -141,7 +155,8 @@ function sorted(names: readonly string[]): string[] {
 
 function shortFormOf(file: Report | KnownFile): KnownFile {
   if (!("verdict" in file)) return file;
-  const ofTrials = trialFailuresIn(file);
+  const causes = toldCauses(file).filter(({ isAdvice }) => !isAdvice);
+  const ofTrials = trialFailuresIn(file, causes);
   const others = defectsIn(file).filter(({ hasTrial }) => !hasTrial);
   return {
     format: 1,
@@ -154,6 +169,7 @@ function shortFormOf(file: Report | KnownFile): KnownFile {
         cause,
         ...(differs && { differs }),
         scenarios: [scenario],
+        finding: causeWith(causes, { invariant, operation, place, cause, differs, scenario })?.id,
       })),
       ...ofTrials,
     ],

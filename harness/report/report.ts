@@ -247,7 +247,15 @@ export const reportSchema = z.strictObject({
       result,
       new: z.array(defect),
       /** The known failures that this run did not find, although it ran their scenario. */
-      fixed: z.array(defect),
+      fixed: z.array(
+        defect.extend({
+          finding: z.string().optional().describe("The id under which it was saved"),
+          isPartial: z
+            .literal(true)
+            .optional()
+            .describe("Other entries of that finding still fail, or were not tested"),
+        }),
+      ),
       /** What the earlier reports tested and this run did not. With `trial`: a known failure that it could not confirm. */
       untested: z
         .array(

@@ -115,6 +115,13 @@ export const reportedRoute = z.strictObject({
 
 export type ReportedRoute = z.output<typeof reportedRoute>;
 
+export const stepAtFault = z.strictObject({
+  text: z.string().describe("A statement without its values, or a call"),
+  route: z.string().optional().describe("The route that sent it, if that is known"),
+  isShared: z.literal(true).optional().describe("It belongs to the code for keys, which routes share"),
+  source: reportedSource.optional(),
+});
+
 export const failedRoute = z.strictObject({
   name: z.string().describe("As in `routes`"),
   formerName: z.string().optional().describe("What an earlier release called the route, if that differs"),
@@ -131,6 +138,7 @@ export const failedRoute = z.strictObject({
   got: z.string(),
   expected: z.string(),
   details: z.array(z.string()),
+  atFault: stepAtFault.optional().describe("The step that the repair changes"),
   source: reportedSource.optional().describe("The line of code to change, and then its callers"),
 });
 

@@ -27,6 +27,8 @@ const FILES = ["history.ndjson", "report.json", "report.html"];
 const LOCK = { triesMax: 600, pauseMs: 50 };
 
 const openFailure = z.strictObject({
+  /** The id of its finding. Absent in files of older releases. */
+  finding: z.string().optional(),
   violation: z.string(),
   invariant: z.string(),
   message: z.string(),
@@ -75,6 +77,7 @@ async function keep(report: Report, reports: string, stories: readonly Story[]):
     const { id, invariant, message } = cause.lead;
     const headline = headlineOf(shownFailure(cause), stories.find(({ violation }) => violation === id) ?? null);
     return {
+      finding: cause.id,
       violation: id,
       invariant,
       message,
@@ -101,6 +104,7 @@ function causeOf({ invariant, advice, trigger, route }: ReportedViolation): stri
 }
 
 function replaces(one: OpenFailure, old: OpenFailure): boolean {
+  if (one.finding === old.finding) return true;
   return old.cause === undefined ? one.invariant === old.invariant : one.cause === old.cause;
 }
 

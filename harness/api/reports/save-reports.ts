@@ -4,6 +4,7 @@ import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { Failure, messageOf } from "../../core/fail.ts";
 import type { Judgement } from "../../judge/judge.ts";
+import { runSummaryOf, SUMMARY, summaryText } from "../../report/findings/run-summary.ts";
 import type { Report } from "../../report/report.ts";
 import { jsonReport } from "../../report/reporters/json.ts";
 import { markdownReport } from "../../report/reporters/markdown/markdown.ts";
@@ -41,6 +42,7 @@ export async function saveReportsWith(
   await writeReportFiles(directory, {
     ...scriptFilesOf(report),
     "report.json": json,
+    [SUMMARY]: summaryText(runSummaryOf(report)),
     "junit.xml": junitReport(report),
     "report.md": markdownReport(report),
     [PAGE]: page,

@@ -1,5 +1,7 @@
-/** After a service's first failed run, tells the user how to accept its failures so that CI passes. */
+/** After a failed run, tells the user how to check a repair, and how to accept the failures so that CI passes. */
+
 import { join, resolve, sep } from "node:path";
+import { failingCauses } from "../../api/failures/failing-causes.ts";
 import { ownCommand } from "../../api/own-command.ts";
 import { packageRoot } from "../../api/package.ts";
 import { shownPath } from "../../api/reports/shown-path.ts";
@@ -26,4 +28,10 @@ export function knownNotice({ source, target }: TargetPart, { parts }: WholeRun,
   const report = resolve(reportDir, "report.json");
   const argument = report === resolve(LATEST_REPORT) ? "" : ` ${shellWord(shownPath(report))}`;
   return `to accept these failures for now, and fail only on new ones: ${ownCommand("known")} --save${argument}`;
+}
+
+/** Null unless a journey has a new failure. Other failures name their `replay` command. */
+export function againNotice({ report }: WholeRun): string | null {
+  const isKept = report.recipe !== null && failingCauses(report).some(({ lead, target }) => lead.route && target);
+  return isKept && !report.shard ? `to check a repair: ${ownCommand("again")}` : null;
 }

@@ -15,7 +15,7 @@ const BY_FAILURE: Record<FailureCode, number> = {
 
 /** Prints the error. Only a bug in Idemproof gets a stack trace, since the user cannot correct it. */
 export function reportFailure(error: unknown): number {
-  console.error(`idemproof: ${safe(textOf(error))}`);
+  console.error(`idemproof: ${errorText(error)}`);
   return exitCodeOfError(error);
 }
 
@@ -34,6 +34,6 @@ function isAbort(error: unknown): boolean {
 }
 
 /** Redacts secrets and escapes control characters, because a message may quote a response or a log. */
-function safe(text: string): string {
-  return escapedLines(withoutEnvironment(text));
+export function errorText(error: unknown): string {
+  return escapedLines(withoutEnvironment(textOf(error)));
 }

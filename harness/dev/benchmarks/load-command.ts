@@ -188,7 +188,7 @@ async function loadAt(target: string, seconds: number, shape: readonly string[])
     {},
   );
   const verdictSeconds = (performance.now() - from) / 1000;
-  if (stdout === "") throw new Error(stderr);
+  if (stdout === "" || JSON.parse(stdout).error) throw new Error(stderr);
   const { judged, total, figures, violations, reasons } = JSON.parse(stdout) as LoadReport;
   // The trivial server has no effects, so the result cannot be a pass. Check instead that every operation was judged.
   const hasGaps = judged.hasGroundTruth && judged.gaps.length > 0;

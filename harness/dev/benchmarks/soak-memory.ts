@@ -51,7 +51,7 @@ export async function soakMemory(directory: string, { rate, seconds, store }: So
     reports,
   ];
   const { stdout, stderr } = await idemproof(args).finally(() => clearInterval(timer));
-  if (stdout === "") throw new Error(stderr);
+  if (stdout === "" || JSON.parse(stdout).error) throw new Error(stderr);
   const windows = readdirSync(join(reports, "windows")).map(Number);
   const removedWindows = Math.max(...windows) - windows.length;
   return { peakMib: Math.round(peakKib / 1024), removedWindows, report: JSON.parse(stdout) as LoadReport };

@@ -40,7 +40,7 @@ function runZoo(ids: readonly string[], folder: string): readonly ZooRow[] {
     stdio: ["ignore", "pipe", "inherit"],
     encoding: "utf8",
   });
-  const found = stdout === "" ? [] : rowsOf(JSON.parse(stdout) as ZooOutput);
+  const found = stdout === "" || JSON.parse(stdout).error ? [] : rowsOf(JSON.parse(stdout) as ZooOutput);
   const isExplained = status === 0 ? found.length > 0 : found.some(({ outcome }) => outcome !== "right");
   if (!isExplained)
     throw new Error(`the zoo ended with exit code ${status}, which its rows do not explain:\n${stdout}`);

@@ -1,4 +1,5 @@
 /** Makes the published JSON Schemas from the schemas that Idemproof itself uses. `npm run schemas` writes them. */
+
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -7,6 +8,7 @@ import { packageRoot } from "../../api/package.ts";
 import { benchSchema } from "../../bench/report/bench-report.ts";
 import { loadSchema } from "../../load/report/load-report.ts";
 import { clientSchema } from "../../model/client/client.ts";
+import { runSummarySchema } from "../../report/findings/summary-schema.ts";
 import { reportSchema } from "../../report/report.ts";
 import { targetFileSchema } from "../../target-file/schema/target-file-schema.ts";
 import { withDottedKeysInSchema } from "./dotted-schema.ts";
@@ -23,6 +25,7 @@ export function publishedSchemas(): readonly PublishedSchema[] {
     published("target", targetFileSchema, "input", "A target of Idemproof: an API under test"),
     published("client", clientSchema, "input", "A client of Idemproof: a program that calls an API"),
     published("report", reportSchema, "output", "A report of Idemproof"),
+    published("summary", runSummarySchema, "output", "The findings and questions of a run of Idemproof"),
     published("bench", benchSchema, "output", "A bench of Idemproof"),
     published("load", loadSchema, "output", "A load of Idemproof"),
   ];

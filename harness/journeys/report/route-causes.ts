@@ -24,6 +24,7 @@ import { routeRemarks } from "./route-remarks.ts";
 import { routeScript } from "./route-script.ts";
 import { routeSource } from "./route-source.ts";
 import { followsFrom, haveOneCause, isFurtherStep, type Listed } from "./same-cause.ts";
+import { stepAtFault } from "./step-at-fault.ts";
 
 type Cause = NonNullable<Report["causes"]>[number];
 
@@ -111,13 +112,14 @@ function listed(failed: FailedTrial, invariant: string, number: number, writers:
   const seen = seenIn(failed);
   const repair = repairOf(seen);
   const source = routeSource(seen, repair);
+  const atFault = stepAtFault(seen, repair);
   const partners = route.partners.filter((one) => writers.includes(one));
   const flags = [route.name, ...partners].map((one) => `--route ${shellWord(one)}`);
   const reported: ReportedViolation = {
     id,
     invariant,
     kind,
-    route: { ...route, partners, ...(source && { source: [...source] }) },
+    route: { ...route, partners, ...(atFault && { atFault }), ...(source && { source: [...source] }) },
     message,
     scenario: scenario.id,
     operation: route.name,
@@ -153,7 +155,7 @@ function adviceOf({ id, title, text, facts, about }: Repair): ReportedViolation[
 
 /**
  * Orders failures for grouping: those with the widest fix first, then by the most common trigger,
- * then by the fewest concurrent requests.
+ * then by the fewest concurrent requests and the least preparation.
  */
 function rankOf({ repair, trigger, trial, violation }: Listed): number {
   // A broken rule suggests no fix, and a clean sequence shows it best.
@@ -167,7 +169,8 @@ function rankOf({ repair, trigger, trial, violation }: Listed): number {
         : step?.do === "fail" && step.hasDuplicate
           ? 2
           : 1;
-  return (repair?.isWholeClaim ? 0 : repair ? 100 : 200) + 10 * TRIGGERS.indexOf(trigger) + atOnce;
+  const preparation = Number(trial.plan?.setup !== undefined) + 2 * Number(trial.end.hasExpired === true);
+  return (repair?.isWholeClaim ? 0 : repair ? 100 : 200) + 10 * TRIGGERS.indexOf(trigger) + atOnce + preparation / 4;
 }
 
 /**

@@ -1,17 +1,20 @@
 /** Decides whether one change repairs two failed trials. */
+
 import { lineText, type Source } from "../../core/source-line.ts";
 import { isRaceForLimit } from "../../model/run/trial-plan.ts";
 import type { ReportedViolation } from "../../report/report.ts";
 import { followsFromRace } from "../../report/same-race.ts";
 import { keyStatementsOf } from "./repairs/key-layer.ts";
 import type { Repair, Seen } from "./repairs/seen.ts";
+import { staleCheckIn } from "./repairs/stale-check.ts";
+import { codeOf } from "./step-at-fault.ts";
 
 export interface Listed extends Seen {
   readonly reported: ReportedViolation;
   readonly repair: Repair | undefined;
 }
 
-/** The repairs that one transaction for the key and the work makes unnecessary. */
+/** The repairs that one transaction for the key and the work makes unnecessary, if they change a statement of the key. */
 const COVERED = [
   "atomic-claim",
   "atomic-takeover",
@@ -33,7 +36,8 @@ export function isFurtherStep({ id }: Repair): boolean {
 function isInSameKeyLayer(lead: Listed, other: Listed): boolean {
   const { repair } = other;
   if (!lead.repair?.isWholeClaim || repair === undefined) return false;
-  if (!repair.isWholeClaim && !COVERED.includes(repair.id) && !isFurtherStep(repair)) return false;
+  const isCovered = COVERED.includes(repair.id) && keyStatementsOf(other).some(({ step }) => step === repair.about);
+  if (!repair.isWholeClaim && !isCovered && !isFurtherStep(repair)) return false;
   const [ours, theirs] = [lead, other].map((one) =>
     keyStatementsOf(one).map(({ step }) => innermost(step.source) ?? step.text),
   );
@@ -43,6 +47,7 @@ function isInSameKeyLayer(lead: Listed, other: Listed): boolean {
 /** Whether `one` is a race that the repair of the simpler race `other` ends too. */
 export function followsFrom(one: Listed, other: Listed): boolean {
   if (one.violation.rule || other.violation.rule) return false;
+  if (needsNoLease(one, other)) return true;
   // A claim stops only requests with the same key.
   if (other.repair?.isWholeClaim || !followsFromRace(one.route, other.route)) return false;
   return !blameOtherTables(one, other);
@@ -56,7 +61,7 @@ function blameOtherTables(one: Listed, other: Listed): boolean {
 }
 
 /**
- * Whether two failures share a root cause: they blame the same source line, or similar trials harm the same table and
+ * Whether two failures share a root cause: they blame the same statement, or similar trials harm the same table and
  * suggest no different fixes.
  */
 export function haveOneCause(lead: Listed, other: Listed): boolean {
@@ -68,7 +73,7 @@ export function haveOneCause(lead: Listed, other: Listed): boolean {
   if (lead.repair?.isWholeClaim && new Set(other.trial.sent).size > 1) return false;
   // Keep these two defects apart: an idempotency key with too wide a scope, and a payload that is not compared.
   if (lead.keyUse && other.keyUse && (lead.keyUse.by === "payload") !== (other.keyUse.by === "payload")) return false;
-  if (haveOneLine(lead, other)) return true;
+  if (blameOneStep(lead, other)) return true;
   if (ours.disturbance !== theirs.disturbance || (otherRepair && repair?.id !== otherRepair.id)) return false;
   if (blameOtherTables(lead, other) && otherRepair?.id === "guard-the-write") return false;
   const [place = ""] = theirs.places;
@@ -104,16 +109,24 @@ function breakOneRule(lead: Listed, other: Listed): boolean {
   return lead.violation.rule !== undefined || isAlike;
 }
 
-/** Whether both failures suggest the same fix at the same source line. */
-function haveOneLine({ repair: ours }: Listed, { repair: theirs }: Listed): boolean {
-  if (ours === undefined || theirs === undefined || ours.id !== theirs.id) return false;
+/** Whether both failures blame the same statement. Only in races does one change there serve different repairs. */
+function blameOneStep(one: Listed, other: Listed): boolean {
+  const areRaces = [one, other].every((any) => any.route.disturbance === "race" && occasionOf(any) !== "lease");
+  if (!areRaces && one.repair?.id !== other.repair?.id) return false;
   return (["about", "sharedStep"] as const).some((step) => {
-    // Without lines, the text of a statement with the key identifies a middleware.
-    const [line, otherLine] = [ours[step], theirs[step]].map(
-      (one) => innermost(one?.source) ?? (one?.type === "statement" && one.hasKey ? one.text : undefined),
-    );
-    return line !== undefined && line === otherLine;
+    const code = codeOf(one, one.repair?.[step]);
+    return code !== undefined && code === codeOf(other, other.repair?.[step]);
   });
+}
+
+/** Whether `one` let stored times run out, but has only the statements and the stale read of the plain race `other`. */
+function needsNoLease(one: Listed, other: Listed): boolean {
+  if (occasionOf(one) !== "lease" || occasionOf(other) !== "plain" || other.route.disturbance !== "race") return false;
+  if (String(one.trial.sent) !== String(other.trial.sent) || followsFromRace(other.route, one.route)) return false;
+  const texts = new Set(other.statements.map(({ step }) => step.text));
+  const code = codeOf(one, staleCheckIn(one)?.read.step);
+  const isSameRead = code !== undefined && code === codeOf(other, other.repair?.about);
+  return isSameRead && one.statements.every(({ step, makers }) => makers.length === 0 || texts.has(step.text));
 }
 
 function innermost([line]: Source = []): string | undefined {

@@ -1,7 +1,7 @@
 /** What a trace shows of the code that handles idempotency keys, and the steps that make that code safe. */
 import { lineText } from "../../../core/source-line.ts";
 import { baseNameOf } from "../../../model/run/writes.ts";
-import { isAt, isCall, isLasting, isSameActor, isSql, isWrite } from "../../../report/trace/timeline.ts";
+import { isAt, isCall, isLasting, isSameActor, isSql, isWrite, rowsOf } from "../../../report/trace/timeline.ts";
 import { writesOnce } from "../../judge/right-ends.ts";
 import { quoted, type Repair, type Seen, type Statement, tablesOf } from "./seen.ts";
 
@@ -23,7 +23,8 @@ function workOf(seen: Seen): readonly Statement[] {
 /** Whether the service has code for keys, but no transaction that harms a table writes the key too. */
 function isKeyApart(seen: Seen): boolean {
   const ofKey = keyStatementsOf(seen);
-  const work = workOf(seen).filter((one) => seen.effects.includes(one) && one.makers.length > 0);
+  const isHarmed = (one: Statement): boolean => (seen.wrong.length > 0 ? seen.effects.includes(one) : isLasting(one));
+  const work = workOf(seen).filter((one) => isHarmed(one) && one.makers.length > 0);
   const holdsKey = ({ step }: Statement): boolean =>
     ofKey.some((one) => isWrite(one) && one.step.transaction === step.transaction);
   // If SQL is asked for the key too, a row of the work may hold it.
@@ -85,12 +86,15 @@ const PARTIAL = ["atomic-claim", "commit-key-with-effect", "guard-the-write", "f
 /** Replaces a partial repair, or the lack of one, if a key that is stored apart from its work has let a duplicate through. */
 export function withWholeClaim(seen: Seen, repair: Repair | undefined): Repair | undefined {
   const { trial, violation, group } = seen;
-  const isDuplicate = new Set(trial.sent).size === 1 && violation.harm === "twice" && group.name in group.facts.onceBy;
+  const isRefused = isRefusedByOwnWork(seen);
+  const hasRunAgain = violation.harm === "twice" || isRefused;
+  const isDuplicate = new Set(trial.sent).size === 1 && hasRunAgain && group.name in group.facts.onceBy;
   const isOverlap = seen.route.disturbance === "race" || seen.route.disturbance === "fault";
   const isPartial = repair ? PARTIAL.includes(repair.id) : isOverlap;
   const actors = new Set(seen.effects.filter(isLasting).map(({ makers }) => makers[0]));
   const save = keyStatementsOf(seen).find(isWrite);
-  if (!isDuplicate || !isPartial || !save || !isKeyApart(seen) || (!repair && actors.size < 2)) return repair;
+  if (!isDuplicate || !isPartial || !save || !isKeyApart(seen) || (!repair && !isRefused && actors.size < 2))
+    return repair;
   const facts = [`${quoted(save)} runs outside the transaction of the work.`];
   return {
     id: "commit-key-with-effect",
@@ -101,6 +105,18 @@ export function withWholeClaim(seen: Seen, repair: Repair | undefined): Repair |
     text: claimSteps(seen),
     isWholeClaim: true,
   };
+}
+
+/** Whether a duplicate has found no key, and has gone on to the handler, which refuses it because the work is done. */
+function isRefusedByOwnWork(seen: Seen): boolean {
+  const ofKey = keyStatementsOf(seen);
+  const done = workOf(seen).filter(isLasting);
+  const misses = ofKey.filter(({ step }) => step.kind === "read" && rowsOf(step) === 0);
+  const meetsWork = (one: Statement): boolean =>
+    misses.some((miss) => isSameActor(miss, one) && miss.step.at < one.step.at) &&
+    done.some((write) => !isSameActor(write, one) && isAt(write, tablesOf(one)));
+  const hasRefusal = seen.trial.end.responses.some(({ reading }) => reading === "refusal");
+  return hasRefusal && seen.wrong.length === 0 && seen.statements.some(meetsWork);
 }
 
 /** Detects a request that does its work although the lookup of its key has failed. */

@@ -1,10 +1,12 @@
 /** What a comparison with earlier reports (`--known`) found, one line for each fact. */
 
 import { grouped } from "../../../core/grouped.ts";
+import type { Defect } from "../../known-defects.ts";
+import { idIn, reportsIn, splitId } from "../../parts/report-parts.ts";
 import type { Report } from "../../report.ts";
 import { counted } from "../counted.ts";
 import { fewNames } from "../few-names.ts";
-import { toldCauses } from "./told-causes.ts";
+import { causeWith, isDefectOf, toldCauses } from "./told-causes.ts";
 
 type Known = NonNullable<Report["known"]>;
 
@@ -44,12 +46,15 @@ export function failureCounts(report: Report): string {
 }
 
 /** What is new, fixed, or newly untested. Every view of a run with known failures begins with these lines. */
-export function knownLines({ known, verdict, scenarios }: Report, eachMax = Infinity): readonly string[] {
+export function knownLines(report: Report, eachMax = Infinity): readonly string[] {
+  const { known, verdict, scenarios } = report;
   if (known === undefined) return [];
-  const fresh = verdict === "fail" ? newLines(known) : [];
+  const fresh = verdict === "fail" ? newLines(report) : [];
+  const fixed = fixedGroupsOf(report);
   const lists = {
     new: fresh,
-    fixed: known.fixed.map(named),
+    fixed: fixed.flatMap(({ isPartial, defects }) => (isPartial ? [] : defectsText(defects))),
+    "partly fixed": fixed.flatMap(({ isPartial, defects }) => (isPartial ? defectsText(defects) : [])),
     "newly untested": untestedLines(known),
     "known, but not confirmed": (known.untested ?? []).flatMap(({ route, trial, reason }) =>
       trial ? `${route} with ${trial}: ${reason}` : [],
@@ -83,10 +88,39 @@ function untestedLines({ untested = [] }: Known): readonly string[] {
   });
 }
 
-/** One line per trial, with everything that is newly wrong in it. */
-function newLines(known: Known): readonly string[] {
-  const trials = grouped(known.new, (one) => (one.trial === undefined ? one : `${one.operation} ${one.trial}`));
-  return [...trials.values()].map((all) => named({ ...all[0], wrong: all.map(({ wrong }) => wrong).join(", ") }));
+/** One line for each new finding. */
+function newLines(report: Report): readonly string[] {
+  return reportsIn(report).flatMap((part) => {
+    const causes = toldCauses(part).filter(({ isAdvice, isKnown }) => !isAdvice && !isKnown);
+    const defects = part.known?.new ?? [];
+    const folder = splitId(causes[0]?.lead.id ?? "")[0];
+    const groups = causes.map((cause) =>
+      defects.filter((one) => [cause.lead, ...cause.others].some((member) => isDefectOf(member, one))),
+    );
+    const unlisted = defects.filter((one) => causeWith(causes, one) === undefined);
+    return [...groups, unlisted]
+      .filter(({ length }) => length > 0)
+      .map((all) => defectsText(all.map((one) => ({ ...one, scenario: idIn(folder, one.scenario) }))));
+  });
+}
+
+/** The fixed entries, by their finding. An entry of an older file has no id, and stands alone. */
+export function fixedGroupsOf(report: Report) {
+  const open = toldCauses(report).map(({ id }) => id);
+  return [...grouped(report.known?.fixed ?? [], (one) => one.finding ?? named(one))].map(([id, defects]) => ({
+    id,
+    defects,
+    isPartial: open.includes(id) || defects.some((one) => one.isPartial),
+  }));
+}
+
+/** Names the first trial or check, with everything that is wrong in it, and counts the others. */
+export function defectsText(defects: readonly Defect[]): string {
+  const [first, ...others] = grouped(defects, (one) => (one.trial ? `${one.operation} ${one.trial}` : one)).values();
+  if (first === undefined) return "";
+  const more =
+    others.length === 0 ? "" : `, and ${counted(others.length, first[0].trial ? "more trial" : "more check")}`;
+  return named({ ...first[0], wrong: first.map(({ wrong, place }) => wrong ?? place).join(", ") }) + more;
 }
 
 const COARSE =
@@ -107,7 +141,7 @@ function isKnownElsewhere(known: Known, scenarios: Report["scenarios"]): boolean
   });
 }
 
-function named({ invariant, scenario, operation, place, cause, trial, wrong, differs }: Known["new"][number]): string {
+function named({ invariant, scenario, operation, place, cause, trial, wrong, differs }: Defect): string {
   if (trial !== undefined) return `${operation} with ${trial} (${wrong ?? place})`;
   if (place !== undefined) return `${operation}, at ${place}${cause === undefined ? "" : ` (${cause})`}`;
   return `${invariant} in ${scenario}${operation === undefined ? "" : `, ${operation}`}${differs ? ` (${differs})` : ""}`;

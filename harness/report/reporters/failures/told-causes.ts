@@ -2,6 +2,8 @@
 
 import { blockedText } from "../../../core/span-text.ts";
 import { HARMS, type Harm } from "../../../model/target/harm.ts";
+import { withIds } from "../../findings/finding-id.ts";
+import type { Defect } from "../../known-defects.ts";
 import { isJoined } from "../../parts/report-parts.ts";
 import type { Report, ReportedViolation } from "../../report.ts";
 import { routeHeadline, severityOf } from "../../reported-route.ts";
@@ -10,6 +12,8 @@ import { keylessWords } from "./keyless-words.ts";
 type Minimising = Pick<NonNullable<Report["causes"]>[number], "recipe" | "notMinimised" | "operations">;
 
 export interface ToldCause extends Minimising {
+  /** The id of its finding, which stays the same between runs. */
+  readonly id: string;
   /** The harm, or the promise that was broken. */
   readonly title: string;
   readonly lead: ReportedViolation;
@@ -47,27 +51,30 @@ function causesOf(report: Report): ToldCause[] {
   const byId = new Map(report.invariants.flatMap(({ violations }) => violations.map((one) => [one.id, one] as const)));
   const invariants = new Map(report.invariants.map((one) => [one.id, one]));
   const causes = report.causes ?? byInvariant(report);
-  return causes.flatMap(({ harm, violation, consequences, scenarios, repair: _, ...minimising }): ToldCause[] => {
-    const lead = byId.get(violation);
-    const invariant = lead && invariants.get(lead.invariant);
-    if (lead === undefined || invariant === undefined) return [];
-    const others = consequences.flatMap((id) => byId.get(id) ?? []);
-    return [
-      {
-        title:
-          (lead.route && routeHeadline(lead.route)) ??
-          keylessWords(minimising.recipe?.failure ?? lead)?.title ??
-          (harm === undefined ? invariant.statement : sentence(harmText(harm, lead))),
-        ...minimising,
-        lead,
-        others,
-        scenarios: scenarios ?? [...new Set([lead, ...others].map(({ scenario }) => scenario))],
-        isKnown: [lead, ...others].every((one) => isKnown(report, one)),
-        isAdvice: invariant.level !== "must",
-        target: invariant.level === "must" && report.verdict === "fail" && !report.shards ? report.target : null,
-      },
-    ];
-  });
+  const told = causes.flatMap(
+    ({ harm, violation, consequences, scenarios, repair: _, ...minimising }): Omit<ToldCause, "id">[] => {
+      const lead = byId.get(violation);
+      const invariant = lead && invariants.get(lead.invariant);
+      if (lead === undefined || invariant === undefined) return [];
+      const others = consequences.flatMap((id) => byId.get(id) ?? []);
+      return [
+        {
+          title:
+            (lead.route && routeHeadline(lead.route)) ??
+            keylessWords(minimising.recipe?.failure ?? lead)?.title ??
+            (harm === undefined ? invariant.statement : sentence(harmText(harm, lead))),
+          ...minimising,
+          lead,
+          others,
+          scenarios: scenarios ?? [...new Set([lead, ...others].map(({ scenario }) => scenario))],
+          isKnown: [lead, ...others].every((one) => isKnown(report, one)),
+          isAdvice: invariant.level !== "must",
+          target: invariant.level === "must" && report.verdict === "fail" && !report.shards ? report.target : null,
+        },
+      ];
+    },
+  );
+  return withIds(report, told);
 }
 
 /** Describes a harm. Queues need other words, because a message has no client and no response. */
@@ -80,18 +87,26 @@ function harmText(harm: Harm, { witnesses, kind, durationMs }: ReportedViolation
 }
 
 export function isKnown({ known }: Report, violation: ReportedViolation): boolean {
-  const { invariant, scenario, route, operation: name, differs } = violation;
-  if (differs !== undefined && known)
-    return !known.new.some((one) => one.invariant === invariant && one.operation === name && one.differs === differs);
-  if (route && known)
-    return !known.new.some(
-      ({ operation, cause, place = "", trial, wrong = "" }) =>
-        operation === route.name &&
-        (trial === undefined
-          ? cause === route.disturbance && route.places.includes(place)
-          : trial === route.identity?.name && route.identity.wrong?.includes(wrong)),
-    );
-  return known?.new.every((one) => one.invariant !== invariant || one.scenario !== scenario) ?? false;
+  return known?.new.every((one) => !isDefectOf(violation, one)) ?? false;
+}
+
+export function isDefectOf(
+  { invariant, scenario, route, operation, differs }: ReportedViolation,
+  defect: Defect,
+): boolean {
+  if (differs !== undefined)
+    return defect.invariant === invariant && defect.operation === operation && defect.differs === differs;
+  if (route === undefined) return defect.invariant === invariant && defect.scenario === scenario;
+  const { cause, place = "", trial, wrong = "" } = defect;
+  if (defect.operation !== route.name) return false;
+  if (trial === undefined) return cause === route.disturbance && route.places.includes(place);
+  return trial === route.identity?.name && Boolean(route.identity.wrong?.includes(wrong));
+}
+
+/** The cause that a new or saved defect belongs to. A report lists only the first violations of an invariant. */
+export function causeWith(causes: readonly ToldCause[], defect: Defect): ToldCause | undefined {
+  const listed = causes.find(({ lead, others }) => [lead, ...others].some((one) => isDefectOf(one, defect)));
+  return listed ?? causes.find(({ lead, scenarios }) => !lead.route && scenarios.includes(defect.scenario));
 }
 
 /** Returns the title suffix that says why a cause does not fail the run, or an empty string. */

@@ -1,0 +1,31 @@
+/** The findings of `again --json`. Each keeps the id that its run gave it. */
+import type { OpenFailure } from "../api/failures/open-failures.ts";
+import { readReport } from "../api/reports/report-file.ts";
+import { findingWith } from "../report/findings/findings.ts";
+import type { ReportedFinding } from "../report/findings/summary-schema.ts";
+import type { Outcome } from "./again-journeys.ts";
+
+interface Saved {
+  readonly failure: OpenFailure;
+  /** The report of its run. */
+  readonly path: string;
+}
+
+/** A finding that still fails has the facts of the new run, because its lines may have moved. */
+export async function recheckedFinding(outcome: Outcome, saved?: Saved): Promise<ReportedFinding | undefined> {
+  const { state: result, lines, finding: now } = outcome;
+  const then = saved ? await savedFinding(saved) : now;
+  if (then === undefined) return undefined;
+  const state = result === "fixed" ? "fixed" : result === "fails-otherwise" ? "new" : then.state;
+  // The new run stops at the first trial that fails, so the other routes may fail too.
+  const routes = [...new Set([...(now?.routes ?? []), ...then.routes])];
+  return { ...(now ?? then), id: then.id, state, routes, recheck: { result, details: [...lines] } };
+}
+
+async function savedFinding({ failure, path }: Saved): Promise<ReportedFinding> {
+  const { finding, violation, message, headline = message } = failure;
+  // If the report cannot be read, the outcome already says why.
+  const report = await readReport(path).catch(() => undefined);
+  const found = report && findingWith(report, violation);
+  return found ?? { id: finding ?? violation, state: "new", headline, routes: [], statements: [] };
+}

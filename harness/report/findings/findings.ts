@@ -1,0 +1,75 @@
+/** One record for each cause of a report, from the same list that the terminal and the pages show. */
+import { lineText } from "../../core/source-line.ts";
+import { triggerText } from "../failures/trigger.ts";
+import type { Report, ReportedViolation } from "../report.ts";
+import { sourceOf } from "../reporters/failures/failure-source.ts";
+import { defectsText, fixedGroupsOf } from "../reporters/failures/known-text.ts";
+import { shownFailure } from "../reporters/failures/shown-failure.ts";
+import { permitText, plainHeadline, type ToldCause, toldCauses } from "../reporters/failures/told-causes.ts";
+import type { ReportedFinding } from "./summary-schema.ts";
+
+export function findingsOf(report: Report): ReportedFinding[] {
+  const open = toldCauses(report).filter(({ isAdvice }) => !isAdvice);
+  const fixed = fixedGroupsOf(report).filter(({ isPartial }) => !isPartial);
+  return [
+    ...open.map(findingOf),
+    ...fixed.map(
+      ({ id, defects }): ReportedFinding => ({
+        id,
+        state: "fixed",
+        headline: defectsText(defects),
+        routes: distinct(defects.flatMap(({ operation }) => operation ?? [])),
+        statements: [],
+      }),
+    ),
+  ];
+}
+
+/** The finding that the violation with this id belongs to. */
+export function findingWith(report: Report, violation: string): ReportedFinding | undefined {
+  const cause = toldCauses(report).find(({ lead, others }) => [lead, ...others].some(({ id }) => id === violation));
+  return cause && findingOf(cause);
+}
+
+export function findingOf(cause: ToldCause): ReportedFinding {
+  const { id, isKnown, title, lead, others, operations = [], recipe } = cause;
+  const shown = shownFailure(cause);
+  const { route, trigger, action } = shown;
+  const all = [lead, ...others];
+  const routes = all.flatMap((one) => [one.operation ?? [], one.route?.partners ?? []].flat());
+  const statements = distinct(all.flatMap((one) => one.route?.atFault ?? []));
+  const source = sourceOf(cause);
+  return {
+    id,
+    state: isKnown ? "known" : "new",
+    headline: route ? title : plainHeadline(cause),
+    routes: distinct([...routes, ...operations]),
+    harm: lead.harm,
+    trial: route?.trigger ?? recipe?.words.join("; ") ?? (trigger ? triggerText(trigger, action?.kind) : lead.scenario),
+    actual: route?.got ?? shown.actual,
+    expected: route?.expected ?? shown.expected,
+    details: [...(route?.details ?? [shown.message]), permitText(shown)].filter(Boolean),
+    code: source && [...source],
+    statements,
+    repair: repairOf(shown),
+    steps: route?.atFault ? undefined : stepsOf(shown),
+    rerun: lead.repeat,
+  };
+}
+
+function repairOf({ advice, repair }: ReportedViolation): ReportedFinding["repair"] {
+  if (advice === undefined) return repair === undefined ? undefined : { title: repair, steps: [], evidence: [] };
+  return { id: advice.id, title: advice.title, steps: advice.steps ?? [advice.text], evidence: advice.facts };
+}
+
+function stepsOf({ trace }: ReportedViolation): string[] | undefined {
+  return trace?.rows
+    .filter(({ isFolded }) => !isFolded)
+    .map(({ kind, by, text, result, source: [line] = [] }) =>
+      [by, `${kind}:`, text, result && `→ ${result}`, line && `(${lineText(line)})`].filter(Boolean).join(" "),
+    );
+}
+
+function distinct<Item>(items: readonly Item[]): Item[] {
+  return [...new Map(items.map((one) => [JSON.stringify(one), one])).values()];
+}

@@ -1,0 +1,44 @@
+/** Makes `summary.json`, from a report or from the error that prevented one. */
+import type { Report } from "../report.ts";
+import { resultOf } from "../reporters/failures/known-text.ts";
+import { limitText } from "../reporters/failures/told-causes.ts";
+import { openBesideScorecard } from "../reporters/gaps/open-scenarios.ts";
+import { questionsOf } from "../reporters/questions.ts";
+import { findingsOf } from "./findings.ts";
+import type { RunSummary } from "./summary-schema.ts";
+
+export const SUMMARY = "summary.json";
+
+export function runSummaryOf(report: Report): RunSummary {
+  const result = resultOf(report);
+  const questions = questionsOf(report).map(({ message, choices }) => ({ text: message, answers: choices }));
+  const reasons = result === "pass" ? [] : reasonsOf(report);
+  return summaryWith(result, {
+    findings: findingsOf(report),
+    questions,
+    reasons: [...new Set(reasons)].filter((reason) => questions.every(({ text }) => text !== reason)),
+  });
+}
+
+export function summaryWith(
+  given: Report["verdict"] | "error",
+  content: Partial<Pick<RunSummary, "findings" | "questions" | "reasons" | "error">>,
+): RunSummary {
+  const result = given === "skip" ? "inconclusive" : given;
+  return { format: 1, passed: result === "pass", result, findings: [], questions: [], reasons: [], ...content };
+}
+
+export function summaryText(summary: RunSummary): string {
+  return `${JSON.stringify(summary, null, 2)}\n`;
+}
+
+function reasonsOf(report: Report): readonly string[] {
+  const { reasons, routes = [], scenarios, limits = [], failsOnLimits } = report;
+  const open = scenarios.filter(({ verdict, skipKind }) => verdict === "inconclusive" || skipKind === "no-time");
+  return [
+    ...reasons,
+    ...routes.flatMap(({ obstacles = [] }) => obstacles),
+    ...(open.length > 0 ? open.flatMap((one) => one.reasons.slice(0, 1)) : openBesideScorecard(report)),
+    ...(failsOnLimits ? limits.map((one) => `--fail-on-limits is set: ${limitText(one)}`) : []),
+  ];
+}

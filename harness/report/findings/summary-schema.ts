@@ -1,0 +1,52 @@
+/** The format of `summary.json`: all that a program needs to repair a service. A field that is added must be optional. */
+import { z } from "zod";
+import { HARM_IDS } from "../../model/target/harm.ts";
+import { stepAtFault } from "../reported-route.ts";
+import { reportedSource } from "../reported-trace.ts";
+
+const reportedFinding = z.object({
+  id: z.string().describe("The same in each run that blames the same statements"),
+  state: z.enum(["new", "known", "fixed"]),
+  headline: z.string(),
+  routes: z.array(z.string()).describe("The routes or operations that take part"),
+  harm: z.enum(HARM_IDS).optional().describe("Absent for a broken promise, and for a fixed entry of known.json"),
+  trial: z.string().optional().describe("What Idemproof did to show it"),
+  actual: z.string().optional(),
+  expected: z.string().optional(),
+  details: z.array(z.string()).optional(),
+  code: reportedSource.optional(),
+  statements: z.array(stepAtFault).describe("The statements and calls at fault. Empty if the trace singles none out"),
+  repair: z
+    .object({ id: z.string().optional(), title: z.string(), steps: z.array(z.string()), evidence: z.array(z.string()) })
+    .optional()
+    .describe("Absent if the trace supports none"),
+  steps: z.array(z.string()).optional().describe("Without a repair or its statements: the main steps of the trace"),
+  rerun: z.string().optional().describe("The command that tests it again"),
+  recheck: z
+    .object({
+      result: z.enum(["fixed", "still-fails", "fails-otherwise", "unrelated", "cannot-tell"]),
+      details: z.array(z.string()),
+    })
+    .optional()
+    .describe("Only from `again`. `unrelated`: no earlier run had found it"),
+});
+
+export const runSummarySchema = z.object({
+  format: z.literal(1),
+  passed: z.boolean().describe("Whether the gate passed. Of a run in shards, only `merge` decides that"),
+  result: z.enum(["pass", "fail", "inconclusive", "error"]),
+  findings: z.array(reportedFinding).describe("A run lists new ones first, and the worst first among them"),
+  questions: z.array(
+    z.object({
+      text: z.string(),
+      answers: z
+        .array(z.object({ when: z.string(), line: z.string() }))
+        .describe("Add the `line` that fits to the target file"),
+    }),
+  ),
+  reasons: z.array(z.string()).describe("What else keeps the gate from passing"),
+  error: z.object({ exitCode: z.int(), message: z.string() }).optional().describe("What ended the command"),
+});
+
+export type RunSummary = z.output<typeof runSummarySchema>;
+export type ReportedFinding = z.output<typeof reportedFinding>;
