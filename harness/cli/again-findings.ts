@@ -1,8 +1,8 @@
 /** The findings of `again --json`. Each keeps the id that its run gave it. */
 import type { OpenFailure } from "../api/failures/open-failures.ts";
 import { readReport } from "../api/reports/report-file.ts";
-import { findingWith } from "../report/findings/findings.ts";
-import type { ReportedFinding } from "../report/findings/summary-schema.ts";
+import { findingWith } from "../report/reporters/findings.ts";
+import type { ReportedFinding } from "../report/run-summary-schema.ts";
 import type { Outcome } from "./again-journeys.ts";
 
 interface Saved {

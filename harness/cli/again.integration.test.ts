@@ -1,9 +1,10 @@
-import { writeFile } from "node:fs/promises";
+import { readFile, writeFile } from "node:fs/promises";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { idemproof } from "../dev/testing/command.ts";
 import { temporaryFiles } from "../dev/testing/temporary-files.ts";
+import { runSummarySchema } from "../report/run-summary-schema.ts";
 
 /** The file `mode` says when it stores its key, and whether it has a rate limit. Only `atomic` requires a key. */
 const SERVER = `
@@ -54,10 +55,17 @@ async function failedProject() {
   const inMode = async (mode: string, ...args: string[]) => {
     await writeFile(join(directory, "mode"), mode);
     const { code, stdout, stderr } = await idemproof(args, { directory });
-    return { code, output: stdout + stderr, recordings: stderr.match(/^recording smoke$/gm)?.length };
+    return {
+      code,
+      stdout,
+      directory,
+      output: stdout + stderr,
+      recordings: stderr.match(/^recording smoke$/gm)?.length,
+    };
   };
   const { code, output } = await inMode("key-last", ...RUN);
   expect(code, output).toBe(1);
+  expect(output).toMatch(/^to check a repair: .* again$/m);
   return inMode;
 }
 
@@ -66,8 +74,15 @@ test("`again` records once, and tells a defect that has moved from a repair that
   const moved = await inMode("key-first", "again");
   expect(moved, moved.output).toMatchObject({ code: 1, recordings: 1 });
   expect(moved.output).toMatch(/^x FAILS IN ANOTHER WAY .*at a write to tips.*^x STILL FAILS .*trial: missing-key/ms);
-  const repaired = await inMode("atomic", "again");
+  const repaired = await inMode("atomic", "again", "--json");
   expect(repaired, repaired.output).toMatchObject({ code: 0, recordings: 1 });
+  const { findings } = runSummarySchema.parse(
+    JSON.parse(await readFile(join(repaired.directory, "reports/latest/summary.json"), "utf8")),
+  );
+  expect(runSummarySchema.parse(JSON.parse(repaired.stdout))).toMatchObject({
+    passed: true,
+    findings: findings.map(({ id }) => ({ id, state: "fixed" })),
+  });
   expect((await inMode("atomic", "known", "--save")).output).toMatch(/nothing was saved.*found it fixed/s);
 }, 300_000);
 

@@ -4,10 +4,10 @@ import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { Failure, messageOf } from "../../core/fail.ts";
 import type { Judgement } from "../../judge/judge.ts";
-import { runSummaryOf, SUMMARY, summaryText } from "../../report/findings/run-summary.ts";
 import type { Report } from "../../report/report.ts";
 import { jsonReport } from "../../report/reporters/json.ts";
 import { markdownReport } from "../../report/reporters/markdown/markdown.ts";
+import { runSummaryOf, SUMMARY, summaryText } from "../../report/reporters/run-summary.ts";
 import { removeOlderScripts, scriptFilesOf } from "./script-files.ts";
 
 export const PAGE = "report.html";

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { type Command, CommanderError } from "commander";
 import { exitCodes } from "../../core/exit.ts";
 import { ReportDirectory } from "../../history/report-directory.ts";
-import { SUMMARY, summaryText, summaryWith } from "../../report/findings/run-summary.ts";
+import { SUMMARY, summaryText, summaryWith } from "../../report/reporters/run-summary.ts";
 import { errorText, exitCodeOfError } from "./report-failure.ts";
 
 /** The commands that always replace the `summary.json` of their report folder. */

@@ -39,6 +39,25 @@ test.each(["node app.cjs", "python3 app.py"])(
   },
 );
 
+test.each([
+  ["node node_modules/shop/app.cjs", "node_modules/shop/app.cjs"],
+  ["node own.cjs", "own.cjs"],
+  ["python3 site-packages/shop.py", "site-packages/shop.py"],
+])("%s gets a line above the client library, in %s", async (command, file) => {
+  const directory = await temporaryFiles({
+    "own.cjs": 'require("shop/app.cjs");',
+    "node_modules/shop/app.cjs": 'require("axios")();',
+    "node_modules/axios/index.js": `module.exports = () => ${FILES["app.cjs"]}`,
+    "site-packages/shop.py": '(lambda: __import__("requests"))()',
+    "site-packages/requests.py": FILES["app.py"],
+  });
+  await using reaper = new Reaper();
+  using hook = await LineHook.add(reaper, directory, "senders");
+  hook.switchOn();
+  await exitCodeOf(reaper, directory, command, "mails");
+  expect(hook.newNotes()).toMatchObject([{ frames: [{ file, line: 1 }] }]);
+});
+
 test("a hook whose environment has ended is not loaded", async () => {
   const reaper = new Reaper();
   using hook = await LineHook.add(reaper, await temporaryFiles(FILES), "senders");

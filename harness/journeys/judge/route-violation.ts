@@ -1,16 +1,18 @@
 /** Builds the message that describes a failed trial. */
 
+import { grouped } from "../../core/grouped.ts";
 import type { Proof } from "../../model/run/invariant.ts";
 import { plainPlaces } from "../../model/run/plain-places.ts";
 import type { ConfirmedTrial } from "../../model/run/recipe.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
-import { siteOfDifference } from "../../model/run/state-changes.ts";
+import { type StateDifference, siteOfDifference } from "../../model/run/state-changes.ts";
+import { isState } from "../../model/run/usual-names.ts";
 import type { Harm } from "../../model/target/harm.ts";
 import { repeatInWords } from "../../model/target/journeys.ts";
 import type { Assessment } from "./assessment.ts";
 import { brokenRulesText } from "./broken-rules.ts";
 import { byHarm } from "./roles/rank.ts";
-import { mainDifference } from "./roles/shown-difference.ts";
+import { mainDifference, withStatisticsLast } from "./roles/shown-difference.ts";
 import { amountsOf, routeLineOf, wordsOf } from "./route-tallies.ts";
 
 const OTHERS_NAMED_MAX = 3;
@@ -22,21 +24,25 @@ const OTHERS_NAMED_MAX = 3;
 export function factsOfFailure(group: RouteGroup, trial: RouteTrial, assessment: Assessment) {
   const { clean, differences } = assessment;
   const response = assessment.response?.level === "failure" ? assessment.response : null;
-  const ranked = byHarm(
+  const failing = byHarm(
     group,
     differences.flatMap(({ level, difference }) => (level === "failure" ? difference : [])),
     (trial as ConfirmedTrial).plan?.contested,
   );
+  const ranked = withStatisticsLast(failing, trial);
   const worst = ranked[0] && mainDifference(ranked[0], ranked);
   const others = ranked.filter((one) => one !== worst);
   const state = worst && amountsOf(worst, assessment);
-  const also = new Set(others.map(siteOfDifference).filter((site) => worst && site !== siteOfDifference(worst)));
+  const also = alsoWrong(
+    others.filter((one) => worst && siteOfDifference(one) !== siteOfDifference(worst)),
+    assessment,
+  );
   const { frequency, withoutHolding, needsTwoReplicas, responses, repeat, brokenRules } = trial.end;
   const [last] = Object.values(trial.refused);
   const kept =
     response && !worst && clean.sent.length === 0 ? differences.map((one) => one.difference.change.place) : [];
   const details = [
-    also.size > 0 && `Also wrong: ${[...also].slice(0, OTHERS_NAMED_MAX).join(", ")}`,
+    also.length > 0 && `Also wrong: ${also.join(", ")}`,
     brokenRules && !response?.ownerRules && `Also, ${brokenRulesText(brokenRules)}`,
     kept.length > 0 && `The failed try has left a write in ${[...new Set(kept)].join(", ")}`,
     `Responses: ${[...responses, ...(repeat ? [repeat] : [])].map(({ status }) => status || "none").join(", ")}${last ? ` (${last})` : ""}`,
@@ -48,6 +54,15 @@ export function factsOfFailure(group: RouteGroup, trial: RouteTrial, assessment:
   ].flatMap((text) => text || []);
   const got = [response?.actual, state && `${state.what} is ${state.found}`].filter(Boolean).join(": ");
   return { wrong: worst ? [worst, ...others] : [], kept, response, state, got, details };
+}
+
+/** Names the first few places and each wrong state. A cell comes with its values. */
+function alsoWrong(differences: readonly StateDifference[], assessment: Assessment): readonly string[] {
+  return [...grouped(differences, siteOfDifference)].flatMap(([site, [one]], index) => {
+    if (index >= OTHERS_NAMED_MAX && !isState(one.column ?? "")) return [];
+    const { found, expected } = amountsOf(one, assessment);
+    return one.side === "other" && found !== expected ? `${site} (${found}, not ${expected})` : site;
+  });
 }
 
 function withoutDelayText({ failed, tries }: { readonly failed: number; readonly tries: number }): string {

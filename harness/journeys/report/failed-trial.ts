@@ -17,6 +17,7 @@ import type { FailedRoute } from "../../report/reported-route.ts";
 import { assessmentsOf, wordsOf } from "../judge/route-tallies.ts";
 import { factsOfFailure, regressionIn } from "../judge/route-violation.ts";
 import { damageOfTrial } from "./outcome.ts";
+import { withOwnStatements } from "./own-statements.ts";
 import { wrongTrialOf } from "./reported-trials.ts";
 import { problemOf } from "./route-problem.ts";
 import { triggerInWords } from "./trial-words.ts";
@@ -86,7 +87,8 @@ export function failedTrialOf(history: History, violation: Violation): FailedTri
   const faults = history.faults
     .filter(({ operation }) => operations.has(operation))
     .slice(0, isGenerated(trial.plan) ? undefined : 1);
-  const own = extended(history, { attempts: use.attempts, faults, trace: trial.trace });
+  const trace = trial.trace && withOwnStatements(trial.trace, use.attempts);
+  const own = extended(history, { attempts: use.attempts, faults, trace });
   return { group, trial, violation, keyUse, wrong, route, trigger: triggerOf(trial, route), history: own };
 }
 

@@ -45,8 +45,9 @@ export function hasPassedLimit(outcome: Outcome): boolean {
   return plan !== undefined && isRaceForLimit(plan) && hasTwoWinners(outcome);
 }
 
+/** If the recorded request was refused, the same refusal has the reading `success`. Its user would not call it one. */
 export function hasSuccess({ trial }: Outcome): boolean {
-  return trial.end.responses.some(({ reading }) => reading === "success");
+  return trial.end.responses.some(({ reading, status }) => reading === "success" && status < 400);
 }
 
 /** Whether the client got a success, although an expected write is missing and its table is untouched. */

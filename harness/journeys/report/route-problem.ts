@@ -122,14 +122,20 @@ function whatHappened(outcome: Outcome): string {
 function ofCall(outcome: Outcome, { change, side }: StateDifference): string {
   const { dependency } = routeAt(change.place);
   if (side === "missing" && isMail(change.place)) return `${despiteSuccess(outcome)}a mail was not sent`;
-  if (side === "missing" && outcome.trial.fault?.form)
-    return `${despiteSuccess(outcome)}${dependency} never did the work`;
-  if (side === "missing") return `${despiteSuccess(outcome)}${dependency} was never called`;
+  if (side === "missing") return `${despiteSuccess(outcome)}${ofMissingCall(outcome, change.place)}`;
   if (side === "other") return `${dependency} got a wrong value`;
   if (countIn(outcome, change.place) === 0 && !isAfterLostKey(outcome))
     return `${dependency} got an unexpected ${isMail(change.place) ? "mail" : "call"}`;
   if (isMail(change.place)) return "a mail was sent twice";
   return OF_SECOND_CALLS.find(([path]) => path.test(change.place))?.[1] ?? `${dependency} did the work twice`;
+}
+
+function ofMissingCall({ trial, assessment }: Outcome, place: string): string {
+  const { dependency } = routeAt(place);
+  const done = assessment.changes.filter((one) => one.kind === "call" && routeAt(one.place).dependency === dependency);
+  if (done.length > 0) return `a call to ${dependency} is missing`;
+  const wasCalled = trial.trace?.steps.some((step) => step.type === "call" && step.dependency === dependency);
+  return `${dependency} ${wasCalled || trial.fault?.form ? "never did the work" : "was never called"}`;
 }
 
 function ofCell(outcome: Outcome, worst: StateDifference & { side: "other" }): string {
@@ -139,7 +145,7 @@ function ofCell(outcome: Outcome, worst: StateDifference & { side: "other" }): s
   if (laterBy === undefined && !(isNumeric(actual) && isNumeric(expected)))
     return `an accepted change of ${site} ${was === undefined || was === actual ? "is lost" : "was undone"}`;
   if (isSurplus(worst)) return `${askedOnce(outcome) ?? ""}${site} changed ${isDoubled(worst) ? "twice" : "too much"}`;
-  const successes = outcome.trial.end.responses.filter(({ reading }) => reading === "success");
+  const successes = outcome.trial.end.responses.filter(({ reading, status }) => reading === "success" && status < 400);
   return successes.length > 1 && !outcome.trial.fault
     ? `two requests got a success, but one change of ${site} is lost`
     : `${despiteSuccess(outcome)}a change of ${site} is lost`;

@@ -3,11 +3,17 @@ import type { Source } from "../../core/source-line.ts";
 import { type Deed, isAt, isLasting, isStatement, isWrite, placeOf } from "../../report/trace/timeline.ts";
 import type { Repair, Seen } from "./repairs/seen.ts";
 
+/** A race has a line only with a repair. Its last write shows the harm, but the defect is in some check before it. */
+export function routeSource(seen: Seen, repair: Repair | undefined): Source | undefined {
+  const isUnexplained = seen.route.disturbance === "race" && repair === undefined && !seen.violation.rule;
+  return isUnexplained ? undefined : likelySource(seen, repair);
+}
+
 /**
  * Returns the source line of the statement to fix.
  * If it has none, as when a library sent it, the next most likely statement is used.
  */
-export function routeSource(seen: Seen, repair: Repair | undefined): Source | undefined {
+export function likelySource(seen: Seen, repair: Repair | undefined): Source | undefined {
   if (seen.violation.rule) {
     // A rule that reads several tables does not show which write is wrong.
     const tables = seen.trial.end.brokenRules?.flatMap(({ table }) => table ?? []) ?? [];

@@ -7,6 +7,7 @@ import { followsFromRace } from "../../report/same-race.ts";
 import { keyStatementsOf } from "./repairs/key-layer.ts";
 import type { Repair, Seen } from "./repairs/seen.ts";
 import { staleCheckIn } from "./repairs/stale-check.ts";
+import { likelySource } from "./route-source.ts";
 import { codeOf } from "./step-at-fault.ts";
 
 export interface Listed extends Seen {
@@ -86,7 +87,7 @@ export function haveOneCause(lead: Listed, other: Listed): boolean {
       theirs.places.some((one) => ours.places.includes(one)) ||
       (otherRepair !== undefined && repair?.facts.join() === otherRepair.facts.join())
     );
-  const [ourLine, theirLine] = [lead, other].map(({ reported }) => innermost(reported.route?.source));
+  const [ourLine, theirLine] = [lead, other].map((one) => innermost(likelySource(one, one.repair)));
   const hasOtherLine = ourLine !== undefined && theirLine !== undefined && ourLine !== theirLine;
   const hasOtherStatement = hasOtherLine || repair?.facts.join() !== otherRepair?.facts.join();
   return (
@@ -122,7 +123,8 @@ function blameOneStep(one: Listed, other: Listed): boolean {
 /** Whether `one` let stored times run out, but has only the statements and the stale read of the plain race `other`. */
 function needsNoLease(one: Listed, other: Listed): boolean {
   if (occasionOf(one) !== "lease" || occasionOf(other) !== "plain" || other.route.disturbance !== "race") return false;
-  if (String(one.trial.sent) !== String(other.trial.sent) || followsFromRace(other.route, one.route)) return false;
+  const [ours, theirs] = [one, other].map(({ route }) => String([route.name, route.partners, route.identity?.family]));
+  if (ours !== theirs) return false;
   const texts = new Set(other.statements.map(({ step }) => step.text));
   const code = codeOf(one, staleCheckIn(one)?.read.step);
   const isSameRead = code !== undefined && code === codeOf(other, other.repair?.about);

@@ -1,12 +1,16 @@
 /** Finds stale reads: a request or job acted on rows that a concurrent one changed after the read. */
 import type { TracedStatement } from "../../model/run/trace.ts";
 import { canSee } from "./keyless-remarks.ts";
-import { type Deed, isChange, isLasting, isLock, isSameActor, isStatement, isWrite, rowsOf } from "./timeline.ts";
+import { type Deed, isAt, isChange, isLasting, isLock, isSameActor, isStatement, isWrite, rowsOf } from "./timeline.ts";
 
 export interface StaleRead {
   readonly read: Deed<TracedStatement>;
   /** The concurrent write that the read missed. */
   readonly missed: Deed<TracedStatement>;
+  /** The rival has sent the same read with the same values, so both are about one row. */
+  readonly isShared: boolean;
+  /** An earlier lock of the reader, which has not kept the rival out. */
+  readonly lock: Deed<TracedStatement> | undefined;
 }
 
 /** Matches a query that derives one result row from many rows, so an insert can change its result. */
@@ -14,10 +18,10 @@ const OF_MANY_ROWS = /\b(count|sum|max|min|exists) ?\(|\border by\b|\bfrom \(sel
 
 /**
  * An insert rarely affects a read that found its single row, so such reads are returned only if no other read explains
- * the race.
+ * the race. `contested` lists the tables in which both are known to change one row.
  */
-export function staleReads(deeds: readonly Deed[]): readonly StaleRead[] {
-  const all = unguardedReads(deeds);
+export function staleReads(deeds: readonly Deed[], contested: readonly string[]): readonly StaleRead[] {
+  const all = overtakenReads(deeds).flatMap((one) => unlessGuarded(one, deeds.filter(isStatement), contested) ?? []);
   const likely = all.filter(
     ({ read, missed }) =>
       rowsOf(read.step) !== 1 ||
@@ -31,8 +35,10 @@ export function isIncrement({ step }: Deed<TracedStatement>): boolean {
   return /(?:\bset|,) (\w+) ?= ?(?:\(|coalesce\()*(?:\w+\.)?\1\b(?:, ?\S+\))? ?[+-]/.test(step.text);
 }
 
-/** Finds the stale reads of requests and jobs that held no lock, and whose later writes no condition stopped. */
-function unguardedReads(deeds: readonly Deed[]): readonly StaleRead[] {
+type Overtaken = Pick<StaleRead, "read" | "missed">;
+
+/** Finds the reads after which a rival changed their table, and whose later writes no condition stopped. */
+function overtakenReads(deeds: readonly Deed[]): readonly Overtaken[] {
   const statements = deeds.filter(isStatement);
   const endOf = ({ step, end = step }: Deed): number => end.endedAt ?? Infinity;
   return statements.flatMap((read) => {
@@ -40,8 +46,7 @@ function unguardedReads(deeds: readonly Deed[]): readonly StaleRead[] {
     if (kind !== "read" || endedAt === null) return [];
     const isOfJob = read.makers.length === 0;
     const own = deeds.filter((one) => isSameActor(one, read));
-    const isGuarded = own.filter(isStatement).some((one) => one.step.at <= at && guards(one, read.step));
-    if (isGuarded || / for (key )?share\b/.test(text) || (isOfJob && !rowsOf(read.step))) return [];
+    if (/ for (key )?share\b/.test(text) || (isOfJob && !rowsOf(read.step))) return [];
     const later = own.filter(({ step }) => step.at > at);
     if (!isOfJob && later.some((one) => isStatement(one) && wasStopped(one) && canSee(read.step, one.step))) return [];
     // Two job runs or two requests may share a process. In that case, look for two identical reads that both precede
@@ -69,12 +74,34 @@ function unguardedReads(deeds: readonly Deed[]): readonly StaleRead[] {
   });
 }
 
-function guards(earlier: Deed<TracedStatement>, read: TracedStatement): boolean {
-  const { text, reads, writes, transaction } = earlier.step;
-  const isRead = (table: string): boolean => read.reads.includes(table);
-  // `skip locked` guards only its own tables, because a competitor continues with another row.
-  if (isLock(earlier)) return !text.includes("skip locked") || [...reads, ...writes].some(isRead);
-  return isChange(earlier) && transaction === read.transaction && writes.some(isRead);
+/** Drops a read whose row the rival has not changed, or could not change. A lock guards only the rows that it took. */
+function unlessGuarded(
+  { read, missed }: Overtaken,
+  statements: readonly Deed<TracedStatement>[],
+  contested: readonly string[],
+): StaleRead | undefined {
+  const earlier = statements.filter((one) => isSameActor(one, read) && one.step.at <= read.step.at);
+  const twinsOf = ({ step }: Deed<TracedStatement>) =>
+    statements.filter((one) => one.step.text === step.text && !isSameActor(one, read));
+  const isOfBoth = (own: Deed<TracedStatement>): boolean =>
+    twinsOf(own).some(({ step }) => step.digest === own.step.digest);
+  const isOnItsTable = ({ step }: Deed<TracedStatement>): boolean =>
+    [...step.reads, ...step.writes].some((table) => read.step.reads.includes(table));
+  const locks = earlier.filter(isLock);
+  // After `skip locked`, a rival goes on with another row.
+  const skips = ({ step }: Deed<TracedStatement>): boolean => step.text.includes("skip locked");
+  if (locks.some((one) => (skips(one) ? isOnItsTable(one) : isOfBoth(one)))) return undefined;
+  const writes = statements.filter(
+    (one) => isChange(one) && one.step.transaction === read.step.transaction && isAt(one, read.step.reads),
+  );
+  const hasWritten = writes.some((one) => earlier.includes(one));
+  // A read after the last write to its table only fetches the result.
+  if (hasWritten && writes.every((one) => earlier.includes(one))) return undefined;
+  const isShared = isOfBoth(read);
+  const findsRows = Boolean(rowsOf(read.step)) && !missed.step.text.startsWith("insert");
+  const isOfOwnRow = hasWritten || locks.some(isOnItsTable) || (findsRows && twinsOf(read).length > 0);
+  if (isOfOwnRow && !isShared && !isAt(missed, contested)) return undefined;
+  return { read, missed, isShared, lock: locks.findLast((one) => !skips(one)) };
 }
 
 /**

@@ -33,7 +33,10 @@ export class SentLines {
     const nameOf = ({ text, source }: Sent): string => JSON.stringify([text, source]);
     for (const one of all) this.#seen.set(nameOf(one), one);
     const sources = new Map([...grouped(all, nameOf)].map(([name, [one]]) => [name, this.#sourceOf(one)]));
-    return all.map((one) => ({ ...one, source: sources.get(nameOf(one)) ?? [] }));
+    // Packages get lines only if the project sends nothing itself. Otherwise its own nearest line says more.
+    const hasOwn = [...sources.values()].some(([line]) => line && !isInstalled(line));
+    const isShown = (line: SourceLine): boolean => !hasOwn || !isInstalled(line);
+    return all.map((one) => ({ ...one, source: sources.get(nameOf(one))?.filter(isShown) ?? [] }));
   }
 
   #sourceOf(sent: Sent): Source {
@@ -43,7 +46,7 @@ export class SentLines {
     const lines = withoutDetours(this.#withoutWrappers(sent));
     const source = [...grouped(lines, lineText).values()].map(([first]) => first);
     // Stop at a line that cannot be read. Its file may be build output that exists only in the project's copy.
-    const unknown = source.findIndex(({ file, line }) => this.#linesOf(file)[line - 1] === undefined);
+    const unknown = source.findIndex((one) => !isInstalled(one) && this.#linesOf(one.file)[one.line - 1] === undefined);
     return unknown < 0 ? source : source.slice(0, unknown);
   }
 
@@ -89,6 +92,10 @@ export class SentLines {
     }
     return this.#files.get(file) ?? [];
   }
+}
+
+function isInstalled({ file }: SourceLine): boolean {
+  return /(^|\/)(node_modules|(site|dist)-packages)\//.test(file);
 }
 
 function bare(text: string): string {

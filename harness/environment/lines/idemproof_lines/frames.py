@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import functools
 import os
+import re
 import sys
 from contextvars import ContextVar
 from types import FrameType
@@ -20,6 +21,12 @@ HOOK_FOLDER = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 STANDARD_LIBRARY = os.path.dirname(os.__file__) + os.sep
 # Below an event loop or a server lies only the line that started the program.
 STACK_ENDS = ("/asyncio/events.py", "/asyncio/runners.py", "/socketserver.py", "/current_thread_executor.py")
+# Drivers, ORMs, HTTP clients, and servers only pass on what their caller wants.
+CARRIERS = re.compile(
+    r"-packages/(psycopg\w*|asyncpg|pymysql|MySQLdb|aio(mysql|sqlite|http)|redis|sqlalchemy|sqlmodel|peewee|tortoise"
+    r"|django(?!/contrib)|asgiref|anyio|httpx|httpcore|requests|urllib3|gevent|gunicorn|uvicorn|starlette|fastapi"
+    r"|flask|werkzeug|sentry_sdk|opentelemetry)[/.]"
+)
 
 # The lines that wait for the work of a library in another thread or task.
 carried: ContextVar[Frames] = ContextVar("idemproof_lines", default=())
@@ -30,6 +37,7 @@ flushed: ContextVar[tuple[Frames | None, Frames]] = ContextVar("idemproof_flush"
 def origin() -> Frames:
     """Return the project's lines on the stack, or else the carried ones. A flush gets the lines of its changes."""
     found: list[dict[str, object]] = []
+    installed: list[dict[str, object]] = []
     with contextlib.suppress(Exception):
         for frame in stack():
             name = frame.f_code.co_filename
@@ -38,7 +46,10 @@ def origin() -> Frames:
             path = path_in_project(name)
             if path:
                 found.append({"file": path, "line": frame.f_lineno})
-    frames = found[:FRAMES_MAX] or carried.get()
+            elif not found and path_in_package(name):
+                installed.append({"file": path_in_package(name), "line": frame.f_lineno})
+    # An application may itself be an installed package.
+    frames = found[:FRAMES_MAX] or carried.get() or installed[:FRAMES_MAX]
     flush, change = flushed.get()
     return change if frames == flush else frames
 
@@ -65,3 +76,12 @@ def path_in_project(given: str) -> str | None:
     root = next((one for one in SETTINGS["roots"] if name.startswith(one)), None)
     is_script = os.path.exists(os.path.join(os.path.dirname(name), "..", "pyvenv.cfg"))
     return name[len(root) :] if root and not is_script else None
+
+
+@functools.lru_cache(None)
+def path_in_package(name: str) -> str | None:
+    """Return the path of a file of an installed package, or None if that package only carries statements."""
+    inside = re.search(r"(site|dist)-packages/.*", name)
+    if inside is None or CARRIERS.search(name) or name.startswith(HOOK_FOLDER):
+        return None
+    return next((name[len(root) :] for root in SETTINGS["roots"] if name.startswith(root)), inside.group())

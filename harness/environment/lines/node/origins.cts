@@ -3,7 +3,7 @@
  */
 const { promiseHooks }: typeof import("node:v8") = require("node:v8");
 const { safely }: import("./patch.cts").Exports = require("./patch.cjs");
-const { frameOf, inProject }: import("./project-lines.cts").Exports = require("./project-lines.cjs");
+const { frameOf, installedFrameOf, inProject }: import("./project-lines.cts").Exports = require("./project-lines.cjs");
 
 type Origin = readonly import("./project-lines.cts").Frame[];
 type Method = import("./patch.cts").Method;
@@ -88,7 +88,9 @@ function originNow(): Origin {
   // Catch all errors, because an error in a promise hook would crash the service.
   const frames = safely(framesOnStack);
   if (frames === undefined) return [];
-  if (frames.length === 0) return performance.now() - (times.get(inherited) ?? 0) < ORIGIN_MS_MAX ? inherited : [];
+  const earlier = performance.now() - (times.get(inherited) ?? 0) < ORIGIN_MS_MAX ? inherited : [];
+  // A line of the project comes before one of a package, even if it is no longer on the stack.
+  if (frames.length === 0 || (frames[0]?.isInstalled && earlier[0] && !earlier[0].isInstalled)) return earlier;
   // If a function resumes after an `await`, add its earlier callers, which are no longer on the stack.
   const callers = frames.at(-1)?.within === inherited[0]?.within ? inherited.slice(1) : [];
   const origin = [...frames, ...callers].slice(0, FRAMES_MAX);
@@ -96,9 +98,10 @@ function originNow(): Origin {
   return origin;
 }
 
-/** The project's frames on the stack, or undefined if they would be misleading. */
+/** The project's frames on the stack, or else those of packages. Undefined if they would be misleading. */
 function framesOnStack(): Origin | undefined {
   const frames: Origin[number][] = [];
+  const installed: Origin[number][] = [];
   for (const site of callSites()) {
     const isOwn = site.getFileName()?.startsWith(__dirname);
     // Stop at a pool's callback. The frames below it belong to another request, which released the connection.
@@ -107,8 +110,9 @@ function framesOnStack(): Origin | undefined {
     // its callers are.
     if (!isOwn && frames.length === 0 && isAwaitHelper(site)) return undefined;
     if (!isOwn) frames.push(...frameOf(site));
+    if (!isOwn && frames.length === 0) installed.push(...installedFrameOf(site));
   }
-  return frames;
+  return frames.length > 0 ? frames : installed;
 }
 
 function isAwaitHelper(site: NodeJS.CallSite): boolean {

@@ -19,8 +19,10 @@ let isWrapped = false;
 /** Call this function for each promise while the hook is on. Its first call wraps `process.nextTick`. */
 function followTicks(made: Origin): void {
   const [line] = made;
-  for (const origin of line ? certain : [])
+  for (const origin of line ? certain : []) {
+    if (line?.isInstalled && !origin[0]?.isInstalled) continue;
     if (origin[0]?.file !== line?.file || origin[0]?.line !== line?.line) certain.delete(origin);
+  }
   if (!isWrapped) wrapTicks();
   isWrapped = true;
 }

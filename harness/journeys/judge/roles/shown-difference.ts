@@ -1,5 +1,6 @@
 /** Chooses which difference and which amount a message names. Neither choice changes a verdict. */
 
+import type { ConfirmedTrial } from "../../../model/run/recipe.ts";
 import type { RouteGroup } from "../../../model/run/route-group.ts";
 import type { StateDifference } from "../../../model/run/state-changes.ts";
 import { isNamedAsQuantity, isState } from "../../../model/run/usual-names.ts";
@@ -10,6 +11,32 @@ import { amountIn } from "./rank.ts";
 
 /** Ids and codes whose names are one word, such as `pid`, `txid`, or `revtype`. */
 const JOINED_CODE = /([pxuo]id|type|code)$/i;
+
+const STATISTICS = /(^|[._])(analytics|stat(istic)?s|metrics)(_|$)/i;
+
+/**
+ * Moves statistics behind a wrong call or state, on which a user or a later request depends. A number that counts
+ * requests is a statistic, unless a statement of the trial tests it.
+ */
+export function withStatisticsLast(
+  ranked: readonly StateDifference[],
+  { trace }: ConfirmedTrial,
+): readonly StateDifference[] {
+  const tested = new Set(
+    trace?.steps.flatMap((step) =>
+      step.type === "statement" ? step.text.replace(/^.*?( where |$)/, "").split(/\W+/) : [],
+    ),
+  );
+  const isNamedSo = ({ change }: StateDifference): boolean => STATISTICS.test(change.place);
+  const isCounter = (one: StateDifference): boolean =>
+    one.side === "other" &&
+    !isState(one.column) &&
+    !tested.has(one.column.toLowerCase()) &&
+    Number(one.expected) - Number(one.change.was?.[one.column]) === 1;
+  const hasWorse = ranked.some(({ change, column = "" }) => change.kind === "call" || isState(column));
+  const rankOf = (one: StateDifference): number => Number(isNamedSo(one) || (hasWorse && isCounter(one)));
+  return ranked.toSorted((one, other) => rankOf(one) - rankOf(other));
+}
 
 /**
  * New rows are paired by similarity, so a second row can also appear as a different cell, such as a process id. The

@@ -97,11 +97,14 @@ export function readBesideWrite({ statements, wrong }: Seen): Repair | undefined
 export function unlockedRead(seen: Seen): Repair | undefined {
   const check = staleCheckIn(seen);
   if (check === undefined) return undefined;
-  const { read, missed } = check;
+  const { read, missed, lock } = check;
   return {
     id: GUARD,
     about: read.step,
-    facts: [`${quoted(read)} takes no lock, and runs before ${quoted(missed)} is committed.`],
+    facts: [
+      `${quoted(read)} takes no lock, and runs before ${quoted(missed)} is committed.`,
+      ...(lock ? [`The lock of ${quoted(lock)} does not keep the other request out.`] : []),
+    ],
     notes: [
       note(read.step, (stepOf) => `this reads without a lock, before the write of ${stepOf(missed.step)} is committed`),
     ],

@@ -33,17 +33,33 @@ export const AGGREGATE = /\b(count|sum|max|min) ?\(|\bfrom \(select\b|\bgroup by
 export function staleCheckIn(seen: Seen): StaleCheck | undefined {
   const { plan } = seen.trial;
   const isLimit = plan !== undefined && isRaceForLimit(plan);
-  const all = staleReads(seen.deeds)
+  const wrongCells = seen.wrong.flatMap(({ change }) => (change.kind === "update" ? change.place : []));
+  const contested = plan?.contested?.length ? plan.contested : wrongCells;
+  const all = staleReads(seen.deeds, contested)
     .map((one) => checkOf(seen, one, isLimit))
     .filter((one) => !isHarmless(seen, one));
   const order = isLimit ? ["overwrite", "sum", "state"] : ["overwrite", "absence", "state", "sum"];
   // A row too many, whose absence the request has checked, also explains a wrong balance. The reverse is not true.
   if (!isLimit && new Set(seen.trial.sent).size === 1 && seen.violation.harm === "twice") order.unshift("absence");
+  // Different routes insert different rows, which no index keeps apart. The row that both change comes first.
+  if (
+    seen.route.partners.length > 0 &&
+    all.find(({ kind }) => kind === "state" || kind === "absence")?.kind === "state"
+  )
+    order.splice(1, 0, "state");
   const [best = []] = order.map((kind) => all.filter((one) => one.kind === kind)).filter((some) => some.length > 0);
-  if (best.length > 0) return likeliest(best);
-  const written = all.filter(({ write }) => write !== undefined);
-  const rest = written.length > 0 ? written : all;
+  const onSharedRow = (checks: readonly StaleCheck[]) =>
+    preferring(
+      preferring(checks, ({ missed }) => isAt(missed, plan?.contested ?? [])),
+      ({ isShared }) => isShared,
+    );
+  if (best.length > 0) return likeliest(onSharedRow(best));
+  const rest = onSharedRow(preferring(all, ({ write }) => write !== undefined));
   return new Set(rest.map(({ read }) => read.step.text)).size === 1 ? likeliest(rest) : undefined;
+}
+
+function preferring(checks: readonly StaleCheck[], isBetter: (one: StaleCheck) => boolean): readonly StaleCheck[] {
+  return checks.some(isBetter) ? checks.filter(isBetter) : checks;
 }
 
 /** Whether the trace shows that the request did not act on the stale value. */

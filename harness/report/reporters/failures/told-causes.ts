@@ -2,7 +2,7 @@
 
 import { blockedText } from "../../../core/span-text.ts";
 import { HARMS, type Harm } from "../../../model/target/harm.ts";
-import { withIds } from "../../findings/finding-id.ts";
+import { withIds } from "../../finding-id.ts";
 import type { Defect } from "../../known-defects.ts";
 import { isJoined } from "../../parts/report-parts.ts";
 import type { Report, ReportedViolation } from "../../report.ts";

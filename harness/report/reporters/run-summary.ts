@@ -1,11 +1,11 @@
 /** Makes `summary.json`, from a report or from the error that prevented one. */
 import type { Report } from "../report.ts";
-import { resultOf } from "../reporters/failures/known-text.ts";
-import { limitText } from "../reporters/failures/told-causes.ts";
-import { openBesideScorecard } from "../reporters/gaps/open-scenarios.ts";
-import { questionsOf } from "../reporters/questions.ts";
+import type { RunSummary } from "../run-summary-schema.ts";
+import { resultOf } from "./failures/known-text.ts";
+import { limitText } from "./failures/told-causes.ts";
 import { findingsOf } from "./findings.ts";
-import type { RunSummary } from "./summary-schema.ts";
+import { openBesideScorecard } from "./gaps/open-scenarios.ts";
+import { questionsOf } from "./questions.ts";
 
 export const SUMMARY = "summary.json";
 

@@ -1,14 +1,12 @@
 /** Names a cause by what stays the same between runs. Seeds, values, and line numbers are no part of its id. */
-import { hash } from "node:crypto";
-import type { Report, ReportedViolation } from "../report.ts";
+import { shortHash } from "../core/short-hash.ts";
+import type { Report, ReportedViolation } from "./report.ts";
 
 interface Cause {
   readonly lead: ReportedViolation;
   readonly others: readonly ReportedViolation[];
   readonly isKnown: boolean;
 }
-
-const ID_CHARACTERS = 8;
 
 /** Causes with equal names get a suffix, such as `-2`. A known one keeps the plain id. */
 export function withIds<One extends Cause>({ target, recipe }: Report, causes: readonly One[]) {
@@ -18,7 +16,7 @@ export function withIds<One extends Cause>({ target, recipe }: Report, causes: r
   const knownFirst = named.toSorted((one, other) => Number(other.cause.isKnown) - Number(one.cause.isKnown));
   return named.map((one) => {
     const twins = knownFirst.filter(({ name }) => name === one.name).indexOf(one);
-    const id = hash("sha256", `${scope} ${one.name}`, "hex").slice(0, ID_CHARACTERS);
+    const id = shortHash(`${scope} ${one.name}`);
     return { ...one.cause, id: twins === 0 ? id : `${id}-${twins + 1}` };
   });
 }
@@ -31,9 +29,17 @@ function nameOf({ lead, others }: Cause): string {
   return [lead, ...alike].map(nameOfViolation).sort()[0] ?? "";
 }
 
-function nameOfViolation({ route, advice, rule, invariant, operation, isOfJourney }: ReportedViolation): string {
+function nameOfViolation({
+  route,
+  advice,
+  rule,
+  invariant,
+  trigger,
+  operation,
+  isOfJourney,
+}: ReportedViolation): string {
   if (rule) return `rule ${rule.name}`;
-  if (route === undefined) return `${isOfJourney ? operation : ""} ${advice?.id ?? invariant}`;
+  if (route === undefined) return `${isOfJourney ? operation : ""} ${advice?.id ?? [invariant, trigger]}`;
   const { atFault, name, disturbance, places } = route;
   return `${atFault?.route ?? name} ${advice?.id ?? disturbance} ${atFault?.text ?? places[0]}`;
 }

@@ -2,11 +2,11 @@
 import { lineText } from "../../core/source-line.ts";
 import { triggerText } from "../failures/trigger.ts";
 import type { Report, ReportedViolation } from "../report.ts";
-import { sourceOf } from "../reporters/failures/failure-source.ts";
-import { defectsText, fixedGroupsOf } from "../reporters/failures/known-text.ts";
-import { shownFailure } from "../reporters/failures/shown-failure.ts";
-import { permitText, plainHeadline, type ToldCause, toldCauses } from "../reporters/failures/told-causes.ts";
-import type { ReportedFinding } from "./summary-schema.ts";
+import type { ReportedFinding } from "../run-summary-schema.ts";
+import { sourceOf } from "./failures/failure-source.ts";
+import { defectsText, fixedGroupsOf } from "./failures/known-text.ts";
+import { shownFailure } from "./failures/shown-failure.ts";
+import { permitText, plainHeadline, type ToldCause, toldCauses } from "./failures/told-causes.ts";
 
 export function findingsOf(report: Report): ReportedFinding[] {
   const open = toldCauses(report).filter(({ isAdvice }) => !isAdvice);

@@ -1,8 +1,8 @@
 /** The format of `summary.json`: all that a program needs to repair a service. A field that is added must be optional. */
 import { z } from "zod";
-import { HARM_IDS } from "../../model/target/harm.ts";
-import { stepAtFault } from "../reported-route.ts";
-import { reportedSource } from "../reported-trace.ts";
+import { HARM_IDS } from "../model/target/harm.ts";
+import { stepAtFault } from "./reported-route.ts";
+import { reportedSource } from "./reported-trace.ts";
 
 const reportedFinding = z.object({
   id: z.string().describe("The same in each run that blames the same statements"),

@@ -1,0 +1,122 @@
+import { expect, test } from "vitest";
+import { type RouteSketch, reportOfRoutes, type StatementSketch } from "../../dev/testing/route-sketch.ts";
+import { FAULT, row, set } from "../../dev/testing/trial-sketch.ts";
+import type { TracedStatement } from "../../model/run/trace.ts";
+import { findingsOf } from "../../report/reporters/findings.ts";
+
+const RACE = { route: "POST /orders", rows: 2, trial: { kind: "interleaving" } } as const;
+const once = [set("balance", "0", "30")];
+const LOST = {
+  ...RACE,
+  onceBy: {},
+  repeat: { effect: "runs-again", status: 201 },
+  changes: { once, twice: [set("balance", "0", "60")], actual: once },
+} as const;
+const READ = "select * from wallets where id = ?";
+const WRITE = "update wallets set balance = ? where id = ?";
+const INSERT = "insert into orders values (?)";
+
+/** `isOwn`: each request sends it with other values. */
+type Step = string | (Partial<TracedStatement> & { text: string; isOwn?: boolean });
+
+/** Both requests check, and then both write, each in one transaction. */
+function raced(checks: readonly Step[], writes: readonly Step[]): StatementSketch[] {
+  const sent = (request: 0 | 1, steps: readonly Step[]) =>
+    steps.map((step): StatementSketch => {
+      const { isOwn, ...more } = typeof step === "string" ? { text: step, isOwn: false } : step;
+      const source = [{ file: "app.js", line: [...checks, ...writes].indexOf(step) + 1 }];
+      return [request, more.text, { transaction: request, digest: isOwn ? `${request}` : "both", source, ...more }];
+    });
+  return [...sent(0, checks), ...sent(1, checks), ...sent(1, writes), ...sent(0, writes)];
+}
+
+const findingsIn = (...routes: RouteSketch[]) => findingsOf(reportOfRoutes(routes));
+const blamed = (route: RouteSketch, checks: readonly Step[], writes: readonly Step[]) =>
+  findingsIn({ ...route, statements: raced(checks, writes) })[0]?.statements[0]?.text;
+
+test.each([
+  "select * from users where id = ? for update",
+  "select * from wallets where id = ? for update",
+  "select pg_advisory_xact_lock(?)",
+  "update wallets set held = ? where id = ?",
+])("`%s` on a row of its own does not guard the read of a shared row", (text) => {
+  expect(blamed(LOST, [{ text, kind: "write", isOwn: true }, READ], [WRITE])).toBe(READ);
+});
+
+test("a read under a lock that both take is not blamed, and the race has its steps instead of a line", () => {
+  const statements = raced([{ text: "select pg_advisory_lock(?)", kind: "write" }, READ], [WRITE]);
+  const [finding] = findingsIn({ ...LOST, statements });
+  expect(finding).toMatchObject({ statements: [], code: undefined, repair: undefined });
+  expect(finding?.steps?.join()).toContain(WRITE);
+});
+
+test("the read of each user's own row is not blamed", () => {
+  const basket = { text: "select * from baskets where owner = ?", isOwn: true };
+  const writes = ["update baskets set status = ?", "update wallets set n = n + ?", INSERT];
+  expect(blamed(RACE, [basket, READ], writes)).toBe(READ);
+  expect(blamed(RACE, [basket], writes)).toBeUndefined();
+});
+
+test("a statement that a probe sends too still belongs to its request, and a real poll does not", () => {
+  const lookup = { text: "select * from members where token = ?", isBackground: true } as const;
+  const check = { text: "select * from orders where tool = ?", result: "SELECT 0" };
+  expect(blamed(RACE, [lookup, check], [INSERT])).toBe(check.text);
+  const poll: StatementSketch = [0, lookup.text, { ...lookup, at: 25_000 }];
+  expect(findingsIn({ ...RACE, statements: [...raced([lookup, check], [INSERT]), poll] })[0]?.statements).toEqual([]);
+});
+
+test("a race that also fails after a pause is one finding, which shows the plain race", () => {
+  const plain = { ...RACE, statements: raced([READ], [WRITE, INSERT]) };
+  const paused = { ...plain, end: { hasExpired: true } } as const;
+  expect(findingsIn(paused, plain).map(({ repair }) => repair?.id)).toEqual(["guard-the-write"]);
+  const takeover = raced([READ], ["update leases set owner = ?", WRITE, INSERT]);
+  expect(findingsIn({ ...paused, statements: takeover }, plain)).toHaveLength(2);
+});
+
+test("two statements that one helper line sends are two findings", () => {
+  const routes = ["orders", "refunds"].map((table) => ({
+    ...RACE,
+    route: `POST /${table}`,
+    table,
+    statements: raced([{ text: `select * from ${table}`, result: "SELECT 0" }], [`insert into ${table} values (?)`]),
+  }));
+  expect(findingsIn(...routes)).toHaveLength(2);
+});
+
+test("a retry that misses its key and is refused by its own work gets the repair of the middleware", () => {
+  const repairWith = (result: string) => {
+    const statements: StatementSketch[] = [
+      [0, WRITE],
+      [0, "insert into keys values (?)", { hasKey: true }],
+      [1, "select * from keys", { hasKey: true, result }],
+      [1, READ],
+    ];
+    const [finding] = findingsIn({ route: RACE.route, trial: FAULT, statuses: [500, 400], statements });
+    return finding && (finding.repair?.title ?? "none");
+  };
+  expect(repairWith("SELECT 0")).toMatch(/^claim the key, do the work/);
+  expect(repairWith("SELECT 1")).not.toMatch(/^claim the key, do the work/);
+});
+
+test.each([
+  [1, /baskets.status .*"open", not "submitted"/, "Also wrong: wallets.total (2, not 1)"],
+  [30, /wallets.total/, 'Also wrong: baskets.status ("open", not "submitted")'],
+])("a wrong status comes before a counter, but not before an amount: %i", (step, headline, also) => {
+  const end = (times: number, status: string) => [
+    set("total", "0", `${times * step}`),
+    set("status", "new", status, "baskets"),
+  ];
+  const [finding] = findingsIn({ ...RACE, changes: { once: end(1, "submitted"), actual: end(2, "open") } });
+  expect(finding?.headline).toMatch(headline);
+  expect(finding?.details).toContain(also);
+});
+
+test("a provider that got another call is not said to have got none", () => {
+  const call = (path: string) =>
+    ({ kind: "call", place: `POST ${path} at bank`, cells: { "body/amount": "5" } }) as const;
+  const all = [row("orders"), call("/holds"), call("/charges")];
+  const headlineWith = (count: number) =>
+    findingsIn({ ...RACE, changes: { once: all, actual: all.slice(0, count) } })[0]?.headline;
+  expect(headlineWith(1)).toContain("bank was never called");
+  expect(headlineWith(2)).toContain("a call to bank is missing");
+});
