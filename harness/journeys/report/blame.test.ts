@@ -67,7 +67,7 @@ test("a statement that a probe sends too still belongs to its request, and a rea
 
 test("a race that also fails after a pause is one finding, which shows the plain race", () => {
   const plain = { ...RACE, statements: raced([READ], [WRITE, INSERT]) };
-  const paused = { ...plain, end: { hasExpired: true } } as const;
+  const paused = { ...plain, end: { hasExpired: true, identity: { family: "lease", name: "a pause" } } } as const;
   expect(findingsIn(paused, plain).map(({ repair }) => repair?.id)).toEqual(["guard-the-write"]);
   const takeover = raced([READ], ["update leases set owner = ?", WRITE, INSERT]);
   expect(findingsIn({ ...paused, statements: takeover }, plain)).toHaveLength(2);

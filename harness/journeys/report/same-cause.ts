@@ -123,8 +123,8 @@ function blameOneStep(one: Listed, other: Listed): boolean {
 /** Whether `one` let stored times run out, but has only the statements and the stale read of the plain race `other`. */
 function needsNoLease(one: Listed, other: Listed): boolean {
   if (occasionOf(one) !== "lease" || occasionOf(other) !== "plain" || other.route.disturbance !== "race") return false;
-  const [ours, theirs] = [one, other].map(({ route }) => String([route.name, route.partners, route.identity?.family]));
-  if (ours !== theirs) return false;
+  const [ours, theirs] = [one, other].map(({ route }) => String([route.name, route.partners]));
+  if (ours !== theirs || !["lease", other.route.identity?.family].includes(one.route.identity?.family)) return false;
   const texts = new Set(other.statements.map(({ step }) => step.text));
   const code = codeOf(one, staleCheckIn(one)?.read.step);
   const isSameRead = code !== undefined && code === codeOf(other, other.repair?.about);
