@@ -120,3 +120,13 @@ test("a provider that got another call is not said to have got none", () => {
   expect(headlineWith(1)).toContain("bank was never called");
   expect(headlineWith(2)).toContain("a call to bank is missing");
 });
+
+test("between two routes, the read of the row that both change comes before a later check for a missing row", () => {
+  const name = "POST /orders #1";
+  const once = [set("status", "open", "closed"), row("orders", { amount: "5" })];
+  const changes = { once, actual: [...once, row("orders", { amount: "5" })] };
+  const pair = { ...RACE, changes, trial: { ...RACE.trial, sent: [name, "POST /voids"] }, end: { expects: [[name]] } };
+  const check = { text: "select * from orders where kind = ?", result: "SELECT 0" };
+  expect(blamed(pair, [READ, check], [INSERT, WRITE])).toBe(READ);
+  expect(blamed({ ...RACE, changes }, [READ, check], [INSERT, WRITE])).toBe(check.text);
+});
