@@ -13,6 +13,7 @@ import type { SuiteLinker } from "../model/run/suite-requests.ts";
 import type { TrialIdentity } from "../model/run/trial-identity.ts";
 import type { TrialPlan } from "../model/run/trial-plan.ts";
 import type { Micros } from "../model/target/operation.ts";
+import { Refusals } from "../model/target/refusals/refusals.ts";
 import { type GroundTruthOptions, GroundTruthProbe } from "../probes/ground-truth.ts";
 import { sqlAt } from "../stores/list.ts";
 import { RequestHabits } from "./interleavings/request-habits.ts";
@@ -135,11 +136,15 @@ export function newRunId(): string {
   return `ip${randomBytes(4).toString("hex")}`;
 }
 
+const refusalsByFile = new WeakMap<Stage["target"]["file"], Refusals>();
+
 /** The only way to create a `Stage`. It adds the reader of the effects, the callers' sessions, and empty state. */
 export function openStage(
-  parts: Omit<StageParts, "groundTruth" | "keys" | "sessions" | "setups" | "setupRows">,
+  parts: Omit<StageParts, "groundTruth" | "keys" | "refusals" | "sessions" | "setups" | "setupRows">,
 ): Stage {
   const { target, running, secrets, signal, runId, timeoutMs } = parts;
+  const refusals = refusalsByFile.get(target.file) ?? new Refusals(target.contract, target.file.envelope);
+  refusalsByFile.set(target.file, refusals);
   const keys = new SentNames();
   const sessions = new CallerSessions({ target, running, url: running.urls[0], secrets, timeoutMs, signal });
   const { setups } = sessions;
@@ -155,6 +160,7 @@ export function openStage(
     ...parts,
     groundTruth,
     keys,
+    refusals,
     sessions,
     setups,
     setupRows,

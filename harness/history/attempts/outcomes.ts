@@ -134,13 +134,20 @@ const NONE: readonly number[] = [];
 function withHeaders(response: Responded, names: readonly string[] | null): Responded {
   // Returns the result of a command (`exitCode`) unchanged, because it has no headers to filter.
   if (names === null || response.exitCode !== undefined) return response;
-  const { kind, status, headers, body } = response;
+  const { kind, status, headers, body, learned } = response;
   const kept: Record<string, string> = {};
   for (const name of names) {
     const value = headers[name];
     if (value !== undefined) kept[name] = value;
   }
-  return { kind, status, headers: kept, body, ...(response.isThrottled && { isThrottled: true }) };
+  return {
+    kind,
+    status,
+    headers: kept,
+    body,
+    ...(learned && { learned }),
+    ...(response.isThrottled && { isThrottled: true }),
+  };
 }
 
 function isBody(body: unknown): body is Body {

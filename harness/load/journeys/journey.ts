@@ -3,6 +3,7 @@
 import type { Action } from "../../actions/action.ts";
 import type { Responded } from "../../model/target/operation.ts";
 import type { RouteAnswer } from "../../model/target/route-answer.ts";
+import type { Refusals } from "../../model/target/refusals/refusals.ts";
 import type { StepEvidence } from "./step-evidence.ts";
 import type { Sums } from "./sums.ts";
 
@@ -10,6 +11,8 @@ export interface JourneyStep {
   readonly route: string;
   readonly script: Action;
   readonly response: Responded;
+  /** How the service says no. */
+  readonly refusals?: Refusals;
   readonly answer: RouteAnswer | undefined;
   /** The names of the request headers that hold the idempotency key. */
   readonly keyHeaders: readonly string[];

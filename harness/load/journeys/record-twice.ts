@@ -8,9 +8,9 @@ import { grouped } from "../../core/grouped.ts";
 import { leavesIn } from "../../detect/sample.ts";
 import type { RestorableTarget } from "../../journeys/play/service/restorable-target.ts";
 import { type Checkpoint, holds } from "../../journeys/play/state/checkpoint.ts";
-import { withMeasuredKeys } from "../../journeys/record/identity/measured-keys.ts";
 import { type JourneyRequest, requestsOf } from "../../journeys/record/journey-requests.ts";
 import { recordTest, TestFailure } from "../../journeys/record/record-test.ts";
+import { withRefusalsAndKeys } from "../../journeys/record/learn-refusals.ts";
 import type { StateChange } from "../../model/run/state-changes.ts";
 import { isState } from "../../model/run/usual-names.ts";
 import { meantStatus } from "../../model/target/inner-error.ts";
@@ -48,7 +48,7 @@ export async function recordTwice(
     stage.running.dependencies?.forgetBefore(performance.now());
     const recorded = await recordTest(stage, target, name, file, "none");
     // The first recording measures the keys. The second reuses them, and so leaves the stores as the test did.
-    const all = await withMeasuredKeys({ tools, target }, file, requestsOf(recorded, file, target, ""));
+    const all = await withRefusalsAndKeys({ tools, target }, file, requestsOf(recorded, file, target, ""));
     if (recorded.hasUpgrades) notes.add(`the messages of ${name} over WebSockets were not sent`);
     for (const sentence of unreadBodies(all)) notes.add(sentence);
     for (const { outcome, route } of all) if (outcome === null) notes.add(`${route} was not sent: it is a stream`);
@@ -72,7 +72,7 @@ export async function recordTwice(
   }));
   const script = scriptOf(pairs, requests.some(({ isSigned }) => isSigned) ? await textsOf(stage, file) : []);
   const played = pairs.flatMap((one, at) =>
-    script[at] ? { ...one, step: stepOf(one, one.other, script[at], file) } : [],
+    script[at] ? { ...one, step: { ...stepOf(one, one.other, script[at], file), refusals: stage.refusals } } : [],
   );
   const [steps, writers] = [played.map(({ step }) => step), played.filter(({ step }) => !isRead(step))];
   const changes = requests.flatMap(({ before, after }) => target.changes(before, after));

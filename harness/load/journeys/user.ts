@@ -1,4 +1,5 @@
 /** One virtual user: holds its own values, and classifies its responses. */
+
 import { setTimeout as sleep } from "node:timers/promises";
 import { requestFor, takeValues, type UserValues } from "../../actions/action.ts";
 import { fieldText } from "../../core/field.ts";
@@ -6,6 +7,7 @@ import { readingOf } from "../../journeys/play/responses/readings.ts";
 import { isShed } from "../../model/run/shed-load.ts";
 import { meantStatus } from "../../model/target/inner-error.ts";
 import { describe, type HttpRequest, type Outcome } from "../../model/target/operation.ts";
+import { ASSUMED } from "../../model/target/refusals/refusals.ts";
 import { keepSecretsOfOutcome } from "../../runner/sending/recorded-secrets.ts";
 import type { Transport } from "../traffic/transport.ts";
 import type { JourneyStep } from "./journey.ts";
@@ -44,7 +46,9 @@ export class User {
   ): Promise<Answer> {
     const request = requestFor(step.script, this.#values);
     if (request === null) return UNSENT;
-    const outcome = await transport(this.#home + away, () => change?.(request) ?? request);
+    const received = await transport(this.#home + away, () => change?.(request) ?? request);
+    // An unknown code may be an error after the work, so the sums must allow both ends.
+    const outcome = step.refusals?.marked(received, ASSUMED.error) ?? received;
     const is = kindOf(step, outcome);
     if (is === "recorded" && outcome.kind === "responded") takeValues(step.script, outcome, this.#values);
     return { outcome, is };
@@ -79,7 +83,7 @@ function kindOf({ response, awaited }: JourneyStep, outcome: Outcome): Answer["i
   if (isShed(outcome) && outcome.status !== response.status) return "unknown";
   const reading = readingOf(outcome, response);
   if (reading === "unknown") return awaited.length > 0 && outcome.status < 400 ? "early" : "unknown";
-  if (reading === "refusal") return awaited.length > 0 && outcome.status === 404 ? "early" : "refused";
+  if (reading === "refusal") return awaited.length > 0 && meantStatus(outcome) === 404 ? "early" : "refused";
   if (meantStatus(response) >= 400 && meantStatus(outcome) < 400) return "refused";
   return awaited.every(([pointer, value]) => fieldText(outcome.body.text, pointer) === value) ? "recorded" : "early";
 }

@@ -17,7 +17,7 @@ export function completedLine(at: Micros, attemptId: string, outcome: Outcome): 
 }
 
 function outcomeJson(outcome: Outcome): string {
-  if (outcome.kind !== "responded" || outcome.isThrottled) return JSON.stringify(outcome);
+  if (outcome.kind !== "responded" || outcome.isThrottled || outcome.learned) return JSON.stringify(outcome);
   const { status, headers, body } = outcome;
   return `{"kind":"responded","status":${status},"headers":${headersJson(headers)},"body":${bodyJson(body)}}`;
 }

@@ -5,6 +5,7 @@ import { Failure } from "../../core/fail.ts";
 import { LOAD_SCENARIO } from "../../model/run/scenario.ts";
 import { meantStatus } from "../../model/target/inner-error.ts";
 import type { Attempt, Headers, Micros, Outcome } from "../../model/target/operation.ts";
+import { ASSUMED } from "../../model/target/refusals/refusals.ts";
 import { redacted, redactedOutcome } from "../../model/target/secrets.ts";
 import { announceObject } from "../../runner/sending/call-owners.ts";
 import { refusesToken } from "../../runner/sending/caller-sessions.ts";
@@ -187,6 +188,8 @@ export class Operation {
     }
     meter.inFlight -= 1;
     const at = stage.now();
+    // A request of a load is valid, so an unknown code is an error, unless another request has used its key.
+    outcome = stage.refusals.marked(outcome, this.#sent === 1 ? ASSUMED.error : ASSUMED.conflict);
     if (remote) outcome = await remote.allowance.limit.marked(outcome, this.#sent === 1 && this.step !== null);
     const { volatile } = measured.target.contract.replay;
     let result = resultOf(measured.target, this.mixed.name, outcome, this.#sent === 1);

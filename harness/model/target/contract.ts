@@ -334,7 +334,7 @@ export function matches(pattern: ResponsePattern, outcome: Responded): boolean {
 function hasStatus(outcome: Responded, status: number): boolean {
   if (status === outcome.status) return !outcome.isThrottled;
   const inner = status < 400 ? null : innerErrorOf(outcome);
-  return inner?.status === status && inner.code !== null;
+  return inner?.status === status && (inner.code !== null || outcome.learned !== undefined);
 }
 
 /** Formats the allowed responses for a message, such as `400 or 409 with /code "busy"`. */

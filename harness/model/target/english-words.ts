@@ -1,7 +1,6 @@
 /**
  * Patterns that guess the meaning of a response body from its English words. They are the fallback if the status, the
- * headers, and the contract's error codes are not decisive. For other languages or unusual wording, the user must list
- * error codes in `contract.inFlight.answers`.
+ * headers, the contract's error codes, and the experiments of refusals/ are not decisive.
  */
 
 /** Matches an error that tells the client to retry later: "request in progress", "locked", `"retryable": true`. */

@@ -1,6 +1,6 @@
 /**
  * GraphQL and JSON-RPC send errors with status 200. `meantStatus` maps their error code to the equivalent HTTP status,
- * and every rule about statuses uses it.
+ * and every rule about statuses uses it. For any other envelope, refusals/ has marked the response with that status.
  */
 import { isMap, parseJson } from "../../core/json.ts";
 
@@ -10,6 +10,7 @@ interface Response {
   readonly status: number;
   readonly body: { readonly text: string };
   readonly isThrottled?: true;
+  readonly learned?: LearnedError;
 }
 
 export interface InnerError {
@@ -17,6 +18,14 @@ export interface InnerError {
   readonly status: number;
   /** The error code from the body. Null if no known code was found, so the error counts as an ordinary refusal. */
   readonly code: string | null;
+}
+
+/** What experiments have shown a response to mean. */
+export interface LearnedError extends InnerError {
+  /** `wait`: only a duplicate in flight gets this response. `key`: it is about the key, and not about the operation. */
+  readonly signal?: "wait" | "key";
+  /** The response is no success, but its cause is unknown. So it may be final or not. */
+  readonly isAssumed?: true;
 }
 
 const REFUSAL: InnerError = { status: 400, code: null };
@@ -66,8 +75,9 @@ export function meantStatus(response: Response): number {
 }
 
 /** The error inside a 2xx response. Returns null for other statuses, or if the body has a result. */
-export function innerErrorOf({ status, body, isThrottled }: Response): InnerError | null {
+export function innerErrorOf({ status, body, isThrottled, learned }: Response): InnerError | null {
   if (isThrottled) return THROTTLING;
+  if (learned && status < 300) return learned;
   if (status < 200 || status > 299 || !MAY_HAVE_ERROR.test(body.text)) return null;
   const document = parseJson(body.text);
   if (!isMap(document)) return null;

@@ -3,7 +3,7 @@
  * modelled separately from the key, because Idemproof looks for defects in which one key no longer means one operation.
  */
 
-import { innerErrorOf } from "./inner-error.ts";
+import { innerErrorOf, type LearnedError } from "./inner-error.ts";
 import type { VariationName } from "./payload-variation.ts";
 
 /** Microseconds since the run began, on Idemproof's monotonic clock. */
@@ -167,6 +167,8 @@ export type Outcome =
       readonly exitCode?: number;
       /** A rate limit has sent it, although its status is not 429. */
       readonly isThrottled?: true;
+      /** What the response means at this service, if its status does not say so. */
+      readonly learned?: LearnedError;
     }
   /** The connection failed, so the request was certainly not executed. */
   | { readonly kind: "refused"; readonly reason: string }
@@ -209,7 +211,7 @@ export function describe(outcome: Outcome): string {
 }
 
 function statusWithCode(response: Responded): string {
-  const code = innerErrorOf(response)?.code;
+  const code = innerErrorOf(response)?.code ?? (response.learned && response.status < 300 && "a refusal");
   return code ? `${response.status} with ${code}` : String(response.status);
 }
 

@@ -33,11 +33,12 @@ export function retrySignalOf(contract: Contract, refusal: Responded): RetrySign
 }
 
 /** Whether the status, a header, or the body asks for a retry, regardless of the contract. */
-export function saysInProgress({ status, headers, body }: Responded): boolean {
+export function saysInProgress({ status, headers, body, learned }: Responded): boolean {
+  if (learned?.signal === "wait") return true;
   return status === REQUEST_TIMEOUT || headers["retry-after"] !== undefined || IN_PROGRESS.test(body.text);
 }
 
 /** Whether the error text is about the key or a duplicate, as opposed to the operation itself. */
-export function namesTheKey({ body }: Responded): boolean {
-  return ABOUT_THE_KEY.test(body.text);
+export function namesTheKey({ body, learned }: Responded): boolean {
+  return learned?.signal === "key" || ABOUT_THE_KEY.test(body.text);
 }

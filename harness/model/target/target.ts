@@ -9,6 +9,7 @@ import { caller } from "./caller.ts";
 import { type Contract, contractOverridesSchema } from "./contract.ts";
 import { HARM_IDS, SITUATIONS } from "./harm.ts";
 import { journey } from "./journeys.ts";
+import { envelopeSetting } from "./refusals/setting.ts";
 import { group } from "./related.ts";
 import type { Remote } from "./remote.ts";
 import { data, type Rows } from "./rows.ts";
@@ -137,6 +138,7 @@ export const targetSchema = z
       .describe(
         "How to start the service for `load`. Under overload, it can keep a request in its queue for longer than a short retention",
       ),
+    envelope: envelopeSetting.optional(),
     redact: z
       .array(field)
       .optional()

@@ -19,7 +19,7 @@ export async function sendAttempt(sender: StageParts, built: BuiltAttempt): Prom
   const meter = meterOf(sender.target);
   const once = () => send(sender, built);
   const paced = meter ? () => meteredAttempt(sender, meter, built.attempt, once) : once;
-  const outcome = await (follower?.around(built, paced) ?? paced());
+  const outcome = sender.refusals.marked(await (follower?.around(built, paced) ?? paced()));
   land?.(outcome);
   return outcome;
 }

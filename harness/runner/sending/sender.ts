@@ -6,6 +6,7 @@ import { isFinal } from "../../model/run/retry-policy.ts";
 import { isCommand } from "../../model/target/command.ts";
 import { readMeaning } from "../../model/target/meaning.ts";
 import type { Attempt, Micros, Outcome } from "../../model/target/operation.ts";
+import { ASSUMED } from "../../model/target/refusals/refusals.ts";
 import { redactedOutcome } from "../../model/target/secrets.ts";
 import { contractOf } from "../../model/target/target.ts";
 import type { PlacedFaults } from "../faults/placed-faults.ts";
@@ -108,6 +109,7 @@ export class Sender {
       };
     });
     const landings = built.map((one) => expectCalls(this.#stage, one));
+    const marked = new Map<number, Outcome>();
     const completions = await burst(
       sessions,
       built.map(({ attempt, request, abortAfterMs, abortSince, waitsUntilFired, isThroughLink, token }, index) => ({
@@ -122,7 +124,9 @@ export class Sender {
         ...(isThroughLink ? { url: linkUrl(running, attempt.replica) } : {}),
       })),
       { barrier, timeoutMs, urls: running.urls, http2Urls: running.http2Urls, now, signal },
-      (index, { completedAt, outcome }, renewals) => {
+      (index, { completedAt, outcome: received }, renewals) => {
+        const outcome = this.#stage.refusals.marked(received, this.#assumedStatus(built[index], from));
+        marked.set(index, outcome);
         over[index]?.();
         landings[index]?.(outcome);
         const attempt = built[index]?.attempt;
@@ -148,10 +152,19 @@ export class Sender {
       (completion, index) =>
         messages[index]?.settle(completion) ?? {
           ...completion,
+          outcome: marked.get(index) ?? completion.outcome,
           replica: built[index]?.attempt.replica ?? 0,
           lacksToken: lacksToken(built[index], completion.outcome),
         },
     );
+  }
+
+  /** What a refusal with an unknown code most likely means. The plain request of an operation is valid, so only its key can be in the way. */
+  #assumedStatus(built: BuiltAttempt | undefined, sentAt: Micros): number {
+    if (this.#placedFaults.mayExplain(sentAt) || built?.attempt.condition === "fails") return ASSUMED.error;
+    if (built === undefined || this.#stage.target.isRelated) return ASSUMED.refusal;
+    const { key, malformed, payload } = built.attempt;
+    return key !== null && malformed === null && payload.kind !== "invalid" ? ASSUMED.conflict : ASSUMED.refusal;
   }
 
   /** Throws if a process of the target or of the environment has ended. */
@@ -210,7 +223,7 @@ export function isAcknowledged(target: Stage["target"], { endpoint, payload }: A
 
 export function hasSuccessStatus({ file }: Stage["target"], endpoint: string, outcome: Outcome): boolean {
   const success = file.operations[endpoint]?.success ?? [];
-  return outcome.kind === "responded" && success.includes(outcome.status);
+  return outcome.kind === "responded" && success.includes(outcome.learned?.status ?? outcome.status);
 }
 
 function linkUrl({ clientLinks }: Stage["running"], replica: number): URL {

@@ -27,7 +27,8 @@ export function signalsOf(
   contract: Contract,
   volatile: readonly string[],
 ): Signals {
-  const { status, headers, body } = response;
+  const { headers, body, learned } = response;
+  const { status } = learned ?? response;
   if (status >= 500) return {};
   const values = new Map([...valuesOf(response)].filter(([field]) => !isVolatileField(field, volatile)));
   const wording = hashed(
@@ -36,6 +37,7 @@ export function signalsOf(
       .sort()
       .join(),
   );
+  if (learned?.isAssumed) return { wording };
   if (status >= 400) return { signal: refusalSignalOf(response, recorded, contract), wording };
   const isEmpty = [...values.values()].every((value) => /^(null|\\n)*$/.test(value)) && body.digest === undefined;
   const isBareError = SAYS_NO.test(body.text) && ![...values.keys()].some((field) => ID_FIELD.test(field));
@@ -53,7 +55,9 @@ export function hasMoreFailureWords(response: Responded, recorded: Responded): b
 }
 
 function refusalSignalOf(response: Responded, recorded: Responded, contract: Contract): RefusalSignal {
-  const { status, body } = response;
+  const { body, learned } = response;
+  const { status } = learned ?? response;
+  if (learned?.signal === "wait") return "wait";
   // The refusal may show the object, whose own status may be "pending".
   const asksToWait = IN_PROGRESS.test(body.text) && !IN_PROGRESS.test(recorded.body.text);
   if (asksToWait && !MAY_BE_DONE.test(body.text)) return "wait";

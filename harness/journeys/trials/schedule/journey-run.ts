@@ -15,11 +15,11 @@ import { RouteRun } from "../../play/route-run.ts";
 import type { RestorableTarget } from "../../play/service/restorable-target.ts";
 import type { Checkpoint } from "../../play/state/checkpoint.ts";
 import { findWriters, latestWorkMs, type Stretch, stretchesOf, type Writer } from "../../record/find-writers.ts";
-import { withMeasuredKeys } from "../../record/identity/measured-keys.ts";
 import type { FirstRecording } from "../../record/idle-service.ts";
 import { type JourneyRequest, requestsOf } from "../../record/journey-requests.ts";
 import { keyAt } from "../../record/once-evidence.ts";
 import { type Pauses, type RecordedTest, recordTest, sequenceOf, TestFailure } from "../../record/record-test.ts";
+import { withRefusalsAndKeys } from "../../record/learn-refusals.ts";
 import { factsOf, type JourneyRoles, rolesIn } from "../../record/route-facts.ts";
 import { SuiteGaps } from "../../record/suite/suite-gaps.ts";
 import { isInstallerOrSignIn, type JourneyRoute, laterThan } from "../journey-route.ts";
@@ -193,7 +193,8 @@ export class JourneyRun {
     const prefix = Object.keys(stage.target.file.journeys ?? {})[0] === this.name ? "" : `${this.name}: `;
     const named = requestsOf(recorded, this.file, this.target, prefix, this.#contract);
     for (const one of named) this.target.aliases.learn(one);
-    const all = await withMeasuredKeys(this, this.file, named);
+    const all = await withRefusalsAndKeys(this, this.file, named);
+    for (const note of stage.refusals.notes) this.omitted.add(`${note}. To correct that, set \`envelope\``);
     this.#noteGaps(recorded, all);
     for (const { after } of all) this.target.noise.guesses.noteRecorded(after);
     stage.trialWatch?.tell(

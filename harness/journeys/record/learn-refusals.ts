@@ -1,0 +1,120 @@
+/** Learns how the service says no, right after the recording. The stores are then in an undefined state. */
+
+import { isAboutAccount } from "../../actions/request/routes.ts";
+import { grouped } from "../../core/grouped.ts";
+import { onceFor } from "../../core/once-for.ts";
+import { ADMITS_FAILURE, MAY_BE_DONE } from "../../model/target/english-words.ts";
+import { meantStatus } from "../../model/target/inner-error.ts";
+import type { JourneyFile } from "../../model/target/journeys.ts";
+import type { Refusals } from "../../model/target/refusals/refusals.ts";
+import {
+  filledIn,
+  type Idle,
+  isOk,
+  mayHaveEnvelope,
+  type RouteSample,
+} from "../../model/target/refusals/samples.ts";
+import { namesTheKey, saysInProgress } from "../../model/target/retry-signal.ts";
+import { withMeasuredKeys } from "./identity/measured-keys.ts";
+import type { Service } from "./identity/probe.ts";
+import type { JourneyRequest } from "./journey-requests.ts";
+import { IdleRequests } from "./idle-requests.ts";
+
+/** The routes of a service share their style, so a few show it. A service with an envelope has codes for each route. */
+const ROUTES_MAX = { plain: 3, withEnvelope: 24 };
+/** These statuses have a meaning of their own, whichever request gets them. */
+const PLAIN_STATUSES = [401, 402, 403, 404, 429];
+
+type Samples = Map<string, RouteSample>;
+
+/** Later recordings and further environments reuse what the first one has learned. */
+const learnedJourneys = onceFor((_: Refusals) => new Set<JourneyFile>());
+
+/** Returns the requests with their keys. Keys are measured by refusals, and the refusals of duplicates need the keys. */
+export async function withRefusalsAndKeys(
+  service: Service,
+  file: JourneyFile,
+  recorded: readonly JourneyRequest[],
+): Promise<readonly JourneyRequest[]> {
+  const { refusals } = service.tools.stage;
+  const marked = (all: readonly JourneyRequest[]) =>
+    all.map((one) => ({ ...one, response: refusals.marked(one.response) }));
+  const isNew = !learnedJourneys(refusals).has(file);
+  const samples: Samples = new Map();
+  if (isNew) await learnEnvelope(service, writersAmong(recorded), samples);
+  const all = await withMeasuredKeys(service, file, marked(recorded));
+  if (isNew) await learnDuplicates(service, writersAmong(all), samples);
+  learnedJourneys(refusals).add(file);
+  return marked(all);
+}
+
+/** For each route, the request that wrote to the most places. A refused one may have written a log. */
+function writersAmong(all: readonly JourneyRequest[]): readonly JourneyRequest[] {
+  const writers = all
+    .filter(
+      ({ changes, answer, outcome }) => changes.length > 0 && answer !== "untested" && outcome?.kind === "responded",
+    )
+    .filter(({ response }) => meantStatus(response) < 300);
+  const rankOf = ({ request, changes, key }: JourneyRequest): number =>
+    isAboutAccount(request) || request.method === "GET"
+      ? 0
+      : new Set(changes.map(({ place }) => place)).size + Number(key !== undefined);
+  const sorted = writers.sort((one, other) => rankOf(other) - rankOf(one));
+  return [...grouped(sorted, ({ route }) => route).values()].map(([first]) => first);
+}
+
+async function learnEnvelope(service: Service, writers: readonly JourneyRequest[], samples: Samples): Promise<void> {
+  const { refusals, target } = service.tools.stage;
+  if (target.file.envelope === "none") return;
+  // The sender of an event reads only the status, so a 200 after an error is a defect there.
+  const ofClients = writers.filter(
+    ({ onceBy, key, isScheduled }) => !isScheduled && (onceBy !== "event" || key === undefined),
+  );
+  for (const { route, response } of writers) samples.set(route, { successes: [response], idle: [] });
+  for (const [at, request] of ofClients.filter(({ response }) => mayHaveEnvelope(response)).entries()) {
+    if (at >= routesMaxOf(refusals)) break;
+    const requests = new IdleRequests(service, request);
+    const idle = [...(await requests.repeat()), ...(await requests.failed()), ...(await requests.invalid())];
+    const isUnusual = ({ response }: Idle): boolean =>
+      isOk(response) && response.body.text !== request.response.body.text;
+    const others = idle.some(isUnusual) ? await requests.success() : [];
+    samples.set(request.route, { successes: [request.response, ...others], idle });
+    refusals.learn(samples);
+  }
+}
+
+async function learnDuplicates(service: Service, writers: readonly JourneyRequest[], samples: Samples): Promise<void> {
+  const { refusals } = service.tools.stage;
+  const keyed = writers.filter(({ onceBy }) => onceBy === "header" || onceBy === "field");
+  for (const request of keyed.slice(0, routesMaxOf(refusals))) {
+    const requests = new IdleRequests(service, request);
+    const isOpen = (one: Idle): boolean => isOpenRefusal({ ...one, response: refusals.marked(one.response) });
+    const found = [...(await requests.inFlight()), ...(await requests.mismatch())].filter(isOpen);
+    if (found.length === 0 && !refusals.hasEnvelope) continue;
+    // A duplicate may get a refusal that has another cause too. That one does not mean "in progress".
+    const controls = [
+      ...(await requests.repeat()),
+      ...(await requests.withNewKey()),
+      ...(await requests.refusedByProvider()),
+    ];
+    const isRefused = ({ response }: Idle): boolean => meantStatus(refusals.marked(response)) >= 400;
+    const { successes, idle } = samples.get(request.route) ?? { successes: [request.response], idle: [] };
+    samples.set(request.route, { successes, idle: [...idle, ...found, ...controls.filter(isRefused)] });
+    refusals.learn(samples);
+  }
+}
+
+function routesMaxOf({ hasEnvelope }: Refusals): number {
+  return hasEnvelope ? ROUTES_MAX.withEnvelope : ROUTES_MAX.plain;
+}
+
+/** Whether a duplicate got a refusal whose status and words leave its meaning open. */
+function isOpenRefusal({ cause, response }: Idle): boolean {
+  const status = meantStatus(response);
+  const words = [...filledIn(response).values()].join(" ") || response.body.text;
+  if (status < 400 || response.status >= 500 || PLAIN_STATUSES.includes(status)) return false;
+  if (isOk(response)) return true;
+  if (cause === "mismatch") return !namesTheKey(response);
+  const isExplained = saysInProgress(response) || MAY_BE_DONE.test(words) || words.match(ADMITS_FAILURE) !== null;
+  return /[\p{L}\d]/u.test(words) && !isExplained;
+}

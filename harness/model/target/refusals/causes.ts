@@ -1,0 +1,67 @@
+/** Gives a refusal the HTTP status of its cause, by comparing it with the refusals whose causes the experiments know. */
+
+import type { LearnedError } from "../inner-error.ts";
+import type { Responded } from "../operation.ts";
+import { type Cause, filledIn, type Idle, isCode, wordingOf } from "./samples.ts";
+
+type Meant = Pick<LearnedError, "status" | "signal">;
+
+/** If several causes get the same response, a client must assume the first of them. */
+const MEANINGS: readonly (readonly [Cause, Meant])[] = [
+  ["failed", { status: 500 }],
+  ["declined", { status: 402 }],
+  ["repeat", { status: 409 }],
+  ["invalid", { status: 400 }],
+  ["mismatch", { status: 422, signal: "key" }],
+  ["in-flight", { status: 409, signal: "wait" }],
+];
+
+export class Causes {
+  readonly #refusals: readonly Idle[];
+  /** The field that holds the code of a refusal. Beside a flag such as `ok`, that is another field. */
+  readonly #pointer: string | undefined;
+
+  /** `pointers` are the fields that may hold the code, the most likely one first. */
+  constructor(refusals: readonly Idle[], pointers: readonly string[]) {
+    this.#refusals = refusals;
+    this.#pointer = pointers.find((pointer) => {
+      const values = refusals.flatMap(({ response }) => filledIn(response).get(pointer) ?? []);
+      const isFlag = values.some((one) => /^(true|false)$/.test(one));
+      const namesCauses = new Set(values).size > 1 || values.every((one) => /\d{3}$/.test(one));
+      return 2 * values.length >= refusals.length && values.every(isCode) && !isFlag && namesCauses;
+    });
+  }
+
+  codeIn(response: Responded): string | undefined {
+    const value = filledIn(response).get(this.#pointer ?? "");
+    return value !== undefined && isCode(value) ? value : undefined;
+  }
+
+  /** Returns undefined if neither an experiment nor the code shows the cause. */
+  meaningOf(response: Responded): Meant | undefined {
+    const [code, wording] = [this.codeIn(response), wordingOf(response)];
+    const sameCode = this.#refusals.filter(
+      (one) => this.codeIn(one.response) === code && (response.status < 300 || one.response.status === response.status),
+    );
+    const equal = sameCode.filter((one) => wordingOf(one.response) === wording);
+    // Some services have one code, often 500, for errors and refusals alike. Only their messages differ.
+    const isGeneral = code === undefined || (sameCode.length === this.#refusals.length && hasSeveralMeanings(sameCode));
+    const seen = meaningAmong(isGeneral ? equal : sameCode);
+    const ofWording = meaningAmong(equal);
+    if (isGeneral || seen?.status === 500) return seen;
+    if (/^[45]\d\d$/.test(code)) return { ...ofWording, status: Number(code) };
+    return ofWording ?? (hasSeveralMeanings(sameCode) ? undefined : seen);
+  }
+}
+
+function meaningAmong(refusals: readonly Idle[]): Meant | undefined {
+  const has = (cause: Cause): boolean => refusals.some((one) => one.cause === cause);
+  const [cause, meant] = MEANINGS.find(([one]) => has(one)) ?? [];
+  return cause === "mismatch" && has("in-flight") ? { status: 409, signal: "key" } : meant;
+}
+
+function hasSeveralMeanings(refusals: readonly Idle[]): boolean {
+  const meaningOf = ({ response }: Idle) =>
+    meaningAmong(refusals.filter((one) => wordingOf(one.response) === wordingOf(response)))?.status;
+  return new Set(refusals.map(meaningOf)).size > 1;
+}
