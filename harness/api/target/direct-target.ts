@@ -50,14 +50,16 @@ export async function directTarget(options: DirectOptions): Promise<DescribedTar
   }
   const sample = { method, path, headers: headersIn(options.header ?? []), body: await bodyText(options.body ?? "") };
   const { request, headers, placement } = directRequest(sample, options);
+  const { statuses, envelope } = successIn(options.success ?? []);
   const input = {
+    ...(envelope && { envelope }),
     name: nameOf(options.url ?? []),
     urls: options.url,
     callers: { caller: { headers } },
     operations: {
       request: {
         request,
-        success: (options.success ?? ["200", "201", "202"]).map(Number),
+        success: (statuses.length > 0 ? statuses : ["200", "201", "202"]).map(Number),
         outcome: options.outcome?.filter((field) => field !== "none") ?? [],
       },
     },
@@ -73,6 +75,16 @@ export async function directTarget(options: DirectOptions): Promise<DescribedTar
   });
   for (const url of target.file.urls ?? []) reachLikeCurl(new URL(url), options.connection ?? []);
   return { ...target, remote: remoteOf(options), warnings: [...(target.warnings ?? []), ...curlWarnings(options)] };
+}
+
+/** Splits `--success` into statuses, and values of a field such as `/code=0`. `/error=` says that a success lacks the field. */
+function successIn(items: readonly string[]) {
+  const fields = items.filter((one) => one.startsWith("/")).map((one) => one.split(/=(.*)/s));
+  const [pointer] = fields[0] ?? [];
+  if (fields.some(([other, value]) => other !== pointer || value === undefined))
+    throw new Failure("usage", `--success: found ${items.join(",")}, expected values of one field, such as /code=0,/code=1`);
+  const success = fields.flatMap(([, value]) => value || []);
+  return { statuses: items.filter((one) => !one.startsWith("/")), envelope: pointer && { pointer, success } };
 }
 
 function curlWarnings({ connection = [], unexpanded = [] }: DirectOptions): readonly string[] {

@@ -15,7 +15,7 @@ export function addUrlOptions(command: Command): Command {
     .option("--request <line>", "the request to send to --url, such as 'POST /orders'")
     .option("--body <text>", "the request body: JSON, a form, or @file")
     .option("--header <line>", "a request header, such as 'authorization: Bearer …' (repeatable)", collect)
-    .option("--success <status>", "the statuses that mean success (default: 200,201,202)", several)
+    .option("--success <status>", "statuses of a success, or /code=0 (default: 200,201,202)", several)
     .option(
       "--outcome <pointer>",
       "a field that a retry must not change, such as /amount, or none (repeatable) (default: detected)",

@@ -1,12 +1,13 @@
 /** Makes a recorded request do nothing, in each way that a trial can, and collects what the service responds. */
 
+import { isRecordTable } from "../../model/run/usual-names.ts";
 import { setTimeout as sleep } from "node:timers/promises";
 import { bodyFieldsOf } from "../../actions/request/body-fields.ts";
 import { bodyTextOf, changed, withReplaced } from "../../actions/request/exact-request.ts";
 import { until } from "../../environment/until.ts";
 import type { HandlerPoint } from "../../model/run/trial-plan.ts";
 import type { HttpRequest, Outcome, Responded } from "../../model/target/operation.ts";
-import { type Cause, type Idle, isOk } from "../../model/target/refusals/samples.ts";
+import { type Cause, filledIn, type Idle, isOk } from "../../model/target/refusals/samples.ts";
 import { keepSecretsOf } from "../../runner/sending/recorded-secrets.ts";
 import { sequenceTrial } from "../plans/route-plans.ts";
 import { CleanPlays } from "../play/clean/clean-plays.ts";
@@ -172,10 +173,12 @@ export class IdleRequests {
     // A handler that has not responded may still be at work.
     if (outcome?.kind !== "responded") await target.restore(from, { restarts: true });
     const usual = target.changes(recorded.before, recorded.responded).filter((one) => !target.isEqual([one], []));
-    return {
-      response: outcome?.kind === "responded" ? outcome : undefined,
-      hasWorked: usual.every(({ place, kind }) => changes.some((one) => one.place === place && one.kind === kind)),
-    };
+    const done = usual.filter(({ place, kind }) => changes.some((one) => one.place === place && one.kind === kind));
+    const response = outcome?.kind === "responded" ? outcome : undefined;
+    // Another value may take another path, and be served with fewer writes, as an order that waits for a review is.
+    const hasResult = response && [...filledIn(recorded.response).keys()].every((one) => filledIn(response).has(one));
+    const isServed = copy !== recorded.request && hasResult === true && done.some(({ place }) => !isRecordTable(place));
+    return { response, hasWorked: done.length === usual.length || isServed };
   }
 }
 

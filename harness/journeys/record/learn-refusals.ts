@@ -1,5 +1,6 @@
 /** Learns how the service says no, right after the recording. The stores are then in an undefined state. */
 
+import { frameOf } from "../../model/target/refusals/frame.ts";
 import { isAboutAccount } from "../../actions/request/routes.ts";
 import { grouped } from "../../core/grouped.ts";
 import { onceFor } from "../../core/once-for.ts";
@@ -25,10 +26,11 @@ const ROUTES_MAX = { plain: 3, withEnvelope: 24 };
 /** These statuses have a meaning of their own, whichever request gets them. */
 const PLAIN_STATUSES = [401, 402, 403, 404, 429];
 
+type Frames = ReadonlyMap<string, readonly string[]>;
 type Samples = Map<string, RouteSample>;
 
-/** Later recordings and further environments reuse what the first one has learned. */
-const learnedJourneys = onceFor((_: Refusals) => new Set<JourneyFile>());
+/** For each journey, the frame of each route with a key. Later recordings and further environments reuse what the first one has learned. */
+const framesOf = onceFor((_: Refusals) => new Map<JourneyFile, Frames>());
 
 /** Returns the requests with their keys. Keys are measured by refusals, and the refusals of duplicates need the keys. */
 export async function withRefusalsAndKeys(
@@ -39,13 +41,13 @@ export async function withRefusalsAndKeys(
   const { refusals } = service.tools.stage;
   const marked = (all: readonly JourneyRequest[]) =>
     all.map((one) => ({ ...one, response: refusals.marked(one.response) }));
-  const isNew = !learnedJourneys(refusals).has(file);
+  const known = framesOf(refusals).get(file);
   const samples: Samples = new Map();
-  if (isNew) await learnEnvelope(service, writersAmong(recorded), samples);
+  if (!known) await learnEnvelope(service, writersAmong(recorded), samples);
   const all = await withMeasuredKeys(service, file, marked(recorded));
-  if (isNew) await learnDuplicates(service, writersAmong(all), samples);
-  learnedJourneys(refusals).add(file);
-  return marked(all);
+  const frames = known ?? (await learnDuplicates(service, writersAmong(all), samples));
+  framesOf(refusals).set(file, frames);
+  return marked(all).map((one) => ({ ...one, volatile: [...(one.volatile ?? []), ...(frames.get(one.route) ?? [])] }));
 }
 
 /** For each route, the request that wrote to the most places. A refused one may have written a log. */
@@ -83,25 +85,27 @@ async function learnEnvelope(service: Service, writers: readonly JourneyRequest[
   }
 }
 
-async function learnDuplicates(service: Service, writers: readonly JourneyRequest[], samples: Samples): Promise<void> {
+async function learnDuplicates(service: Service, writers: readonly JourneyRequest[], samples: Samples): Promise<Frames> {
   const { refusals } = service.tools.stage;
+  const isRefused = ({ response }: Idle): boolean => meantStatus(refusals.marked(response)) >= 400;
+  const frames = new Map<string, readonly string[]>();
   const keyed = writers.filter(({ onceBy }) => onceBy === "header" || onceBy === "field");
   for (const request of keyed.slice(0, routesMaxOf(refusals))) {
+    const { route, response, idFields = [] } = request;
     const requests = new IdleRequests(service, request);
-    const isOpen = (one: Idle): boolean => isOpenRefusal({ ...one, response: refusals.marked(one.response) });
-    const found = [...(await requests.inFlight()), ...(await requests.mismatch())].filter(isOpen);
+    const { successes, idle } = samples.get(route) ?? { successes: [response], idle: [] };
+    const [inFlight, mismatch] = [await requests.inFlight(), await requests.mismatch()];
+    const withoutWork = [...mismatch, ...idle.filter(({ cause }) => cause === "invalid")].filter(isRefused);
+    const frame = frameOf(response, withoutWork.map((one) => one.response));
+    frames.set(route, frame.filter((pointer) => !idFields.includes(pointer)));
+    const found = [...inFlight, ...mismatch].filter(isOpenRefusal);
     if (found.length === 0 && !refusals.hasEnvelope) continue;
     // A duplicate may get a refusal that has another cause too. That one does not mean "in progress".
-    const controls = [
-      ...(await requests.repeat()),
-      ...(await requests.withNewKey()),
-      ...(await requests.refusedByProvider()),
-    ];
-    const isRefused = ({ response }: Idle): boolean => meantStatus(refusals.marked(response)) >= 400;
-    const { successes, idle } = samples.get(request.route) ?? { successes: [request.response], idle: [] };
-    samples.set(request.route, { successes, idle: [...idle, ...found, ...controls.filter(isRefused)] });
+    const controls = [...(await requests.repeat()), ...(await requests.withNewKey()), ...(await requests.refusedByProvider())];
+    samples.set(route, { successes, idle: [...idle, ...found, ...controls.filter(isRefused)] });
     refusals.learn(samples);
   }
+  return frames;
 }
 
 function routesMaxOf({ hasEnvelope }: Refusals): number {
@@ -110,10 +114,10 @@ function routesMaxOf({ hasEnvelope }: Refusals): number {
 
 /** Whether a duplicate got a refusal whose status and words leave its meaning open. */
 function isOpenRefusal({ cause, response }: Idle): boolean {
-  const status = meantStatus(response);
+  const { status } = response;
   const words = [...filledIn(response).values()].join(" ") || response.body.text;
-  if (status < 400 || response.status >= 500 || PLAIN_STATUSES.includes(status)) return false;
-  if (isOk(response)) return true;
+  if (isOk(response) && response.learned) return !PLAIN_STATUSES.includes(Number(response.learned.code));
+  if (status < 400 || status >= 500 || PLAIN_STATUSES.includes(status)) return false;
   if (cause === "mismatch") return !namesTheKey(response);
   const isExplained = saysInProgress(response) || MAY_BE_DONE.test(words) || words.match(ADMITS_FAILURE) !== null;
   return /[\p{L}\d]/u.test(words) && !isExplained;

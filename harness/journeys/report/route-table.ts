@@ -63,6 +63,7 @@ function besideRival(cell: ScoreCell, route: string, { invariants }: Report): Sc
 
 function rowOf(group: RouteGroup, all: readonly RouteGroup[], report: Report): ReportedRoute {
   const [{ route, snapshot }, repeat] = [group.facts, repeatOf(group.facts)];
+  const { notes = [], serverErrors } = routeNotes(group);
   const cells = checkedCells(group, report).map((cell) =>
     besideRival(withPartners(asPartner(cell, group, all), group, all), route, report),
   );
@@ -74,7 +75,8 @@ function rowOf(group: RouteGroup, all: readonly RouteGroup[], report: Report): R
     ...(group.facts.identity && { identity: group.facts.identity }),
     ...(group.facts.leftMs && { leftMs: group.facts.leftMs }),
     operations: [group.name],
-    ...routeNotes(group),
+    notes: [...notes, ...(group.envelope ?? [])],
+    serverErrors,
     obstacles: [...routeObstacles(group)],
     doubts: doubtsOf(group),
     writes: tablesWrittenBy(group),

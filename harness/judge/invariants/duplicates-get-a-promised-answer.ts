@@ -1,5 +1,6 @@
 /** A duplicate must get the success response or an "in progress" response, as the contract promises. */
 
+import { learnedStatus } from "../../model/target/inner-error.ts";
 import type { History, KeyGroup, Recorded } from "../../model/run/history.ts";
 import { type Invariant, undocumented, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
 import { type Contract, patternsText } from "../../model/target/contract.ts";
@@ -76,7 +77,7 @@ function isRefusedForItself(history: History, { attempts }: KeyGroup): boolean {
 }
 
 function isRefusal(recorded: Recorded): boolean {
-  return hasResponse(recorded) && recorded.outcome.status >= 400 && !isServerError(recorded);
+  return hasResponse(recorded) && learnedStatus(recorded.outcome) >= 400 && !isServerError(recorded);
 }
 
 function duplicatesOf(contract: Contract, group: KeyGroup): readonly RecordedResponse[] {

@@ -1,5 +1,6 @@
 /** After an error, the target stores it or releases the key, as the contract says for that class of errors. */
 
+import { learnedStatus } from "../../model/target/inner-error.ts";
 import type { History, KeyGroup, Recorded } from "../../model/run/history.ts";
 import {
   type Invariant,
@@ -297,7 +298,7 @@ function isDeclineResponse(history: History, one: Recorded): one is RecordedResp
   const { contract } = history;
   return (
     isAboutItsKey(history, one) &&
-    one.outcome.status >= 400 &&
+    learnedStatus(one.outcome) >= 400 &&
     !isSuccess(history, one) &&
     !isConflictOrMismatch(contract, one) &&
     !isRefusedAsInvalid(history, one)

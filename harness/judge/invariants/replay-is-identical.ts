@@ -1,5 +1,6 @@
 /** Every retry gets the same response: status, body, and promised headers. */
 
+import { learnedStatus } from "../../model/target/inner-error.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
 import { type Invariant, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
 import { linkPlace } from "../../model/target/job.ts";
@@ -66,7 +67,7 @@ export const replayIsIdentical = {
 function isDone(history: History, first: RecordedResponse, recorded: Recorded): recorded is RecordedResponse {
   if (isSuccess(history, recorded)) return true;
   if (recorded.invokedAt <= first.completedAt) return false;
-  const isOfThatKind = hasResponse(recorded) && recorded.outcome.status < 300;
+  const isOfThatKind = hasResponse(recorded) && learnedStatus(recorded.outcome) < 300;
   return isOfThatKind && !isConflictOrMismatch(history.contract, recorded);
 }
 

@@ -3,6 +3,7 @@
  * query must be treated as the contract says. If scopes are separate, it must never get the first response.
  */
 
+import { learnedStatus } from "../../model/target/inner-error.ts";
 import type { History, KeyGroup, Recorded } from "../../model/run/history.ts";
 import {
   type Invariant,
@@ -259,7 +260,7 @@ function signOfReplay(
     return "it had no effect on its own resource";
   }
   // Equal error bodies prove no leak, because some APIs respond to every retry with the same error, such as 409.
-  const isResult = owner.outcome.status < 400;
+  const isResult = learnedStatus(owner.outcome) < 400;
   if (isResult && bodies.tellsExecutionsApart(owner) && saySame(owner.outcome.body, responded.outcome.body)) {
     return "the two bodies are equal, although every other execution of this request got a different body";
   }

@@ -12,6 +12,8 @@ export interface RouteTrial extends RelatedTrial {
 
 export interface RouteGroup extends RelatedGroup {
   readonly facts: RouteFacts;
+  /** Sentences that say how the service refuses inside a 2xx, as experiments found it. */
+  readonly envelope?: readonly string[];
   readonly trials: readonly RouteTrial[];
 }
 

@@ -74,6 +74,11 @@ export function meantStatus(response: Response): number {
   return innerErrorOf(response)?.status ?? response.status;
 }
 
+/** Like `meantStatus`, but without the guesses about GraphQL and JSON-RPC, whose errors may follow a part of the work. */
+export function learnedStatus(response: Response): number {
+  return (response.learned ?? response).status;
+}
+
 /** The error inside a 2xx response. Returns null for other statuses, or if the body has a result. */
 export function innerErrorOf({ status, body, isThrottled, learned }: Response): InnerError | null {
   if (isThrottled) return THROTTLING;

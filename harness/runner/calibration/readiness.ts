@@ -3,6 +3,7 @@
  * or no later verdict would be reliable.
  */
 
+import { learnRefusalsOfFile, refusalNotes } from "./learn-refusals.ts";
 import { Failure, gotServerError, messageOf, withGuess } from "../../core/fail.ts";
 import { settleAll } from "../../core/settle-all.ts";
 import type { GroundTruthReading, PlainTotals } from "../../model/run/event.ts";
@@ -70,6 +71,7 @@ export async function checkPlainRequests(stage: Stage): Promise<Found> {
     stage,
     looks.flatMap(({ acknowledged }) => acknowledged.map(({ attempt }) => attempt)),
   );
+  for (const { acknowledged } of looks) await learnRefusalsOfFile(stage, builder, acknowledged);
   const working = endpoints.filter((_, index) => !looks[index]?.isFailing);
   await settleAll(working.map((endpoint) => checkFurtherOperations(stage, builder, endpoint)));
   const [found] = await settleAll([
@@ -80,7 +82,7 @@ export async function checkPlainRequests(stage: Stage): Promise<Found> {
     Object.fromEntries(looks.map((look, index) => [endpoints[index] ?? "", valueIn(look)]));
   return {
     repeatsReference: found,
-    notes: looks.flatMap(({ notes }) => notes),
+    notes: [...looks.flatMap(({ notes }) => notes), ...refusalNotes(stage)],
     foreignColumns: byEndpoint(({ foreign }) => foreign),
     totals,
     failing: endpoints.filter((_, index) => looks[index]?.isFailing),

@@ -1,5 +1,6 @@
 /** The ids of the objects that a run has created at a service that Idemproof did not start. */
 
+import { learnedStatus } from "../../model/target/inner-error.ts";
 import { parseJsonWithIds, valueAt } from "../../core/json.ts";
 import { leavesOf } from "../../core/leaves.ts";
 import { onceFor } from "../../core/once-for.ts";
@@ -41,7 +42,7 @@ export const listedOf = onceFor((_: Meter): Listed => ({ ids: new Set() }));
 
 /** The parts of a successful response that may hold the id of the created object. */
 function shownBy(outcome: Outcome | undefined): unknown {
-  if (outcome?.kind !== "responded" || outcome.status >= 400) return undefined;
+  if (outcome?.kind !== "responded" || learnedStatus(outcome) >= 400) return undefined;
   const id = outcome.headers["location"]
     ?.replace(/\/?(\?.*)?$/s, "")
     .split("/")

@@ -2,6 +2,7 @@
  * Learns from one fault-free retry how a service at `--url` responds to retries: how it reports "already done", and
  * which fields are trace ids.
  */
+import { learnedStatus } from "../../model/target/inner-error.ts";
 import { parseJson } from "../../core/json.ts";
 import { leavesOf } from "../../core/leaves.ts";
 import { sameSteadyBody, valuesIn } from "../../model/run/response-values.ts";
@@ -44,7 +45,7 @@ export async function withAlreadyDone(
   const first = partsOfContractId(target.contract.id).profile === "neutral" ? finalConflict(repeat) : undefined;
   const second = first && finalConflict(await repeatLater());
   if (first === undefined || second === undefined) return { target, notes: [] };
-  const pattern = patternsOf(first).find((one) => matches(one, second)) ?? { status: first.status };
+  const pattern = patternsOf(first).find((one) => matches(one, second)) ?? { status: 409 };
   return {
     target: withReplay(target, { statuses: [...target.contract.replay.statuses, pattern] }),
     notes: [`a repeat of a success gets ${patternsText([pattern])}. That response counts as "already done"`],
@@ -52,7 +53,7 @@ export async function withAlreadyDone(
 }
 
 function finalConflict({ outcome }: Sent): Responded | undefined {
-  return outcome.kind === "responded" && outcome.status === 409 && !saysInProgress(outcome) ? outcome : undefined;
+  return outcome.kind === "responded" && learnedStatus(outcome) === 409 && !saysInProgress(outcome) ? outcome : undefined;
 }
 
 /**

@@ -1,5 +1,6 @@
 /** Finds by experiment what the flags of `--url` leave out: the fields of the outcome, the form of a replay, and how the list shows an object. */
 
+import { learnRefusals } from "../calibration/learn-refusals.ts";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Failure } from "../../core/fail.ts";
 import { parseJson } from "../../core/json.ts";
@@ -38,7 +39,9 @@ export async function learnRequest(given: Stage, list: PagedList | undefined, is
   const other = repeats || list ? await checked(stage, send, "second", await send(stage.target, "second")) : plain;
   const sendAgain = ({ name }: Named): Promise<Sent> => senderOf(stage, true)(stage.target, name);
   // The list must show one row for the first request, even if the service executes a repeat. So the second one is repeated.
-  const first = repeats ? { plain: other, repeat: await sendAgain(other), other: plain } : undefined;
+  const repeat = repeats ? await sendAgain(other) : undefined;
+  if (repeat) await learnRefusals(stage, [plain, other], idleSenders(stage, other, repeat));
+  const first = repeat && { plain: other, repeat: { ...repeat, outcome: stage.refusals.marked(repeat.outcome) }, other: plain };
   const keyAdvice = first && (await checkKeyPlace(stage, send, first));
   const findsOutcome = isRun && remote.findsOutcome && outcomeCandidates(stage.target).length > 0;
   const found = findsOutcome ? await withOutcome(stage, send, plain) : stage.target;
@@ -59,6 +62,17 @@ export async function learnRequest(given: Stage, list: PagedList | undefined, is
   return {
     target: { ...target, hasEqualReplays: isReplayEqual(target, first) },
     notes: [...notes, ...done.notes, ...ofTraces],
+  };
+}
+
+/** The invalid request has a zero or an empty text, which does no harm if the service accepts it. */
+function idleSenders(stage: Stage, done: Named, repeat: Sent) {
+  const [field] = outcomeCandidates(stage.target);
+  const send = senderOf(stage, true);
+  return {
+    invalid: field && (() => send(withField(stage.target, { ...field, value: typeof field.value === "number" ? 0 : "" }), "invalid")),
+    mismatch: field && (() => send(withField(stage.target, field), done.name)),
+    repeat: async () => repeat,
   };
 }
 

@@ -1,5 +1,6 @@
 /** Sends requests to a service that Idemproof did not start. `Meter` limits their rate and their total number. */
 
+import { ASSUMED } from "../../model/target/refusals/refusals.ts";
 import type { Completion } from "../../burst/burst.ts";
 import type { Attempt, Outcome } from "../../model/target/operation.ts";
 import { renewingBurst } from "../sending/renewing-burst.ts";
@@ -18,11 +19,12 @@ export async function meteredBurst(
 ): Promise<typeof renewingBurst> {
   const writes = await meter.admit(attempts, stage.signal);
   const throttling = throttlingOf(meter);
+  const marked = (outcome: Outcome): Outcome => stage.refusals.marked(outcome, ASSUMED.error);
   return async (sessions, requests, options, onCompleted) => {
     const refused = new Map<number, { readonly write: Write; last: Completion }>();
     const first = await renewingBurst(sessions, requests, options, (index, last, renewals) => {
       const write = writes[index];
-      if (write === undefined || throttling.land(stage, write, last.outcome)) onCompleted(index, last, renewals);
+      if (write === undefined || throttling.land(stage, write, marked(last.outcome))) onCompleted(index, last, renewals);
       else refused.set(index, { write, last });
     });
     try {
@@ -36,7 +38,7 @@ export async function meteredBurst(
               one.last = last;
             },
           );
-          return one.last.outcome;
+          return marked(one.last.outcome);
         });
     } finally {
       for (const [index, { last }] of refused)

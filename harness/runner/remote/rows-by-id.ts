@@ -4,6 +4,7 @@
  * client's object. A twin counts as a duplicate only if the run sends a unique amount.
  */
 
+import { learnedStatus } from "../../model/target/inner-error.ts";
 import { counted } from "../../core/counted.ts";
 import { grouped } from "../../core/grouped.ts";
 import { valueAt } from "../../core/json.ts";
@@ -104,7 +105,7 @@ function sinceFirst<Row extends Owned>(rows: Row[], operations: readonly string[
 }
 
 function mayHaveCreated({ outcome }: Write): boolean {
-  return outcome?.kind !== "responded" || outcome.status < 400 || outcome.status >= 500;
+  return outcome?.kind !== "responded" || learnedStatus(outcome) < 400 || learnedStatus(outcome) >= 500;
 }
 
 /** Whether an amount is so close to this run's unique amount that another client could also send that one. */

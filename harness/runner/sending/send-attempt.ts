@@ -17,9 +17,9 @@ export async function sendAttempt(sender: StageParts, built: BuiltAttempt): Prom
   const land = expectCalls(sender, built);
   const { follower } = sender.sessions;
   const meter = meterOf(sender.target);
-  const once = () => send(sender, built);
+  const once = async () => sender.refusals.marked(await send(sender, built));
   const paced = meter ? () => meteredAttempt(sender, meter, built.attempt, once) : once;
-  const outcome = sender.refusals.marked(await (follower?.around(built, paced) ?? paced()));
+  const outcome = await (follower?.around(built, paced) ?? paced());
   land?.(outcome);
   return outcome;
 }

@@ -1,5 +1,6 @@
 /** Sends the attempts of a scenario, records how they end, and notices when the target is gone. */
 
+import { learnedStatus } from "../../model/target/inner-error.ts";
 import { Failure } from "../../core/fail.ts";
 import type { Barrier } from "../../model/run/event.ts";
 import { isFinal } from "../../model/run/retry-policy.ts";
@@ -223,7 +224,7 @@ export function isAcknowledged(target: Stage["target"], { endpoint, payload }: A
 
 export function hasSuccessStatus({ file }: Stage["target"], endpoint: string, outcome: Outcome): boolean {
   const success = file.operations[endpoint]?.success ?? [];
-  return outcome.kind === "responded" && success.includes(outcome.learned?.status ?? outcome.status);
+  return outcome.kind === "responded" && success.includes(learnedStatus(outcome));
 }
 
 function linkUrl({ clientLinks }: Stage["running"], replica: number): URL {

@@ -71,9 +71,10 @@ function refusalWithWork({ attempts, usual: [, repeat], stays }: ClientView): Fi
 }
 
 function successAfterRefusal({ attempts, isDone, hasKey }: ClientView): Finding | null {
-  for (const { after, status, reading, showsFailure, wording } of isDone || !hasKey ? [] : attempts) {
+  for (const { after, status, reading, wording } of isDone || !hasKey ? [] : attempts) {
     const refusal = after.find(isFinalRefusal);
     // A replay may show the failed object as it is now. The body of the refusal under a 200 has only lost its status.
+    const showsFailure = attempts.some((one) => one.showsFailure && one.wording === wording);
     const isCurrentState = showsFailure && wording !== refusal?.wording;
     if (refusal && reading !== "unknown" && status < 300 && !isCurrentState)
       return finding(

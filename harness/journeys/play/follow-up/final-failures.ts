@@ -3,6 +3,8 @@
  * a declined payment, or an outage that exhausts a job's retries.
  */
 
+import { baseNameOf } from "../../../model/run/writes.ts";
+import { valuesOf } from "../responses/readings.ts";
 import { until } from "../../../environment/until.ts";
 import { AGES_MS, patienceMsOf } from "../ending/ending.ts";
 import type { Play } from "../play.ts";
@@ -16,12 +18,14 @@ const BACKOFF_MS = 2_500;
 /** The most time to simulate. Idempotency keys often expire after a day, and the retry must still find its key. */
 const AGE_MS_MAX = 20 * 3_600_000;
 const HOUR_MS = 3_600_000;
+const STATE = /^(?!true$|null$)([\p{L}_ -]{1,32}|[a-z]?\d{1,2})$/u;
 
 /** Retries a declined payment immediately, and again after simulating the expiry of a lease. */
 export async function retryAfterDecline(play: Play, member: string): Promise<void> {
   const { target, quietMs } = play.setting;
   await target.settle(quietMs);
   const changes = await play.look();
+  const states = statesAfterCall(play);
   await play.send([member], 1);
   for (const ms of new Set([Math.min(AGES_MS.lease, patienceMsOf(play)), patienceMsOf(play)])) {
     const [first, last] = [play.end.responses[0], play.end.responses.at(-1)];
@@ -30,7 +34,22 @@ export async function retryAfterDecline(play: Play, member: string): Promise<voi
     await target.settle(quietMs, play.end.isSecondPlay ? POLL_MS_MAX : 0);
     await play.send([member], 0);
   }
+  const usual = valuesOf(play.setting.requestOf(member).response);
+  const showsState = (at: number): boolean =>
+    [...valuesOf(play.outcomes[at])].some(([field, value]) => states.has(value) && (usual.get(field) ?? value) !== value);
+  play.end.responses = play.end.responses.map((one, at) =>
+    one.reading === "success" && showsState(at) ? Object.assign(one, { showsFailure: true as const }) : one,
+  );
   play.end.decline = { changes, isTold: play.open.length === 0 && admitsFailure(play, member) };
+}
+
+/** The words in the rows that the service wrote after its call was declined. One of them is its word for "failed". */
+function statesAfterCall({ rows, setting }: Play): ReadonlySet<string> {
+  const { observed } = setting.target.gate;
+  const later = observed.slice(observed.findLastIndex(({ at }) => at.kind === "call") + 1);
+  const tables = later.flatMap(({ at, tables }) => (at.kind === "write" ? tables : []));
+  const cells = rows.flatMap(({ place, after }) => (tables.includes(baseNameOf(place)) ? Object.values(after ?? {}) : []));
+  return new Set(cells.flatMap((value) => (value !== null && STATE.test(value) ? value : [])));
 }
 
 /** Fast-forwards a job through its retries, and then ends the outage. If the job has given up, the client retries. */
@@ -68,10 +87,10 @@ async function triesAgain(play: Play, tries: () => number): Promise<boolean> {
 
 /**
  * Whether the last response reports a failure,
- * by its status or by more words such as "declined" than the recorded response has.
+ * by its status, by a stored state, or by more words such as "declined" than the recorded response has.
  */
 function admitsFailure({ end, outcomes, setting }: Play, member: string): boolean {
   const last = outcomes.at(-1);
   if (last?.kind !== "responded" || end.responses.at(-1)?.reading !== "success") return true;
-  return hasMoreFailureWords(last, setting.requestOf(member).response);
+  return end.responses.at(-1)?.showsFailure ?? hasMoreFailureWords(last, setting.requestOf(member).response);
 }

@@ -16,6 +16,8 @@ import { idColumnsOf, LONG_ID_CHARACTERS } from "../state/references.ts";
 import { ID_FIELD, ID_OF_A_TRY, valuesOf } from "./readings.ts";
 
 const FIELDS_MAX = 12;
+/** A UUID, or an id with a prefix, as a provider gives it. A token or a hash may rightly change with time. */
+const ID_FORM = /^([\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}|[a-z]{2,8}_[\w-]{10,40})$/i;
 
 /** The responses of a play, and the rows that it has changed. */
 interface Observed {
@@ -60,7 +62,7 @@ export class ResultFields {
       const homes = homesInFirst(value).filter(isInSecond);
       const [isGenerated, isLong] = [value !== other, value.length >= LONG_ID_CHARACTERS];
       const isStoredId = isGenerated && homes.some(({ isId }) => isId || isLong);
-      return isStoredId || ID_FIELD.test(field) ? { field, isGenerated, isLong, homes } : [];
+      return isStoredId || (isGenerated && ID_FORM.test(value)) || ID_FIELD.test(field) ? { field, isGenerated, isLong, homes } : [];
     });
     this.#generated = [...ours.keys()].filter((field) => ours.get(field) !== theirs.get(field));
     this.#candidates = candidates.sort((one, other) => byNearness(one.field, other.field)).slice(0, FIELDS_MAX);

@@ -2,7 +2,7 @@
 
 import type { ReadResponse, RefusalSignal } from "../../../model/run/route-facts.ts";
 import { isVolatileField } from "../../../model/run/trace-ids.ts";
-import type { Contract } from "../../../model/target/contract.ts";
+import { type Contract, matchesByCode } from "../../../model/target/contract.ts";
 import {
   ADMITS_FAILURE,
   ALREADY_DONE,
@@ -16,7 +16,7 @@ import { hashed } from "../../../model/target/personal-data.ts";
 import { namesTheKey, retrySignalOf, USUAL_CONFLICTS } from "../../../model/target/retry-signal.ts";
 import { ID_FIELD, valuesOf } from "./readings.ts";
 
-type Signals = Pick<ReadResponse, "signal" | "wording" | "isEmpty" | "showsFailure">;
+type Signals = Partial<Pick<ReadResponse, "reading" | "signal" | "wording" | "isEmpty" | "showsFailure">>;
 
 const PAYMENT_REQUIRED = 402;
 
@@ -37,9 +37,13 @@ export function signalsOf(
       .sort()
       .join(),
   );
+  // No experiment can tell a 200 that says "in progress" from one that has lost its result, so the contract names it.
+  if (status < 300 && matchesByCode(contract.inFlight.answers, response)) return { reading: "unknown", signal: "wait", wording };
   if (learned?.isAssumed) return { wording };
   if (status >= 400) return { signal: refusalSignalOf(response, recorded, contract), wording };
-  const isEmpty = [...values.values()].every((value) => /^(null|\\n)*$/.test(value)) && body.digest === undefined;
+  // The message of an envelope may say "already done" in place of the result.
+  const hasOwnWords = [...valuesOf(response)].some(([field, value]) => !values.has(field) && !/\d/.test(value) && value !== valuesOf(recorded).get(field));
+  const isEmpty = !hasOwnWords && [...values.values()].every((value) => /^(null|\\n)*$/.test(value)) && body.digest === undefined;
   const isBareError = SAYS_NO.test(body.text) && ![...values.keys()].some((field) => ID_FIELD.test(field));
   return {
     wording,

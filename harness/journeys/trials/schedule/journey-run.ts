@@ -194,7 +194,6 @@ export class JourneyRun {
     const named = requestsOf(recorded, this.file, this.target, prefix, this.#contract);
     for (const one of named) this.target.aliases.learn(one);
     const all = await withRefusalsAndKeys(this, this.file, named);
-    for (const note of stage.refusals.notes) this.omitted.add(`${note}. To correct that, set \`envelope\``);
     this.#noteGaps(recorded, all);
     for (const { after } of all) this.target.noise.guesses.noteRecorded(after);
     stage.trialWatch?.tell(

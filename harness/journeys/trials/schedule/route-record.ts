@@ -1,5 +1,6 @@
 /** Builds the record of one route that is written to the history file. */
 
+import { refusalNotes } from "../../../runner/calibration/learn-refusals.ts";
 import { joinedLives } from "../../../model/run/key-life.ts";
 import { routeLine, siteOf } from "../../../model/run/outbound.ts";
 import type { RouteGroup } from "../../../model/run/route-group.ts";
@@ -52,6 +53,7 @@ export function recordOf(journey: JourneyRun, route: JourneyRoute, isWhole = tru
     timed.push(
       `not compared, because only some of several equal requests write these keys, which expire: ${expiring.join(", ")}`,
     );
+  const envelope = refusalNotes(journey.tools.stage);
   const [first] = journey.routes.keys();
   const sent = journey.gaps?.reached ?? all.map(({ request }) => `${request.method} ${request.path}`);
   const unreached = run.name === first && target.routesInCode && unreachedRoutes(target.routesInCode, sent);
@@ -68,6 +70,7 @@ export function recordOf(journey: JourneyRun, route: JourneyRoute, isWhole = tru
       ...(lack !== undefined && { isUnfinished: true, leftMs: leftMsOf(journey.agenda, route) }),
       ...(notTested !== undefined && { notTested: redacted(notTested, secrets) }),
     },
+    ...(run.name === first && envelope.length > 0 && { envelope }),
     trials: withScripts(route, group.trials),
     tables: tables.flatMap(([name, { dependency }]) => (dependency ? [] : name)),
     omitted: [

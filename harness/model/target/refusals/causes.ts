@@ -16,6 +16,9 @@ const MEANINGS: readonly (readonly [Cause, Meant])[] = [
   ["in-flight", { status: 409, signal: "wait" }],
 ];
 
+const FLAG = /^(true|false)$/;
+const HTTP_ERROR = /^[45]\d\d$/;
+
 export class Causes {
   readonly #refusals: readonly Idle[];
   /** The field that holds the code of a refusal. Beside a flag such as `ok`, that is another field. */
@@ -24,12 +27,11 @@ export class Causes {
   /** `pointers` are the fields that may hold the code, the most likely one first. */
   constructor(refusals: readonly Idle[], pointers: readonly string[]) {
     this.#refusals = refusals;
-    this.#pointer = pointers.find((pointer) => {
-      const values = refusals.flatMap(({ response }) => filledIn(response).get(pointer) ?? []);
-      const isFlag = values.some((one) => /^(true|false)$/.test(one));
-      const namesCauses = new Set(values).size > 1 || values.every((one) => /\d{3}$/.test(one));
-      return 2 * values.length >= refusals.length && values.every(isCode) && !isFlag && namesCauses;
-    });
+    const candidates = pointers
+      .map((pointer) => ({ pointer, values: refusals.flatMap(({ response }) => filledIn(response).get(pointer) ?? []) }))
+      .filter(({ values }) => 2 * values.length >= refusals.length && values.every((one) => isCode(one) && !FLAG.test(one)));
+    const likely = candidates.find(({ values }) => new Set(values).size > 1 || values.every((one) => /\d{3}$/.test(one)));
+    this.#pointer = (likely ?? candidates[0])?.pointer;
   }
 
   codeIn(response: Responded): string | undefined {
@@ -45,12 +47,14 @@ export class Causes {
     );
     const equal = sameCode.filter((one) => wordingOf(one.response) === wording);
     // Some services have one code, often 500, for errors and refusals alike. Only their messages differ.
-    const isGeneral = code === undefined || (sameCode.length === this.#refusals.length && hasSeveralMeanings(sameCode));
+    const isOnlyCode = sameCode.length === this.#refusals.length;
+    const isGeneral = code === undefined || (isOnlyCode && (!HTTP_ERROR.test(code) || hasSeveralMeanings(sameCode)));
     const seen = meaningAmong(isGeneral ? equal : sameCode);
     const ofWording = meaningAmong(equal);
     if (isGeneral || seen?.status === 500) return seen;
-    if (/^[45]\d\d$/.test(code)) return { ...ofWording, status: Number(code) };
-    return ofWording ?? (hasSeveralMeanings(sameCode) ? undefined : seen);
+    if (HTTP_ERROR.test(code)) return { ...ofWording, status: Number(code) };
+    // A code that only a duplicate got so far may have other causes too.
+    return ofWording ?? (hasSeveralMeanings(sameCode) || seen?.signal ? undefined : seen);
   }
 }
 

@@ -82,19 +82,13 @@ export class Refusals {
     return { kind, status, learned, ...rest };
   }
 
-  /** The fields that refusals have too, such as a code, a message, or a trace id. They are no part of a result. */
-  get frame(): readonly string[] {
-    const [first, ...others] = this.#inner.map(({ response }) => filledIn(response));
-    return [...(first?.keys() ?? [])].filter((pointer) => others.every((one) => one.has(pointer)));
-  }
-
   #innerError(response: Responded, assumed: number): LearnedError | undefined {
     if (this.#refusingField(response) === undefined) return undefined;
     if ([...this.#routes.values()].some((route) => this.#isState(response, route, this.#inner))) return undefined;
     const code = this.#innerCauses.codeIn(response) ?? null;
     if (matchesByCode(this.#contract.inFlight.answers, response)) return { status: 409, code, signal: "wait" };
     if (matchesByCode(this.#contract.mismatch, response)) return { status: 422, code, signal: "key" };
-    if (matchesByCode(this.#contract.replay.statuses, response)) return undefined;
+    if (matchesByCode(this.#contract.replay.statuses, response)) return { status: 409, code };
     const meant = this.#innerCauses.meaningOf(response);
     if (meant) return { ...meant, code };
     return innerErrorOf(unmarked(response))?.code ? undefined : { status: assumed, code, isAssumed: true };

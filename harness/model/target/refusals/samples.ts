@@ -1,5 +1,6 @@
 /** The responses from which Idemproof learns how a service says no, and their fields. */
 
+import { leavesOf } from "../../../core/leaves.ts";
 import { isMap, parseJson, pointerTo } from "../../../core/json.ts";
 import { onceFor } from "../../../core/once-for.ts";
 import { type Body, type Responded, withoutIds } from "../operation.ts";
@@ -65,10 +66,14 @@ export function isUsualYes(value: string): boolean {
 }
 
 /** A text that is equal for two responses that differ only in ids and numbers. */
-export function wordingOf(response: Responded): string {
-  const fields = [...filledIn(response)].map(([pointer, value]) => `${pointer} ${withoutIds(value)}`);
-  return fields.length > 0 ? fields.sort().join() : withoutIds(response.body.text);
+export function wordingOf({ body }: Responded): string {
+  return wordingOfBody(body);
 }
+
+const wordingOfBody = onceFor((body: Body): string => {
+  const fields = leavesOf(parseJson(body.text)).map(({ pointer, value }) => `${pointer} ${withoutIds(String(value))}`);
+  return fields.length > 0 ? fields.sort().join() : withoutIds(body.text);
+});
 
 export function isOk({ status }: Responded): boolean {
   return status >= 200 && status < 300;
@@ -78,6 +83,10 @@ export function isOk({ status }: Responded): boolean {
 export function mayHaveEnvelope(success: Responded): boolean {
   if (success.status === 200) return isMap(parseJson(success.body.outline ?? success.body.text));
   return [...filledIn(success)].some(
-    ([pointer, value]) => pointer.lastIndexOf("/") === 0 && (isUsualYes(value) || value === CONTAINER),
+    ([pointer, value]) => isTop(pointer) && (isUsualYes(value) || value === CONTAINER),
   );
+}
+
+export function isTop(pointer: string): boolean {
+  return pointer.lastIndexOf("/") === 0;
 }

@@ -122,6 +122,8 @@ function isProven(field: TellingField, told: readonly Witness[], routes: readonl
   // Each route has this code, and it names causes, or it takes the place of the result.
   if (invalid.some((one) => failed.every((it) => textOf(it) !== textOf(one)) && (failed.length > 0 || hasMore(one))))
     return true;
+  // With one route, a number that a duplicate changes may be a balance.
+  if (routes.length < 2 && !field.successes.some(isUsualYes)) return false;
   return told.some((one) => hasMore(one) && !keepsYes(one) && /\d{3}$/.test(valueIn(one.response) ?? ""));
 }
 
@@ -141,15 +143,13 @@ function keepsYes({ route, response }: Witness): boolean {
   );
 }
 
-/** A flag or a number is the surest sign, then a word, and then a member that only refusals have. Outer fields come first. */
+/**
+ * A flag or a usual code is the surest sign, then another code, a word, and then a member that only refusals have.
+ * A small number comes last, because it may be a duration. Outer fields come first.
+ */
 function rankOf({ pointer, successes }: TellingField): number {
-  const [value = CONTAINER] = successes;
-  const kinds = [
-    /^(true|false|0+|20\d)$/.test(value),
-    /\d$/.test(value),
-    isUsualYes(value),
-    successes.length > 0,
-    true,
-  ];
-  return 10 * (successes.length > 2 ? kinds.length : kinds.indexOf(true)) + pointer.split("/").length;
+  const [value = ""] = successes;
+  const isFew = successes.length <= 2;
+  const kinds = [/^(true|false|00+|20\d)$/.test(value), value === "0", isFew && /\d{4}$|^1$/.test(value), isFew && /\D/.test(value), value === "", true];
+  return 10 * kinds.indexOf(true) + pointer.split("/").length;
 }
