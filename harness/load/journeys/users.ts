@@ -220,7 +220,9 @@ export class Users implements LoadClients {
     if (hasFailed) counts.failed += 1;
     if (outcome.kind === "refused") meter.noteRefusal(outcome.reason);
     const isOfRepeat = visit.sent > 1 && (status === step.repeat?.status || BUSY.includes(status));
-    const [isError, wasShed] = [hasFailed || (is === "refused" && !isOfRepeat), hasFailed && isShed(outcome)];
+    // An unknown code for a duplicate most likely says "in progress".
+    const mayBeBusy = visit.sent > 1 && outcome.kind === "responded" && outcome.learned?.isAssumed === true;
+    const [isError, wasShed] = [(hasFailed && !mayBeBusy) || (is === "refused" && !isOfRepeat), hasFailed && isShed(outcome)];
     probe?.(!hasFailed, at - from);
     if (tally === null || is === "unsent") return answer;
     const ending = {

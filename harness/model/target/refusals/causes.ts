@@ -48,7 +48,7 @@ export class Causes {
     const equal = sameCode.filter((one) => wordingOf(one.response) === wording);
     // Some services have one code, often 500, for errors and refusals alike. Only their messages differ.
     const isOnlyCode = sameCode.length === this.#refusals.length;
-    const isGeneral = code === undefined || (isOnlyCode && (!HTTP_ERROR.test(code) || hasSeveralMeanings(sameCode)));
+    const isGeneral = code === undefined || isAlsoOfRefusals(sameCode) || (isOnlyCode && (!HTTP_ERROR.test(code) || hasSeveralMeanings(sameCode)));
     const seen = meaningAmong(isGeneral ? equal : sameCode);
     const ofWording = meaningAmong(equal);
     if (isGeneral || seen?.status === 500) return seen;
@@ -68,4 +68,12 @@ function hasSeveralMeanings(refusals: readonly Idle[]): boolean {
   const meaningOf = ({ response }: Idle) =>
     meaningAmong(refusals.filter((one) => wordingOf(one.response) === wordingOf(response)))?.status;
   return new Set(refusals.map(meaningOf)).size > 1;
+}
+
+/** Whether the code of an error is used on purpose too. One other message is not enough, because a repeat may break a constraint. */
+function isAlsoOfRefusals(sameCode: readonly Idle[]): boolean {
+  const ofErrors = sameCode.flatMap(({ cause, response }) => (cause === "failed" ? wordingOf(response) : []));
+  const others = sameCode.filter(({ response }) => !ofErrors.includes(wordingOf(response)));
+  const wordings = new Set(others.map(({ response }) => wordingOf(response)));
+  return ofErrors.length > 0 && wordings.size > 1 && others.some(({ cause }) => cause !== "invalid");
 }

@@ -52,6 +52,12 @@ test.each<[string, (result: object) => object, (code: number, text: string) => o
   expect(statuses(refusals, ...Object.values(idle), ...others)).toEqual([500, 400, 409, 400, 200, 200]);
 });
 
+test("a repeat with the code of an error is one, unless refusals have that code too", () => {
+  const idle = { failed: { c: 9, m: "kaputt" }, invalid: { c: 1, m: "falsch" }, repeat: { c: 9, m: "doppelt" } };
+  const both = [idle, { ...idle, mismatch: { c: 9, m: "anderer Betrag" } }];
+  expect(both.flatMap((one) => statuses(taught(route({ c: 0, d: RESULT }, one)), idle.repeat))).toEqual([500, 409]);
+});
+
 test("a code that mirrors HTTP keeps its meaning, and only another one is assumed", () => {
   const refusals = taught(route({ c: 201, d: RESULT }, { failed: { c: 500 }, invalid: { c: 422 } }));
   expect(statuses(refusals, { c: 402 }, { c: 503 }, { c: 200, d: RESULT })).toEqual([402, 503, 200]);
