@@ -82,7 +82,10 @@ function successIn(items: readonly string[]) {
   const fields = items.filter((one) => one.startsWith("/")).map((one) => one.split(/=(.*)/s));
   const [pointer] = fields[0] ?? [];
   if (fields.some(([other, value]) => other !== pointer || value === undefined))
-    throw new Failure("usage", `--success: found ${items.join(",")}, expected values of one field, such as /code=0,/code=1`);
+    throw new Failure(
+      "usage",
+      `--success: found ${items.join(",")}, expected values of one field, such as /code=0,/code=1`,
+    );
   const success = fields.flatMap(([, value]) => value || []);
   return { statuses: items.filter((one) => !one.startsWith("/")), envelope: pointer && { pointer, success } };
 }

@@ -31,10 +31,15 @@ async function charge({ key, body: { valor }, response }: Call) {
     const [id, booked, state] = (await run("select id, valor, estado from cobrancas where chave = $1", key)) ?? [];
     if (id) return booked === valor ? [200, { n: id, estado: BROKEN ? "paga" : state }] : [400, { m: "outro valor" }];
     const headers = { "content-type": "application/json", "idempotency-key": key };
-    const paid = await fetch(`${BANK_URL}/charges`, { method: "POST", headers, body: JSON.stringify({ amount: valor }) });
+    const paid = await fetch(`${BANK_URL}/charges`, {
+      method: "POST",
+      headers,
+      body: JSON.stringify({ amount: valor }),
+    });
     if (!paid.ok && paid.status !== 402) throw new Error("the bank is down");
     const estado = paid.ok ? "paga" : "negada";
-    const [n] = (await run("insert into cobrancas values (default, $1, $2, $3) returning id", key, valor, estado)) ?? [];
+    const [n] =
+      (await run("insert into cobrancas values (default, $1, $2, $3) returning id", key, valor, estado)) ?? [];
     return paid.ok ? [201, { n, estado }] : [402, { m: "sem fundos" }];
   });
   response.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(body));

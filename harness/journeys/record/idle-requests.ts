@@ -1,11 +1,11 @@
 /** Makes a recorded request do nothing, in each way that a trial can, and collects what the service responds. */
 
-import { isRecordTable } from "../../model/run/usual-names.ts";
 import { setTimeout as sleep } from "node:timers/promises";
 import { bodyFieldsOf } from "../../actions/request/body-fields.ts";
 import { bodyTextOf, changed, withReplaced } from "../../actions/request/exact-request.ts";
 import { until } from "../../environment/until.ts";
 import type { HandlerPoint } from "../../model/run/trial-plan.ts";
+import { isRecordTable } from "../../model/run/usual-names.ts";
 import type { HttpRequest, Outcome, Responded } from "../../model/target/operation.ts";
 import { type Cause, filledIn, type Idle, isOk } from "../../model/target/refusals/samples.ts";
 import { keepSecretsOf } from "../../runner/sending/recorded-secrets.ts";

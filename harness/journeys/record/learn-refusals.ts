@@ -1,25 +1,19 @@
 /** Learns how the service says no, right after the recording. The stores are then in an undefined state. */
 
-import { frameOf } from "../../model/target/refusals/frame.ts";
 import { isAboutAccount } from "../../actions/request/routes.ts";
 import { grouped } from "../../core/grouped.ts";
 import { onceFor } from "../../core/once-for.ts";
 import { ADMITS_FAILURE, MAY_BE_DONE } from "../../model/target/english-words.ts";
 import { meantStatus } from "../../model/target/inner-error.ts";
 import type { JourneyFile } from "../../model/target/journeys.ts";
+import { frameOf } from "../../model/target/refusals/frame.ts";
 import type { Refusals } from "../../model/target/refusals/refusals.ts";
-import {
-  filledIn,
-  type Idle,
-  isOk,
-  mayHaveEnvelope,
-  type RouteSample,
-} from "../../model/target/refusals/samples.ts";
+import { filledIn, type Idle, isOk, mayHaveEnvelope, type RouteSample } from "../../model/target/refusals/samples.ts";
 import { namesTheKey, saysInProgress } from "../../model/target/retry-signal.ts";
 import { withMeasuredKeys } from "./identity/measured-keys.ts";
 import type { Service } from "./identity/probe.ts";
-import type { JourneyRequest } from "./journey-requests.ts";
 import { IdleRequests } from "./idle-requests.ts";
+import type { JourneyRequest } from "./journey-requests.ts";
 
 /** The routes of a service share their style, so a few show it. A service with an envelope has codes for each route. */
 const ROUTES_MAX = { plain: 3, withEnvelope: 24 };
@@ -85,7 +79,11 @@ async function learnEnvelope(service: Service, writers: readonly JourneyRequest[
   }
 }
 
-async function learnDuplicates(service: Service, writers: readonly JourneyRequest[], samples: Samples): Promise<Frames> {
+async function learnDuplicates(
+  service: Service,
+  writers: readonly JourneyRequest[],
+  samples: Samples,
+): Promise<Frames> {
   const { refusals } = service.tools.stage;
   const isRefused = ({ response }: Idle): boolean => meantStatus(refusals.marked(response)) >= 400;
   const frames = new Map<string, readonly string[]>();
@@ -96,12 +94,22 @@ async function learnDuplicates(service: Service, writers: readonly JourneyReques
     const { successes, idle } = samples.get(route) ?? { successes: [response], idle: [] };
     const [inFlight, mismatch] = [await requests.inFlight(), await requests.mismatch()];
     const withoutWork = [...mismatch, ...idle.filter(({ cause }) => cause === "invalid")].filter(isRefused);
-    const frame = frameOf(response, withoutWork.map((one) => one.response));
-    frames.set(route, frame.filter((pointer) => !idFields.includes(pointer)));
+    const frame = frameOf(
+      response,
+      withoutWork.map((one) => one.response),
+    );
+    frames.set(
+      route,
+      frame.filter((pointer) => !idFields.includes(pointer)),
+    );
     const found = [...inFlight, ...mismatch].filter(isOpenRefusal);
     if (found.length === 0 && !refusals.hasEnvelope) continue;
     // A duplicate may get a refusal that has another cause too. That one does not mean "in progress".
-    const controls = [...(await requests.repeat()), ...(await requests.withNewKey()), ...(await requests.refusedByProvider())];
+    const controls = [
+      ...(await requests.repeat()),
+      ...(await requests.withNewKey()),
+      ...(await requests.refusedByProvider()),
+    ];
     samples.set(route, { successes, idle: [...idle, ...found, ...controls.filter(isRefused)] });
     refusals.learn(samples);
   }

@@ -1,9 +1,9 @@
 /** A duplicate must get the success response or an "in progress" response, as the contract promises. */
 
-import { learnedStatus } from "../../model/target/inner-error.ts";
 import type { History, KeyGroup, Recorded } from "../../model/run/history.ts";
 import { type Invariant, undocumented, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
 import { type Contract, patternsText } from "../../model/target/contract.ts";
+import { learnedStatus } from "../../model/target/inner-error.ts";
 import { ABOUT_THE_CALLER, type Explanation, explanationOf } from "../evidence/excuses/explanation.ts";
 import { ownGroups, requestOf } from "../evidence/keys/key-scope.ts";
 import {

@@ -1,6 +1,5 @@
 /** After an error, the target stores it or releases the key, as the contract says for that class of errors. */
 
-import { learnedStatus } from "../../model/target/inner-error.ts";
 import type { History, KeyGroup, Recorded } from "../../model/run/history.ts";
 import {
   type Invariant,
@@ -11,6 +10,7 @@ import {
   violation,
 } from "../../model/run/invariant.ts";
 import type { Contract, Storage } from "../../model/target/contract.ts";
+import { learnedStatus } from "../../model/target/inner-error.ts";
 import { describe } from "../../model/target/operation.ts";
 import { dependencyCallsOf, mainCallsOf } from "../evidence/calls/calls-of.ts";
 import { CAUSED_BY_THE_RUN, type Explanation, explanationOf } from "../evidence/excuses/explanation.ts";

@@ -1,8 +1,8 @@
 /** Every retry gets the same response: status, body, and promised headers. */
 
-import { learnedStatus } from "../../model/target/inner-error.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
 import { type Invariant, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
+import { learnedStatus } from "../../model/target/inner-error.ts";
 import { linkPlace } from "../../model/target/job.ts";
 import { areTwoJobs, jobOf } from "../evidence/effects/jobs.ts";
 import { ownerOf } from "../evidence/keys/key-group.ts";

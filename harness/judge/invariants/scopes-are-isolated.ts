@@ -3,7 +3,6 @@
  * query must be treated as the contract says. If scopes are separate, it must never get the first response.
  */
 
-import { learnedStatus } from "../../model/target/inner-error.ts";
 import type { History, KeyGroup, Recorded } from "../../model/run/history.ts";
 import {
   type Invariant,
@@ -14,6 +13,7 @@ import {
   violation,
 } from "../../model/run/invariant.ts";
 import { type Contract, patternsText, type Treatment } from "../../model/target/contract.ts";
+import { learnedStatus } from "../../model/target/inner-error.ts";
 import { excerpt, excerptAround, hasSharedText, OTHER_RESOURCE } from "../../model/target/operation.ts";
 import { effectCounter } from "../evidence/effects/effect-counts.ts";
 import { promisesEffect } from "../evidence/effects/jobs.ts";

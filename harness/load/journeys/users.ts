@@ -222,7 +222,10 @@ export class Users implements LoadClients {
     const isOfRepeat = visit.sent > 1 && (status === step.repeat?.status || BUSY.includes(status));
     // An unknown code for a duplicate most likely says "in progress".
     const mayBeBusy = visit.sent > 1 && outcome.kind === "responded" && outcome.learned?.isAssumed === true;
-    const [isError, wasShed] = [(hasFailed && !mayBeBusy) || (is === "refused" && !isOfRepeat), hasFailed && isShed(outcome)];
+    const [isError, wasShed] = [
+      (hasFailed && !mayBeBusy) || (is === "refused" && !isOfRepeat),
+      hasFailed && isShed(outcome),
+    ];
     probe?.(!hasFailed, at - from);
     if (tally === null || is === "unsent") return answer;
     const ending = {

@@ -3,7 +3,16 @@
 import type { AttemptPlan } from "../../model/run/scenario.ts";
 import { matchesByCode } from "../../model/target/contract.ts";
 import type { Responded } from "../../model/target/operation.ts";
-import { type Cause, CONTAINER, filledIn, type Idle, isOk, isTop, isUsualYes, mayHaveEnvelope } from "../../model/target/refusals/samples.ts";
+import {
+  type Cause,
+  CONTAINER,
+  filledIn,
+  type Idle,
+  isOk,
+  isTop,
+  isUsualYes,
+  mayHaveEnvelope,
+} from "../../model/target/refusals/samples.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import type { AttemptBuilder } from "../sending/attempt-builder.ts";
 import type { Stage } from "../stage.ts";
@@ -12,7 +21,11 @@ import { firstCallerOf, type Sent, sendPlain } from "./plain-request.ts";
 /** Requests that should do nothing. Each is absent if the operation cannot make it. */
 type IdleSenders = { readonly [Key in "invalid" | "mismatch" | "repeat"]?: (() => Promise<Sent>) | undefined };
 
-export async function learnRefusals({ refusals, target }: Stage, sent: readonly Sent[], send: IdleSenders): Promise<void> {
+export async function learnRefusals(
+  { refusals, target }: Stage,
+  sent: readonly Sent[],
+  send: IdleSenders,
+): Promise<void> {
   const [first, ...others] = sent.flatMap(({ outcome }) => (outcome.kind === "responded" ? outcome : []));
   const endpoint = sent[0]?.attempt.endpoint ?? "";
   const { refused, invalidStatus = [] } = target.file.operations[endpoint] ?? {};

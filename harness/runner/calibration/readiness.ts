@@ -3,7 +3,6 @@
  * or no later verdict would be reliable.
  */
 
-import { learnRefusalsOfFile, refusalNotes } from "./learn-refusals.ts";
 import { Failure, gotServerError, messageOf, withGuess } from "../../core/fail.ts";
 import { settleAll } from "../../core/settle-all.ts";
 import type { GroundTruthReading, PlainTotals } from "../../model/run/event.ts";
@@ -14,6 +13,7 @@ import type { Stage } from "../stage.ts";
 import { compensationHint, failsByDesign } from "./failing-plain.ts";
 import { columnsOfJob, foreignColumnNote, foreignColumns } from "./foreign-columns.ts";
 import { checkFurtherOperations } from "./further-operations.ts";
+import { learnRefusalsOfFile, refusalNotes } from "./learn-refusals.ts";
 import { checkEffect, checkRecord } from "./plain-ground-truth.ts";
 import { failureOfJob } from "./plain-job.ts";
 import { isSuccess, readUntil, type Sent, sendPatiently } from "./plain-request.ts";

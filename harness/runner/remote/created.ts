@@ -1,12 +1,11 @@
 /** The ids of the objects that a run has created at a service that Idemproof did not start. */
 
-import { learnedStatus } from "../../model/target/inner-error.ts";
 import { parseJsonWithIds, valueAt } from "../../core/json.ts";
 import { leavesOf } from "../../core/leaves.ts";
 import { onceFor } from "../../core/once-for.ts";
 import type { Spending } from "../../model/run/spending.ts";
 import { OF_AN_ATTEMPT } from "../../model/target/english-words.ts";
-import { meantStatus } from "../../model/target/inner-error.ts";
+import { learnedStatus, meantStatus } from "../../model/target/inner-error.ts";
 import type { Outcome } from "../../model/target/operation.ts";
 import { isSecretName, redacted } from "../../model/target/secrets.ts";
 import { ID_NAME } from "../../probes/list/page.ts";

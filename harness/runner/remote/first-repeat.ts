@@ -2,7 +2,7 @@
  * Learns from one fault-free retry how a service at `--url` responds to retries: how it reports "already done", and
  * which fields are trace ids.
  */
-import { learnedStatus } from "../../model/target/inner-error.ts";
+
 import { parseJson } from "../../core/json.ts";
 import { leavesOf } from "../../core/leaves.ts";
 import { sameSteadyBody, valuesIn } from "../../model/run/response-values.ts";
@@ -16,6 +16,7 @@ import {
 } from "../../model/target/contract.ts";
 import { OF_A_RESULT, OF_AN_ATTEMPT } from "../../model/target/english-words.ts";
 import { errorCodeOf } from "../../model/target/error-code.ts";
+import { learnedStatus } from "../../model/target/inner-error.ts";
 import type { Responded } from "../../model/target/operation.ts";
 import { saysInProgress } from "../../model/target/retry-signal.ts";
 import type { Target } from "../../model/target/target.ts";
@@ -53,7 +54,9 @@ export async function withAlreadyDone(
 }
 
 function finalConflict({ outcome }: Sent): Responded | undefined {
-  return outcome.kind === "responded" && learnedStatus(outcome) === 409 && !saysInProgress(outcome) ? outcome : undefined;
+  return outcome.kind === "responded" && learnedStatus(outcome) === 409 && !saysInProgress(outcome)
+    ? outcome
+    : undefined;
 }
 
 /**

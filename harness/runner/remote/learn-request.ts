@@ -1,6 +1,5 @@
 /** Finds by experiment what the flags of `--url` leave out: the fields of the outcome, the form of a replay, and how the list shows an object. */
 
-import { learnRefusals } from "../calibration/learn-refusals.ts";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Failure } from "../../core/fail.ts";
 import { parseJson } from "../../core/json.ts";
@@ -9,6 +8,7 @@ import type { Headers } from "../../model/target/operation.ts";
 import { saysInProgress } from "../../model/target/retry-signal.ts";
 import type { Target } from "../../model/target/target.ts";
 import type { PagedList } from "../../probes/list/paged-list.ts";
+import { learnRefusals } from "../calibration/learn-refusals.ts";
 import { firstCallerOf, isSuccess, type Sent, sendPatiently } from "../calibration/plain-request.ts";
 import { checkResponse } from "../calibration/plain-response.ts";
 import { AttemptBuilder } from "../sending/attempt-builder.ts";
@@ -41,7 +41,11 @@ export async function learnRequest(given: Stage, list: PagedList | undefined, is
   // The list must show one row for the first request, even if the service executes a repeat. So the second one is repeated.
   const repeat = repeats ? await sendAgain(other) : undefined;
   if (repeat) await learnRefusals(stage, [plain, other], idleSenders(stage, other, repeat));
-  const first = repeat && { plain: other, repeat: { ...repeat, outcome: stage.refusals.marked(repeat.outcome) }, other: plain };
+  const first = repeat && {
+    plain: other,
+    repeat: { ...repeat, outcome: stage.refusals.marked(repeat.outcome) },
+    other: plain,
+  };
   const keyAdvice = first && (await checkKeyPlace(stage, send, first));
   const findsOutcome = isRun && remote.findsOutcome && outcomeCandidates(stage.target).length > 0;
   const found = findsOutcome ? await withOutcome(stage, send, plain) : stage.target;
@@ -70,7 +74,9 @@ function idleSenders(stage: Stage, done: Named, repeat: Sent) {
   const [field] = outcomeCandidates(stage.target);
   const send = senderOf(stage, true);
   return {
-    invalid: field && (() => send(withField(stage.target, { ...field, value: typeof field.value === "number" ? 0 : "" }), "invalid")),
+    invalid:
+      field &&
+      (() => send(withField(stage.target, { ...field, value: typeof field.value === "number" ? 0 : "" }), "invalid")),
     mismatch: field && (() => send(withField(stage.target, field), done.name)),
     repeat: async () => repeat,
   };

@@ -1,8 +1,8 @@
 /** Sends requests to a service that Idemproof did not start. `Meter` limits their rate and their total number. */
 
-import { ASSUMED } from "../../model/target/refusals/refusals.ts";
 import type { Completion } from "../../burst/burst.ts";
 import type { Attempt, Outcome } from "../../model/target/operation.ts";
+import { ASSUMED } from "../../model/target/refusals/refusals.ts";
 import { renewingBurst } from "../sending/renewing-burst.ts";
 import type { StageParts } from "../stage-parts.ts";
 import type { Meter, Write } from "./meter.ts";
@@ -24,7 +24,8 @@ export async function meteredBurst(
     const refused = new Map<number, { readonly write: Write; last: Completion }>();
     const first = await renewingBurst(sessions, requests, options, (index, last, renewals) => {
       const write = writes[index];
-      if (write === undefined || throttling.land(stage, write, marked(last.outcome))) onCompleted(index, last, renewals);
+      if (write === undefined || throttling.land(stage, write, marked(last.outcome)))
+        onCompleted(index, last, renewals);
       else refused.set(index, { write, last });
     });
     try {

@@ -4,11 +4,11 @@
  * client's object. A twin counts as a duplicate only if the run sends a unique amount.
  */
 
-import { learnedStatus } from "../../model/target/inner-error.ts";
 import { counted } from "../../core/counted.ts";
 import { grouped } from "../../core/grouped.ts";
 import { valueAt } from "../../core/json.ts";
 import { type Leaf, leavesOf } from "../../core/leaves.ts";
+import { learnedStatus } from "../../model/target/inner-error.ts";
 import { textOf } from "../../probes/probe-rows.ts";
 import type { Reading } from "../../probes/reading.ts";
 import { idIn } from "./created.ts";

@@ -1,10 +1,10 @@
 /** Sends the attempts of a scenario, records how they end, and notices when the target is gone. */
 
-import { learnedStatus } from "../../model/target/inner-error.ts";
 import { Failure } from "../../core/fail.ts";
 import type { Barrier } from "../../model/run/event.ts";
 import { isFinal } from "../../model/run/retry-policy.ts";
 import { isCommand } from "../../model/target/command.ts";
+import { learnedStatus } from "../../model/target/inner-error.ts";
 import { readMeaning } from "../../model/target/meaning.ts";
 import type { Attempt, Micros, Outcome } from "../../model/target/operation.ts";
 import { ASSUMED } from "../../model/target/refusals/refusals.ts";

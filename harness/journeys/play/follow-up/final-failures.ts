@@ -3,11 +3,11 @@
  * a declined payment, or an outage that exhausts a job's retries.
  */
 
-import { baseNameOf } from "../../../model/run/writes.ts";
-import { valuesOf } from "../responses/readings.ts";
 import { until } from "../../../environment/until.ts";
+import { baseNameOf } from "../../../model/run/writes.ts";
 import { AGES_MS, patienceMsOf } from "../ending/ending.ts";
 import type { Play } from "../play.ts";
+import { valuesOf } from "../responses/readings.ts";
 import { hasMoreFailureWords } from "../responses/signals.ts";
 import { POLL_MS_MAX } from "../service/restorable-target.ts";
 
@@ -36,7 +36,9 @@ export async function retryAfterDecline(play: Play, member: string): Promise<voi
   }
   const usual = valuesOf(play.setting.requestOf(member).response);
   const showsState = (at: number): boolean =>
-    [...valuesOf(play.outcomes[at])].some(([field, value]) => states.has(value) && (usual.get(field) ?? value) !== value);
+    [...valuesOf(play.outcomes[at])].some(
+      ([field, value]) => states.has(value) && (usual.get(field) ?? value) !== value,
+    );
   play.end.responses = play.end.responses.map((one, at) =>
     one.reading === "success" && showsState(at) ? Object.assign(one, { showsFailure: true as const }) : one,
   );
@@ -48,7 +50,9 @@ function statesAfterCall({ rows, setting }: Play): ReadonlySet<string> {
   const { observed } = setting.target.gate;
   const later = observed.slice(observed.findLastIndex(({ at }) => at.kind === "call") + 1);
   const tables = later.flatMap(({ at, tables }) => (at.kind === "write" ? tables : []));
-  const cells = rows.flatMap(({ place, after }) => (tables.includes(baseNameOf(place)) ? Object.values(after ?? {}) : []));
+  const cells = rows.flatMap(({ place, after }) =>
+    tables.includes(baseNameOf(place)) ? Object.values(after ?? {}) : [],
+  );
   return new Set(cells.flatMap((value) => (value !== null && STATE.test(value) ? value : [])));
 }
 

@@ -62,7 +62,9 @@ export class ResultFields {
       const homes = homesInFirst(value).filter(isInSecond);
       const [isGenerated, isLong] = [value !== other, value.length >= LONG_ID_CHARACTERS];
       const isStoredId = isGenerated && homes.some(({ isId }) => isId || isLong);
-      return isStoredId || (isGenerated && ID_FORM.test(value)) || ID_FIELD.test(field) ? { field, isGenerated, isLong, homes } : [];
+      return isStoredId || (isGenerated && ID_FORM.test(value)) || ID_FIELD.test(field)
+        ? { field, isGenerated, isLong, homes }
+        : [];
     });
     this.#generated = [...ours.keys()].filter((field) => ours.get(field) !== theirs.get(field));
     this.#candidates = candidates.sort((one, other) => byNearness(one.field, other.field)).slice(0, FIELDS_MAX);

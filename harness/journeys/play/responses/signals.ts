@@ -38,12 +38,16 @@ export function signalsOf(
       .join(),
   );
   // No experiment can tell a 200 that says "in progress" from one that has lost its result, so the contract names it.
-  if (status < 300 && matchesByCode(contract.inFlight.answers, response)) return { reading: "unknown", signal: "wait", wording };
+  if (status < 300 && matchesByCode(contract.inFlight.answers, response))
+    return { reading: "unknown", signal: "wait", wording };
   if (learned?.isAssumed) return { wording };
   if (status >= 400) return { signal: refusalSignalOf(response, recorded, contract), wording };
   // The message of an envelope may say "already done" in place of the result.
-  const hasOwnWords = [...valuesOf(response)].some(([field, value]) => !values.has(field) && !/\d/.test(value) && value !== valuesOf(recorded).get(field));
-  const isEmpty = !hasOwnWords && [...values.values()].every((value) => /^(null|\\n)*$/.test(value)) && body.digest === undefined;
+  const hasOwnWords = [...valuesOf(response)].some(
+    ([field, value]) => !values.has(field) && !/\d/.test(value) && value !== valuesOf(recorded).get(field),
+  );
+  const isEmpty =
+    !hasOwnWords && [...values.values()].every((value) => /^(null|\\n)*$/.test(value)) && body.digest === undefined;
   const isBareError = SAYS_NO.test(body.text) && ![...values.keys()].some((field) => ID_FIELD.test(field));
   return {
     wording,

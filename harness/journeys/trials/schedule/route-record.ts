@@ -1,12 +1,12 @@
 /** Builds the record of one route that is written to the history file. */
 
-import { refusalNotes } from "../../../runner/calibration/learn-refusals.ts";
 import { joinedLives } from "../../../model/run/key-life.ts";
 import { routeLine, siteOf } from "../../../model/run/outbound.ts";
 import type { RouteGroup } from "../../../model/run/route-group.ts";
 import type { CellGap } from "../../../model/run/scorecard.ts";
 import { redacted } from "../../../model/target/secrets.ts";
 import { unreachedRoutes } from "../../../model/target/untested.ts";
+import { refusalNotes } from "../../../runner/calibration/learn-refusals.ts";
 import { trialsApart } from "../../play/recorded-group.ts";
 import { guessesBetween } from "../../play/responses/guessed-replies.ts";
 import { tablesIn } from "../../play/state/checkpoint.ts";

@@ -28,9 +28,16 @@ export class Causes {
   constructor(refusals: readonly Idle[], pointers: readonly string[]) {
     this.#refusals = refusals;
     const candidates = pointers
-      .map((pointer) => ({ pointer, values: refusals.flatMap(({ response }) => filledIn(response).get(pointer) ?? []) }))
-      .filter(({ values }) => 2 * values.length >= refusals.length && values.every((one) => isCode(one) && !FLAG.test(one)));
-    const likely = candidates.find(({ values }) => new Set(values).size > 1 || values.every((one) => /\d{3}$/.test(one)));
+      .map((pointer) => ({
+        pointer,
+        values: refusals.flatMap(({ response }) => filledIn(response).get(pointer) ?? []),
+      }))
+      .filter(
+        ({ values }) => 2 * values.length >= refusals.length && values.every((one) => isCode(one) && !FLAG.test(one)),
+      );
+    const likely = candidates.find(
+      ({ values }) => new Set(values).size > 1 || values.every((one) => /\d{3}$/.test(one)),
+    );
     this.#pointer = (likely ?? candidates[0])?.pointer;
   }
 
@@ -48,7 +55,10 @@ export class Causes {
     const equal = sameCode.filter((one) => wordingOf(one.response) === wording);
     // Some services have one code, often 500, for errors and refusals alike. Only their messages differ.
     const isOnlyCode = sameCode.length === this.#refusals.length;
-    const isGeneral = code === undefined || isAlsoOfRefusals(sameCode) || (isOnlyCode && (!HTTP_ERROR.test(code) || hasSeveralMeanings(sameCode)));
+    const isGeneral =
+      code === undefined ||
+      isAlsoOfRefusals(sameCode) ||
+      (isOnlyCode && (!HTTP_ERROR.test(code) || hasSeveralMeanings(sameCode)));
     const seen = meaningAmong(isGeneral ? equal : sameCode);
     const ofWording = meaningAmong(equal);
     if (isGeneral || seen?.status === 500) return seen;

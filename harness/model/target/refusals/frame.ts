@@ -12,7 +12,8 @@ export function frameOf(success: Responded, refusals: readonly Responded[]): rea
   return [...filledIn(success)].flatMap(([pointer, value]) => {
     const values = [value, ...refusals.map((one) => filledIn(one).get(pointer) ?? "")];
     // An error may have an `id` of its own, where a success has that of its object.
-    const isTrace = values.every((one) => TOKEN.test(one)) && new Set(values).size === values.length && !/\/id$/.test(pointer);
+    const isTrace =
+      values.every((one) => TOKEN.test(one)) && new Set(values).size === values.length && !/\/id$/.test(pointer);
     const isLabel = value !== CONTAINER && (isUsualYes(value) || !/\d/.test(value));
     const isOfEnvelope = isLabel && inner.length > 0 && inner.every((one) => filledIn(one).has(pointer));
     return isTrace || isOfEnvelope ? pointer : [];

@@ -26,7 +26,8 @@ function taught(...routes: RouteSample[]): Refusals {
   return refusals;
 }
 
-const statuses = (refusals: Refusals, ...bodies: object[]) => bodies.map((one) => meantStatus(refusals.marked(got(one))));
+const statuses = (refusals: Refusals, ...bodies: object[]) =>
+  bodies.map((one) => meantStatus(refusals.marked(got(one))));
 const RESULT = { n: 7, v: 300 };
 
 test.each<[string, (result: object) => object, (code: number, text: string) => object]>([
@@ -39,8 +40,16 @@ test.each<[string, (result: object) => object, (code: number, text: string) => o
   ["a flag for errors", (d) => ({ q: false, d }), (c) => ({ q: true, e: { c } })],
   ["the flag 1", (d) => ({ q: 1, d }), (_, m) => ({ q: 0, m })],
   ["a nested code", (d) => ({ h: { v: "1.0", r: { c: "S" } }, d }), (c) => ({ h: { v: "1.0", r: { c: `F${c}` } } })],
-  ["a flag below a constant code", (d) => ({ c: 200, b: { q: true, d } }), (c, m) => ({ c: 200, b: { q: false, c, m } })],
-  ["JSON-RPC", (result) => ({ jsonrpc: "2.0", id: 0, result }), (_, message) => ({ jsonrpc: "2.0", id: 0, error: { code: -32000, message } })],
+  [
+    "a flag below a constant code",
+    (d) => ({ c: 200, b: { q: true, d } }),
+    (c, m) => ({ c: 200, b: { q: false, c, m } }),
+  ],
+  [
+    "JSON-RPC",
+    (result) => ({ jsonrpc: "2.0", id: 0, result }),
+    (_, message) => ({ jsonrpc: "2.0", id: 0, error: { code: -32000, message } }),
+  ],
   ["an error member", (d) => d, (_, fel) => ({ fel })],
   ["a list of errors", (d) => ({ d, f: [] }), (c, m) => ({ d: null, f: [{ c, m }] })],
   ["no code in a success", (d) => ({ d }), (c, m) => ({ m, c })],
@@ -75,13 +84,19 @@ test.each<[string, object, Idle]>([
 
 test("a swallowed error stays a success beside routes that report theirs", () => {
   const swallowed = { c: 0, d: { n: 0 }, w: "senare" };
-  const refusals = taught(route({ c: 0, d: RESULT }, { failed: swallowed }), route({ c: 0, d: RESULT }, { failed: { c: 9 } }));
+  const refusals = taught(
+    route({ c: 0, d: RESULT }, { failed: swallowed }),
+    route({ c: 0, d: RESULT }, { failed: { c: 9 } }),
+  );
   expect(statuses(refusals, swallowed, { c: 9 })).toEqual([200, 500]);
 });
 
 test("a request that has nothing to do is not refused", () => {
   const none = { removed: 0 };
-  expect(taught(route({ removed: 1 }, { invalid: none, repeat: none }), route(RESULT, { repeat: { again: true } })).hasEnvelope).toBe(false);
+  expect(
+    taught(route({ removed: 1 }, { invalid: none, repeat: none }), route(RESULT, { repeat: { again: true } }))
+      .hasEnvelope,
+  ).toBe(false);
 });
 
 test("a field that also holds the state of an object says no only without that object", () => {
@@ -91,7 +106,9 @@ test("a field that also holds the state of an object says no only without that o
 
 test("a replay with a code of its own and the whole result is a success", () => {
   const repeat = { c: 1, d: RESULT };
-  expect(statuses(taught(route({ c: 0, d: RESULT }, { repeat, failed: { c: 9 } })), repeat, { c: 2 })).toEqual([200, 400]);
+  expect(statuses(taught(route({ c: 0, d: RESULT }, { repeat, failed: { c: 9 } })), repeat, { c: 2 })).toEqual([
+    200, 400,
+  ]);
 });
 
 test("a duration is no code, even if the successes agree on it", () => {
@@ -104,7 +121,9 @@ test("a duration is no code, even if the successes agree on it", () => {
 test("a 400 means 'in progress' only if no other cause gets it", () => {
   const [busy, other] = [{ m: "em andamento" }, { m: "outro valor" }];
   const read = (idle: Idle, body: object) => taught(route(RESULT, idle, { status: 400 })).marked(got(body, 400));
-  expect([busy, other, { m: "sem saldo" }].map((one) => saysInProgress(read({ "in-flight": busy, mismatch: other }, one)))).toEqual([true, false, false]);
+  expect(
+    [busy, other, { m: "sem saldo" }].map((one) => saysInProgress(read({ "in-flight": busy, mismatch: other }, one))),
+  ).toEqual([true, false, false]);
   expect(namesTheKey(read({ mismatch: other }, other))).toBe(true);
   expect(saysInProgress(read({ "in-flight": busy, declined: busy }, busy))).toBe(false);
 });
@@ -118,7 +137,10 @@ test("the setting replaces the experiment", () => {
   const [named, none] = [new Refusals(neutral, { pointer: "/c", success: ["0", "9"] }), new Refusals(neutral, "none")];
   expect(statuses(named, { c: 503 })).toEqual([503]);
   for (const one of [named, none]) one.learn(new Map([["a", route({ c: 0, d: RESULT }, { failed: { c: 9 } })]]));
-  expect([named, none].map((one) => statuses(one, { c: 9 }, { c: 1 }))).toEqual([[200, 400], [200, 200]]);
+  expect([named, none].map((one) => statuses(one, { c: 9 }, { c: 1 }))).toEqual([
+    [200, 400],
+    [200, 200],
+  ]);
 });
 
 test("an id that is new in a refusal too names the attempt", () => {

@@ -1,7 +1,7 @@
 /** The responses from which Idemproof learns how a service says no, and their fields. */
 
-import { leavesOf } from "../../../core/leaves.ts";
 import { isMap, parseJson, pointerTo } from "../../../core/json.ts";
+import { leavesOf } from "../../../core/leaves.ts";
 import { onceFor } from "../../../core/once-for.ts";
 import { type Body, type Responded, withoutIds } from "../operation.ts";
 

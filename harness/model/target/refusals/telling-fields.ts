@@ -8,7 +8,7 @@
 import { grouped } from "../../../core/grouped.ts";
 import { innerErrorOf } from "../inner-error.ts";
 import type { Responded } from "../operation.ts";
-import { CONTAINER, filledIn, type Idle, isCode, isOk, isUsualYes, type RouteSample, wordingOf } from "./samples.ts";
+import { filledIn, type Idle, isCode, isOk, isUsualYes, type RouteSample, wordingOf } from "./samples.ts";
 
 export interface TellingField {
   readonly pointer: string;
@@ -150,6 +150,13 @@ function keepsYes({ route, response }: Witness): boolean {
 function rankOf({ pointer, successes }: TellingField): number {
   const [value = ""] = successes;
   const isFew = successes.length <= 2;
-  const kinds = [/^(true|false|00+|20\d)$/.test(value), value === "0", isFew && /\d{4}$|^1$/.test(value), isFew && /\D/.test(value), value === "", true];
+  const kinds = [
+    /^(true|false|00+|20\d)$/.test(value),
+    value === "0",
+    isFew && /\d{4}$|^1$/.test(value),
+    isFew && /\D/.test(value),
+    value === "",
+    true,
+  ];
   return 10 * kinds.indexOf(true) + pointer.split("/").length;
 }
