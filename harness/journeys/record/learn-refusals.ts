@@ -84,11 +84,14 @@ async function learnDuplicates(
   writers: readonly JourneyRequest[],
   samples: Samples,
 ): Promise<Frames> {
-  const { refusals } = service.tools.stage;
+  const { refusals, target } = service.tools.stage;
   const isRefused = ({ response }: Idle): boolean => meantStatus(refusals.marked(response)) >= 400;
   const frames = new Map<string, readonly string[]>();
   const keyed = writers.filter(({ onceBy }) => onceBy === "header" || onceBy === "field");
-  for (const request of keyed.slice(0, routesMaxOf(refusals))) {
+  // A mock that the user runs cannot be restored, so its state is left to the trials where statuses are enough.
+  const isCostly = ({ dependencies }: JourneyRequest): boolean =>
+    !refusals.hasEnvelope && dependencies.some((name) => target.file.dependencies?.[name]?.forward !== undefined);
+  for (const request of keyed.filter((one) => !isCostly(one)).slice(0, routesMaxOf(refusals))) {
     const { route, response, idFields = [] } = request;
     const requests = new IdleRequests(service, request);
     const { successes, idle } = samples.get(route) ?? { successes: [response], idle: [] };

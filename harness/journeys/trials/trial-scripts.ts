@@ -37,7 +37,8 @@ export function withScripts(route: JourneyRoute, trials: readonly RouteTrial[]):
 
 function scriptOf(route: JourneyRoute, plan: TrialPlan): TrialScript | NoScript {
   const { requests: known, tools } = route.run.plays;
-  const { secrets, target } = tools.stage;
+  const { secrets, target, refusals } = tools.stage;
+  if (refusals.hasEnvelope) return { whyNot: "a script cannot see a refusal inside a 200" };
   const all = sequenceOf(route.request, route.all);
   const steps = plan.steps.map((step) => ("members" in step ? step.members.slice(0, LIMITS.atOnce) : [step.member]));
   const members = [...new Set(steps.flat())];
