@@ -19,7 +19,10 @@ test.each([
 ])("%s", { timeout: 300_000 }, async (_, env, expected) => {
   const target = studioTarget("", env, "envelope");
   const journeys = { smoke: { command: "node smoke.mjs", environments: 1 } };
-  const directory = await temporaryFiles({ "target.yaml": JSON.stringify({ ...target, journeys }), "smoke.mjs": SMOKE });
+  const directory = await temporaryFiles({
+    "target.yaml": JSON.stringify({ ...target, journeys }),
+    "smoke.mjs": SMOKE,
+  });
   const ran = await idemproof(["run", "target.yaml", "--quick", "--report-dir", "out", "--only", ONLY], { directory });
   const { routes = [] }: Report = JSON.parse(await readFile(join(directory, "out", "report.json"), "utf8"));
   expect(
