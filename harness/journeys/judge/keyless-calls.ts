@@ -1,5 +1,8 @@
 /** Predicates for the policy rules about calls to providers that do not support idempotency keys. */
-import type { StateDifference } from "../../model/run/state-changes.ts";
+
+import { routeAt } from "../../model/run/outbound.ts";
+import { differencesBetween, type StateDifference } from "../../model/run/state-changes.ts";
+import { varyingIn } from "./differences.ts";
 import { moneyIn } from "./roles/calls.ts";
 import { mayBeLostOrRepeated } from "./signs.ts";
 import type { Comparison } from "./violation.ts";
@@ -15,6 +18,22 @@ export function isCallOfPausedOwner({ group, trial, difference, differences }: D
   if (difference.side !== "extra" || group.facts.keylessCalls?.[place] === undefined) return false;
   const extra = differences.filter(({ side, change }) => side === "extra" && change.place === place);
   return extra.length <= (trial.end.callsAfterPause ?? []).filter((site) => site === place).length;
+}
+
+/** Whether a fault has led to more copies of calls than it left in doubt, as when a retried job mails everyone again. */
+export function repeatsConfirmedCall(context: DifferenceContext): boolean {
+  const { group, trial, clean, difference, differences } = context;
+  const { callsInDoubt, hasExpired } = trial.end;
+  const { place } = difference.change;
+  if (callsInDoubt === undefined || hasExpired || mayBeLostOrRepeated(context) !== "repeat") return false;
+  if (group.facts.repeatable?.includes(routeAt(place).dependency)) return false;
+  const copies = differences.filter(
+    ({ side, change }) =>
+      side === "extra" &&
+      change.place === place &&
+      clean.end.changes.some((one) => differencesBetween([change], [one], varyingIn(group, trial)).length === 0),
+  );
+  return copies.includes(difference) && copies.length > callsInDoubt.filter((one) => one === place).length;
 }
 
 /** Whether a fault has duplicated a payment. Declaring `ignoresKeys` for the provider is not enough to allow that. */

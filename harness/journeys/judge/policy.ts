@@ -4,11 +4,13 @@
  * `npm run docs` copies the rules into the manual.
  */
 
+import { NEW_KEY } from "../../model/run/key-use.ts";
 import type { StateDifference } from "../../model/run/state-changes.ts";
 import { isListedIn } from "./differences.ts";
 import { fallbackIn } from "./fallbacks.ts";
-import { isCallOfPausedOwner, isSecondCharge, mayMoveMoney } from "./keyless-calls.ts";
+import { isCallOfPausedOwner, isSecondCharge, mayMoveMoney, repeatsConfirmedCall } from "./keyless-calls.ts";
 import { meaningOfOrder } from "./other-order.ts";
+import { isOfEndedJob } from "./queue-rows.ts";
 import { hasSuccess } from "./right-ends.ts";
 import { hasCopiedSession, isInstaller } from "./roles/accounts.ts";
 import { doubtAboutCall } from "./roles/calls.ts";
@@ -92,9 +94,9 @@ export const POLICY: readonly Rule<Case>[] = [
   {
     id: "retry-mark",
     level: "note",
-    when: "The row of a key or a job differs only in its count of attempts, its version, or its last error. An audit row about that row may differ too",
-    because: "the row notes its own tries",
-    applies: isMarkOfRetry,
+    when: "The row of a key or a job differs only in its count of attempts, its version, or its last error. An audit row about that row may differ too. So may the row of an ended job in a queue, if no work is missing",
+    because: "the row records tries, and is not the work",
+    applies: (context) => isMarkOfRetry(context) || isOfEndedJob(context),
   },
   {
     id: "key-record",
@@ -168,9 +170,11 @@ export const POLICY: readonly Rule<Case>[] = [
   {
     id: "call-without-key",
     level: "note",
-    when: "After a fault, the service repeats a mail or a call to a mock with `ignoresKeys`. With `atMostOnce: true`, it may lose the call instead",
+    when: "After a fault, the service repeats a mail or a call to a mock with `ignoresKeys`, whose outcome it could not learn or record. With `atMostOnce: true`, it may lose the call instead",
     because: "the dependency takes no key",
-    applies: (context) => mayBeLostOrRepeated(context) === (context.difference.side === "extra" ? "repeat" : "lose"),
+    applies: (context) =>
+      mayBeLostOrRepeated(context) === (context.difference.side === "extra" ? "repeat" : "lose") &&
+      !repeatsConfirmedCall(context),
   },
   {
     id: "lost-call",
@@ -204,8 +208,8 @@ export const POLICY: readonly Rule<Case>[] = [
   {
     id: "unclear-call",
     level: "question",
-    when: "An extra call may only verify something or report an error",
-    applies: (context) => isCall(context) && context.likeness !== undefined,
+    when: "An extra call may only verify something or report an error. Or it repeats a call without a key that the fault did not leave in doubt",
+    applies: (context) => isCall(context) && (context.likeness !== undefined || repeatsConfirmedCall(context)),
   },
   {
     id: "installer",
@@ -289,11 +293,12 @@ function isRecord(comparison: Comparison): (difference: StateDifference) => bool
 
 /**
  * Whether the difference is in an idempotency-key table, and is not a second row for one key.
- * In a race for a limit, the refused request may store its own key too.
+ * A request with a new key may store it even if it changes nothing else, as the loser of a race for a limit may.
  */
 function isOfKeyRecord({ role, difference: { side, change }, clean, trial }: Case): boolean {
   const rowsIn = ({ end }: typeof trial): number => end.changes.filter(({ place }) => place === change.place).length;
-  const keys = trial.end.identity?.family === "limit" ? new Set(trial.sent).size : 1;
+  const isLimit = trial.end.identity?.family === "limit";
+  const keys = new Set(trial.sent.map((member) => (isLimit || member.endsWith(NEW_KEY) ? member : ""))).size;
   return role?.kind === "keys" && (side !== "extra" || rowsIn(clean) === 0 || rowsIn(trial) <= keys);
 }
 

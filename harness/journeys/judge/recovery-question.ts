@@ -20,7 +20,9 @@ function unfinishedWorkOf(group: RouteGroup): string | undefined {
 export function recoveryQuestions(groups: readonly RouteGroup[]): readonly Question[] {
   const [first] = groups.flatMap((group) => unfinishedWorkOf(group) ?? []);
   if (first === undefined) return [];
+  const isOfQueue = groups.some(({ trials }) => trials.some(({ end }) => end.storedIn && end.hasAbandonedJob));
   const choices = [
+    ...(isOfQueue ? [{ when: "if the queue runs an abandoned job again", line: "work: { redelivers: true }" }] : []),
     { when: "if a sweep finishes it within a time, such as 60 s", line: "work: { comesBackMs: 60000 }" },
     { when: "if nothing does", line: "work: { comesBackMs: 0 }" },
   ];

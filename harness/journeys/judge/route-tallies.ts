@@ -66,7 +66,7 @@ export function routeLineOf({ facts }: RouteGroup, answer: RouteAnswer): string 
   return answerLine(facts, "routes", answer);
 }
 
-export function choicesAt(group: RouteGroup, difference: StateDifference): Question["choices"] {
+export function choicesAt(group: RouteGroup, difference: StateDifference, isAfterFault = false): Question["choices"] {
   const { route, dependency } = routeAt(difference.change.place);
   // Drop the path inside a JSON column, so that one setting covers all of its fields.
   const site = [difference.change.place, ...(difference.column?.split("/", 1) ?? [])].join(".");
@@ -82,7 +82,7 @@ export function choicesAt(group: RouteGroup, difference: StateDifference): Quest
   const { place } = difference.change;
   const isTolerated = keylessCalls?.[place] && faultMay[place] === (difference.side === "missing" ? "lose" : "repeat");
   if (isTolerated && keylessCalls[place]?.atMostOnce !== undefined) return choices;
-  if (isTolerated)
+  if (isTolerated || (difference.side === "extra" && faultMay[place] === "repeat" && isAfterFault))
     return [
       { when: "if it must not happen twice", line: `dependencies.${dependency}.atMostOnce: true` },
       { when: "if a fault may repeat it", line: `dependencies.${dependency}.atMostOnce: false` },
@@ -150,7 +150,7 @@ function tallyOf(group: RouteGroup, trial: RouteTrial, assessment: Assessment, w
       ? routeChoices(group, because)
       : rule === "fallback"
         ? fallbackChoices(group, trial)
-        : choicesAt(group, difference),
+        : choicesAt(group, difference, trial.fault !== undefined),
   };
 }
 

@@ -7,6 +7,7 @@ import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import type { Attempt, HttpRequest, Outcome, Responded } from "../../model/target/operation.ts";
 import type { Member } from "../../runner/trials/group.ts";
 import { Trial, type TrialTools } from "../../runner/trials/trial.ts";
+import type { JobClaims } from "./background/job-claims.ts";
 import type { Caller } from "./responses/doubts.ts";
 import type { Guess } from "./responses/guessed-replies.ts";
 import { readResponse, varyingFieldsOf } from "./responses/readings.ts";
@@ -96,6 +97,10 @@ export class Play {
   tookMs = 0;
   /** How many effects the request had made when its fault stopped it. Undefined if it went on after the fault. */
   stoppedAfter: number | undefined;
+  /** The jobs that polls have claimed during the fault. Undefined if no poll claims a job of this route. */
+  claims: JobClaims | undefined;
+  /** The queue in which a job has stayed claimed, with a lease that an unseen sweep may end. */
+  abandonedIn: string | undefined;
   /** Whether simulating elapsed time changed the outcome of unfinished work. */
   isChangedByAge = false;
   /** Whether state from earlier trials may have influenced a mock that the user runs. */

@@ -17,6 +17,7 @@ import { PlayLines } from "../../runner/trace/play-lines.ts";
 import { generatedIdentity } from "../plans/generated-plans.ts";
 import { identityOf } from "../plans/identify-trial.ts";
 import type { ObservedStep } from "../plans/route-plans.ts";
+import { JobClaims } from "./background/job-claims.ts";
 import { LATE_WRITE_MS } from "./background/stray-writes.ts";
 import { control } from "./clean/control.ts";
 import { isWrong } from "./ending/ending.ts";
@@ -100,6 +101,7 @@ export class TrialPlayer {
     await prepareRepeats(plan, plays);
     const play = await plays.begin(plan, options);
     this.#lastPlay = play;
+    if (points.some(({ claimed }) => claimed)) play.claims = new JobClaims(points);
     const earlier = earlierResponsesOf(play, plays);
     if (earlier.length > 0) play.end.earlier = earlier;
     if (paused.length > 0) play.end.callsAfterPause = paused;
@@ -121,6 +123,10 @@ export class TrialPlayer {
         const review = this.review(play);
         for (const site of review.sites) play.sitesOnTheWay.add(site);
         return review;
+      },
+      differencesTo: (sequence) => {
+        const clean = plays.trials.find(({ sent, story }) => story === plan.story && String(sent) === String(sequence));
+        return plays.differences(play.end.changes, clean?.end.changes ?? [], sequence);
       },
       isKnown: (one) => findings.has(trial, one) || findings.followsFromFailure(trial, one),
       scheduled: isRepeated ? name : undefined,

@@ -10,6 +10,7 @@ import { type JourneyFile, snapshotNameOf } from "../../model/target/journeys.ts
 import { CSRF_NAME } from "../../model/target/secret-names.ts";
 import { declaredKeyOf } from "../../model/target/target-dependencies.ts";
 import type { TrialTools } from "../../runner/trials/trial.ts";
+import { queuesWithVisibleWork } from "../play/background/job-tables.ts";
 import type { RestorableTarget } from "../play/service/restorable-target.ts";
 import { holds, tablesIn } from "../play/state/checkpoint.ts";
 import { cachesIn } from "./cache-experiment.ts";
@@ -56,7 +57,7 @@ export async function factsOf(writer: Writer, all: readonly JourneyRequest[], jo
       const mock = kind === "call" ? dependencies[routeAt(place).dependency] : undefined;
       return mock && !mock.preset && !declaredKeyOf(mock) ? [[place, { atMostOnce: mock.atMostOnce }] as const] : [];
     });
-  const { points = [] } = problem === undefined ? await plays.of([request.name]) : {};
+  const { points = [], trial } = problem === undefined ? await plays.of([request.name]) : {};
   const calls = new Set(points.flatMap(({ at }) => (at.kind === "call" || at.kind === "lookup" ? at.place : [])));
   const callsListedAs = (rule: "optional" | "required"): readonly string[] =>
     [...calls].filter((place) =>
@@ -90,6 +91,8 @@ export async function factsOf(writer: Writer, all: readonly JourneyRequest[], jo
     unread: [...new Set(changes.flatMap(({ place, kind }) => (kind === "insert" && isUnread(place) ? place : [])))],
     callRules: { optional: callsListedAs("optional"), required: callsListedAs("required") },
     faultMay: Object.fromEntries(faultMay),
+    repeatable: Object.keys(dependencies).filter((one) => dependencies[one]?.atMostOnce === false),
+    queues: queuesWithVisibleWork(points, trial?.end.changes ?? []),
     keylessCalls: Object.fromEntries(keylessCalls),
   };
 }

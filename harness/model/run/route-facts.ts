@@ -141,6 +141,10 @@ export interface RouteFacts {
   readonly firstCalls?: readonly string[];
   /** For each dependency route without idempotency keys: whether a fault may `repeat` or `lose` a call there. */
   readonly faultMay: Readonly<Record<string, "repeat" | "lose">>;
+  /** The dependencies with `atMostOnce: false`, at which a fault may repeat even a confirmed call. */
+  readonly repeatable?: readonly string[];
+  /** The SQL queues, without their schemas, in which each job of the request has visible work. */
+  readonly queues?: readonly string[];
   /**
    * The dependency routes with neither `key` nor a preset in the target file, each with its `atMostOnce` setting.
    * Absent in older histories.
@@ -232,6 +236,14 @@ export interface TrialEnd {
   readonly hasExpired?: true;
   /** The dependency routes that a request had not yet called when it was paused while holding a lease. */
   readonly callsAfterPause?: readonly string[];
+  /** The route of each call whose outcome the fault may have hidden from the service. Absent if that is not known. */
+  readonly callsInDoubt?: readonly string[];
+  /** Idemproof has put a job that stayed claimed back into its queue. */
+  readonly hasRedelivered?: true;
+  /** A job has stayed claimed under a lease, and no sweep was seen to free it. */
+  readonly hasAbandonedJob?: true;
+  /** The jobs in SQL queues have had their delays and their next runs. */
+  readonly haveJobsEnded?: true;
   /**
    * The routes of the calls that a mock deduplicated by an idempotency key which the target file does not declare.
    * These calls count as no effect.

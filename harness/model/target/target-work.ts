@@ -10,6 +10,12 @@ export const work = z.strictObject({
     .describe(
       "How long a job may take to come back after its worker was killed or it has failed: the lease or the retry delay, plus the time between two checks for it. The run waits this long after its last fault. Without it, the run asks about work that is missing after a fault",
     ),
+  redelivers: z
+    .boolean()
+    .optional()
+    .describe(
+      "For journeys: your SQL queue runs the job of a dead worker again, as pg-boss and Graphile Worker do. Idemproof then frees such a job itself, and does not test the queue's sweep",
+    ),
   several: z
     .array(z.string().min(1))
     .optional()

@@ -45,7 +45,7 @@ export interface Experiment {
 /** Extra input for a journey trial, which supplies its own remarks. */
 export interface Diagnosis {
   remarksOn(found: Case): readonly Remark[];
-  readonly end: Pick<TrialEnd, "ageings" | "agedMs">;
+  readonly end: Pick<TrialEnd, "ageings" | "agedMs" | "hasRedelivered">;
 }
 
 /** Returns null if the violation names no request. */
@@ -60,7 +60,7 @@ export function traceOf(
   const { remarks, missing } = diagnosis ? { remarks: diagnosis.remarksOn(found), missing: [] } : remarksOn(found);
   const subjects = subjectsOf(remarks);
   const shown = shownRequests(found, subjects);
-  const { ageings, agedMs } = diagnosis?.end ?? {};
+  const { ageings, agedMs, hasRedelivered } = diagnosis?.end ?? {};
   const entries = entriesOf(found, shown, missing, ageings);
   const folded = (violation.route ? foldedAroundHarm : foldedIn)(entries, subjects, found);
   return {
@@ -70,6 +70,7 @@ export function traceOf(
       ...omissionsOf(found, shown),
       ...cutOff(found, remarks, entries),
       ...untied(found, remarks, entries),
+      ...(hasRedelivered ? ["The job stayed claimed, so Idemproof put it back into its queue, as a sweep would."] : []),
       // Older histories record how much the stored times were aged, but not when.
       ...(agedMs && !ageings ? [`In this trial, ${ageingWords(agedMs)}.`] : []),
     ],

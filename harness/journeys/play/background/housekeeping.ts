@@ -21,6 +21,8 @@ interface Observation {
   readonly process: Process;
   readonly at: number;
   readonly result: string;
+  /** The statement with its values. */
+  readonly identity?: string;
   readonly mayHaveWritten: boolean;
   /** Whether the service has not yet received its first request. */
   readonly isUnasked: boolean;

@@ -6,16 +6,14 @@
 import type { Statement } from "../../../store-proxy/statement.ts";
 import { polledListOf } from "../../../stores/list.ts";
 import { Heartbeats } from "./heartbeats.ts";
+import { noteGap, type Pace, PERIOD_MS_MIN, PollLanes } from "./poll-lanes.ts";
 
-/** A statement that repeats faster than this is a loop inside a job, and not polling. */
-const PERIOD_MS_MIN = 15;
 /** After the first request, a statement must recur for this long to count as polling, because a job may repeat one too. */
 const RECURS_MS_MIN = 400;
 /** A poll that is this much later than usual has stopped. */
 const LATE = { times: 2, ms: 300 };
 /** A poll that stays away this long after a restart is gone. Its text probably contained the id of the old process. */
 const GONE = { times: 5, ms: 3_000 };
-const GAPS_KEPT = 12;
 /** This many gaps show the interval of a worker that sleeps for a random time. */
 const GAPS_OF_WORKER = 5;
 /** Stands for a write whose tables are not known. */
@@ -27,6 +25,8 @@ interface Seen {
   readonly process: unknown;
   readonly at: number;
   readonly result: string;
+  /** The statement with its values. */
+  readonly identity?: string;
   /** Whether the first request is still to come. Until then, a single occurrence marks a statement as polling. */
   readonly isUnasked: boolean;
   /** Whether the command touches only the internal keys of a known job queue. */
@@ -43,7 +43,7 @@ interface Observation {
   readonly since: number;
 }
 
-interface Poll {
+interface Poll extends Pace {
   readonly tables: readonly string[];
   readonly namesKeys: boolean;
   readonly isOfQueue: boolean;
@@ -53,10 +53,7 @@ interface Poll {
   isChore: boolean;
   /** The results that the poll returns when there is no work. */
   readonly idleResults: Set<string>;
-  /** The polling interval. Infinity until one process has sent the statement twice. */
-  periodMs: number;
-  gapsMs: readonly number[];
-  sentAt: number;
+  readonly lanes: PollLanes;
 }
 
 export class Polls {
@@ -90,7 +87,8 @@ export class Polls {
 
   /** The longest interval among the polls that have found work, with a margin for delays. */
   get jobPeriodMs(): number {
-    return LATE.times * Math.max(0, ...[...this.#fruitful].map(({ periodMs }) => periodMs));
+    const paces = [...this.#fruitful].flatMap((poll) => [poll, ...poll.lanes.steady.filter((one) => one.hasFoundWork)]);
+    return LATE.times * Math.max(0, ...paces.map(({ periodMs }) => periodMs));
   }
 
   has(name: string): boolean {
@@ -162,6 +160,7 @@ export class Polls {
         isLong: polledListOf(statement)?.isPoll === true,
         isChore,
         idleResults: new Set(),
+        lanes: new PollLanes(),
         periodMs: Infinity,
         gapsMs: [],
         sentAt: at,
@@ -172,15 +171,13 @@ export class Polls {
     else if (!poll.idleResults.has(result)) this.#fruitful.add(poll);
     if (recurs || this.#fruitful.has(poll)) poll.isChore = false;
     poll.sentAt = Math.max(poll.sentAt, at);
+    if (seen.identity && !poll.namesKeys) poll.lanes.note(seen.identity, process, at, poll.idleResults.has(result));
     if (poll.isLong && this.#workerPace) {
       // A queue that had jobs has shown few gaps of its own.
       if (poll.gapsMs.length < GAPS_OF_WORKER) Object.assign(poll, this.#workerPace);
       return;
     }
-    if (gapMs < PERIOD_MS_MIN || !poll.idleResults.has(result)) return;
-    poll.gapsMs = [...poll.gapsMs, gapMs].slice(-GAPS_KEPT);
-    // Take a quantile of the gaps, because one delayed poll makes one gap too long and the next too short.
-    poll.periodMs = poll.gapsMs.toSorted((one, other) => other - one)[Math.floor(poll.gapsMs.length / 3)] ?? gapMs;
+    if (poll.idleResults.has(result)) noteGap(poll, gapMs);
   }
 
   noteFruitless(name: string, statement: Statement): void {
@@ -199,10 +196,14 @@ export class Polls {
       if (poll.periodMs > periodMsMax || (poll.isOfQueue && areQueuesEmpty)) return false;
       if (poll.isLong && this.#workerPace && !mayJobsWait) return false;
       const writtenAt = this.#lastWriteFor(poll);
-      const isExpected = performance.now() < writtenAt + LATE.times * poll.periodMs + LATE.ms;
-      const isGone =
-        poll.sentAt < this.#startedAt && writtenAt - this.#startedAt > GONE.times * poll.periodMs + GONE.ms;
-      return poll.sentAt < writtenAt && isExpected && !isGone;
+      return [poll, ...poll.lanes.steady].some(({ periodMs, sentAt }) => {
+        const isExpected = periodMs <= periodMsMax && performance.now() < writtenAt + LATE.times * periodMs + LATE.ms;
+        const goneMs = GONE.times * periodMs + GONE.ms;
+        const isGone = sentAt < this.#startedAt && writtenAt - this.#startedAt > goneMs;
+        // A lane ends while its statement goes on, as when a parameter is a cursor.
+        const hasEnded = poll.sentAt - sentAt > goneMs;
+        return sentAt < writtenAt && isExpected && !isGone && !hasEnded;
+      });
     });
   }
 

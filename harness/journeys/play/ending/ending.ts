@@ -1,10 +1,14 @@
 /** The context shared by the steps that finish a trial: retrying, waiting, and simulating elapsed time. */
+
 import type { TrialReview } from "../../../model/run/route-facts.ts";
+import type { StateDifference } from "../../../model/run/state-changes.ts";
 import type { Play } from "../play.ts";
 
 export interface Ending {
   readonly play: Play;
   review(): TrialReview;
+  /** All differences to the baseline of these requests, also those that the policy tolerates. */
+  differencesTo(sequence: readonly string[]): readonly StateDifference[];
   /** Whether an earlier trial had the same result after all waits, so that waiting again is pointless. */
   isKnown(review: TrialReview): boolean;
   /** The request that a scheduler would send again after a fault, even if it succeeded. */

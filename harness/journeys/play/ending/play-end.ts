@@ -4,6 +4,7 @@
  */
 
 import type { TrialReview } from "../../../model/run/route-facts.ts";
+import { endAbandonedJobs } from "./abandoned-jobs.ts";
 import { ageStoredTimes } from "./ageing.ts";
 import type { Ending } from "./ending.ts";
 import { Retries } from "./retrying.ts";
@@ -14,5 +15,6 @@ export async function playToTheEnd(ending: Ending): Promise<TrialReview> {
   const retried = await retries.atOnce();
   const waited = await waitInRealTime(ending, retries, retried);
   const aged = await ageStoredTimes(ending, retries, waited);
-  return waitForLateWrite(ending, aged.level === "failure" ? aged : await retries.finalRepeat(aged));
+  const ended = await endAbandonedJobs(ending, aged);
+  return waitForLateWrite(ending, ended.level === "failure" ? ended : await retries.finalRepeat(ended));
 }

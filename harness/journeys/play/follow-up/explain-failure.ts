@@ -31,7 +31,7 @@ export async function explainFailure(player: TrialPlayer, plan: TrialPlan, secon
   const statements = target.gate.observed.map(({ at }) => at.statement?.name);
   const isOnlyRule = play.end.brokenRules !== undefined && second.review.places.length === 0;
   const mayBeLate = (plan.kind === "fault" || isOnlyRule) && tools.stage.target.file.work?.comesBackMs === undefined;
-  const slowPoll = mayBeLate && !second.review.hasSurplus && slowPollOf(play, ended);
+  const slowPoll = mayBeLate && !play.abandonedIn && !second.review.hasSurplus && slowPollOf(play, ended);
   if (slowPoll) play.end.slowPoll = slowPoll;
   // Check that the request still works, because the trial may have destroyed an in-memory login session.
   await control(plays);
@@ -44,11 +44,13 @@ export async function explainFailure(player: TrialPlayer, plan: TrialPlan, secon
   const healedBy = plan.story === undefined && !plan.expects && (await healerOf(plays, later, { play, ended, review }));
   const reviewWith = (changes: TrialEnd["changes"]): TrialReview =>
     judge.review(groupOf(player.route), { ...play.record(), end: { ...play.end, changes } });
-  const isUnexplained = !healedBy && !play.end.slowPoll && review.level === "failure";
+  const isUnexplained =
+    !healedBy && !play.end.slowPoll && (review.level === "failure" || play.abandonedIn !== undefined);
   const storedIn =
     mayBeLate &&
     isUnexplained &&
     (review.reservedIn ?? (await placeOfStoredWork(plays, { play, ended, review, statements, reviewWith })));
+  if (play.abandonedIn) play.end.hasAbandonedJob = true;
   if (healedBy) play.end.healedBy = healedBy;
   else if (storedIn) play.end.storedIn = storedIn;
   else if (!plan.isOfRules && !findings.hasFailedLike(player.named(plan)))

@@ -1,7 +1,7 @@
 /**
  * Decides whether unfinished work is lost or only late. A recovery task with an in-memory timer ignores backdated
  * timestamps, so stored work may still finish. Work is lost if it is stored nowhere, or if every known poll has skipped
- * it.
+ * it and no lease holds it.
  */
 import { until } from "../../../environment/until.ts";
 import type { TrialReview } from "../../../model/run/route-facts.ts";
@@ -39,8 +39,11 @@ export async function placeOfStoredWork(plays: CleanPlays, wrong: Wrong): Promis
   const clean = await plays.of(review.nearest, play.trial.plan);
   const unfinished = unfinishedPlaces(plays, play, clean);
   const isOfStoredWork = (site: string): boolean =>
-    site.startsWith("less ") || unfinished.some((place) => site === `more ${place}`);
+    site.startsWith("less ") ||
+    unfinished.some((place) => site === `more ${place}`) ||
+    site.startsWith(`more ${play.abandonedIn}.`);
   if (!review.sites.every(isOfStoredWork)) return undefined;
+  if (play.abandonedIn) return play.abandonedIn;
   const statements = [...wrong.statements, ...clean.points.map(({ at }) => at.statement?.name)];
   const isDeferred = isInJob || responses.some(({ status }) => status === ACCEPTED);
   const unswept = isDeferred ? unfinished.find((place) => mayBeSwept(plays, place, statements)) : undefined;

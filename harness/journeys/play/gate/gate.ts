@@ -31,6 +31,11 @@ const EXPECTED_MS = 600;
 /** The longest time for which a poll is delayed while another process runs a job. */
 const TURN_MS = 500;
 
+interface ClaimWatch {
+  beforePoll(session: HeldSession): Promise<void>;
+  afterClaim(session: HeldSession, tables: readonly string[]): Promise<void>;
+}
+
 export class Gate implements Disposable {
   /** Each statement and call since `reset`, with the idle time before it. */
   timeline: TimedStep[] = [];
@@ -49,6 +54,8 @@ export class Gate implements Disposable {
   outage: { readonly place: string; failed: number } | undefined;
   /** While this is set, no poll begins before it resolves. */
   pollsWaitFor: Promise<unknown> | undefined;
+  /** Is called around the SQL polls that may claim a job. */
+  claimWatch: ClaimWatch | undefined;
   readonly #polls: Polls;
   /** The workers of a queue. They may begin a job before its request has a response. */
   readonly #consumers: Set<Process>;
@@ -78,6 +85,14 @@ export class Gate implements Disposable {
   /** The statements and calls of the service since `reset`, without background polling. */
   get observed(): readonly ObservedStep[] {
     return this.#log.steps;
+  }
+
+  /** The route of each call that has taken effect since `reset`, or is on its way. */
+  get begunCalls(): readonly string[] {
+    const open = [...this.open.flights.keys()].flatMap((one) =>
+      "pid" in one || this.open.held.has(one) ? [] : siteOf(one),
+    );
+    return [...this.observed.flatMap(({ at }) => (at.kind === "call" ? at.place : [])), ...open];
   }
 
   /** Whether workers wait on a job queue with blocking reads. Those queues retry jobs by in-memory timers. */
@@ -162,6 +177,8 @@ export class Gate implements Disposable {
     const mayWait = !this.open.locking.has(session) && statement.kind !== "commit" && statement.kind !== "rollback";
     if (this.#polls.mayHold(pollName)) await this.longPolls.hold();
     if (isPoll && mayWait && this.pollsWaitFor) await this.pollsWaitFor;
+    const mayClaim = isPoll && mayWait && statement.locks && !statement.namesKeys;
+    if (mayClaim && this.claimWatch) await this.claimWatch.beforePoll(session);
     // Let processes poll one at a time.
     // If two took the same job by chance, a duplicate would become part of the baseline.
     const turnEnd = performance.now() + TURN_MS;
@@ -201,6 +218,7 @@ export class Gate implements Disposable {
     const isHousekeeping = noteStatement(this.#polls, name, statement, {
       ...flight,
       result: result.result,
+      identity: passing.step.identity,
       mayHaveWritten: written !== undefined,
       isUnasked: this.isUnasked,
       mayBeAsked: this.#requests > 0 && typeof flight.process === "number",
@@ -222,6 +240,10 @@ export class Gate implements Disposable {
       if (point?.commits && !flight.statement?.name.endsWith(OF_QUEUE))
         this.#polls.wrote(statement.namesKeys ? [ANY_KEY] : point.commits);
       if (point) this.#observe(flight, point);
+      if (this.claimWatch && point?.commits && !flight.statement && !statement.namesKeys) {
+        await this.claimWatch.afterClaim(session, point.commits);
+        this.touch();
+      }
     }
     if (!session.isInTransaction) this.open.locking.delete(session);
     if (!statement.text.startsWith("insert")) for (const table of tablesOf(statement)) this.readTables.add(table);

@@ -226,6 +226,11 @@ export class RestorableTarget implements AsyncDisposable {
   /** Changes the present rows. Returns false if a store refuses that, as a constraint may. */
   edit(change: (now: Checkpoint) => Checkpoint): Promise<boolean> {
     this.#isEdited = true;
+    return this.rewrite(change);
+  }
+
+  /** Like `edit`, for a change that the service could make itself. */
+  rewrite(change: (now: Checkpoint) => Checkpoint): Promise<boolean> {
     const write = async () => this.#write(change(await this.checkpoint()).states);
     return this.gate.paused(QUIET_MS, write).then(
       () => true,

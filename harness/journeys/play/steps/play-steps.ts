@@ -4,6 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { deferred } from "../../../environment/deferred.ts";
 import { until } from "../../../environment/until.ts";
 import type { FaultStep } from "../../../model/run/fault.ts";
+import { isGenerated } from "../../../model/run/generated-plan.ts";
 import type { HandlerFault, HandlerPoint, ObjectStep } from "../../../model/run/trial-plan.ts";
 import type { Arm } from "../../../runner/faults/placed-fault.ts";
 import { underFault } from "../../../runner/trials/handler-fault.ts";
@@ -14,6 +15,7 @@ import { outlastJob, retryAfterDecline } from "../follow-up/final-failures.ts";
 import type { Action, Breakpoint } from "../gate/breakpoints.ts";
 import type { Play } from "../play.ts";
 import { POLL_MS_MAX, QUIET_MS } from "../service/restorable-target.ts";
+import { watchClaims } from "./claim-watch.ts";
 import { RivalProgress } from "./rival-progress.ts";
 import { givesUpOnCall } from "./slow-provider.ts";
 
@@ -110,6 +112,7 @@ export async function failAt(play: Play, { member, fault, hasDuplicate }: StepOf
   const step = faultStepOf(fault, names.operation);
   if (id === "response-lost") return tools.faults.around(step, names, send);
   const rival = new Rival(play, member);
+  using _ = at.isLate || id === "kill" ? watchClaims(play) : undefined;
   let breakpoint: ArmedBreakpoint | undefined;
   let isReached = false;
   let hit: Process = 0;
@@ -123,6 +126,7 @@ export async function failAt(play: Play, { member, fault, hasDuplicate }: StepOf
       if (id === "kill") await until(() => play.outcomes.length > 0, BEFORE_KILL_MS);
       const words = id === "kill" ? `${isAfter ? "after" : "before"} ${at.place}` : at.place;
       await strikeAt(process, words, strike);
+      noteCallsInDoubt(play, id, at);
       if (form === "timeout" && !(await givesUpOnCall(play, at, holdsMs))) play.end.hasOutwaitedProvider = true;
       if (form === "outage") target.gate.outage = { place: at.place, failed: 1 };
       return actionOf(fault);
@@ -145,7 +149,7 @@ export async function failAt(play: Play, { member, fault, hasDuplicate }: StepOf
     await target.settle(BEFORE_KILL_MS);
     let killed: Promise<unknown> = Promise.resolve();
     const kill: Arm = (strike) => {
-      killed = strikeAt(hit, `after ${at.place} had failed`, strike);
+      killed = strikeAt(hit, `after ${at.place} had failed`, strike).then(() => noteCallsInDoubt(play, "kill", at));
       return () => undefined;
     };
     const untilStart = () => killed.then(() => target.beforeStart());
@@ -157,6 +161,18 @@ export async function failAt(play: Play, { member, fault, hasDuplicate }: StepOf
   if (isReached && form === "decline") await retryAfterDecline(play, member);
   if (isReached && form === "outage") await outlastJob(play, member, at.place);
   return isReached;
+}
+
+/**
+ * A fault at a call leaves only that call in doubt, and only if it took effect.
+ * A kill or a failed statement may keep the service from recording any call that it has made.
+ */
+function noteCallsInDoubt({ end, setting, trial }: Play, id: HandlerFault["id"], at: HandlerPoint): void {
+  // The other disturbances of a generated sequence may excuse calls too.
+  if (isGenerated(trial.plan)) return;
+  const ofCall = id === "reply-lost" ? [at.place] : [];
+  const calls = at.kind === "call" && id !== "kill" ? ofCall : setting.target.gate.begunCalls;
+  end.callsInDoubt = [...(end.callsInDoubt ?? []), ...calls];
 }
 
 function actionOf({ id, form }: HandlerFault): Action {

@@ -1,0 +1,53 @@
+/**
+ * Ends the jobs that a fault has left claimed. A queue frees them with a timer in memory, which ageing cannot reach.
+ * If the work of such a job is done, only its next run can do harm, so the trial puts the job back and judges that run.
+ * If work is missing, that would hide a queue that never frees the job, so it needs the owner's `work.redelivers`.
+ */
+
+import type { TrialReview } from "../../../model/run/route-facts.ts";
+import type { JobClaim } from "../background/job-claims.ts";
+import { FOUND_JOB } from "../background/pauses.ts";
+import { ANY_TABLE } from "../background/polls.ts";
+import type { Play } from "../play.ts";
+import { withCells } from "../state/checkpoint.ts";
+import { AGES_MS, type Ending, isWrong } from "./ending.ts";
+import { settledReview } from "./settling.ts";
+
+export async function endAbandonedJobs(ending: Ending, last: TrialReview): Promise<TrialReview> {
+  const { play } = ending;
+  const { claims, end, setting } = play;
+  if (!claims || claims.isEmpty || !isWrong(last) || last.isFinal || end.deadJob || end.decline) return last;
+  const { redelivers, comesBackMs } = setting.tools.stage.target.file.work ?? {};
+  const differences = ending.differencesTo(last.nearest);
+  // A claim that also finishes its job leaves the same row as in the baseline.
+  const abandoned = claims
+    .untouchedIn(await setting.target.checkpoint())
+    .filter(({ place }) => differences.some(({ change }) => change.place === place));
+  if (abandoned.length === 0 || (comesBackMs === 0 && !redelivers)) {
+    if ((end.agedMs ?? 0) >= AGES_MS.job) end.haveJobsEnded = true;
+    return ending.review();
+  }
+  if (!redelivers && !abandoned.some(({ isLease }) => isLease)) return last;
+  const isDone = differences.every(({ change }) => abandoned.some(({ place }) => place === change.place));
+  if (!(isDone || redelivers) || !(await putBack(play, abandoned))) {
+    play.abandonedIn = abandoned[0]?.place;
+    return last;
+  }
+  const { length } = setting.target.gate.timeline;
+  await settledReview(ending);
+  if (setting.target.gate.timeline.slice(length).includes(FOUND_JOB)) end.haveJobsEnded = true;
+  else play.abandonedIn = abandoned[0]?.place;
+  return ending.review();
+}
+
+async function putBack({ end, setting }: Play, jobs: readonly JobClaim[]): Promise<boolean> {
+  if (jobs.some(({ waiting }) => waiting === undefined)) return false;
+  const isWritten = await setting.target.rewrite((now) =>
+    jobs.reduce((state, job) => withCells(state, job, job.waiting ?? {}), now),
+  );
+  if (!isWritten) return false;
+  end.hasRedelivered = true;
+  setting.target.polls.wrote([ANY_TABLE]);
+  setting.target.polls.disturb();
+  return true;
+}
