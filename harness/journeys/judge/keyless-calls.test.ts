@@ -63,3 +63,18 @@ test.each([
     trialResults(group(clean, KEYED, [played("A201 B201", actual, { kind: "variation" }, end)]))[0]?.[1].state,
   ).toBe(state);
 });
+
+test.each([
+  ["the mail whose reply was lost", "pass", "ann bob bob", [MAILS], []],
+  ["a mail that was confirmed before another one failed", "undecided", "ann ann bob", [], []],
+  ["both mails after one lost reply", "undecided", "ann bob ann bob", [MAILS], []],
+  ["a mail after the lost reply of another route", "undecided", "ann bob bob", [CHARGES], []],
+  ["a confirmed mail under `atMostOnce: false`", "pass", "ann ann bob", [], ["bank"]],
+  ["a mail in an older history", "pass", "ann ann bob", undefined, []],
+])("a copy of %s gives the state %s", (_, state, sent, callsInDoubt, repeatable) => {
+  const mails = (names: string) =>
+    names.split(" ").map((to): StateChange => ({ place: MAILS, kind: "call", cells: { to } }));
+  const trial = played("A201", mails(sent), FAULT, { isSecondPlay: true, callsInDoubt });
+  const facts = { ...KEYED, faultMay: { [MAILS]: "repeat" }, repeatable } as const;
+  expect(trialResults(group({ A201: mails("ann bob") }, facts, [trial]))[0]?.[1].state).toBe(state);
+});

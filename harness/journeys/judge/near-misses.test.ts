@@ -2,8 +2,10 @@
  * For each rule that tolerates a difference, tests one trial that the rule accepts,
  * and similar trials that no rule may accept.
  */
+
 import { expect, test } from "vitest";
 import { FAULT, group, KEYED, played, REFUSES, row, set } from "../../dev/testing/trial-sketch.ts";
+import { NEW_KEY } from "../../model/run/key-use.ts";
 import type { RoleEvidence } from "../../model/run/role-evidence.ts";
 import type { RouteFacts } from "../../model/run/route-facts.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
@@ -12,6 +14,7 @@ import { assess, levelOf } from "./assessment.ts";
 import { POLICY } from "./policy.ts";
 import { routeQuestions } from "./repeat-question.ts";
 import { RESPONSE_POLICY } from "./response-policy.ts";
+import { routeJudge } from "./route-judge.ts";
 
 type Changes = readonly StateChange[];
 type Case = readonly [RouteGroup, RouteTrial];
@@ -223,4 +226,12 @@ test("a lost mail is a question after a success, and a failure if the request ha
   const fault = { id: "call-failed", member: "A", place: mail().place } as const;
   const actual = ["A201", "A500 A409"].map((told) => assess(route, played(told, [order()], { kind: "fault", fault })));
   expect(actual.map((one) => one && levelOf(one))).toEqual(["question", "failure"]);
+});
+
+test("a request that stores only its new key has not run again, but a second record of one key is an effect", () => {
+  const key = () => row("t1", { key: "<new id>", "response/balance": "1000" });
+  const route = keyed([paid, key()], seen({ holdsKey: ["t1"], keyRecords: ["t1"] }));
+  const runsAgain = (second: string, ...more: Changes) =>
+    routeJudge.runsAgain(route, played("A201 A201", [paid, key(), key(), ...more], { sent: ["A", second] }));
+  expect([runsAgain(`A ${NEW_KEY}`), runsAgain(`A ${NEW_KEY}`, order()), runsAgain("A")]).toEqual([false, true, true]);
 });

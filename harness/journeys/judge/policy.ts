@@ -122,7 +122,7 @@ export const POLICY: readonly Rule<Case>[] = [
   {
     id: "request-log",
     level: "note",
-    when: "The table logs every request, even a refused one",
+    when: "The table logs every request, even a refused one or a repeat that skips its work",
     because: "even a refused request writes it",
     applies: ({ role }) => role?.kind === "request-log",
   },

@@ -19,9 +19,10 @@ type DifferenceContext = Comparison & { readonly difference: StateDifference };
 
 /** Whether the difference is in the row of a job that has ended, while no work is missing. */
 export function isOfEndedJob(context: DifferenceContext): boolean {
-  const { group, trial, difference, differences } = context;
+  const { group, trial, clean, difference, differences } = context;
   if (!isJobRow(group, difference.change)) return false;
-  const lacksWork = differences.some((one) => !isJobRow(group, one.change) && !isSurplus(one));
+  const work = clean.end.changes.flatMap((one) => (isJobRow(group, one) ? [] : one.place));
+  const lacksWork = differences.some((one) => work.includes(one.change.place) && !isSurplus(one));
   return !lacksWork && (trial.end.haveJobsEnded === true || isLikeFinishedJob(context));
 }
 
@@ -29,7 +30,10 @@ export function isOfEndedJob(context: DifferenceContext): boolean {
  * A worker may also poll a business table, such as `refunds`. A job differs from such a row in that only its payload says
  * what it is about: no other column has the key, an amount of the request, or a reference.
  */
-function isJobRow({ facts: { queues, evidence } }: RouteGroup, { place, kind, cells, refs }: StateChange): boolean {
+export function isJobRow(
+  { facts: { queues, evidence } }: RouteGroup,
+  { place, kind, cells, refs }: StateChange,
+): boolean {
   if (kind !== "insert" || !queues?.includes(baseNameOf(place)) || evidence?.holdsKey.includes(place)) return false;
   const isOfBusiness = ([column, value]: readonly [string, string | null]): boolean => {
     if (isInJson(column)) return false;

@@ -6,6 +6,7 @@ import type { RunHistory } from "../../model/run/history.ts";
 import { type RouteGroup, type RouteTrial, replacingRoute, routeGroupsIn } from "../../model/run/route-group.ts";
 import { type StateDifference, siteOfDifference } from "../../model/run/state-changes.ts";
 import { isListedIn } from "./differences.ts";
+import { isJobRow } from "./queue-rows.ts";
 import { isOfEachTry } from "./right-ends.ts";
 import { isOtherNumber } from "./roles/quantities.ts";
 import { isCounted, promisesOnce, type Role, roleOf } from "./roles/roles.ts";
@@ -63,6 +64,8 @@ function excusesOf(group: RouteGroup, write: StateDifference, victim?: RouteTria
   if (isListedIn(group.rules.ignore, write)) return allExcused("allowed by the file");
   const role = roleOf(group, write);
   if (role && !isCounted(group, write)) return allExcused(REASON_BY_ROLE[role.kind]);
+  if (isJobRow(group, write.change) && !isCounted(group, write))
+    return allExcused("it is a queue, so the work of its jobs is judged");
   if (isOfEachTry(group, write.change.place) && !promisesOnce(group) && !isCounted(group, write))
     return allExcused("a repeat that does no other work writes it too");
   if (group.facts.varying[siteOfDifference(write)]) return allExcused("each clean play writes another value");

@@ -12,6 +12,7 @@ import type { ObservedStep } from "../plans/route-plans.ts";
 import { sequenceTrial } from "../plans/route-plans.ts";
 import { AGES_MS } from "../play/ending/ending.ts";
 import type { RouteRun } from "../play/route-run.ts";
+import { POLL_MS_MAX } from "../play/service/restorable-target.ts";
 import { takeSteps } from "../play/steps/play-steps.ts";
 import { isObserved, LEFT_BY_QUICK, UNOBSERVED } from "./common-gaps.ts";
 import type { Phase } from "./journey-route.ts";
@@ -82,6 +83,8 @@ async function longestSafePause(run: RouteRun, pauses: readonly number[]): Promi
       await one.send([name], 0);
     });
     await plays.lookBeforeJobs(play);
+    // The repeat may have queued a job that does nothing, which shows only once it has run.
+    if (facts.queues?.length) await plays.target.settle(plays.quietMs, POLL_MS_MAX).then(() => play.look());
     const twice = (await plays.of([name, name])).trial.end;
     const hasSameReading = play.end.responses[1]?.reading === twice.responses[1]?.reading;
     // Only extra writes show a second execution. Missing writes may come from a background job that has not finished.

@@ -16,6 +16,9 @@ const FAR_MS = 400 * 24 * 3_600_000;
 /** The limit for each consumer group of a stream, because a script blocks the server. */
 const PENDING_MAX = 10_000;
 
+/** The time before which Celery does not run a message, such as a retry. */
+const ETA = /(?<="eta": ?")\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d/;
+
 /** Returns when the first job of a sorted set is due, or 0 if the scores are not recognised as times. */
 export function firstDueMs({ content: { type, items } }: SavedKey): number {
   const scores = type === "zset" ? items.filter((_, at) => at % 2 === 1).map(Number) : [0];
@@ -24,13 +27,23 @@ export function firstDueMs({ content: { type, items } }: SavedKey): number {
   return scores.reduce((first, score) => Math.min(first, msOf(score) ?? 0), Infinity);
 }
 
-/** The commands that move the timestamps in a sorted set back by `ms`. */
+/** The commands that move the timestamps in a sorted set, or in the messages that workers hold, back by `ms`. */
 export function ageingOf({ name, part, content: { type, items } }: SavedKey, ms: number): readonly Command[] {
-  if (ms === 0 || part !== null || type !== "zset") return [];
+  if (ms === 0 || part !== null) return [];
+  if (type === "hash") return agedMessages(name, items.map(String), ms);
+  if (type !== "zset") return [];
   return items.flatMap((score, at) => {
     const unit = UNITS_PER_MS.find((one) => Math.abs(Number(score) / one - Date.now()) < NEAR_MS);
     return at % 2 === 0 || unit === undefined ? [] : [["zincrby", name, String(-ms * unit), String(items[at - 1])]];
   });
+}
+
+function agedMessages(name: string, items: readonly string[], ms: number): readonly Command[] {
+  const earlier = (time: string): string =>
+    new Date(Date.parse(`${time}Z`) - ms).toJSON()?.slice(0, time.length) ?? time;
+  return items.flatMap((message, at) =>
+    at % 2 === 1 && ETA.test(message) ? [["hset", name, String(items[at - 1]), message.replace(ETA, earlier)]] : [],
+  );
 }
 
 /**

@@ -79,6 +79,12 @@ test("the locks and retries of job queues age", async () => {
   expect((await store.read()).jobs).toBe("due");
 });
 
+test("a retry that a Celery worker holds becomes due", async () => {
+  await run('flushall; hset unacked tag [{"headers":{"eta":"2030-01-01T00:03:00.25+02:00"}}]');
+  await store.write({ ...(await store.read()), agedMs: 65_000 });
+  expect(String(await run("hget unacked tag"))).toContain('"eta":"2030-01-01T00:01:55.25+02:00"');
+});
+
 test.each([
   ["BullMQ", "{shop}:pay", "hset {shop}:pay:meta opts.maxLenEvents 10000"],
   ["Bull", "app:jobs:{pay}", "set app:jobs:{pay}:stalled-check 1"],

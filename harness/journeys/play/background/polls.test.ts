@@ -36,3 +36,27 @@ test("a poll that does not come back after a restart is no longer awaited", () =
   };
   expect([isDueAfter(1_000), isDueAfter(10_000)]).toEqual([true, false]);
 });
+
+test.each([
+  ["the queue", ["mails", "exports"], true],
+  ["the time", ["2030-01-01 10:00:00", "2030-01-01 10:00:01"], false],
+  ["the worker", ["worker-5f3a9c01be77d2", "worker-0c1d44e9a2b6f8"], false],
+])("if two polls differ in %s (%j), it is %s that the second is still due after the first", (_, names, isDue) => {
+  const clock = vi.spyOn(performance, "now").mockReturnValue(1_200);
+  onTestFinished(() => clock.mockRestore());
+  const polls = new Polls();
+  const poll = (index: number, at: number) =>
+    polls.note("jobs", statement, {
+      process: 0,
+      at,
+      result: "SELECT 0",
+      isUnasked: true,
+      identity: names[index] ?? "",
+    });
+  for (const at of [0, 500, 1_000]) for (const index of [0, 1]) poll(index, at + 100 * index);
+  polls.wrote(["jobs"]);
+  poll(0, 1_500);
+  expect(polls.isAnyDue(500)).toBe(isDue);
+  poll(1, 1_600);
+  expect(polls.isAnyDue(500)).toBe(false);
+});

@@ -28,7 +28,8 @@ export async function endAbandonedJobs(ending: Ending, last: TrialReview): Promi
     return ending.review();
   }
   if (!redelivers && !abandoned.some(({ isLease }) => isLease)) return last;
-  const isDone = differences.every(({ change }) => abandoned.some(({ place }) => place === change.place));
+  const isWork = (place: string): boolean => setting.writes(place) && abandoned.every((job) => job.place !== place);
+  const isDone = !differences.some(({ change }) => isWork(change.place));
   if (!(isDone || redelivers) || !(await putBack(play, abandoned))) {
     play.abandonedIn = abandoned[0]?.place;
     return last;
