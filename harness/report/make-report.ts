@@ -8,6 +8,7 @@ import type { Judgement } from "../judge/judge.ts";
 import { goneRowNotes } from "../judge/owner-rule-reasons.ts";
 import { together } from "../judge/reconciliation.ts";
 import type { ScenarioFacts } from "../model/run/history.ts";
+import { routeGroupsIn } from "../model/run/route-group.ts";
 import type { SkipKind } from "../model/run/skip-kind.ts";
 import { failuresOf, reportedLimits } from "./failures/causes.ts";
 import { foundIn } from "./failures/found.ts";
@@ -24,6 +25,7 @@ import { withFewQuestions } from "./remarks/few-questions.ts";
 import { watchedIn } from "./remarks/make-watched.ts";
 import type { Report } from "./report.ts";
 import { reportedInterleavings } from "./reported-interleaving.ts";
+import { objectsIn } from "./reported-objects.ts";
 import { fewNames } from "./reporters/few-names.ts";
 import { routesIn } from "./route-table.ts";
 import { withTraces } from "./trace/with-traces.ts";
@@ -133,6 +135,7 @@ function withoutSummary(
       }),
     ),
     ...(history.spending && { spent: history.spending }),
+    ...objectsIn(routeGroupsIn(history.scenarios)),
     ...searchIn(judgement),
     ...(run?.shard && { shard: run.shard }),
     ...(causes.length > 0 && { causes }),

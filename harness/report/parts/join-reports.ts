@@ -65,6 +65,7 @@ export function joinedReport(planned: readonly PlannedPart[], whyUntested: strin
     summary: joinedSummary(summaries),
     routes,
     ...(reports.some((one) => one.testedRoutes !== undefined) && { testedRoutes: testedAmong(routes) }),
+    ...(reports.some(({ objects }) => objects) && { objects: reports.flatMap(({ objects = [] }) => objects) }),
     ending: reports.find(({ ending }) => ending !== "done")?.ending ?? "done",
     durationMs: sum(({ durationMs }) => durationMs),
     attempts: sum(({ attempts }) => attempts),

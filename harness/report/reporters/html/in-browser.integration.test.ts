@@ -8,6 +8,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { reportOf } from "../../../api/reports/run-report.ts";
 import { chromiumPath } from "../../../dev/testing/browser.ts";
 import { answer, effect, HistorySketch } from "../../../dev/testing/history-builder.ts";
+import { orderStates, reportOfObjects } from "../../../dev/testing/object-sketch.ts";
 import { historyOf } from "../../../history/history-builder.ts";
 import { invariants } from "../../../judge/invariants/list.ts";
 import { judge } from "../../../judge/judge.ts";
@@ -29,7 +30,8 @@ describe("report.html in Chromium", { tags: "chromium" }, () => {
       .attempt({ body: hostile }, 1, 21, answer(201, { id: "2" }))
       .books([effect("op", { id: "1" }), effect("op", { id: "2" })]);
     const judgement = judge(historyOf(sketch.events()), invariants);
-    const report = reportOf(judgement);
+    const { objects } = reportOfObjects(orderStates({ mark: "failed", was: "refused" }));
+    const report = { ...reportOf(judgement), objects };
     writeFileSync(file, htmlReport(report, storiesOf(judgement, report)));
     browser = await chromium.launch({ ...(executablePath !== null && { executablePath }) });
   });

@@ -17,6 +17,8 @@ import { Keys } from "./keys.tsx";
 import { Limits } from "./limits.tsx";
 import { readable } from "./readable.ts";
 import { Routes } from "./routes.tsx";
+import { STATE_STYLE } from "./states/state-style.ts";
+import { hasFailedStep, States } from "./states/states.tsx";
 import { Reasons } from "./summary.tsx";
 import { Top } from "./top.tsx";
 import { VerdictSection } from "./verdict-section.tsx";
@@ -68,6 +70,7 @@ function pageOf({ report, stories }: PageProps): string {
   });
   const accepted = sections.filter((_, index) => causes[index]?.cause.isKnown && !causes[index].cause.isAdvice);
   const [worst, ...others] = sections.filter((one) => !accepted.includes(one));
+  const areStatesFirst = worst !== undefined && hasFailedStep(report);
   return documentOf(
     `${title} · ${report.target}`,
     <>
@@ -75,6 +78,7 @@ function pageOf({ report, stories }: PageProps): string {
       <main>
         {causes.length === 0 ? <VerdictSection report={report} /> : known && <Changes report={report} />}
         {worst}
+        {areStatesFirst && <States report={report} />}
         {causes.length > 0 && report.starts === undefined && (
           <section id="scorecard" aria-labelledby="scorecard-says">
             <h2 id="scorecard-says">Scorecard</h2>
@@ -85,6 +89,7 @@ function pageOf({ report, stories }: PageProps): string {
         )}
         <Fit report={report} />
         {others}
+        {!areStatesFirst && <States report={report} />}
         {accepted.length > 0 && (
           <section id="known" aria-label="Known failures">
             <details>
@@ -98,5 +103,6 @@ function pageOf({ report, stories }: PageProps): string {
       </main>
       <Footer report={report} />
     </>,
+    report.objects && STATE_STYLE,
   );
 }

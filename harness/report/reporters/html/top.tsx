@@ -38,6 +38,7 @@ export function Top({ report }: { report: Report }): VNode {
             <a href={`#${first.lead.id}`}>{report.known ? failureCounts(report) : counted(causes.length, "problem")}</a>
           )}
           {first && report.routes && <a href="#scorecard">Scorecard</a>}
+          {report.objects && <a href="#states">States</a>}
           <a href="#checked">{first ? "What was tested" : "All checks"}</a>
         </nav>
       </div>

@@ -21,6 +21,7 @@ import { remarksOf, remarkText } from "../remarks.ts";
 import { allNotes } from "../route-rows.ts";
 import { isSaidIn, scorecardOf } from "../scorecard.ts";
 import { fittedLines, SUMMARY_LINES_MAX } from "../short-scorecard.ts";
+import { stateLines } from "../state-lines.ts";
 import { summaryRows } from "../summary-rows.ts";
 import { watchedText } from "../watched-text.ts";
 import { causeMarkdown } from "./markdown-cause.ts";
@@ -42,7 +43,7 @@ export function markdownReport(given: Report): string {
   const shown = resultOf(report) === "pass" ? passSummary(report) : undefined;
   const card = scorecardMarkdown(report, scorecardOf(report));
   const unlessShown = (block: readonly string[]) => (block.every((line) => shown?.includes(line)) ? [] : block);
-  const tables = [card, keysMarkdown(report), summary(report)].flatMap(unlessShown);
+  const tables = [card, keysMarkdown(report), listed(stateLines(report)), summary(report)].flatMap(unlessShown);
   const rest = [...details(report, tables), ...others, ...limits(report)];
   const lines = [
     ...(shown ? [...shown, ...folded("All results", rest)] : [...head(report), ...rest]),
@@ -61,8 +62,11 @@ function folded(title: string, lines: readonly string[]): readonly string[] {
   return lines.length === 0 ? [] : [`<details><summary>${title}</summary>`, "", ...lines, "</details>", ""];
 }
 
+/** An indented line becomes a nested item. */
 function listed(lines: readonly string[]): readonly string[] {
-  return lines.length === 0 ? [] : [...lines.map((line) => `- ${cell(line)}`), ""];
+  return lines.length === 0
+    ? []
+    : [...lines.map((line) => `${line.startsWith("  ") ? "  " : ""}- ${cell(line.trimStart())}`), ""];
 }
 
 function head(report: Report, changesMax?: number): readonly string[] {
@@ -79,6 +83,7 @@ function passSummary(report: Report): readonly string[] {
   const more = remarks.length - REMARKS_SHOWN_MAX;
   const above = head(report, CHANGES_SHOWN_MAX);
   const below = listed([
+    ...stateLines(report),
     watchedText(report),
     ...remarks.slice(0, REMARKS_SHOWN_MAX),
     ...(more > 0 ? [counted(more, "more remark")] : []),

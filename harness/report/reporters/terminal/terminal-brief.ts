@@ -18,6 +18,7 @@ import { leftOutOfRoutes } from "../route-limits.ts";
 import { notesOfRoutes } from "../route-rows.ts";
 import { isSaidIn, type Scorecard, scorecardOf, withoutScorecard } from "../scorecard.ts";
 import { fittedLines, SUMMARY_LINES_MAX } from "../short-scorecard.ts";
+import { stateLines } from "../state-lines.ts";
 import { summaryRows } from "../summary-rows.ts";
 import { isResponsesOnly, watchedText } from "../watched-text.ts";
 import { withFewFootnotes } from "./few-footnotes.ts";
@@ -37,7 +38,7 @@ import {
 } from "./terminal-summary.ts";
 import { fits, LINE_CHARACTERS_MAX } from "./wrapped.ts";
 
-/** The line limit for a passing run, excluding tables and open questions. Details fill any unused lines. */
+/** The line limit for a passing run, excluding tables, states, and open questions. Details fill any unused lines. */
 const PASS_LINES_MAX = 6;
 /**
  * The maximum number of important remarks for a passing run. They are shown even if footnotes have used up
@@ -85,6 +86,7 @@ export function briefReport(given: Report, options: TerminalOptions): string {
     ...keyTableLines(keyRows(report, true), colors, LINE_CHARACTERS_MAX),
   ];
   const below = [
+    ...stateLines(report),
     watchedLine(report, lists.flat().length + details.length - remarks.length - shown.length, colors),
     ...(result === "pass" || isJourneyRun(report) ? [] : harmLines(report, colors)),
     ...(result === "pass" || report.reconciliation.unresolved.length === 0 ? [] : keyLines(report, colors)),
