@@ -1,6 +1,7 @@
 /** Compares a trial with each fault-free baseline that could explain it, and keeps the least severe result. */
 
 import { byRanks } from "../../core/by-ranks.ts";
+import { DAMAGES } from "../../model/run/damage.ts";
 import type { TrialReview } from "../../model/run/route-facts.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import type { StateDifference } from "../../model/run/state-changes.ts";
@@ -8,7 +9,9 @@ import { breachIn } from "./bounds.ts";
 import { brokenRulesIn } from "./broken-rules.ts";
 import { misledClientIn } from "./client/views.ts";
 import { afterFinalFailure } from "./final-failures.ts";
+import { answeredOnce } from "./open-answer.ts";
 import { type Level, type Weight, weightOf } from "./policy.ts";
+import { damageOf } from "./roles/rank.ts";
 import { type Comparison, candidatesFor } from "./violation.ts";
 import { rated, type WrongResponse, wrongResponseIn } from "./wrong-responses.ts";
 
@@ -26,19 +29,44 @@ export interface Assessment {
   readonly changes: RouteTrial["end"]["changes"];
   readonly differences: readonly WeighedDifference[];
   readonly response: WrongResponse | null;
+  /**
+   * Set if the trial fails under each open answer, and is described under `once`. This milder reading still decides
+   * for how long a play waits, and names the failure in a file of known failures.
+   */
+  readonly ifAllowed?: Assessment;
 }
 
 const LEVELS = ["failure", "question", "note"] as const;
 
 /** Judges a trial against its closest baseline and the `rules`. Returns undefined if no suitable baseline was run. */
 export function assess(group: RouteGroup, trial: RouteTrial): Assessment | undefined {
-  const closest = againstBaselines(group, trial);
+  const closest = underEachAnswer(group, trial);
   if (closest === undefined) return undefined;
   const broken = brokenRulesIn(trial);
   if (trial.end.isOfRules) return { ...closest, differences: [], response: broken ?? null };
   // A trial that fails anyway keeps its repair and its entry in a file of known failures. A bound may be only a question.
   const failsAnyway = levelOf(closest) === "failure" && !trial.end.bound;
   return broken && !failsAnyway ? { ...closest, response: broken } : closest;
+}
+
+/** Fails only what is wrong under each open answer. */
+function underEachAnswer(group: RouteGroup, trial: RouteTrial): Assessment | undefined {
+  const ifAllowed = againstBaselines(group, trial);
+  if (ifAllowed === undefined || levelOf(ifAllowed) !== "failure") return ifAllowed;
+  const answered = answeredOnce(group, trial);
+  const ifOnce = answered && againstBaselines(answered, trial);
+  if (ifOnce === undefined) return ifAllowed;
+  if (levelOf(ifOnce) !== "failure") return ifOnce;
+  // A client that got one success has asked once. A second payment then matters more than what its failed try has left.
+  const successes = trial.end.responses.filter(({ reading }) => reading === "success");
+  const isRetry = trial.fault !== undefined && successes.length === 1 && ifAllowed.clean.sent.length > 1;
+  return isRetry && damageRankOf(group, ifOnce) < damageRankOf(group, ifAllowed) ? { ...ifOnce, ifAllowed } : ifAllowed;
+}
+
+/** The rank of the worst failing difference. Zero is the most harmful. */
+function damageRankOf(group: RouteGroup, { differences }: Assessment): number {
+  const failing = differences.filter(({ level }) => level === "failure");
+  return Math.min(...failing.map(({ difference }) => DAMAGES.indexOf(damageOf(group, difference))));
 }
 
 function againstBaselines(group: RouteGroup, trial: RouteTrial): Assessment | undefined {

@@ -7,6 +7,7 @@ import { type StateDifference, siteOfDifference } from "../../model/run/state-ch
 import { placeOfRule } from "../../model/run/wrong-place.ts";
 import { type Assessment, assess, levelOf, weighed } from "./assessment.ts";
 import { isListedIn, isSurplus } from "./differences.ts";
+import { answeredOnce } from "./open-answer.ts";
 import { questionedRepeat } from "./repeat-question.ts";
 import { cleanOf, isOfEachTry, isOnlyPlace, sequencesFor, writesOfRequest, writesOnce } from "./right-ends.ts";
 import { bookingsIn } from "./roles/bookings.ts";
@@ -31,8 +32,10 @@ export const routeJudge: RouteJudge = {
 };
 
 export function reviewTrial(group: RouteGroup, trial: RouteTrial): TrialReview {
-  const sequences = sequencesFor(group, trial);
-  const assessment = assess(group, trial);
+  const described = assess(group, trial);
+  const assessment = described?.ifAllowed ?? described;
+  const answered = assessment && levelOf(assessment) !== "failure" ? undefined : answeredOnce(group, trial);
+  const sequences = [...sequencesFor(group, trial), ...(answered ? sequencesFor(answered, trial) : [])];
   if (assessment === undefined) {
     const traits = { hasSurplus: true, hasOtherValue: false, isFinal: false, needsRepeat: false };
     return { level: "failure", sites: [], places: [], wrong: [], ...traits, sequences, nearest: [] };

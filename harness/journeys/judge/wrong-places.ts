@@ -8,7 +8,8 @@ import type { Assessment } from "./assessment.ts";
 import { isSurplus } from "./differences.ts";
 
 /** Returns sorted labels for everything that fails the trial, or an empty list if nothing does. */
-export function wrongPlacesOf({ differences, response }: Assessment): string[] {
+export function wrongPlacesOf(assessment: Assessment): string[] {
+  const { differences, response } = assessment.ifAllowed ?? assessment;
   if (response?.ownerRules) return response.ownerRules.map((name) => wrongAt(placeOfRule(name), "broken")).sort();
   const failing = differences.flatMap(({ level, difference }) => (level === "failure" ? difference : []));
   const ofState = [...grouped(failing, ({ change }) => change.place)].map(([place, all]) =>

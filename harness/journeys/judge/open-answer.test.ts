@@ -1,0 +1,51 @@
+import { expect, test } from "vitest";
+import { FAULT, group, played, row, set } from "../../dev/testing/trial-sketch.ts";
+import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
+import type { StateChange } from "../../model/run/state-changes.ts";
+import { assess } from "./assessment.ts";
+import { reviewTrial } from "./route-judge.ts";
+import { factsOfFailure } from "./route-violation.ts";
+import { wrongPlacesOf } from "./wrong-places.ts";
+
+const refund = (status = "done"): StateChange[] => [
+  row("refunds", { amount: "2500", status }),
+  { place: "POST /refunds at bank", kind: "call", cells: { "body/amount": "2500" } },
+];
+const CLEAN = { A200: refund(), "A200 A200": [...refund(), ...refund()] };
+const OPEN = group(CLEAN);
+const ONCE = group(CLEAN, { answer: "once", onceBy: { A: "owner" } });
+const ALLOWED = group(CLEAN, { answer: "allowed" });
+const MERGED = played("A200 A200", refund());
+
+const levelsOf = (trial: RouteTrial) => [OPEN, ONCE, ALLOWED].map((one) => reviewTrial(one, trial).level);
+
+function failureOf(route: RouteGroup, trial: RouteTrial) {
+  const assessment = assess(route, trial);
+  return assessment && { got: factsOfFailure(route, trial, assessment).got, wrong: wrongPlacesOf(assessment) };
+}
+
+test("what only one answer forbids fails only after that answer", () => {
+  expect(levelsOf(MERGED)).toEqual(["right", "right", "failure"]);
+  expect(levelsOf(played("A200 A200", CLEAN["A200 A200"]))).toEqual(["right", "failure", "right"]);
+});
+
+test("what each answer forbids fails with its worse harm, and keeps its name for known failures", () => {
+  const trial = played("A500 A200", [...refund("pending"), ...refund()], FAULT);
+  expect(levelsOf(trial)).toEqual(["failure", "failure", "failure"]);
+  expect(failureOf(OPEN, trial)).toEqual({
+    got: "the number of calls to POST /refunds at bank is 2",
+    wrong: ["refunds: missing"],
+  });
+  expect(failureOf(ALLOWED, trial)).toEqual({ got: 'refunds.status is "pending"', wrong: ["refunds: missing"] });
+});
+
+test("a lost update fails while the question is open", () => {
+  const debit = (now: string) => [set("balance", "100", now)];
+  const wallet = group({ A200: debit("70"), "A200 A200": debit("40") });
+  expect(reviewTrial(wallet, played("A200 A200", debit("70"))).level).toBe("failure");
+});
+
+test("a route that gets no question has no second answer", () => {
+  const notes = group({ A200: [row("notes")], "A200 A200": [row("notes"), row("notes")] });
+  expect(reviewTrial(notes, played("A200 A200", [row("notes")])).level).toBe("failure");
+});
