@@ -1,4 +1,5 @@
 /** Step 1 of the judge: finds where the final state of a trial differs from that of a fault-free baseline. */
+import { batchOf } from "../../model/run/batch.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import { differencesBetween, isNumeric, type StateDifference, type Varying } from "../../model/run/state-changes.ts";
 import { isListed } from "../../model/run/writes.ts";
@@ -8,7 +9,8 @@ export function differencesFrom(group: RouteGroup, trial: RouteTrial, clean: Rou
   const { changes, isInJob, isSecondPlay } = trial.end;
   const { beforeJobs } = clean.end;
   const varying = varyingIn(group, trial);
-  const mayBeEarly = beforeJobs !== undefined && !isInJob && !isSecondPlay;
+  // Only its job may tell the items of a batch apart.
+  const mayBeEarly = beforeJobs !== undefined && !isInJob && !isSecondPlay && !batchOf(trial);
   if (mayBeEarly && differencesBetween(changes, beforeJobs, varying).length === 0) return [];
   return differencesBetween(changes, clean.end.changes, varying).filter((one) => !isListedIn(group.rules.ignore, one));
 }
@@ -17,9 +19,14 @@ export function differencesFrom(group: RouteGroup, trial: RouteTrial, clean: Rou
  * Returns the nondeterministic columns to ignore in a trial.
  * Those caused by another route are ignored only if the trial calls that route.
  */
-export function varyingIn({ facts }: RouteGroup, { sent }: RouteTrial): Varying {
-  const routes = sent.map((member) => facts.requests?.[member]?.route ?? "");
-  return Object.assign({}, facts.varying, ...routes.map((route) => facts.varyingWith?.[route]));
+export function varyingIn({ facts }: RouteGroup, trial: RouteTrial): Varying {
+  const routes = trial.sent.map((member) => facts.requests?.[member]?.route ?? "");
+  return Object.assign(
+    {},
+    facts.varying,
+    ...routes.map((route) => facts.varyingWith?.[route]),
+    batchOf(trial)?.varying,
+  );
 }
 
 export function isListedIn(names: readonly string[], { change, column }: StateDifference): boolean {

@@ -4,6 +4,7 @@
  */
 
 import { onceFor } from "../../core/once-for.ts";
+import { batchOf } from "../../model/run/batch.ts";
 import type { Reading } from "../../model/run/route-facts.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import { differencesBetween, type StateChange, type StateDifference } from "../../model/run/state-changes.ts";
@@ -12,8 +13,10 @@ import { JOB_AFTER_ITS_END } from "../../model/run/trial-identity.ts";
 
 type Sequence = readonly string[];
 
+const MULTI_STATUS = 207;
+
 export function sequencesFor(group: RouteGroup, trial: RouteTrial): readonly Sequence[] {
-  if (trial.end.expects) return trial.end.expects;
+  if (trial.end.expects) return isAcceptedBatch(trial) ? trial.end.expects.slice(0, 1) : trial.end.expects;
   return membersOf(trial).reduce<readonly Sequence[]>(
     (sequences, member) => {
       const sent = countOf(trial, member, ["success", "refusal", "unknown"]);
@@ -94,6 +97,13 @@ export function isOnlyPlace(group: RouteGroup, place: string): boolean {
 
 export function hasSuccess({ end }: RouteTrial): boolean {
   return end.responses.some(({ reading }) => reading === "success");
+}
+
+/** Whether the client was told that its last batch is done. A result for each item may reject both copies of one. */
+function isAcceptedBatch(trial: RouteTrial): boolean {
+  const [batch, last] = [batchOf(trial), trial.end.responses.at(-1)];
+  if (batch === undefined || last?.reading !== "success") return false;
+  return batch.trial === "overlap" || !(last.showsFailure || last.status === MULTI_STATUS);
 }
 
 function membersOf({ end }: RouteTrial): Sequence {

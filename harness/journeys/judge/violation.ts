@@ -3,6 +3,7 @@
  * The trial is a violation if no baseline matches both its state and its responses.
  */
 
+import { batchOf } from "../../model/run/batch.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import type { StateDifference } from "../../model/run/state-changes.ts";
 import { siteOfDifference } from "../../model/run/state-changes.ts";
@@ -40,6 +41,9 @@ export function compared(
   const sites = ofValues.map(siteOfDifference);
   const isNew = (one: StateDifference) =>
     !sites.includes(siteOfDifference(one)) && !isListedIn(group.rules.ignore, one);
-  const differences = [...ofValues, ...brokenReferences(group, trial, clean).filter(isNew)];
+  const batch = batchOf(trial);
+  const differences = batch
+    ? ofValues.filter(({ change }) => batch.places.includes(change.place))
+    : [...ofValues, ...brokenReferences(group, trial, clean).filter(isNew)];
   return { group, trial, clean, differences, explainsResponses };
 }

@@ -1,5 +1,6 @@
 /** Finds responses in a trial that no fault-free baseline would give. */
 
+import { batchOf } from "../../model/run/batch.ts";
 import { RETRY_AT_LIMIT } from "../../model/run/trial-identity.ts";
 import { misledClientIn } from "./client/views.ts";
 import type { Finding } from "./finding.ts";
@@ -8,6 +9,7 @@ import { decided, type Weight } from "./policy.ts";
 import { RESPONSE_POLICY } from "./response-policy.ts";
 import { cleanOf, countOf, hasSuccess } from "./right-ends.ts";
 import type { Comparison } from "./violation.ts";
+import { wrongItemIn } from "./wrong-items.ts";
 
 export interface WrongResponse extends Finding, Weight {}
 
@@ -33,6 +35,7 @@ export function rated(finding: Finding | null, comparison: Comparison, isRight: 
 
 function findingIn(comparison: Comparison, isRight: boolean): Finding | null {
   const { trial, explainsResponses } = comparison;
+  if (batchOf(trial)) return isRight ? null : wrongItemIn(comparison);
   if (trial.kind === "variation") return mixedOperationsIn(comparison) ?? (isRight ? misledClientIn(comparison) : null);
   if (trial.fault && !hasSuccess(trial)) {
     const [lasting, misled] = [lastingRefusal(comparison, isRight), misledClientIn(comparison)];

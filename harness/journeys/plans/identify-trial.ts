@@ -4,6 +4,7 @@
  */
 
 import { BOUND_NAMES } from "../../model/run/effect-bound.ts";
+import { BATCH_TRIALS } from "../../model/run/batch.ts";
 import { FAULT_FORMS } from "../../model/run/fault-form.ts";
 import { hasNewKey, hasSecondCredential, type KeyUse, keyUseIn } from "../../model/run/key-use.ts";
 import { olderMemberFacts } from "../../model/run/older-files.ts";
@@ -36,6 +37,7 @@ export function identityOf(plan: TrialPlan, facts: Pick<RouteFacts, "route" | "r
     };
   if (plan.walk && kind === "repeat")
     return { family: "late-repeat", name: `a repeat after ${plan.walk.after.at(-1)}` };
+  if (plan.batch) return { family: "late-repeat", name: BATCH_TRIALS[plan.batch] };
   const form = formIn({ sent });
   if (form && kind === "repeat") return { family: "late-repeat", name: `a repeat ${FORMS[form]}` };
   if (form) return { family: "other-request", name: `a second request ${FORMS[form]}` };

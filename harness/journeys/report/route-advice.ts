@@ -3,6 +3,7 @@
 import { isGenerated } from "../../model/run/generated-plan.ts";
 import { fittedToStatements } from "../../report/advice/without-sql.ts";
 import type { FailedTrial } from "./failed-trial.ts";
+import { batchRepair } from "./repairs/batches.ts";
 import { boundRepair } from "./repairs/bounds.ts";
 import {
   blindRetry,
@@ -137,6 +138,7 @@ export function repairOf(seen: Seen): Repair | undefined {
   // Only the owner knows which write a rule is about.
   if (seen.violation.rule) return undefined;
   if (seen.trial.end.bound) return boundRepair(seen, seen.trial.end.bound);
+  if (seen.trial.plan?.batch) return batchRepair(seen, seen.trial.plan.batch);
   if (history.trace === undefined || history.trace.isCut) return undefined;
   const matched = rulesFor(seen).reduce<Repair | undefined>((earlier, rule) => earlier ?? rule(seen), undefined);
   const repair = withWholeClaim(seen, matched);

@@ -9,6 +9,7 @@ import { membersIn } from "../../plan/trials/trial-steps.ts";
 import type { Stage } from "../../runner/stage.ts";
 import type { RelatedStep } from "../../runner/trials/related/group-run.ts";
 import { isInJob } from "../play/findings.ts";
+import { batchPlans } from "./batches/batch-trials.ts";
 import { prepareBound } from "./bounds/bound-trials.ts";
 import { olderUsesOf } from "./bounds/older-bounds.ts";
 import { type JourneyRoute, join } from "./journey-route.ts";
@@ -67,6 +68,7 @@ export async function prepare(route: JourneyRoute, plans: readonly TrialPlan[]):
     const { start, story, steps, expects = [] } = plan;
     if (plan.setup) await prepareRival(route, plan.setup, story);
     if (plan.walk) await prepareWalk(route, story ?? "", plan.walk);
+    else if (plan.batch) await batchPlans(route);
     else if (plan.bound) {
       await prepareBound(route, plan.bound);
       await answerPlans(route);

@@ -15,6 +15,7 @@
  * idempotency keys. To add a kind of trial, write a `Phase` and list it here.
  */
 
+import { tryBatches } from "./batches/batch-trials.ts";
 import { tryBounds, tryLostWebhook } from "./bounds/bound-trials.ts";
 import { tryFinishedJob } from "./finished-job.ts";
 import { tryDifferentOperations } from "./identity/different-operations.ts";
@@ -167,6 +168,7 @@ const DUPLICATES: readonly ListedPhase[] = [
     scenarios: ["same-fact"],
     ...OF_STATES,
   },
+  { title: "batches", situation: "retry", play: tryBatches, plays: 0, scenarios: ["equal-spellings"], isBasic: true },
   { title: "finished jobs", situation: "retry", play: tryFinishedJob, scenarios: ["work-paused"] },
   { title: "checks of the key", situation: "retry", ...keyChecks(false) },
 ];

@@ -1,5 +1,6 @@
 /** The plan of a trial as plain data. Journeys, groups of related messages, and Stripe flows share these steps. */
 
+import type { BatchTrial } from "./batch.ts";
 import type { SqliteWrite } from "./controls.ts";
 import type { EffectBound } from "./effect-bound.ts";
 import type { FaultForm } from "./fault-form.ts";
@@ -52,6 +53,8 @@ export interface TrialPlan {
   readonly isIntermittent?: true;
   /** Journeys only: the request sequences whose baselines the trial may match. Default: those that fit its responses. */
   readonly expects?: readonly (readonly string[])[];
+  /** Journeys only: the trial repeats an item of a batch. `expects` has the end after a success, and then after a refusal. */
+  readonly batch?: BatchTrial;
   /** Journeys only: judges the trial in place of a baseline. */
   readonly bound?: EffectBound;
   /** Journeys only: the trial is a clean sequence, which only the `rules` of the target file can fail. */

@@ -5,6 +5,7 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { until } from "../../../environment/until.ts";
+import type { BatchEnd, ItemWork } from "../../../model/run/batch.ts";
 import type { RouteTrial } from "../../../model/run/route-group.ts";
 import {
   differencesBetween,
@@ -83,6 +84,8 @@ export class CleanPlays implements PlaySetting {
   /** Keeps polls out of a baseline until its last response. A job that met a request by chance would put their race into it. */
   delaysPolls = false;
   lastControl: Play | undefined;
+  /** Set once an experiment has shown that the request is a batch. */
+  itemWork: ItemWork | undefined;
   /** The longest polling interval to wait for by default. Slower polls found no work during the recording. */
   readonly #jobPeriodMs: number;
   readonly #played = new Map<string, CleanPlay>();
@@ -182,7 +185,10 @@ export class CleanPlays implements PlaySetting {
       this.#cost.restartsMs += performance.now() - from;
     }
     this.target.lastPlayed = this.main.name;
-    return new Play(this, plan, base, await this.#rulesFor(plan, base));
+    const play = new Play(this, plan, base, await this.#rulesFor(plan, base));
+    if (plan.batch && this.itemWork)
+      Object.assign(play.end, { batch: { ...this.itemWork, trial: plan.batch } } satisfies Partial<BatchEnd>);
+    return play;
   }
 
   /** The `rules` that one of these requests is known to break by itself. */

@@ -74,7 +74,8 @@ export class Recheck {
     // Such a route now promises nothing about a repeat, so only its cell can say what a run would.
     const isUnpromised =
       !run.plays.requestOf(run.name).onceBy && !run.facts.wasSafe && run.facts.repeat?.effect === "runs-again";
-    if (isUnpromised && trial.plan.kind === "repeat" && trial.plan.start === undefined && !trial.plan.isOfRules) {
+    const { kind, start, isOfRules, batch } = trial.plan;
+    if (isUnpromised && kind === "repeat" && start === undefined && !isOfRules && !batch) {
       this.#unprepared.set(trial, "a repeat runs again, and the request has no key");
       return false;
     }
