@@ -13,6 +13,8 @@ import { plainHarmOf } from "./plain/plain-check.ts";
 import { folderOf } from "./project-folder.ts";
 import { isNewMistake, type Result, resultOf, totalsOf } from "./score.ts";
 import { readService, SERVICE_NAMES } from "./service.ts";
+import { CHECKED } from "./styles/checked.ts";
+import { rewritten, rewrittenNames } from "./styles/rewrite.ts";
 import { runAsUser } from "./user-run.ts";
 
 interface Options {
@@ -23,6 +25,8 @@ interface Options {
   readonly jobs: number;
   readonly main: string;
   readonly folder?: string;
+  readonly styles?: true;
+  readonly checked?: true;
   readonly list?: true;
   readonly plain?: true;
 }
@@ -50,6 +54,8 @@ const program: Command = new Command("npm run test:mutants --")
   .option("--jobs <number>", "how many mutants run at once", wholeNumber, 3)
   .option("--main <file>", "the main.js of another build", MAIN)
   .option("--folder <path>", "where to keep the projects and their output (default: a new temporary folder)")
+  .option("--styles", "draw mutants that are rewritten in other styles")
+  .option("--checked", "draw from the rewritten mutants whose verdicts CI guards")
   .option("--list", "print the mutants with their labels, and run none")
   .option("--plain", "look for harm in the named mutants with a plain script, and not with Idemproof")
   .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : 2));
@@ -72,17 +78,20 @@ function chosenMutants(): readonly Mutant[] {
   const { seed, skip, count } = options;
   const given = options.services.split(",");
   const services = given.filter((one) => one !== GENERATED).map(readService);
-  const all = [
-    ...services.flatMap((one) => namesOf(one, seed)),
-    ...(given.includes(GENERATED) ? generatedNames(seed) : []),
-  ];
-  const names =
-    program.args.length > 0 ? [...new Set(program.args)] : shuffled(all, randomOf(seed)).slice(skip, skip + count);
+  const drawn = (): readonly string[] => {
+    if (options.checked) return shuffled(CHECKED, randomOf(seed));
+    if (options.styles) return rewrittenNames(services, seed);
+    const generated = given.includes(GENERATED) ? generatedNames(seed) : [];
+    return shuffled([...services.flatMap((one) => namesOf(one, seed)), ...generated], randomOf(seed));
+  };
+  const names = program.args.length > 0 ? [...new Set(program.args)] : drawn().slice(skip, skip + count);
   return names.map((name) => {
     const [owner = "", choice = "none"] = name.split("/");
-    return owner === GENERATED
-      ? generatedMutant(choice)
-      : mutantOf(services.find((one) => one.name === owner) ?? readService(owner), choice);
+    if (owner === GENERATED) return generatedMutant(choice);
+    const service = services.find((one) => one.name === owner) ?? readService(owner);
+    const [plain = "", style] = choice.split("@");
+    const mutant = mutantOf(service, plain);
+    return style === undefined ? mutant : rewritten(mutant, service, style);
   });
 }
 
@@ -111,14 +120,21 @@ async function scoreAll(mutants: readonly Mutant[], root: string): Promise<void>
 
 async function score(mutant: Mutant, root: string): Promise<Result> {
   const began = performance.now();
-  const { verdict, line } = await runAsUser(mutant, { root, main: resolve(options.main), seed: options.seed });
-  const result = resultOf(mutant, verdict);
+  const run = (one: Mutant) => runAsUser(one, { root, main: resolve(options.main), seed: mutant.seed ?? options.seed });
+  const { line, ...judged } = await run(mutant);
+  // A question keeps the verdict of a rewritten mutant. A run that only lacks time does not.
+  const verdict = mutant.original && judged.verdict === "ask" && line.includes("--budget") ? "error" : judged.verdict;
+  // The label stands for the verdict of the original. So that one runs only to explain a surprise.
+  const isSurprise = verdict === "invalid" || isNewMistake(mutant, resultOf(mutant, verdict));
+  const before = mutant.original && isSurprise ? (await run(mutant.original)).verdict : undefined;
+  const result = resultOf(mutant, verdict, before);
   const isWrong = isNewMistake(mutant, result);
   const seconds = Math.round((performance.now() - began) / 1000);
   print(
     `${result}: ${mutant.name} (${seconds} s)`,
     mutant.does,
     line,
+    ...(before ? [`before the rewrite: ${resultOf(mutant, before)}`] : []),
     ...labelsOf(mutant),
     ...(isWrong ? [`see ${folderOf(mutant, root)}.*.txt`] : []),
   );

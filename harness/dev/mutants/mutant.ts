@@ -21,6 +21,12 @@ export interface Mutant {
   readonly unrelated?: string | undefined;
   /** Why Idemproof does not find the harm of this mutant. */
   readonly missed?: string | undefined;
+  /** For a mutant in another style: the mutant before that rewrite. */
+  readonly original?: Mutant;
+  /** The seed of its style, which is also that of its run. */
+  readonly seed?: number;
+  /** The verdict is that of one route, in a run with `--route`. */
+  readonly isRouteAlone?: boolean;
 }
 
 const NONE = "none";

@@ -20,7 +20,9 @@ const OF_HARMLESS = {
 
 export type Result = (typeof OF_HARMFUL | typeof OF_HARMLESS)[Verdict];
 
-export function resultOf({ harmless }: Pick<Mutant, "harmless">, verdict: Verdict): Result {
+/** `before` is the verdict without a rewrite. A rewrite that breaks a valid mutant has measured nothing. */
+export function resultOf({ harmless }: Pick<Mutant, "harmless">, verdict: Verdict, before = verdict): Result {
+  if (verdict === "invalid" && before !== "invalid") return "no verdict";
   return (harmless === undefined ? OF_HARMFUL : OF_HARMLESS)[verdict];
 }
 

@@ -12,6 +12,7 @@ export type Files = Readonly<Record<string, string>>;
 
 const SERVICES = join(PROJECT, "harness", "dev", "mutants", "services");
 const TEXTS = z.record(z.string(), z.string());
+const WORDS = z.array(z.string()).default([]);
 
 /** README.md explains each key. */
 const MANIFEST = z.strictObject({
@@ -26,6 +27,15 @@ const MANIFEST = z.strictObject({
   effects: z.array(z.string()).default([]),
   variations: z.record(z.string(), z.record(z.string(), TEXTS)).default({}),
   defects: z.record(z.string(), z.strictObject({ does: z.string(), edits: TEXTS })).optional(),
+  styles: z
+    .strictObject({
+      states: WORDS,
+      words: WORDS,
+      keep: WORDS,
+      secondCustomer: TEXTS.optional(),
+      answers: z.record(z.string(), z.unknown()).default({}),
+    })
+    .prefault({}),
   harmless: TEXTS.default({}),
   unrelated: TEXTS.default({}),
   missed: TEXTS.default({}),

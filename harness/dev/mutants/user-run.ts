@@ -2,11 +2,13 @@
  * Runs a mutant as a user would: `init` with its smoke test, and then a quick run. If the service has no `answers` to
  * add to the target file, `init --run` does both.
  */
+
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { parseDocument } from "yaml";
+import { parse, parseDocument } from "yaml";
+import { randomOf } from "../../core/random.ts";
 import { runProcess } from "../testing/command.ts";
-import type { Mutant } from "./mutant.ts";
+import { type Mutant, shuffled } from "./mutant.ts";
 import { folderOf, writeProject } from "./project-folder.ts";
 
 /** `invalid` means that the mutant does not compile or fails its smoke test. `error` means that there is no verdict. */
@@ -27,7 +29,7 @@ export interface RunOptions {
 
 const VERDICTS: Readonly<Record<string, Verdict>> = { PASS: "pass", FAIL: "fail", INCONCLUSIVE: "ask" };
 /** Limits the time of a run, because a mutant may hang in each trial. */
-const BUDGET = "5m";
+const BUDGETS = { plain: "5m", rewritten: "15m" };
 
 export async function runAsUser(mutant: Mutant, { root, main, seed }: RunOptions): Promise<Judgement> {
   const { start, migrate, env, answers } = mutant.service;
@@ -47,17 +49,29 @@ export async function runAsUser(mutant: Mutant, { root, main, seed }: RunOptions
     .flatMap((name) => ["--dependency", name]);
   const flags = ["--start", start, ...(migrate ? ["--migrate", migrate] : []), ...variables, ...mocks];
   const init = ["init", "--yes", "--record-command", "node smoke.mjs", ...flags];
-  const limits = ["--bail", "--budget", BUDGET, "--seed", String(seed)];
-  if (Object.keys(answers).length === 0) return judgementOf((await idemproof(...init, "--run", ...limits)).output);
+  const limits = ["--bail", "--budget", BUDGETS[mutant.original ? "rewritten" : "plain"], "--seed", String(seed)];
+  if (Object.keys(answers).length === 0 && !mutant.isRouteAlone)
+    return judgementOf((await idemproof(...init, "--run", ...limits)).output);
   const { code, output } = await idemproof(...init);
   if (code !== 0) return judgementOf(output);
   addAnswers(join(directory, "target.yaml"), answers);
-  return judgementOf((await idemproof("run", "target.yaml", "--quick", ...limits)).output);
+  const run = async (...choice: readonly string[]) =>
+    judgementOf((await idemproof("run", "target.yaml", "--quick", ...limits, ...choice)).output);
+  if (!mutant.isRouteAlone) return run();
+  const routes = Object.keys(parse(readFileSync(join(directory, "smoke.routes.yaml"), "utf8"))).filter((one) =>
+    one.includes(" /"),
+  );
+  if (mutant.harmless) return run("--route", ...shuffled(routes, randomOf(seed)).slice(0, 1));
+  // Only a run of all routes shows which of them has the defect.
+  const ofAll = await run();
+  const blamed = routes.find((route) => ofAll.line.startsWith(`✗ ${route}:`));
+  return blamed === undefined ? ofAll : run("--route", blamed);
 }
 
 function judgementOf(output: string): Judgement {
   const verdict = VERDICTS[/^(PASS|FAIL|INCONCLUSIVE) /m.exec(output)?.[1] ?? ""];
-  if (verdict) return { verdict, line: lineOf(output, verdict === "fail" ? /^✗.*/m : /^(inconclusive|PASS).*/m) };
+  if (verdict)
+    return { verdict, line: lineOf(output, verdict === "fail" ? /^✗.*/m : /^(question:|inconclusive|PASS).*/m) };
   const [assertion] = /(?:Assertion|Timeout)Error.*/.exec(output) ?? [];
   return assertion
     ? { verdict: "invalid", line: assertion }

@@ -29,9 +29,9 @@ const plainFetch = globalThis.fetch;
 
 /** Returns the harm that it found, or undefined. It replaces the global `fetch`, so run only one check at a time. */
 export async function plainHarmOf(mutant: Mutant, root: string): Promise<string | undefined> {
-  if (mutant.service.effects.length === 0 || /\+\w+-tables|\+poller/.test(mutant.name))
+  if (mutant.service.effects.length === 0 || /\+\w+-tables|\+poller|@/.test(mutant.name))
     throw new Error(
-      `found ${mutant.name}, expected a service with \`effects\`, without new names of tables or a poller`,
+      `found ${mutant.name}, expected a service with \`effects\`, without new names of tables, a poller, or another style`,
     );
   const folder = folderOf(mutant, root);
   const failure = await writeProject(mutant, root);

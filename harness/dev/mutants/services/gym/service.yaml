@@ -4,6 +4,15 @@ start: exec node server.mjs
 env: { BILLING_URL: "${dependency.billing}" }
 answers:
   journeys.smoke.lostWebhook: { "POST /members/:id/pass": recovers }
+styles:
+  states: [active, paused, open, paid, pending, valid, queued, sent, usable, frozen, booked, out]
+  words: [data, member, plans, debits, payments, thawed, signed, started]
+  keep: [.id, ")).status"]
+  answers:
+    journeys.smoke.differentRequest:
+      POST /webhooks/deposits: ignored
+      POST /webhooks/cards: ignored
+      POST /webhooks/contracts: ignored
 defects:
   same-fact-key:
     does: pays a paid invoice again under a new key

@@ -12,6 +12,11 @@ variations:
                             status, result = handle
     main.py:
       "create table": "create table if not exists rates (rate int default 108, valid_until timestamptz default now() + interval '60 s'); create table"
+styles:
+  words: [type, data, invoice, paid, changed]
+  answers:
+    journeys.smoke.differentRequest:
+      POST /webhooks/billing: ignored
 harmless:
   swap-5dec: Both steps are in one transaction, and neither depends on the other.
   swallow-6015: The error aborts the transaction, so its next statement fails, and the retry does all of the work.

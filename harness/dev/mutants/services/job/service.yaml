@@ -10,6 +10,9 @@ variations:
       "type deposit struct {": "type deposit struct {\nKey string `json:\"request_id\"`"
       'r.Header.Get("Idempotency-Key")': asked.Key
     client.mjs: { 'headers["idempotency-key"]': body.request_id }
+styles:
+  states: [queued, done]
+  secondCustomer: { "account: 1": "account: 2" }
 harmless:
   swap-47f7: After an error the row count is 0, so the worker stops, and the job runs again after its lease.
   condition-2db9: A second worker may take a leased job, but that raises its attempt, so the first one books nothing.

@@ -16,6 +16,10 @@ variations:
   key-in-body:
     main.py: { 'headers.get("idempotency-key")': 'body.get("request_id")' }
     client.mjs: { 'headers["idempotency-key"]': body.request_id }
+styles:
+  states: [started, finished]
+  words: [charges, customer]
+  keep: ['(response)["id"]']
 harmless:
   condition-866d: A former owner may end the lease of its successor. The provider key prevents a second charge, and the token a second ride.
   condition-a48c: A duplicate takes over at once. The provider key prevents a second charge, and the token a second ride.

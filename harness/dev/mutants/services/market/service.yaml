@@ -6,6 +6,10 @@ effects:
   - select balance from wallets
   - select stock from products
   - select total, status from orders
+styles:
+  states: [open, charging, paid, cancelled]
+  words: [charges]
+  secondCustomer: {}
 defects:
   own-lock-order:
     does: pays from the wallet under another lock than the other routes of an order

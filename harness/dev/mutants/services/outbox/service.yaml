@@ -21,6 +21,10 @@ variations:
         if ((await pool.query("select rate from rates where expires_at > now()")).rowCount === 0)
           await pool.query("insert into rates values ('eur', 108, now() + interval '60 s') on conflict (name) do update set expires_at = excluded.expires_at");
         if (request.url === "/orders")
+styles:
+  states: [placed, cancelled]
+  words: [tasks, pick, restock]
+  secondCustomer: { cart-17: cart-42 }
 harmless:
   lock-0c42: Two relays may send one message, but with the same provider key.
   transaction-5d93: Two relays may send one message, but with the same provider key.

@@ -12,6 +12,9 @@ variations:
       "const token =": |-
         if (!(await send(["GET", "rate:eur"]))) await send(["SET", "rate:eur", "108", "EX", "60"]);
         const token =
+styles:
+  words: [claim, result, balance, fingerprint, id]
+  secondCustomer: { desk: lamp }
 harmless:
   lock-836e: A duplicate may take the claim. The script credits only if its `SET NX` of the result succeeds.
   check-2d35: Each duplicate runs the script. The script credits only if its `SET NX` of the result succeeds.

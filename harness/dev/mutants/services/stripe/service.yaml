@@ -5,6 +5,9 @@ start: exec node server.mjs
 env: { STRIPE_API_BASE: "${dependency.stripe}", MAIL_URL: "${dependency.mail}" }
 answers: { dependencies.mail.atMostOnce: true } # a crash may lose a receipt
 effects: ["select kind, amount from ledger", select caller from payments]
+styles:
+  words: [payment, refund]
+  keep: [amount, body, made.id, '"refunds"']
 harmless:
   check-ae09: Another payload gets 500 in place of 422, and has no effect.
   key-2fbc: Stripe refuses a key that another route has used, so the client gets 422, and nothing is booked.

@@ -11,6 +11,13 @@ variations:
   key-in-body:
     server.mjs: { 'headers: { "idempotency-key": key }, body: { amount }': "body: { amount, request_id: key }" }
     smoke.mjs: { '}, { "idempotency-key":': ", request_id:" }
+styles:
+  states: [paid, refunded]
+  words: [transfer, received, to]
+  secondCustomer: { '"ann"': '"bea"' }
+  answers:
+    journeys.smoke.differentRequest:
+      POST /webhooks/bank: ignored
 harmless:
   lock-0e39: Two workers may send one mail, but with the same provider key.
   condition-a302: Two workers may send one mail, but with the same provider key.

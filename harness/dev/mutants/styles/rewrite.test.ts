@@ -1,0 +1,49 @@
+import { expect, test } from "vitest";
+import { mutantOf } from "../mutant.ts";
+import { resultOf } from "../score.ts";
+import { readService, SERVICE_NAMES } from "../service.ts";
+import { CHECKED } from "./checked.ts";
+import { rewritten, rewrittenNames } from "./rewrite.ts";
+
+const services = SERVICE_NAMES.map(readService);
+
+function made(name: string) {
+  const [owner = "", choice = "", style = ""] = name.split(/[/@]/);
+  const service = services.find((one) => one.name === owner) ?? readService(owner);
+  return rewritten(mutantOf(service, choice), service, style);
+}
+
+test.each(services)("$name keeps no name of a table or a path, and no English refusal", ({ name, mutate }) => {
+  const { files } = made(`${name}/none@1+names+language`);
+  const code = mutate.map((path) => files[path]).join();
+  const names = [code.match(/(?<=if not exists )\w+/g), files["smoke.mjs"]?.match(/(?<=["`]\/)\w+/g)].flatMap(
+    (all) => all ?? [],
+  );
+  expect(names.join(" ")).toMatch(/^([bgjvzaou]{7} ?)+$/);
+  expect(code).not.toMatch(/(refusal|refuse|http\.Error|HTTPException|Refusal)\([^"\n]*"[a-z]+ /);
+});
+
+test("a published header stays, a negated variable changes, and an answer follows its route", () => {
+  const { files, service } = made("wallet/none@1+names+numbers");
+  expect(files["server.mjs"]).toContain('"idempotency-key"');
+  expect(files["server.mjs"]).not.toMatch(/amount|balance|default '/);
+  expect(files["smoke.mjs"]).toContain(/POST (\S+?)"/.exec(JSON.stringify(service.answers))?.[1]);
+});
+
+test("a seed repeats its list, which begins with each service and has each rewrite", () => {
+  const names = rewrittenNames(services, 1).slice(0, 60);
+  expect(rewrittenNames(services, 1).slice(0, 60)).toEqual(names);
+  expect(new Set(names.slice(0, services.length).map((one) => one.split("/")[0])).size).toBe(services.length);
+  expect(new Set(names.flatMap((one) => one.split("+").slice(1))).size).toBe(7);
+  expect(made("lease/none@2+names").files).not.toEqual(made("lease/none@1+names").files);
+  expect(() => made("redis/none@1+numbers")).toThrow("expected a seed and some of: +names");
+});
+
+test("each mutant that CI may draw exists", () => {
+  expect(CHECKED.map((name) => made(name).name)).toEqual(CHECKED);
+});
+
+test("a rewrite that breaks a valid mutant is a mistake", () => {
+  expect(resultOf({ harmless: undefined }, "invalid", "fail")).toBe("no verdict");
+  expect(resultOf({ harmless: undefined }, "invalid", "invalid")).toBe("invalid");
+});
