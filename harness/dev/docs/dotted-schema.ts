@@ -7,7 +7,7 @@ import { DOTTED_ROOTS } from "../../target-file/schema/dotted-keys.ts";
 import type { Form } from "../../target-file/schema/form.ts";
 
 /** The maps whose keys are routes, which may have any character. */
-const BY_ROUTE = ["routes", "respond", "differentRequest", ...Object.keys(BOUND_SETTINGS)];
+const BY_ROUTE = ["routes", "respond", "differentRequest", "sentBy", "deliveryFields", ...Object.keys(BOUND_SETTINGS)];
 
 interface Place {
   /** The regular expression for the dotted key. */

@@ -1,11 +1,19 @@
-/** Asks whether a route may acknowledge a different request with the first one's object. No experiment can tell. */
+/** Asks what a route promises, where its trials have shown a behaviour that is right under only one meaning. */
 
 import { grouped } from "../../core/grouped.ts";
 import { answerLine } from "../../model/run/answer-line.ts";
 import type { Question } from "../../model/run/footprint.ts";
 import type { RouteGroup } from "../../model/run/route-group.ts";
+import type { QuestionGap } from "../../model/run/route-identity.ts";
 
 export function identityQuestions(groups: readonly RouteGroup[]): readonly Question[] {
+  const ofGaps = groups.flatMap(({ facts }) =>
+    (facts.gaps ?? []).flatMap(({ question }: QuestionGap) => question ?? []),
+  );
+  return [...grouped([...aboutIgnoredFields(groups), ...ofGaps], ({ name }) => name).values()].map(([first]) => first);
+}
+
+function aboutIgnoredFields(groups: readonly RouteGroup[]): readonly Question[] {
   const asked = groups.map(({ facts }) => facts).filter(({ identity }) => identity?.ignored);
   return [...grouped(asked, ({ journey, route }) => `${journey} ${route}`)].map(([, [facts]]): Question => {
     const { route, identity } = facts;

@@ -11,7 +11,7 @@ import { isWrong } from "./assessment.ts";
 import { isExtraRow, isListedIn } from "./differences.ts";
 import { writesOfRepeat } from "./right-ends.ts";
 import { doubtAboutCall } from "./roles/calls.ts";
-import { movesAmount } from "./roles/quantities.ts";
+import { mayCountUnits, movesAmount } from "./roles/quantities.ts";
 import { byHarm } from "./roles/rank.ts";
 import { isRecord, promisesOnce } from "./roles/roles.ts";
 import { mainDifference, shownAmountIn } from "./roles/shown-difference.ts";
@@ -36,6 +36,7 @@ export function questionedRepeat(group: RouteGroup): StateDifference | undefined
     again.find(isCallOrBalance) ??
     again.find((one) => movesAmount(group, one) || isSentTwiceInUse(one)) ??
     again.find(removesRow) ??
+    again.find((one) => mayCountUnits(group, one)) ??
     again.find((one) => isExtraRow(one) && one.change.place === facts.uniqueRow?.place);
   return worst && mainDifference(worst, again);
 }

@@ -23,12 +23,12 @@ export const RESPONSE_POLICY: readonly Rule<Case>[] = [
   {
     id: "key-in-field",
     level: "note",
-    when: "A used key succeeds with another payload, but the key is a field such as `message_id`, which may only name an object",
+    when: "A used key succeeds with another payload, but the key was only measured, and may name an object. The run [asks about that route](identity.md#keys)",
     applies: ({ kind, trial, group: { name, facts } }) =>
       kind === "not-refused" &&
       !formIn(trial) &&
-      facts.onceBy[name] !== "header" &&
-      !facts.isPlainKey &&
+      ((facts.onceBy[name] !== "header" && !facts.isPlainKey) ||
+        (facts.evidence?.isKeyOnlyMeasured === true && trial.end.identity?.family !== "other-user")) &&
       facts.answer !== "once",
   },
   {

@@ -3,7 +3,7 @@
 import type { StateChange } from "../../model/run/state-changes.ts";
 import { isVolatileField } from "../../model/run/trace-ids.ts";
 import type { Contract } from "../../model/target/contract.ts";
-import { type JourneyFile, plainRoute } from "../../model/target/journeys.ts";
+import { type JourneyFile, plainRoute, valueFor } from "../../model/target/journeys.ts";
 import type { Responded } from "../../model/target/operation.ts";
 import type { Scope } from "../../model/target/route-answer.ts";
 import { plainAnswerOf, type RouteAnswer, scopeOf } from "../../model/target/route-answer.ts";
@@ -31,6 +31,8 @@ export interface JourneyRequest extends FixedRequest, Exchanged, OnceEvidence {
   readonly answer: RouteAnswer | undefined;
   /** What the answer says beyond `once`. */
   readonly scope?: Scope | undefined;
+  /** Who sends the request, if the target file says so. */
+  readonly sender?: NonNullable<JourneyFile["sentBy"]>[string];
   /** The checkpoint before the next request. */
   readonly after: Checkpoint;
   /** What the request and its background work changed in the stores. */
@@ -89,19 +91,32 @@ export function requestsOf(
 }
 
 /** Completes a request whose key or promise has just become known. The owner's answer overrides that promise. */
-export function withEvidence(one: JourneyRequest, { volatile = [] }: JourneyFile): JourneyRequest {
+export function withEvidence(one: JourneyRequest, { volatile = [], sentBy }: JourneyFile): JourneyRequest {
   const { answer, request, response, changes } = one;
-  const onceBy = answer === "allowed" ? undefined : (one.onceBy ?? (answer === "once" ? "owner" : undefined));
+  const sender = valueFor(one.route, sentBy);
+  const onceBy =
+    answer === "allowed" ? undefined : (promiseOf(one, sender) ?? (answer === "once" ? "owner" : undefined));
   const hasKey = onceBy === "header" || onceBy === "field";
   const isSteady = (field: string): boolean => !isVolatileField(field, volatile);
   return {
     ...one,
     onceBy,
+    ...(sender && { sender, isScheduled: sender === "scheduler" }),
     volatile,
     amountFields: hasKey ? amountFieldsOf(request, response, changes).filter(isSteady) : [],
     idFields: hasKey ? idFieldsOf(response.body.text, one.before, one.settled).filter(isSteady) : [],
     shape: `${one.shape} ${onceBy}`,
   };
+}
+
+function promiseOf(
+  { onceBy, key, request }: JourneyRequest,
+  sender: JourneyRequest["sender"],
+): JourneyRequest["onceBy"] {
+  if (sender === "provider") return "event";
+  if (sender === undefined || onceBy !== "event") return onceBy;
+  if (key === undefined) return undefined;
+  return Object.values(request.headers).includes(key) ? "header" : "field";
 }
 
 export function isPage({ request, response }: Pick<JourneyRequest, "request" | "response">): boolean {

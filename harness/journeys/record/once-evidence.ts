@@ -5,11 +5,13 @@
 
 import { bodyTextOf, fieldsOf } from "../../actions/request/exact-request.ts";
 import { fieldIn } from "../../core/field.ts";
+import type { RepeatLogs } from "../../model/run/role-evidence.ts";
 import type { OnceBy } from "../../model/run/route-facts.ts";
 import type { Contract } from "../../model/target/contract.ts";
 import type { HttpRequest } from "../../model/target/operation.ts";
 import { snakeCased } from "../../model/target/secret-names.ts";
-import { holds } from "../play/state/checkpoint.ts";
+import { type ChangedRow, changedRows, holds } from "../play/state/checkpoint.ts";
+import { RANDOM_ID } from "../play/state/row-cells.ts";
 import type { Exchanged } from "./record-test.ts";
 
 const KEY = /idempoten|dedup|repeatability.request/;
@@ -23,10 +25,17 @@ const SCHEDULED = /(^|_)(cron|job|run|tick|sweep|dispatch|drain|reconcile|flush|
 export interface OnceEvidence {
   readonly onceBy: OnceBy | undefined;
   readonly key: string | undefined;
-  /** The measured key may also be the id of an object, as `message_id` is. */
+  /** The name of the key's field or header, if only an experiment has shown that it is a key. */
+  readonly measuredKey?: string;
+  readonly repeatLogs?: RepeatLogs;
+  /** The headers that an experiment has shown to be credentials, in lower case. */
+  readonly callerHeaders?: readonly string[];
+  /** The measured key may also be the id of an object. */
   readonly mayNameObject?: boolean;
   /** Whether the request has a signature, so that the service would reject a modified copy. */
   readonly isSigned: boolean;
+  /** The header that an experiment has shown to be a signature. */
+  readonly signatureHeader?: string;
   readonly isScheduled: boolean;
 }
 
@@ -53,7 +62,7 @@ export function onceEvidenceOf(exchanged: Exchanged, route: string, contract?: C
   };
 }
 
-function guessedEvidence({ request, outcome, before }: Exchanged, route: string): OnceEvidence {
+function guessedEvidence({ request, outcome, before, settled }: Exchanged, route: string): OnceEvidence {
   const fields = [...fieldsOf(request)].map(([pointer, value]) => [snakeCased(pointer.slice(1)), value] as const);
   const header = (name: RegExp) =>
     Object.entries(request.headers)
@@ -84,10 +93,15 @@ function guessedEvidence({ request, outcome, before }: Exchanged, route: string)
   const inField = fields.find(([name, value]) => KEY.test(name) && value)?.[1];
   const isEvent = isSigned || event !== undefined || isAtHook;
   const onceBy = inHeader ? "header" : isEvent ? "event" : inField ? "field" : undefined;
+  // A scheduled task finds its own work, so it names no object that it changes.
+  const isNamed = (row: ChangedRow): boolean =>
+    row.before !== undefined &&
+    fields.some(([name, value]) => value === row.id && (name.endsWith("id") || value.match(RANDOM_ID)));
   const isScheduled =
     !onceBy &&
     !route.includes(":id") &&
     SCHEDULED.test(snakeCased(route)) &&
-    (fields.length === 0 || /run|cron|internal/.test(route));
+    (fields.length === 0 || /run|cron|internal/.test(route)) &&
+    !changedRows(before, settled).some(isNamed);
   return { onceBy, key: inHeader ?? event ?? inField, isSigned, isScheduled };
 }

@@ -4,9 +4,10 @@ import { fieldsOf } from "../../actions/request/exact-request.ts";
 import { covers } from "../../environment/dependencies/declared-routes.ts";
 import { firstCallsIn } from "../../model/run/first-calls.ts";
 import { routeAt } from "../../model/run/outbound.ts";
+import { wholeText } from "../../model/run/response-values.ts";
 import type { RouteFacts } from "../../model/run/route-facts.ts";
 import { baseNameOf, isPattern } from "../../model/run/writes.ts";
-import { type JourneyFile, snapshotNameOf } from "../../model/target/journeys.ts";
+import { type JourneyFile, snapshotNameOf, valueFor } from "../../model/target/journeys.ts";
 import { CSRF_NAME } from "../../model/target/secret-names.ts";
 import { declaredKeyOf } from "../../model/target/target-dependencies.ts";
 import type { TrialTools } from "../../runner/trials/trial.ts";
@@ -22,6 +23,7 @@ import { rateLimitersIn } from "./rate-limiters.ts";
 import { requestRecordsIn } from "./request-records.ts";
 import { storedEvidence } from "./stored-evidence.ts";
 
+const TOKEN_VALUE = /^(?=.*\d)[\w+=-][\w+/=-]{15,}$/;
 const FORM_TOKEN = /(token|nonce|form_?key)\]?$/i;
 
 /** The evidence on which tables are logs, caches, or idempotency keys. All routes of a recorded test share it. */
@@ -36,7 +38,8 @@ export async function rolesIn(
   const ofEachRequest = await requestRecordsIn(tools, target, all);
   const caches = await cachesIn(tools, target, all, stored.holdsKey);
   const rateLimiters = await rateLimitersIn(tools, target, all);
-  return { ofEachRequest, evidence: { ...stored, caches, rateLimiters, polled: [], transient: [] } };
+  const repeatLogs = Object.fromEntries(all.flatMap((one) => Object.entries(one.repeatLogs ?? {})));
+  return { ofEachRequest, evidence: { ...stored, repeatLogs, caches, rateLimiters, polled: [], transient: [] } };
 }
 
 export async function factsOf(writer: Writer, all: readonly JourneyRequest[], journey: string, roles?: JourneyRoles) {
@@ -67,19 +70,26 @@ export async function factsOf(writer: Writer, all: readonly JourneyRequest[], jo
   const unusedKey = request.onceBy
     ? undefined
     : clientIdsOf(request).find((id) => suggestsKey(id) && !holds(request.before, JSON.stringify(id.value)))?.name;
+  // A field such as `request_id` says what the measured key is for.
+  const isNamedKey =
+    request.onceBy === "field" &&
+    !request.mayNameObject &&
+    suggestsKey({ place: "field", name: request.measuredKey ?? "" });
+  const bindsPayload = isNamedKey || valueFor(name, file?.differentRequest) === "runs";
+  const ofKey = request.measuredKey !== undefined && !bindsPayload && ({ isKeyOnlyMeasured: true } as const);
   return {
     journey,
     route: name,
     ...(request.formerName !== name && { formerRoute: request.formerName }),
     firstCalls: await firstCallsOf(writer),
-    ...(roles && { ...roles, evidence: { ...roles.evidence, transient: await transientOf(writer) } }),
+    ...(roles && { ...roles, evidence: { ...roles.evidence, ...ofKey, transient: await transientOf(writer) } }),
     ...(file &&
       hasSnapshot(file) && {
         snapshot: { name: snapshotNameOf(journey, file), ...(file.logs && { logs: file.logs }) },
       }),
     ...(tables?.undecided === "warn" && { acceptsQuestions: true as const }),
-    ...(hasFormToken(request) && { hasFormToken: true as const }),
-    ...(request.onceBy === "field" && !request.mayNameObject && { isPlainKey: true as const }),
+    ...(hasFormToken(request, all) && { hasFormToken: true as const }),
+    ...(request.onceBy === "field" && (bindsPayload || !request.mayNameObject) && { isPlainKey: true as const }),
     ...(file?.volatile && { volatile: file.volatile }),
     ...(unusedKey && { unusedKey }),
     mayRace: mayRace(request),
@@ -108,11 +118,14 @@ function mayRace({ way, reads, changes }: JourneyRequest): boolean {
   return !onlyInserts || reads.length > 0 || changes.some(({ kind }) => kind !== "insert");
 }
 
-function hasFormToken({ request }: JourneyRequest): boolean {
-  const isForm = /urlencoded|multipart/.test(request.headers["content-type"] ?? "");
-  return (
-    isForm &&
-    [...fieldsOf(request).keys()].some((pointer) => FORM_TOKEN.test(pointer) || CSRF_NAME.test(pointer.slice(1)))
+/** A token under any name shows itself by its value: an earlier page has it. */
+function hasFormToken(one: JourneyRequest, all: readonly JourneyRequest[]): boolean {
+  if (!/urlencoded|multipart/.test(one.request.headers["content-type"] ?? "")) return false;
+  const pages = all.slice(0, all.indexOf(one)).filter(isPage);
+  const isFromPage = (value: string): boolean =>
+    TOKEN_VALUE.test(value) && pages.some(({ response: { body } }) => (wholeText(body) ?? body.text).includes(value));
+  return [...fieldsOf(one.request)].some(
+    ([pointer, value]) => isFromPage(value) || FORM_TOKEN.test(pointer) || CSRF_NAME.test(pointer.slice(1)),
   );
 }
 

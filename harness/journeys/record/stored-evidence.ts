@@ -2,6 +2,7 @@
 
 import { createHash } from "node:crypto";
 import { fieldsOf } from "../../actions/request/exact-request.ts";
+import { isMap, parseJson } from "../../core/json.ts";
 import { WHOLE_TIME } from "../../core/timestamps.ts";
 import { bodyFields, fieldText } from "../../model/client/request-fields.ts";
 import { isLargeCell } from "../../model/run/large-cells.ts";
@@ -33,7 +34,11 @@ export function storedEvidence(
     }
   return {
     holdsKey: placesOf(keyed),
-    keyRecords: placesOf(keyed.filter(({ request, row }) => storesResponse(row, request) || isBare(row, request))),
+    keyRecords: placesOf(
+      keyed.filter(
+        ({ request, row }) => bodiesOf(request).some((body) => storesResponse(row, body)) || isBare(row, request),
+      ),
+    ),
     numbers,
   };
 }
@@ -51,9 +56,18 @@ function keyColumnsOf({ before, after = {} }: ChangedRow, { key }: JourneyReques
   );
 }
 
+/** The response, and its only object: a middleware may add an envelope. An echo of the request does not count. */
+function bodiesOf({ request, response: { body } }: JourneyRequest): readonly string[] {
+  const outer = parseJson(body.text);
+  const [inner, ...others] = isMap(outer) ? Object.values(outer).filter(isMap) : [];
+  if (inner === undefined || others.length > 0) return [body.text];
+  const sent = new Set([...fieldsOf(request).keys()].flatMap((pointer) => pointer.split("/")));
+  return Object.keys(inner).every((name) => sent.has(name)) ? [body.text] : [body.text, JSON.stringify(inner)];
+}
+
 /** Whether one column of the row contains the whole response, with every field name and value. */
-function storesResponse({ after = {} }: ChangedRow, { response }: JourneyRequest): boolean {
-  const fields = bodyFields(response.body.text, "");
+function storesResponse({ after = {} }: ChangedRow, body: string): boolean {
+  const fields = bodyFields(body, "");
   const texts = [...fields.keys()]
     .filter((pointer) => /[a-z]/i.test(pointer))
     .flatMap((pointer) => [pointer.split("/").findLast((part) => !isNumeric(part)), fieldText(fields, pointer)])

@@ -1,11 +1,14 @@
 /** Delivers a webhook too early or too late, and races the requests that wrote nothing where the test sent them. */
+
 import { fieldsOf } from "../../actions/request/exact-request.ts";
+import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import { baseNameOf } from "../../model/run/writes.ts";
 import { heldTrials, sequenceTrial } from "../plans/route-plans.ts";
 import { changedRows, holds } from "../play/state/checkpoint.ts";
 import type { JourneyRequest } from "../record/journey-requests.ts";
 import { type JourneyRoute, join, laterThan } from "./journey-route.ts";
 import { type Extent, handlerOf, tryHolds } from "./own-trials.ts";
+import { mayBeEvent, tryAsEvent } from "./possible-events.ts";
 import { nameOneRow } from "./requests/named-rows.ts";
 import { hasWorked } from "./rivals/probe.ts";
 import { tryBetweenCommits, tryRace } from "./rivals/race.ts";
@@ -34,6 +37,26 @@ export async function tryOtherOrders(route: JourneyRoute, extent: Extent, isTest
       if (request.onceBy === "event") await tryLateEvent(route, other);
     }
   }
+  await tryPossibleEvents(route, extent, isTested);
+}
+
+async function tryPossibleEvents(route: JourneyRoute, extent: Extent, isTested: (one: JourneyRequest) => boolean) {
+  const { request, run, all } = route;
+  const mayBeLate = mayBeEvent(request, all);
+  // Two routes without ids are more likely the steps of one client.
+  const isPeer = (one: JourneyRequest): boolean =>
+    mayBeLate && sharesRow(request, one) && (one.route === request.route || Boolean(one.key && request.key));
+  const others = laterThan(route).filter(
+    (one) => mayBeEvent(one, all) && (isPeer(one) || isAboutCall(request, one)) && isTested(one),
+  );
+  for (const other of others.slice(0, PARTNERS_MAX[extent.isQuick ? "quick" : "whole"])) {
+    const name = join(route, other);
+    if (!isPeer(other)) {
+      const { plans = [] } = (await earlyPlans(route, name, extent)) ?? {};
+      await tryAsEvent(route, other, plans, `before ${request.route} has ended`);
+    } else if ((await run.plays.of([name])).play.open.length === 0)
+      await tryAsEvent(route, request, [latePlan(route, name)], `after ${name}`);
+  }
 }
 
 export function sharesRow(one: JourneyRequest, other: JourneyRequest): boolean {
@@ -44,26 +67,31 @@ export function sharesRow(one: JourneyRequest, other: JourneyRequest): boolean {
  * Delivers a provider's webhook early: after the outgoing call that triggers it,
  * while the calling request is still running.
  */
-async function tryEarlyEvent({ run }: JourneyRoute, event: string, extent: Extent): Promise<void> {
+async function tryEarlyEvent(route: JourneyRoute, event: string, extent: Extent): Promise<void> {
+  const early = await earlyPlans(route, event, extent);
+  if (early) await tryHolds(route.run, early.plans, early.ours, extent);
+}
+
+async function earlyPlans({ run }: JourneyRoute, event: string, extent: Extent) {
   const { plays, name } = run;
   const both = await plays.of([name, event]);
-  if (both.play.open.length > 0) return;
+  if (both.play.open.length > 0) return undefined;
   const { points } = await handlerOf(run, name);
   const ours = { member: name, points: points.slice(points.findIndex(({ at }) => at.kind === "call")) };
   const holds = heldTrials(ours, { member: event, points: both.points }, extent.isQuick);
-  await tryHolds(
-    run,
-    holds.map((plan) => ({ ...plan, kind: "early", expects: [[name, event]] })),
-    ours,
-    extent,
-  );
+  return { ours, plans: holds.map((plan): TrialPlan => ({ ...plan, kind: "early", expects: [[name, event]] })) };
 }
 
 /** Delivers a webhook out of order, after the request or event that followed it in the recording. */
-async function tryLateEvent({ run }: JourneyRoute, other: JourneyRequest): Promise<void> {
+async function tryLateEvent(route: JourneyRoute, other: JourneyRequest): Promise<void> {
+  const { run } = route;
   const alone = await run.plays.of([other.name]);
   if (other.onceBy !== "event" && (alone.play.open.length > 0 || alone.trial.end.changes.length === 0)) return;
-  await run.try(sequenceTrial("order", [other.name, run.name], { expects: [[run.name, other.name]] }));
+  await run.try(latePlan(route, other.name));
+}
+
+function latePlan({ run }: JourneyRoute, other: string): TrialPlan {
+  return sequenceTrial("order", [other, run.name], { expects: [[run.name, other]] });
 }
 
 /**
@@ -71,7 +99,11 @@ async function tryLateEvent({ run }: JourneyRoute, other: JourneyRequest): Promi
  * it contains an id that first appeared during the request.
  */
 export function triggersWebhook(request: JourneyRequest, event: JourneyRequest): boolean {
-  if (event.onceBy !== "event" || !request.changes.some(({ kind }) => kind === "call")) return false;
+  return event.onceBy === "event" && isAboutCall(request, event);
+}
+
+export function isAboutCall(request: JourneyRequest, event: JourneyRequest): boolean {
+  if (!request.changes.some(({ kind }) => kind === "call")) return false;
   const isNew = (value: string) =>
     value.length >= ID_CHARACTERS_MIN && holds(request.after, value) && !holds(request.before, value);
   return [...fieldsOf(event.request).values()].some(isNew);

@@ -9,6 +9,7 @@ import { isSealed, NO_SIGNER } from "../record/identity/signers.ts";
 import { EVENT_ROUTE } from "../record/once-evidence.ts";
 import { sharesRow } from "./event-trials.ts";
 import { differentOperationPlans } from "./identity/different-operations.ts";
+import { tryOtherRequests } from "./identity/measured-payloads.ts";
 import { otherFormPlans } from "./identity/other-forms.ts";
 import { hasOwnKey, isShared, type JourneyRoute, laterThan, type Phase, startAfterRequest } from "./journey-route.ts";
 import { objectPlans, payloadPlans, untriedFields, usedKeyPlans } from "./keys/payload-plans.ts";
@@ -42,7 +43,7 @@ export const tryOtherPayloads: Phase = async (route) => {
   const { run, contract } = route;
   if (!hasOwnKey(route)) return run.noteGap("payload", ...whyNoKey(route));
   const plans = await payloadPlans(route);
-  await tryAll(run, plans);
+  await tryOtherRequests(route, plans);
   const untried = await untriedFields(route, plans);
   if (contract?.fingerprint === "none") run.noteGap("payload", "limit", "the contract does not compare payloads");
   else if (untried.length > 0) {
@@ -52,10 +53,9 @@ export const tryOtherPayloads: Phase = async (route) => {
 };
 
 export const tryUsedKeys: Phase = async (route) => {
-  const { run } = route;
   if (!hasOwnKey(route) || isShared(route, "endpoint")) return;
-  await tryAll(run, usedKeyPlans(route));
-  if (namesObject(route)) await tryAll(run, await objectPlans(route));
+  await tryOtherRequests(route, usedKeyPlans(route));
+  if (namesObject(route)) await tryOtherRequests(route, await objectPlans(route));
 };
 
 export async function tryOtherUsers(route: JourneyRoute): Promise<void> {

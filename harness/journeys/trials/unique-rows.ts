@@ -3,9 +3,10 @@
  * A second comment is usual, so the run asks only about a row with such a sign.
  */
 
+import { isNumeric } from "../../model/run/state-changes.ts";
 import { baseNameOf } from "../../model/run/writes.ts";
 import { snakeCased } from "../../model/target/secret-names.ts";
-import { changedRows } from "../play/state/checkpoint.ts";
+import { changedRows, tablesIn } from "../play/state/checkpoint.ts";
 import { isNamedAsId, isRandom, objectIdsOf } from "../record/identity/client-ids.ts";
 import type { RequestPart } from "../record/identity/request-parts.ts";
 import { partsOf } from "../record/identity/request-parts.ts";
@@ -56,12 +57,19 @@ function signOfUniqueRow(request: JourneyRequest, place: string): string | undef
   // A comment on a future event books nothing. A booking has no free text.
   const hasText = fields.some(({ value }) => String(value).split(" ").length > NAME_WORDS_MAX);
   const slot = [...fields, ...(hasText ? [] : stored)].find(
-    ({ name, value }) =>
-      /start|begin|slot|check_?in/i.test(name) && DATE.test(String(value)) && Date.parse(String(value)) > Date.now(),
+    ({ value }) => DATE.test(String(value)) && Date.parse(String(value)) > Date.now(),
   );
   if (slot) return `both rows book the same ${slot.name}`;
-  const links = row.flatMap(([column, value]) => (value !== null && /._id$/.test(snakeCased(column)) ? column : []));
-  const hasContent = fields.some((one) => !/(^|_)id$/.test(snakeCased(one.name)));
+  const tables = tablesIn(request.before);
+  const isLink = (name: string, value: string): boolean =>
+    /._id$/.test(snakeCased(name)) ||
+    (tables.get(place)?.types?.[name] === "id" && !tables.get(place)?.key.includes(name)) ||
+    (!isNumeric(value) && [...tables.values()].some(({ rows }) => rows.has(value)));
+  const linked = row.filter(([column, value]) => value !== null && isLink(column, value));
+  const links = linked.map(([column]) => column);
+  const hasContent = fields.some(
+    ({ name, value }) => !/(^|_)id$/.test(snakeCased(name)) && linked.every(([, cell]) => cell !== String(value)),
+  );
   return links.length > 1 && !hasContent && request.changes.length === 1
     ? `both rows link the same ${links.join(" and ")}`
     : undefined;

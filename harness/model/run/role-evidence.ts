@@ -19,9 +19,18 @@ export interface RoleEvidence {
    * histories.
    */
   readonly rateLimiters?: readonly string[];
+  /**
+   * The tables to which a repeat adds a row without an amount, while it skips its booking. `marked`: that row differs
+   * from the first one, so the service knows that it is a repeat.
+   */
+  readonly repeatLogs?: RepeatLogs;
+  /** Only an experiment shows the key of this route, and the owner has not said that it binds its payload. */
+  readonly isKeyOnlyMeasured?: true;
   /** What is known about each numeric column that the test writes, by `table.column`. */
   readonly numbers: Readonly<Record<string, NumberEvidence>>;
 }
+
+export type RepeatLogs = Readonly<Record<string, "marked" | "equal">>;
 
 /** `id`: a primary or foreign key. `label`: a text or a boolean. `decimal`: a type with fractions. */
 export type ColumnType = "id" | "label" | "decimal";

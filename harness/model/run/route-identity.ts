@@ -1,4 +1,6 @@
 /** Describes which requests the service treats as the same operation. An experiment measures this for each route. */
+import type { Question } from "./footprint.ts";
+import type { CellGap } from "./scorecard.ts";
 import type { StateChange } from "./state-changes.ts";
 import { senseOfColumn } from "./usual-names.ts";
 
@@ -17,6 +19,11 @@ export interface RouteIdentity {
   readonly ignored?: string[];
   /** How the service responds to a request that has two idempotency key headers. */
   readonly headerTwice?: string;
+}
+
+/** A scorecard cell that waits for the answer to a question, because only the owner knows what the route promises. */
+export interface QuestionGap extends CellGap {
+  readonly question?: Question;
 }
 
 /** The suffixes for the names of copied requests. Files of known failures store them, so the wording must never change. */

@@ -96,6 +96,18 @@ export const journey = z.strictObject({
     .describe(
       "What a retry may get if the request got a 202 and its job has failed for good. `stored`: a retry may get that 202 again. `released`: it must do the work, or report the failure",
     ),
+  sentBy: z
+    .record(z.string(), z.enum(["provider", "scheduler", "client"]))
+    .optional()
+    .describe(
+      "For each route: who sends its requests. A `provider` delivers events again and in any order. A `scheduler` sends its request again even after a success. Default: guessed from the request",
+    ),
+  deliveryFields: z
+    .record(z.string(), z.array(z.string()))
+    .optional()
+    .describe(
+      "For each route: the counters, times, and flags that change when an event is delivered again. Such a delivery must not run again",
+    ),
   repeatedHeader: z
     .enum(["same-key", "allowed"])
     .optional()
@@ -106,7 +118,7 @@ export const journey = z.strictObject({
     .record(z.string(), z.enum(["runs", "ignored"]))
     .optional()
     .describe(
-      "For each route: what may happen to a second request that has no key and differs in a field. `runs`: it must run or be refused. `ignored`: it may get the first result",
+      "For each route: what may happen to a second request that differs in a field, and has no key or only a measured one. `runs`: it must run or be refused. `ignored`: it may get the first result",
     ),
   secondUse: z
     .record(z.string(), z.enum(["once", "allowed"]))
@@ -249,3 +261,8 @@ export const SAVED_JOURNEY = /\.ya?ml$/i;
 
 export type SavedStep = z.output<typeof savedStep>;
 export type Upload = z.output<typeof upload>;
+
+/** Reads the value of one route from a setting that maps routes to values. */
+export function valueFor<Value>(route: string, setting: Readonly<Record<string, Value>> = {}): Value | undefined {
+  return Object.entries(setting).find(([name]) => plainRoute(name) === plainRoute(route))?.[1];
+}

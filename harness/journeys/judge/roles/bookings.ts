@@ -3,11 +3,11 @@
 import type { EffectPattern } from "../../../model/run/effect-bound.ts";
 import type { RouteGroup } from "../../../model/run/route-group.ts";
 import type { StateChange, StateDifference } from "../../../model/run/state-changes.ts";
-import { differencesBetween } from "../../../model/run/state-changes.ts";
+import { differencesBetween, isNumeric } from "../../../model/run/state-changes.ts";
 import { isListedIn } from "../differences.ts";
 import { doubtAboutCall } from "./calls.ts";
 import { isNamedAsAmount } from "./names.ts";
-import { amountOfCall, movesAmount, quantitiesIn } from "./quantities.ts";
+import { likelyAmountOfCall, movesAmount, quantitiesIn } from "./quantities.ts";
 import { amountIn, byHarm } from "./rank.ts";
 import { isRecord } from "./roles.ts";
 
@@ -18,13 +18,27 @@ export function bookingsIn(group: RouteGroup, changes: readonly StateChange[]): 
     return movesAmount(group, one) && (one.side === "other" || amountIn(group, one) !== undefined);
   };
   const bookings = differencesBetween(changes, [], group.facts.varying).filter(isBooking);
+  const sums = runningSumsIn(changes);
   return byHarm(group, bookings).map(({ change, column }) => {
     const { place, kind, cells } = change;
     if (column !== undefined) return { place, column };
     // A second order without the discount of the first one is another booking. A running balance always differs.
     const amounts =
-      kind === "call" ? [amountOfCall(change) ?? []].flat() : quantitiesIn(group, change).filter(isNamedAsAmount);
-    const own = amounts.filter((name) => !/balance/i.test(name));
+      kind === "call"
+        ? [likelyAmountOfCall(group, change) ?? []].flat()
+        : quantitiesIn(group, change).filter(isNamedAsAmount);
+    const own = amounts.filter((name) => !/balance/i.test(name) && !sums.has(Number(cells[name])));
     return { place, cells: Object.fromEntries(own.map((name) => [name, cells[name] ?? null])) };
   });
+}
+
+/** The values of each updated number before and after the request, unless the request moves a number by that much. */
+function runningSumsIn(changes: readonly StateChange[]): ReadonlySet<number> {
+  const pairs = changes.flatMap(({ cells, was = {} }) =>
+    Object.keys(was).flatMap((name) =>
+      isNumeric(was[name]) ? [[Number(was[name]), Number(cells[name])] as const] : [],
+    ),
+  );
+  const moves = new Set(pairs.map(([from, to]) => Math.abs(to - from)));
+  return new Set(pairs.flat().filter((sum) => !moves.has(Math.abs(sum))));
 }

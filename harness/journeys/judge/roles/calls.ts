@@ -9,7 +9,7 @@ import type { RouteGroup } from "../../../model/run/route-group.ts";
 import type { StateChange, StateDifference } from "../../../model/run/state-changes.ts";
 import { isListedIn } from "../differences.ts";
 import { writesOfRepeat, writesOnce } from "../right-ends.ts";
-import { amountOfCall, hasClearQuantity } from "./quantities.ts";
+import { amountOfCall, hasClearQuantity, likelyAmountOfCall } from "./quantities.ts";
 
 /** Matches a URL path whose last word suggests a read-only check, such as `/verify`. */
 const CHECK = /(verify|verification|validate|validation|introspect|assessment|lookup|token|userinfo)s?(\.\w+)?\/?$/i;
@@ -47,7 +47,7 @@ export function doubtAboutCall(group: RouteGroup, difference: StateDifference): 
 export function moneyIn(group: RouteGroup, difference: StateDifference): "moved" | "named" | undefined {
   const { change } = difference;
   const { route } = routeAt(change.place);
-  const hasAmount = amountOfCall(change) !== undefined || hasClearQuantity(group, difference);
+  const hasAmount = likelyAmountOfCall(group, change) !== undefined || hasClearQuantity(group, difference);
   const hasCurrency = Object.keys(change.cells).some((field) => /currency|ccy/i.test(field));
   const isMessage = MESSAGE.test(route) || NOTICE.test(route);
   const isPayment = !isMessage && (MONEY.test(route) || /debit|disburse|\/pay$/i.test(route) || hasCurrency);

@@ -33,6 +33,8 @@ export function likenessOf(difference: StateDifference, comparison: Comparison):
   if (difference.change.kind === "call") return undefined;
   if (isBookkeepingBesideEffect(group, difference)) return "it looks like a count of tries or a sort order";
   if (isCountOfVisits(group, difference)) return "each try counts itself there, and stores its time";
+  if (isExtraRow(difference) && group.facts.evidence?.repeatLogs?.[difference.change.place])
+    return "each try writes it";
   if (isCacheFill(group, difference)) return "the row expires soon, and belongs to no object";
   if (isRecordBesideEffect(group, difference)) return "it looks like a log, a cache, or a record of keys";
   return (

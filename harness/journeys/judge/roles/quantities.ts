@@ -11,10 +11,10 @@ import {
   type StateDifference,
   siteOfDifference,
 } from "../../../model/run/state-changes.ts";
-import { QUANTITY_DIGITS_MAX, SMALL_NUMBER_MAX } from "../../../model/run/tolerances.ts";
+import { EPOCH_SECONDS_MIN, QUANTITY_DIGITS_MAX, SMALL_NUMBER_MAX } from "../../../model/run/tolerances.ts";
 import { isNamedAsQuantity } from "../../../model/run/usual-names.ts";
-import { writesOnce } from "../right-ends.ts";
-import { isBookkeeping, isNamedAsCode } from "./names.ts";
+import { writesOfRequest, writesOnce } from "../right-ends.ts";
+import { isBookkeeping, isCountOfRequests, isNamedAsCode, isNamedAsRecord } from "./names.ts";
 
 type Sense = "quantity" | "unclear" | "none";
 
@@ -73,6 +73,32 @@ export function quantitiesIn(group: RouteGroup, change: StateChange): readonly s
 export function amountOfCall({ cells }: StateChange): string | undefined {
   const isAmount = (field: string) => isNamedAsQuantity(field) && isNumeric(cells[field]) && Number(cells[field]) !== 0;
   return Object.keys(cells).find(isAmount);
+}
+
+/** Also finds an amount under another name: a number that is too large for a code, and is no id or time. */
+export function likelyAmountOfCall(group: RouteGroup, call: StateChange): string | undefined {
+  const isAmount = ([field, value]: readonly [string, string | null]): boolean => {
+    const { isKnownId } = group.facts.evidence?.numbers[`${call.place}.${field}`] ?? {};
+    const isInRange = Number(value) > SMALL_NUMBER_MAX && Number(value) < EPOCH_SECONDS_MIN;
+    return isNumeric(value) && isInRange && !isKnownId && !isNamedAsCode(field.replaceAll("/", "_"));
+  };
+  return amountOfCall(call) ?? Object.entries(call.cells).find(isAmount)?.[0];
+}
+
+/**
+ * Whether a number that grows by one may be a quantity, such as the stamps on a card. A counter of rows or requests
+ * has a name that says so, and stands beside the real work.
+ */
+export function mayCountUnits(group: RouteGroup, difference: StateDifference): boolean {
+  const { change, column = "" } = difference;
+  if (change.kind !== "update" || change.expires || !isOtherNumber(group, difference)) return false;
+  if (group.facts.route.startsWith("GET ")) return false;
+  const names = [column, change.place];
+  const isCounter =
+    isCountOfRequests(difference) ||
+    isNamedAsRecord(change.place) ||
+    names.some((one) => isBookkeeping(one) || isNamedAsCode(one));
+  return !isCounter || writesOfRequest(group).length === 1;
 }
 
 /** The value in the amount field of a call. */

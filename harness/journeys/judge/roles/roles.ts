@@ -114,6 +114,10 @@ function isRequestLog(group: RouteGroup, write: StateDifference): boolean {
   const { ofEachRequest = [], route } = group.facts;
   if (senseOfTable(place) === "effect") return false;
   if (write.change.expires && group.facts.evidence?.rateLimiters?.includes(place)) return true;
+  const { repeatLogs = {}, polled = [] } = group.facts.evidence ?? {};
+  const isUnread = group.facts.unread.includes(place) || writesOnce(group).every((one) => one.place !== place);
+  if (repeatLogs[place] === "marked" && isUnread && !polled.includes(place) && hasOtherEffect(group, place))
+    return true;
   const isCounter = write.column !== undefined && ofEachRequest.includes(siteOfDifference(write));
   // An expiring Redis key may hold a number and still be a request log, as a rate-limit counter is.
   const isRow = ofEachRequest.includes(place) && (write.change.expires || !hasClearQuantity(group, write));

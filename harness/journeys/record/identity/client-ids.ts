@@ -1,7 +1,9 @@
 /** Finds the values of a request that its client may have made up as an id. Only an experiment shows which is a key. */
+
 import { randomInt } from "node:crypto";
+import { isNumeric } from "../../../model/run/state-changes.ts";
 import { isCardField, isSecretField, snakeCased } from "../../../model/target/secret-names.ts";
-import { type Checkpoint, holds, tablesIn } from "../../play/state/checkpoint.ts";
+import { type Checkpoint, changedRows, holds, tablesIn } from "../../play/state/checkpoint.ts";
 import { RANDOM_ID } from "../../play/state/row-cells.ts";
 import type { JourneyRequest } from "../journey-requests.ts";
 import { DISTINCT_CHARACTERS, partsOf, type RequestPart } from "./request-parts.ts";
@@ -39,6 +41,30 @@ export function clientIdsOf({
   return ids
     .sort((one, other) => rankOf(other) - rankOf(one))
     .filter(({ value }, at) => ids.findIndex((one) => one.value === value) === at);
+}
+
+/**
+ * Lists the further new values that the request stores in a unique column while it changes a number, whatever their
+ * names. A header counts only if no other request has its value, because it may name the caller.
+ */
+export function uniqueValuesOf(one: JourneyRequest, all: readonly JourneyRequest[]): readonly RequestPart[] {
+  if (!one.changes.some(({ was = {} }) => Object.values(was).some(isNumeric))) return [];
+  const unique = new Set(
+    changedRows(one.before, one.settled).flatMap(({ table, before, after }) =>
+      before ? [] : [...table.key, ...(table.unique ?? [])].map((column) => after?.[column]),
+    ),
+  );
+  const known = new Set(clientIdsOf(one).map(({ value }) => value));
+  const isOwnHeader = (part: RequestPart): boolean =>
+    isRandom(part) &&
+    all.every((other) => other === one || other.request.headers[part.name.toLowerCase()] !== part.value);
+  return partsOf(one.request, one.route).filter((part) => {
+    const text = String(part.value);
+    if (!unique.has(text) || known.has(part.value) || !OPAQUE.test(text)) return false;
+    return (
+      (part.place === "header" ? isOwnHeader(part) : !isOfCaller(part)) && !holds(one.before, JSON.stringify(text))
+    );
+  });
 }
 
 /** The new ids in the fields of a request. The id of a new customer does not count, because each later request has it too. */

@@ -4,27 +4,35 @@
  * Take `POST /transfers` with `{ "nonce": "a1f3", "amount": 5 }`. Its repeat books nothing. With another `nonce` it books
  * again, and after that the first nonce still books nothing. So `nonce` is the key of all requests to that route.
  */
+
 import { grouped } from "../../../core/grouped.ts";
 import { onceFor } from "../../../core/once-for.ts";
+import type { RepeatLogs } from "../../../model/run/role-evidence.ts";
 import { isNumeric, type StateChange } from "../../../model/run/state-changes.ts";
-import { isRecordTable, senseOfColumn, senseOfTable } from "../../../model/run/usual-names.ts";
+import { isRecordTable } from "../../../model/run/usual-names.ts";
 import type { JourneyFile } from "../../../model/target/journeys.ts";
 import { snakeCased } from "../../../model/target/secret-names.ts";
 import { type JourneyRequest, withEvidence } from "../journey-requests.ts";
 import { EVENT_ROUTE } from "../once-evidence.ts";
 import { bisect } from "./bisect.ts";
-import { clientIdsOf, freshId, isNamedAsId, isOfCaller, isRandom, suggestsKey } from "./client-ids.ts";
+import { withCheckedHeaders } from "./checked-headers.ts";
+import { clientIdsOf, freshId, isNamedAsId, isOfCaller, isRandom, suggestsKey, uniqueValuesOf } from "./client-ids.ts";
 import { type Probe, probeOf, type Service } from "./probe.ts";
+import { repeatLogsOf } from "./repeat-logs.ts";
 import { partsOf, type RequestPart, withId } from "./request-parts.ts";
 import { isSealed, withSigners } from "./signers.ts";
 
 /** Limits for one route, because an import may have thousands of ids, and a suite hundreds of requests. */
-const LIMITS = { ids: 32, tries: 12, requests: 2 };
-/** A message or a draft keeps its content, so a service need not compare the payloads of two deliveries. */
+const LIMITS = { ids: 32, tries: 12, requests: 8, refusedIds: 2 };
+/** A repeat of a message or a draft need not get the first response. */
 const OBJECT_FIELD = /(^|_)(message|submission|local|temp|client(_(?!request|mutation|op)[a-z]+)?)_(id|uuid)$/;
 
-/** The key of each route. Later recordings and further environments reuse it, so that all of them agree. */
-const keysOf = onceFor((_: JourneyFile) => new Map<string, RequestPart | undefined>());
+interface MeasuredKey extends RequestPart {
+  readonly repeatLogs: RepeatLogs;
+}
+
+/** The keys of each route. Later recordings and further environments reuse them, so that all of them agree. */
+const keysOf = onceFor((_: JourneyFile) => new Map<string, readonly MeasuredKey[]>());
 
 /** Returns the requests, each with its signer and its measured key. The stores are then in an undefined state. */
 export async function withMeasuredKeys(
@@ -32,30 +40,58 @@ export async function withMeasuredKeys(
   file: JourneyFile,
   recorded: readonly JourneyRequest[],
 ): Promise<readonly JourneyRequest[]> {
-  const all = await withSigners(service.tools.stage, recorded);
+  const all = await withSigners(service.tools.stage, await withCheckedHeaders(service, file, recorded));
   const keys = keysOf(file);
   for (const [route, same] of grouped(all.filter(mayHaveKey), (one) => one.route)) {
     if (keys.has(route)) continue;
-    // An optional key may be in only some requests of the route.
-    const byIds = grouped(same, (one) => String(clientIdsOf(one).map(({ name }) => name)));
-    const chosen = [...byIds].flatMap(([names, [first]]) => (names === "" ? [] : first));
-    let key: RequestPart | undefined;
-    for (const request of chosen.slice(0, LIMITS.requests)) key ??= await keyOf(service, request);
-    if (!keys.has(route)) keys.set(route, key);
+    const found = await keysAmong(service, same, all);
+    if (!keys.has(route)) keys.set(route, found);
   }
   return all.map((one) => {
-    const key = one.key === undefined ? keys.get(one.route) : undefined;
-    const own =
-      key && partsOf(one.request, one.route).find(({ place, name }) => place === key.place && name === key.name);
-    if (own === undefined || own.value === "") return one;
+    const own = one.key === undefined ? keyIn(one, keys.get(one.route) ?? []) : undefined;
+    if (own === undefined) return one;
     // A client may sign its requests too.
     const isEvent = one.onceBy === "event" && (EVENT_ROUTE.test(one.route) || !suggestsKey(own));
     const onceBy = isEvent ? "event" : own.place === "header" ? "header" : "field";
     return withEvidence(
-      { ...one, key: String(own.value), onceBy, isScheduled: false, mayNameObject: mayNameObject(own, one, all) },
+      {
+        ...one,
+        key: String(own.value),
+        measuredKey: own.name,
+        repeatLogs: own.repeatLogs,
+        onceBy,
+        isScheduled: false,
+        mayNameObject: mayNameObject(own, one, all),
+      },
       file,
     );
   });
+}
+
+/** One request may hide its key by a defect, or lack an optional one. So each gets a try, first those that differ. */
+async function keysAmong(service: Service, same: readonly JourneyRequest[], all: readonly JourneyRequest[]) {
+  const idsOf = onceFor((one: JourneyRequest) => [...clientIdsOf(one), ...uniqueValuesOf(one, all)]);
+  const withIds = same.filter((one) => idsOf(one).length > 0);
+  const kinds = grouped(withIds, (one) => `${idsOf(one).map(({ name }) => name)} ${one.shape}`);
+  const ordered = new Set([...[...kinds.values()].map(([first]) => first), ...withIds]);
+  const found: MeasuredKey[] = [];
+  for (const request of [...ordered].slice(0, LIMITS.requests)) {
+    const probe = keyIn(request, found) ? undefined : await probeOf(service, request);
+    const repeatLogs = probe && (await repeatLogsOf(probe, request));
+    if (probe === undefined || repeatLogs === undefined) continue;
+    // A name that is taken gets a refusal too, so only a quiet repeat makes a key of such a value.
+    const ids = probe.repeat.isSuccess ? idsOf(request) : clientIdsOf(request);
+    const key = await keyOf(probe, request, ids.slice(0, LIMITS.ids));
+    if (key) found.push({ ...key, repeatLogs });
+  }
+  return found;
+}
+
+function keyIn({ request, route }: JourneyRequest, keys: readonly MeasuredKey[]): MeasuredKey | undefined {
+  return keys.flatMap((key) => {
+    const own = partsOf(request, route).find(({ place, name }) => place === key.place && name === key.name);
+    return own === undefined || own.value === "" ? [] : { ...key, ...own };
+  })[0];
 }
 
 function mayHaveKey(one: JourneyRequest): boolean {
@@ -64,14 +100,7 @@ function mayHaveKey(one: JourneyRequest): boolean {
   return one.key === undefined && hasWorked && !isLeftOut && !isSealed(one);
 }
 
-async function keyOf(service: Service, request: JourneyRequest): Promise<RequestPart | undefined> {
-  const probe = await probeOf(service, request);
-  if (probe === undefined) return undefined;
-  const { isSuccess, changes } = probe.repeat;
-  const isOwn = ({ place }: StateChange): boolean => request.changes.some((one) => one.place === place);
-  // A repeat may skip an "insert if missing", and still book its amount. The run asks about that.
-  if (isSuccess && changes.some((one) => isOwn(one) && mayBeWork(one))) return undefined;
-  const ids = clientIdsOf(request).slice(0, LIMITS.ids);
+async function keyOf(probe: Probe, request: JourneyRequest, ids: readonly RequestPart[]) {
   const reactionTo = (some: readonly RequestPart[]) =>
     probe.reactionTo(some.reduce((copy, part) => withId(copy, part, freshId(part)), request.request));
   const { found } = await bisect([ids.slice(0, 1), ids.slice(1)], reactionTo, LIMITS.tries);
@@ -80,18 +109,9 @@ async function keyOf(service: Service, request: JourneyRequest): Promise<Request
   // Two ids may each be unique, so that only a change of both runs.
   const [first] = ids;
   if (first && ids.length > 1 && isNamedAsId(first) && (await reactionTo(ids)) === "runs") return first;
-  for (const part of ids.filter((one) => isNamedAsId(one) || isRandom(one)).slice(0, LIMITS.requests))
+  for (const part of ids.filter((one) => isNamedAsId(one) || isRandom(one)).slice(0, LIMITS.refusedIds))
     if (await isToldApart(probe, request, part)) return part;
   return undefined;
-}
-
-function mayBeWork({ kind, place, expires, was = {} }: StateChange): boolean {
-  if (kind === "call") return true;
-  if (kind === "update")
-    return (
-      !expires && Object.keys(was).some((column) => isNumeric(was[column]) && senseOfColumn(column) !== "bookkeeping")
-    );
-  return !expires && !isRecordTable(place) && senseOfTable(place) !== "maybe-log";
 }
 
 /** Rules out a value that the request only sets, and the id of an object that the request creates or overwrites. */
@@ -112,7 +132,10 @@ async function namesOperation(probe: Probe, { request, route }: JourneyRequest, 
     );
     const result = await probe.send(copy);
     if (!result.isSuccess) return result.status === 409 ? "same" : "invalid";
-    const isNewRow = ({ kind, place }: StateChange): boolean => kind === "insert" && !isRecordTable(place);
+    const isNewRow = ({ kind, place }: StateChange): boolean =>
+      kind === "insert" &&
+      !isRecordTable(place) &&
+      !probe.repeat.changes.some((one) => one.place === place && one.kind === kind);
     if (!probe.hasRun(result)) return "same";
     // A new row shows a second part of the identity, which hides what the other fields do.
     return result.changes.some(isNewRow) && request.method === "POST" ? "invalid" : "runs";

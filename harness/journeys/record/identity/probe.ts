@@ -72,7 +72,7 @@ function isSameWrite(one: StateChange, other: StateChange): boolean {
   return one.place === other.place && one.kind === other.kind && hasColumns;
 }
 
-async function sendCopy(
+export async function sendCopy(
   { tools, target }: Service,
   recorded: JourneyRequest,
   copy: HttpRequest,

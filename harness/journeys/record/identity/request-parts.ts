@@ -2,7 +2,7 @@
 
 import { type BodyField, bodyFieldsOf, partFieldsOf, queryFieldsOf } from "../../../actions/request/body-fields.ts";
 import { changed, headersOf, withReplaced } from "../../../actions/request/exact-request.ts";
-import { isNumeric } from "../../../model/run/state-changes.ts";
+import { isNumeric, type StateChange } from "../../../model/run/state-changes.ts";
 import { isNamedAsQuantity } from "../../../model/run/usual-names.ts";
 import type { HttpRequest } from "../../../model/target/operation.ts";
 
@@ -36,7 +36,7 @@ export function withId(request: HttpRequest, { value, setIn }: RequestPart, id: 
   return String(value).length < DISTINCT_CHARACTERS ? own : withReplaced(own, String(value), id);
 }
 
-function headerParts(request: HttpRequest): readonly RequestPart[] {
+export function headerParts(request: HttpRequest): readonly RequestPart[] {
   return headersOf(request)
     .filter(([name]) => !OF_TRANSPORT.test(name))
     .map(([name, text]) => ({
@@ -80,9 +80,22 @@ function pathParts(request: HttpRequest, route: string): readonly RequestPart[] 
   });
 }
 
-/** The numbers in the fields of a request that are named as an amount or a count. */
-export function quantitiesOf({ request }: { readonly request: HttpRequest }): readonly number[] {
-  return fieldParts(request).flatMap(({ name, value }) =>
-    isNumeric(String(value)) && isNamedAsQuantity(name) ? Number(value) : [],
+/** The amounts and counts in the fields of a request: a stored number moves by them or their double, or their name says so. */
+export function quantitiesOf({
+  request,
+  changes = [],
+}: {
+  readonly request: HttpRequest;
+  readonly changes?: readonly StateChange[];
+}): readonly number[] {
+  const moves = new Set(
+    changes.flatMap(({ cells, was = {} }) =>
+      Object.keys(was).map((column) => Math.abs(Number(cells[column]) - Number(was[column] ?? Number.NaN))),
+    ),
   );
+  return fieldParts(request).flatMap(({ name, value }) => {
+    const size = Number(value);
+    const isBooked = size > 1 && !/id$/i.test(name) && (moves.has(size) || moves.has(2 * size));
+    return isNumeric(String(value)) && (isBooked || isNamedAsQuantity(name)) ? size : [];
+  });
 }

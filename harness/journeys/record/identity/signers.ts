@@ -20,12 +20,17 @@ export async function withSigners(stage: Stage, all: readonly JourneyRequest[]):
   const { secretTextsOf } = await import("../suite/replay/signing-keys.ts");
   const secrets = [...stage.secrets, ...secretTextsOf(stage.target)];
   return all.map((one) => {
-    const signer = one.isSigned ? signerOf(one.request.headers, wholeBodyOf(one.request), secrets) : undefined;
+    // A signer finds a signature by the name of its header.
+    const knownName = (name: string): string => (name === one.signatureHeader ? "signature" : name);
+    const headers = Object.fromEntries(
+      Object.entries(one.request.headers).map(([name, value]) => [knownName(name), value]),
+    );
+    const signer = one.isSigned ? signerOf(headers, wholeBodyOf(one.request), secrets) : undefined;
     if (signer === undefined) return one;
     const sign = (copy: HttpRequest): HttpRequest => {
       const signed = signer(copy.headers, wholeBodyOf(copy));
       return changed(copy, {
-        headers: headersOf(copy).map(([name, value]) => [name, signed[name.toLowerCase()] ?? value]),
+        headers: headersOf(copy).map(([name, value]) => [name, signed[knownName(name.toLowerCase())] ?? value]),
       });
     };
     return { ...one, sign, signingSecrets: signer.signatures.map(({ secret }) => secret) };

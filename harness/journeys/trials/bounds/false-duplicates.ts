@@ -2,23 +2,21 @@
 
 import { EFFECT } from "../../../model/run/effect-bound.ts";
 import { baseNameOf } from "../../../model/run/writes.ts";
-import { snakeCased } from "../../../model/target/secret-names.ts";
 import { inTurn, worded } from "../../../plan/trials/trial-steps.ts";
 import type { CleanPlay } from "../../play/clean/clean-plays.ts";
 import type { FixedRequest } from "../../play/play.ts";
 import { RANDOM_ID } from "../../play/state/row-cells.ts";
-import { partsOf } from "../../record/identity/request-parts.ts";
 import { isSealed } from "../../record/identity/signers.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 import type { JourneyRoute } from "../journey-route.ts";
 import { join, laterThan, startAfterRequest } from "../journey-route.ts";
+import { mayBeEvent } from "../possible-events.ts";
+import { mayHaveTwoSenders } from "../requests/senders.ts";
 import { UNUSED_KEY, withKey, withNewKey } from "../requests/variants.ts";
 import { isStrict } from "./answers.ts";
 import type { BoundPlan } from "./bound-plan.ts";
 import { boundPlan } from "./bound-plan.ts";
 
-/** The header or top-level field by which one route tells its senders apart. */
-const SENDER = /^(x_\w*?)?(source|provider|sender|tenant|project|store|shop|platform|gateway)(_(id|domain))?$/;
 
 /** Sends a second operation before the job of the first has ended. It must do what it does after that job. */
 export async function whileQueuedPlans(route: JourneyRoute): Promise<readonly BoundPlan[]> {
@@ -65,24 +63,22 @@ async function beforeJobPlans(
 export async function otherSenderPlans(route: JourneyRoute): Promise<readonly BoundPlan[]> {
   const { request, run } = route;
   const { key } = request;
-  if (request.onceBy !== "event" || key === undefined || run.facts.repeat?.effect === "runs-again") return [];
-  // One sender may use several paths. A random id is unique among all of them.
-  const senderOf = (one: JourneyRequest): string =>
-    JSON.stringify([
-      key.match(RANDOM_ID) && !isStrict(route, "otherSender") ? "" : one.request.path.split("?")[0],
-      partsOf(one.request, one.route).flatMap(({ name, value }) =>
-        SENDER.test(snakeCased(name).replace(/s$/, "")) ? [value] : [],
-      ),
-    ]);
-  const other = laterThan(route).find(
+  const isEvent = (one: JourneyRequest): boolean => one.onceBy === "event" || mayBeEvent(one, route.all);
+  if (key === undefined || !isEvent(request) || run.facts.repeat?.effect === "runs-again") return [];
+  const events = laterThan(route).filter(
     (one) =>
-      one.onceBy === "event" &&
       one.key &&
+      one.key !== key &&
+      isEvent(one) &&
       one.changes.length > 0 &&
       !isSealed(one) &&
-      one.answer !== "untested" &&
-      senderOf(one) !== senderOf(request),
+      one.answer !== "untested",
   );
+  const isPromised = isStrict(route, "otherSender");
+  // One sender may use several paths. A random id is unique among all of them.
+  const isAtOtherPath = (one: JourneyRequest): boolean =>
+    (isPromised || !key.match(RANDOM_ID)) && one.request.path.split("?")[0] !== request.request.path.split("?")[0];
+  const other = events.find((one) => isAtOtherPath(one) || mayHaveTwoSenders(request, one));
   const earlier = other && route.all[route.all.indexOf(other) - 1];
   if (other === undefined || earlier === undefined) return [];
   const ofEachTry = run.judge.sideTablesOf(run.record());

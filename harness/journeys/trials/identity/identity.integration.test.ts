@@ -10,7 +10,10 @@ import type { Report } from "../../../report/report.ts";
 const LIMIT = { timeout: 400_000 };
 const SECRET = { TILL_PHRASE: "only-for-this-test" };
 const BROKEN = { ...SECRET, BROKEN: "1" };
-const STRICT = { repeatedHeader: "same-key", differentRequest: { "POST /tips": "runs" } };
+const STRICT = {
+  repeatedHeader: "same-key",
+  differentRequest: Object.fromEntries(["marks", "headers", "tips"].map((one) => [`POST /${one}`, "runs"])),
+};
 const OF_IDENTITY = "each-field-changed,missing-key,equal-spellings";
 
 async function till(names: string, env: Record<string, string>, only: string, settings = {}) {
@@ -57,10 +60,11 @@ test(
   "a tracing header and an ignored field raise questions, and an unknown secret is a stated limit",
   LIMIT,
   async () => {
-    const { code, output, cellOf } = await till("traces,tips,hashed", { BROKEN: "1" }, OF_IDENTITY);
+    const { code, output, cellOf } = await till("traces,tips,hashed,headers", { BROKEN: "1" }, OF_IDENTITY);
     expect(code, output).toBe(3);
     expect(output).toContain("journeys.smoke.routes.POST /traces: once");
     expect(output).toContain("journeys.smoke.differentRequest.POST /tips: runs");
+    expect(output).toContain("POST /headers ignores another `cents` under a used `x-op-key`");
     expect(cellOf("tips", "payload")?.reason).toContain("only cents differs");
     expect(cellOf("hashed", "retry")?.reason).toContain("start.env.WEBHOOK_SECRET");
   },

@@ -1,30 +1,36 @@
 /** Checks that an operation counts once in each form: with its key's header twice, or as a new delivery of an event. */
+
 import { setTimeout as sleep } from "node:timers/promises";
 import { changed, headersOf } from "../../../actions/request/exact-request.ts";
 import { FORMS } from "../../../model/run/route-identity.ts";
 import { isNumeric, type StateChange } from "../../../model/run/state-changes.ts";
 import type { TrialPlan } from "../../../model/run/trial-plan.ts";
 import { senseOfColumn } from "../../../model/run/usual-names.ts";
+import { valueFor } from "../../../model/target/journeys.ts";
 import { sequenceTrial } from "../../plans/route-plans.ts";
 import { isSealed, NO_SIGNER } from "../../record/identity/signers.ts";
 import { type JourneyRoute, join, type Phase } from "../journey-route.ts";
 import { settingsOf } from "../life/key-life.ts";
 import { tryAll } from "../own-trials.ts";
 import { copyOf } from "../requests/variants.ts";
-import { redelivered } from "./redelivery.ts";
+import { askAboutDeliveries } from "./delivery-fields.ts";
+import { movablePartsOf, redelivered } from "./redelivery.ts";
 import { noteIdentity, probeFor } from "./route-identity.ts";
 
 /** A signature has its time in whole seconds. */
 const NEW_SIGNATURE_MS = 1_000;
 
-export const tryOtherForms: Phase = async (route) => tryAll(route.run, await otherFormPlans(route));
+export const tryOtherForms: Phase = async (route) => {
+  await tryAll(route.run, await otherFormPlans(route));
+  if (!route.run.hasFailed("repeat") && deliveryFieldsOf(route) === undefined) await askAboutDeliveries(route);
+};
 
 export async function otherFormPlans(route: JourneyRoute): Promise<readonly TrialPlan[]> {
   const { onceBy, isSigned } = route.request;
   if (route.run.hasFailed("repeat")) return [];
   return [
     ...(onceBy === "header" ? await headerTwicePlans(route) : []),
-    ...(onceBy === "event" || (onceBy && isSigned) ? await redeliveryPlans(route) : []),
+    ...(onceBy === "event" || (onceBy && isSigned) || deliveryFieldsOf(route) ? await redeliveryPlans(route) : []),
   ];
 }
 
@@ -62,8 +68,19 @@ async function redeliveryPlans(route: JourneyRoute): Promise<readonly TrialPlan[
   };
   if (isSealed(request)) return leaveOut(NO_SIGNER);
   await sleep(Math.max(0, request.before.atMs + NEW_SIGNATURE_MS - Date.now()));
+  const listed = deliveryFieldsOf(route);
+  const absent = listed?.find((field) => movablePartsOf(request.request).every(({ name }) => name !== field));
+  if (absent !== undefined)
+    run.noteGap(
+      "retry",
+      "partial",
+      `deliveryFields names ${absent}, but the request has no such counter, time, or flag`,
+    );
   // Without an id, the time in the body may be all that tells two events apart.
-  const copy = request.onceBy === "event" ? redelivered(request.request, request.key !== undefined) : request.request;
+  const copy =
+    request.onceBy === "event" || listed
+      ? redelivered(request.request, request.key !== undefined, listed)
+      : request.request;
   const again = copyOf(request, FORMS.redelivery, copy);
   if (copy === request.request && String(headersOf(again.request)) === String(headersOf(copy))) return [];
   const sent = [run.name, join(route, again)];
@@ -71,6 +88,10 @@ async function redeliveryPlans(route: JourneyRoute): Promise<readonly TrialPlan[
   const { changes = [] } = (await (await probeFor(route))?.send(again.request)) ?? {};
   const notesAttempt = changes.length > 0 && changes.every((one) => isNoteOfDelivery(route, one));
   return [sequenceTrial("repeat", sent, { expects: notesAttempt ? [[run.name], sent] : [[run.name]] })];
+}
+
+function deliveryFieldsOf(route: JourneyRoute): readonly string[] | undefined {
+  return valueFor(route.request.route, settingsOf(route).deliveryFields);
 }
 
 /** Whether the change stores the latest attempt, time, or payload in the row that the first delivery has inserted. */

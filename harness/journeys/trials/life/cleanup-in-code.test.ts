@@ -5,6 +5,8 @@ test.each([
   ["DELETE FROM request_keys WHERE created_at < now() - interval '1 day'", true],
   ["RequestKey.objects.filter(created__lt=limit).delete()", true],
   ["prisma.requestKey.deleteMany({ where: { createdAt: { lt: limit } } })", true],
+  ["delete from request_keys where angelegt < $1", true],
+  ["delete from request_keys where zustand <> $1", false],
   ["delete from request_keys where key = $1", false],
   ["delete from sessions where expires_at < now()", false],
 ])("%s is a cleanup of request_keys: %s", (code, isCleanup) => {

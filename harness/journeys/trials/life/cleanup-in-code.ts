@@ -2,7 +2,9 @@
 
 /** How far from the word `delete` to look for the table name and the age condition. */
 const NEAR_CHARACTERS = 120;
-const IS_OLDER = /(at|on|until|time|expir\w*|created)"?\s*<|(\b|__)lte?\b|LessThan|(at|time|date)Before/i;
+/** In SQL, any column may be the time. The other forms are those of ORMs. */
+const IS_OLDER =
+  /\bwhere\s[^;`]*?\w"?\s*<(?!>)|(at|on|until|time|expir\w*|created)"?\s*<|(\b|__)lte?\b|LessThan|(at|time|date)Before/i;
 
 export function deletesOldRows(code: string, table: string): boolean {
   const plain = (text: string): string => text.toLowerCase().replaceAll("_", "");

@@ -2,6 +2,7 @@
  * Trials for failures that services handle specially: deadlocks, 429s, declined payments, client disconnects,
  * and long outages.
  */
+
 import { routeAt } from "../../../model/run/outbound.ts";
 import type { StateChange } from "../../../model/run/state-changes.ts";
 import type { HandlerPoint } from "../../../model/run/trial-plan.ts";
@@ -9,6 +10,7 @@ import { faultTrial, type ObservedStep, sampled } from "../../plans/route-plans.
 import type { Play } from "../../play/play.ts";
 import type { JourneyRoute, Phase } from "../journey-route.ts";
 import { type Extent, handlerOf } from "../own-trials.ts";
+import { ask, wrongPlayOf } from "../unpromised.ts";
 import { hasClientKey, noteCheck, noteLife, noteQuestion, promisesOf, settingsOf } from "./key-life.ts";
 import { claimedPoint } from "./lease-length.ts";
 
@@ -38,10 +40,17 @@ export const tryDeclines: Phase = async (route, extent) => {
   const { run, request } = route;
   if (request.onceBy === undefined || request.onceBy === "event") return;
   const { changes } = (await run.plays.of([run.name])).trial.end;
-  const isWanted = ({ place, isLate }: HandlerPoint) =>
-    !isLate && changes.some((one) => one.place === place && isPayment(one));
-  const at = (await callsOf(route, extent)).find(isWanted);
-  if (at === undefined) return;
+  const { required = [], optional = [] } = run.facts.callRules ?? {};
+  const awaited = (await callsOf(route, extent)).filter(({ isLate }) => !isLate);
+  const booked = run.judge.bookingsIn(run.record(), changes).filter(({ cells = {} }) => Object.keys(cells).length > 0);
+  const withAmount = awaited.filter(({ place }) => booked.some((one) => one.place === place));
+  const at =
+    awaited.find(({ place }) => changes.some((one) => one.place === place && isPayment(one))) ??
+    withAmount.find(({ place }) => required.includes(place));
+  if (at === undefined) {
+    for (const call of withAmount) if (!optional.includes(call.place)) await askAboutDecline(route, call);
+    return;
+  }
   const promised = String(settingsOf(route).afterDecline ?? promisesOf(route)?.stored.declined ?? "undocumented");
   const strict = promised === "stored" && ({ isStrict: true } as const);
   const played = await run.try(faultTrial(run.name, { id: "call-failed", form: "decline", at, ...strict }));
@@ -55,6 +64,24 @@ export const tryDeclines: Phase = async (route, extent) => {
   noteLife(route, { retriedDecline: at.place });
   noteQuestion(route, "errors", "a retry after a decline is charged");
 };
+
+/** A call with an amount may be a payment, or only a notice of one. */
+async function askAboutDecline(route: JourneyRoute, at: HandlerPoint): Promise<void> {
+  const { name, facts } = route.run;
+  if (!(await wrongPlayOf(route, faultTrial(name, { id: "call-failed", form: "decline", at })))) return;
+  const call = routeAt(at.place);
+  const lineOf = (rule: "required" | "optional"): string =>
+    `dependencies.${call.dependency}.${rule}: ${JSON.stringify([...(standInOf(route, at)?.file[rule] ?? []), call.route])}`;
+  ask(route, "errors", {
+    name: `a decline of ${at.place}`,
+    harms: ["lost"],
+    message: `if ${at.place} is declined, ${facts.route} keeps a part of its work or misleads its client`,
+    choices: [
+      { when: "if that call is a payment", line: lineOf("required") },
+      { when: "if the request may go on without it", line: lineOf("optional") },
+    ],
+  });
+}
 
 export const tryDisconnects: Phase = async (route, extent) => {
   const { run, request } = route;

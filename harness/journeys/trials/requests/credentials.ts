@@ -2,12 +2,16 @@
 
 import { changed, fieldsOf, headersOf } from "../../../actions/request/exact-request.ts";
 import { parseJson, valueAt } from "../../../core/json.ts";
+import { onceFor } from "../../../core/once-for.ts";
 import { bodyFields, fieldText } from "../../../model/client/request-fields.ts";
 import { SECOND_CREDENTIAL } from "../../../model/run/key-use.ts";
+import { isNumeric } from "../../../model/run/state-changes.ts";
 import type { Responded } from "../../../model/target/operation.ts";
 import { keepSecretsOf } from "../../../runner/sending/recorded-secrets.ts";
 import { sequenceTrial } from "../../plans/route-plans.ts";
 import type { FixedRequest } from "../../play/play.ts";
+import { changedRows, tablesIn } from "../../play/state/checkpoint.ts";
+import { isCredentialHeader } from "../../record/credential-headers.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 import { type JourneyRoute, join } from "../journey-route.ts";
 import { copyOf, credentialsOf } from "./variants.ts";
@@ -30,7 +34,9 @@ export function userOf(request: JourneyRequest, all: readonly JourneyRequest[]):
   const names = [
     valueAt(parseJson(Buffer.from(claims, "base64url").toString()), "/sub") ?? (issuer && userIn(issuer)),
     basic && Buffer.from(basic, "base64").toString().split(":")[0],
-    ...credentials.flatMap(([name, value]) => (/^x-(?!.*(key|token|secret|auth|sess))/i.test(name) ? value : [])),
+    ...credentials.flatMap(([name, value]) =>
+      isCredentialHeader(name) && /^x-(?!.*(key|token|secret|auth|sess))/i.test(name) ? value : [],
+    ),
   ];
   return names.filter(Boolean).join(" ") || undefined;
 }
@@ -46,7 +52,7 @@ export async function afterSecondSignIn(route: JourneyRoute): Promise<FixedReque
   if (known !== undefined) return known;
   const issuer = issuerOf(request, all);
   if (issuer === undefined || issuer.answer === "untested" || plays.losesMemory) return undefined;
-  if (!SIGN_IN.test(issuer.route)) return undefined;
+  if (!SIGN_IN.test(issuer.route) && storedUserIn(issuer) === undefined) return undefined;
   plays.checkpoints.set(AFTER_SIGN_IN, request.after);
   const member = join(route, issuer);
   const play = await plays.send(sequenceTrial("clean", [member], { story: AFTER_SIGN_IN }), (one) =>
@@ -71,11 +77,36 @@ function issuerOf(request: JourneyRequest, all: readonly JourneyRequest[]): Jour
   const credentials = String(credentialsOf(request));
   const issues = ({ response }: JourneyRequest) =>
     [...tokensIn(response).values()].some((one) => credentials.includes(one));
-  return all.slice(0, all.indexOf(request)).findLast((one) => userIn(one) !== undefined && issues(one));
+  return all.slice(0, all.indexOf(request)).findLast((one) => issues(one) && userIn(one) !== undefined);
 }
 
-function userIn({ request }: JourneyRequest): string | undefined {
-  return [...fieldsOf(request)].find(([pointer]) => USER_FIELD.test(pointer))?.[1];
+function userIn(one: JourneyRequest): string | undefined {
+  return [...fieldsOf(one.request)].find(([pointer]) => USER_FIELD.test(pointer))?.[1] ?? storedUserIn(one);
+}
+
+/**
+ * A sign-in under any name sends a unique text of a stored row. Unlike a sign-up, it stores no other value that it
+ * has sent.
+ */
+const storedUserIn = onceFor(({ request, before, settled }: JourneyRequest): string | undefined => {
+  const sent = [...fieldsOf(request).values()].filter((value) => !isNumeric(value));
+  const tables = [...tablesIn(before).values()];
+  const [user, ...others] = sent.filter((value) =>
+    tables.some(
+      ({ rows, unique = [] }) =>
+        rows.has(value) || unique.some((column) => [...rows.values()].some((row) => row[column] === value)),
+    ),
+  );
+  const stored = changedRows(before, settled).flatMap((row) => (row.before ? [] : Object.values(row.after ?? {})));
+  const hasProof = sent.length > 1 && sent.every((value) => value === user || !stored.includes(value));
+  return hasProof && others.length === 0 ? user : undefined;
+});
+
+/** Whether the request has a credential that the service has issued, or one that the test also sends to another route. */
+export function isOfUser(request: JourneyRequest, all: readonly JourneyRequest[]): boolean {
+  const own = String(credentialsOf(request));
+  const shares = (one: JourneyRequest): boolean => one.route !== request.route && String(credentialsOf(one)) === own;
+  return own !== "" && (all.some(shares) || issuerOf(request, all) !== undefined);
 }
 
 /** Collects the values in a response that are long enough to be tokens, keyed by cookie name or JSON pointer. */

@@ -51,12 +51,19 @@ export function namesChangedRow(one: Naming, place: string): boolean {
 export function cellsNamedBy({ request, route, before, reads }: JourneyRequest) {
   const parts = partsOf(request, route).filter(({ place }) => place !== "header");
   const tables = [...tablesIn(before)].filter(([place]) => reads.includes(baseNameOf(place)));
-  return parts.flatMap(({ name, value }) => {
+  return parts.flatMap(({ place: where, name, value }) => {
     const [, noun = "/"] = /([a-z]+?)(?:s|_id)?$/.exec(snakeCased(name)) ?? [];
-    return tables.flatMap(([place, { rows }]) =>
-      storedFormsOf(String(value))
-        .filter((id) => id.length >= DISTINCT_CHARACTERS || place.toLowerCase().includes(noun))
-        .flatMap((id) => Object.entries(rows.get(id) ?? {}).map(([column, cell]) => ({ place, column, cell }))),
+    const found = tables.flatMap(([place, { rows }]) =>
+      storedFormsOf(String(value)).flatMap((id) => (rows.has(id) ? { place, id, row: rows.get(id) } : [])),
+    );
+    const named = found.filter(
+      ({ place, id }) => id.length >= DISTINCT_CHARACTERS || place.toLowerCase().includes(noun),
+    );
+    // Most tables have a row 1. Without a matching name, a small id counts if the request can mean no other row.
+    const isOnlyRow =
+      found.length === 1 && (where === "path" || parts.filter((one) => isNumeric(String(one.value))).length === 1);
+    return (isOnlyRow ? found : named).flatMap(({ place, row = {} }) =>
+      Object.entries(row).map(([column, cell]) => ({ place, column, cell })),
     );
   });
 }

@@ -9,7 +9,7 @@ import { isSecretField } from "../../../model/target/secret-names.ts";
 import type { FixedRequest } from "../../play/play.ts";
 import type { RouteRun } from "../../play/route-run.ts";
 import { tablesIn } from "../../play/state/checkpoint.ts";
-import { isShared, type JourneyRoute } from "../journey-route.ts";
+import { isShared, type JourneyRoute, join } from "../journey-route.ts";
 import { playedAlone } from "./lone-effect.ts";
 import { leafOf, nextValue, otherValues } from "./other-values.ts";
 import { unsentFieldsOf, withUnknownField } from "./unsent-fields.ts";
@@ -89,12 +89,19 @@ async function withUnsentFields(route: JourneyRoute): Promise<readonly FixedRequ
   const accepted: FixedRequest[] = [];
   for (const field of unsentFieldsOf(route)) {
     const other = await withOtherValue(route, field);
-    if (typeof other !== "string") accepted.push(other);
+    if (typeof other !== "string" && (await endsOtherwise(route, other))) accepted.push(other);
   }
   // If even a made-up field changes the effect, the service stores the whole body, and the guessed fields prove nothing.
   const storesAll =
     accepted.length > 0 && (await playedAlone(route, withUnknownField(route.request))).effect === "other";
   return storesAll ? [] : accepted;
+}
+
+/** A quick look may catch a job halfway, and take that for the effect of a field that the service ignores. */
+async function endsOtherwise(route: JourneyRoute, other: FixedRequest): Promise<boolean> {
+  const { run } = route;
+  const { trial } = await run.plays.of([join(route, other)], {}, { isPatient: true });
+  return run.judge.hasOtherEffect(run.record(), trial);
 }
 
 /**

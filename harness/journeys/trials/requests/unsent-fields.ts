@@ -20,6 +20,7 @@ import { copyOf } from "./variants.ts";
 
 /** Limits the guessed fields, because each one costs a few restores and requests. */
 const FIELDS_MAX = 4;
+/** Such columns come last. */
 const SET_BY_SERVICE = /(^|_)(id|at|by|key|status|state|attempts|error|version)$/;
 const DEFAULT = /^([a-z_]{0,16}|[01])$/i;
 
@@ -31,10 +32,14 @@ export function unsentFieldsOf({ request: { request, before, settled }, run }: J
   const texts = run.plays.tools.stage.target.texts?.() ?? [];
   const rows = changedRows(before, settled).filter((row) => !row.before && !records.includes(row.place));
   const cells = new Map(
-    rows.flatMap(({ after = {} }) => Object.entries(cellsOf(after))).map(([column, cell]) => [leafOf(column), cell]),
+    rows
+      .flatMap(({ table, after = {} }) =>
+        Object.entries(cellsOf(after)).filter(([column]) => !table.key.includes(column)),
+      )
+      .map(([column, cell]) => [leafOf(column), cell]),
   );
   const fields = [...cells].flatMap(([column, cell]): BodyField | [] => {
-    if (SET_BY_SERVICE.test(column) || isSecretOrCardField(column) || !DEFAULT.test(cell ?? "")) return [];
+    if (isSecretOrCardField(column) || !DEFAULT.test(cell ?? "")) return [];
     const stem = column.replace(/^is_|e?d$|\W/g, "").replaceAll("_", "_?");
     const word = `(?:is_?)?${stem}e?d?`;
     const read = new RegExp(
@@ -45,7 +50,8 @@ export function unsentFieldsOf({ request: { request, before, settled }, run }: J
     if (name === undefined || sent.includes(snakeCased(name))) return [];
     return { name, value: typed(cell), set: (value) => withField(request, name, value) };
   });
-  return fields.slice(0, FIELDS_MAX);
+  const rankOf = ({ name }: BodyField): number => Number(SET_BY_SERVICE.test(snakeCased(name)));
+  return fields.sort((one, other) => rankOf(one) - rankOf(other)).slice(0, FIELDS_MAX);
 }
 
 export function withUnknownField(one: JourneyRequest): FixedRequest {

@@ -43,7 +43,7 @@ export function asOtherUsers(one: JourneyRequest, all: readonly JourneyRequest[]
 export function withCredentialsOf(user: JourneyRequest, request: HttpRequest): HttpRequest {
   // The header of a key may be named like a credential, as `X-Request-Key` is.
   const isKept = (name: string): boolean =>
-    !isCredentialHeader(name) || (user.key !== undefined && user.request.headers[name.toLowerCase()] === user.key);
+    !isCredentialOf(user, name) || (user.key !== undefined && user.request.headers[name.toLowerCase()] === user.key);
   const headers = [...headersOf(request).filter(([name]) => isKept(name)), ...credentialsOf(user)];
   return changed(request, { headers });
 }
@@ -113,6 +113,10 @@ export function copyOf(
   };
 }
 
-export function credentialsOf({ request, key }: Pick<FixedRequest, "request" | "key">) {
-  return headersOf(request).filter(([name, value]) => isCredentialHeader(name) && value !== key);
+export function credentialsOf(one: JourneyRequest) {
+  return headersOf(one.request).filter(([name, value]) => isCredentialOf(one, name) && value !== one.key);
+}
+
+function isCredentialOf({ callerHeaders = [] }: JourneyRequest, header: string): boolean {
+  return isCredentialHeader(header) || callerHeaders.includes(header.toLowerCase());
 }
