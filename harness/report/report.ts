@@ -15,6 +15,7 @@ import { wholeSchema } from "./parts/whole.ts";
 import { proofSchema } from "./proof.ts";
 import { warningSchema, watchedSchema } from "./remarks/watched.ts";
 import { fitSchema } from "./reported-fit.ts";
+import { reportedObject } from "./reported-objects.ts";
 import { reportedRecipe } from "./reported-recipe.ts";
 import { reportedRoute } from "./reported-route.ts";
 import { summarySchema } from "./summary.ts";
@@ -109,6 +110,8 @@ export const reportSchema = z.strictObject({
   routes: z.array(reportedRoute).optional(),
   /** The number of `routes` that had trials. Set only if the run recorded a test suite. */
   testedRoutes: z.int().optional(),
+  /** The states of each object on which a journey acts. Absent if the run searched for none. */
+  objects: z.array(reportedObject).optional(),
   /** How the run ended. `cut` means that the history is truncated. Absent in older reports, and for clients. */
   ending: z.enum(["done", "interrupted", "target-lost", "failed", "cut"]).optional(),
   target: z.string(),

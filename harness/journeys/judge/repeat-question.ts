@@ -8,42 +8,17 @@ import type { Question } from "../../model/run/footprint.ts";
 import type { RouteGroup } from "../../model/run/route-group.ts";
 import { differenceInWords, type StateDifference, siteOfDifference } from "../../model/run/state-changes.ts";
 import { isWrong } from "./assessment.ts";
-import { isExtraRow, isListedIn } from "./differences.ts";
+import { isListedIn } from "./differences.ts";
 import { writesOfRepeat } from "./right-ends.ts";
 import { doubtAboutCall } from "./roles/calls.ts";
-import { mayCountUnits, movesAmount } from "./roles/quantities.ts";
-import { byHarm } from "./roles/rank.ts";
-import { isRecord, promisesOnce } from "./roles/roles.ts";
-import { mainDifference, shownAmountIn } from "./roles/shown-difference.ts";
+import { movesAmount } from "./roles/quantities.ts";
+import { shownAmountIn } from "./roles/shown-difference.ts";
 import { assessmentsOf, choicesAt, routeLineOf } from "./route-tallies.ts";
+import { isUnanswered, unansweredRepeat } from "./unanswered-repeat.ts";
 
 export function questionedRepeat(group: RouteGroup): StateDifference | undefined {
-  const { facts, rules } = group;
-  if (!isUnanswered(group)) return undefined;
-  if (
-    facts.wasSafe &&
-    [...assessmentsOf(group)].some(([{ end }, assessment]) => end.isSecondPlay && isWrong(assessment))
-  )
-    return undefined;
-  const again = byHarm(group, writesOfRepeat(group)).filter(
-    (one) => !isListedIn(rules.ignore, one) && !isRecord(group, one) && !doubtAboutCall(group, one),
-  );
-  const isCallOrBalance = (one: StateDifference) =>
-    one.change.kind === "call" || (one.side === "other" && movesAmount(group, one));
-  const isSentTwiceInUse = (one: StateDifference) =>
-    facts.isScheduled || facts.unusedKey || (facts.hasFormToken && isExtraRow(one));
-  const worst =
-    again.find(isCallOrBalance) ??
-    again.find((one) => movesAmount(group, one) || isSentTwiceInUse(one)) ??
-    again.find(removesRow) ??
-    again.find((one) => mayCountUnits(group, one)) ??
-    again.find((one) => isExtraRow(one) && one.change.place === facts.uniqueRow?.place);
-  return worst && mainDifference(worst, again);
-}
-
-/** Whether the repeated request deletes an additional row, or the row that the first request inserted. */
-function removesRow({ side, change: { kind, expires } }: StateDifference): boolean {
-  return !expires && (kind === "delete" ? side === "extra" : kind === "insert" && side === "missing");
+  const hasFailed = () => [...assessmentsOf(group)].some(([{ end }, one]) => end.isSecondPlay && isWrong(one));
+  return group.facts.wasSafe && hasFailed() ? undefined : unansweredRepeat(group);
 }
 
 export function routeQuestions(group: RouteGroup): readonly Question[] {
@@ -76,8 +51,4 @@ export function callQuestions(group: RouteGroup): readonly Question[] {
     const message = `after a repeat of ${group.facts.route}, ${differenceInWords(one)}: ${doubt}`;
     return { name: one.change.place, harms: ["twice"], message, choices: choicesAt(group, one) };
   });
-}
-
-function isUnanswered(group: RouteGroup): boolean {
-  return group.facts.repeat?.effect === "runs-again" && !promisesOnce(group) && !group.facts.answer;
 }

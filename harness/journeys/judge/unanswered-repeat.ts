@@ -5,7 +5,7 @@ import type { StateDifference } from "../../model/run/state-changes.ts";
 import { isExtraRow, isListedIn } from "./differences.ts";
 import { writesOfRepeat } from "./right-ends.ts";
 import { doubtAboutCall } from "./roles/calls.ts";
-import { movesAmount } from "./roles/quantities.ts";
+import { mayCountUnits, movesAmount } from "./roles/quantities.ts";
 import { byHarm } from "./roles/rank.ts";
 import { isRecord, promisesOnce } from "./roles/roles.ts";
 import { mainDifference } from "./roles/shown-difference.ts";
@@ -22,6 +22,7 @@ export function unansweredRepeat(group: RouteGroup): StateDifference | undefined
     again.find(isCallOrBalance) ??
     again.find((one) => movesAmount(group, one) || isSentTwiceInUse(one)) ??
     again.find(removesRow) ??
+    again.find((one) => mayCountUnits(group, one)) ??
     again.find((one) => isExtraRow(one) && one.change.place === facts.uniqueRow?.place);
   return worst && mainDifference(worst, again);
 }

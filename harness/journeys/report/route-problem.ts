@@ -54,6 +54,10 @@ export function problemOf(outcome: Outcome): string {
     return `${isClean ? "without a race or a fault" : occasionOf(outcome)}, ${assessment.response.actual}`;
   }
   if (trial.end.bound && assessment.response) return assessment.response.actual;
+  if (trial.plan?.batch && assessment.response && worst) {
+    const { what, found, expected } = amountsOf(worst, assessment);
+    return `${assessment.response.actual} (${what} is ${found}, not ${expected})`;
+  }
   if (assessment.response?.isHeadline) return `${occasionOf(outcome)}, ${assessment.response.actual}`;
   if (name === RETRY_AT_LIMIT.name && !worst)
     return "the request took effect and used up a limit, so its retry was refused";

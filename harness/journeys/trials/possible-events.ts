@@ -19,6 +19,11 @@ export function mayBeEvent(one: JourneyRequest, all: readonly JourneyRequest[]):
   return (key !== undefined || !one.route.includes(":id")) && fieldsOf(request).size > 0 && !isOfUser(one, all);
 }
 
+/** Whether the request is an event, or has an id of its own and may be one. */
+export function isLikeEvent(one: JourneyRequest, all: readonly JourneyRequest[]): boolean {
+  return one.onceBy === "event" || (one.key !== undefined && mayBeEvent(one, all));
+}
+
 /** A refusal does no harm, because a provider delivers its event again. `when` describes the arrival. */
 export async function tryAsEvent(
   route: JourneyRoute,

@@ -11,11 +11,11 @@ import type { JourneyRequest } from "../../record/journey-requests.ts";
 const DAY_MS = 86_400_000;
 const COUNTER = /^v?\d{1,9}$/;
 
-/** Moves each time of the event past the times of `later`, and continues each counter that has grown in `later`. */
-export function newerThan({ request, key }: Pick<JourneyRequest, "request" | "key">, later: HttpRequest): HttpRequest {
+/** Moves each time of the event past the times of `later`, and continues each counter that has grown in `later`. The value `label` stays. */
+export function newerThan({ request, key }: Pick<JourneyRequest, "request" | "key">, later: HttpRequest, label?: string): HttpRequest {
   const [ours, theirs] = [partsOf(request, ""), partsOf(later, "")];
   return ours.reduce((copy, part) => {
-    const next = String(part.value) === key ? undefined : nextValueOf(part, theirs);
+    const next = [key, label].includes(String(part.value)) ? undefined : nextValueOf(part, theirs);
     return next === undefined ? copy : part.setIn(copy, typeof part.value === "number" ? Number(next) : next);
   }, request);
 }

@@ -3,6 +3,7 @@
  * that stock again. Or two kinds of event about one payment each send the same receipt.
  */
 
+import { mayBeEvent } from "../possible-events.ts";
 import { isDeepStrictEqual } from "node:util";
 import { WHOLE_TIME } from "../../../core/timestamps.ts";
 import type { EffectBound, EffectPattern } from "../../../model/run/effect-bound.ts";
@@ -78,12 +79,13 @@ function repeatedCall(
   earlier: readonly JourneyRequest[],
   effect: EffectPattern,
 ): EffectBound | undefined {
+  const isEvent = (one: JourneyRequest): boolean => one.onceBy === "event" || mayBeEvent(one, route.all);
   const isCall = event.changes.some(({ kind, place }) => kind === "call" && place === effect.place);
-  if (event.onceBy !== "event" || !isCall || effectsOf(route, event).transitions.length > 0) return undefined;
+  if (!isEvent(event) || !isCall || effectsOf(route, event).transitions.length > 0) return undefined;
   const calls = new Set(newRowsOf(event, effect.place));
   const isRepeat = earlier.some(
     (one) =>
-      one.onceBy === "event" &&
+      isEvent(one) &&
       newRowsOf(one, effect.place).some((call) => calls.has(call)) &&
       reportOneObject(one, event),
   );

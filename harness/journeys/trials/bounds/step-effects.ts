@@ -80,7 +80,7 @@ function read(route: JourneyRoute, recorded: JourneyRequest, sent: JourneyReques
     moves.length === 0 &&
     work.every((one) => one.kind === "call" || storesKey(one)) &&
     recorded.changes.some((one) => !isRecord(one) && !storesKey(one));
-  return { changes: isIdle ? [] : work, moves, transitions };
+  return { changes: isIdle || (isOnlyWork && moves.length + transitions.length === 0) ? [] : work, moves, transitions };
 }
 
 /** The judge knows a request by the baseline of its route. Here the recording stands for that baseline. */

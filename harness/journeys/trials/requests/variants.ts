@@ -92,7 +92,7 @@ export function withKey(one: JourneyRequest, words: string, key: string): FixedR
 }
 
 export function copyOf(
-  { name, route, response, tookMs, dependencies, onceBy, key, idFields = [], sign }: JourneyRequest,
+  { name, route, response, tookMs, dependencies, onceBy, key, idFields = [], sign, callerHeaders }: JourneyRequest,
   words: string,
   unsigned: HttpRequest,
 ): FixedRequest {
@@ -110,13 +110,14 @@ export function copyOf(
     key,
     idFields,
     ...(sign && { sign }),
+    ...(callerHeaders && { callerHeaders }),
   };
 }
 
-export function credentialsOf(one: JourneyRequest) {
+export function credentialsOf(one: Pick<JourneyRequest, "request" | "key" | "callerHeaders">) {
   return headersOf(one.request).filter(([name, value]) => isCredentialOf(one, name) && value !== one.key);
 }
 
-function isCredentialOf({ callerHeaders = [] }: JourneyRequest, header: string): boolean {
+function isCredentialOf({ callerHeaders = [] }: Pick<JourneyRequest, "callerHeaders">, header: string): boolean {
   return isCredentialHeader(header) || callerHeaders.includes(header.toLowerCase());
 }

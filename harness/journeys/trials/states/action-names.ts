@@ -9,7 +9,7 @@ import { effectsOf } from "../bounds/step-effects.ts";
 import type { JourneyRoute } from "../journey-route.ts";
 import { recordingOf } from "../rivals/recording.ts";
 
-const LABEL = /^([a-z][a-z_.-]{0,47}|\d{1,2})$/i;
+const LABEL = /^([a-z][a-z_.-]{0,47}|\d)$/i;
 
 export function actionNamesIn<One extends { readonly request: JourneyRequest }>(
   route: JourneyRoute,
@@ -44,12 +44,18 @@ export function labelsOf(route: JourneyRoute, request: JourneyRequest, all: read
     });
   const same = all.filter((one) => one.route === request.route && recording.all.includes(one));
   const { size: kindsOfWork } = new Set(same.map(workOf));
-  const label = fieldsIn(request).find(({ slot }) => {
+  // A small number may also be a version, so a word goes first.
+  const fields = fieldsIn(request).toSorted((one, other) => Number(isNumeric(one.recorded)) - Number(isNumeric(other.recorded)));
+  const label = fields.find(({ slot }) => {
     const values = same.map((one) => fieldsIn(one).find((use) => use.slot.name === slot.name)?.recorded);
     const { size } = new Set(values);
     return size > 1 && size <= kindsOfWork;
   });
   return label ? `(${label.recorded})` : "";
+}
+
+export function labelIn(name: string): string | undefined {
+  return / \((.*)\)$/.exec(name)?.[1];
 }
 
 /** Keeps the last word of the path, the operation after it, and a method other than POST. */

@@ -24,11 +24,12 @@ export function otherCustomerOf(route: JourneyRoute, action: ObjectAction, nth: 
   const recording = recordingOf(route);
   const { request, object, peers } = action;
   if (request.onceBy === "event" || isSealed(request) || !object?.naming.length) return undefined;
-  const idsOf = (one: JourneyRequest): string =>
-    recording
-      .actionOf(one)
-      .uses.flatMap(({ slot, recorded }) => (slot.kind === "header" || recorded === one.key ? [] : recorded))
-      .join();
+  const idsOf = (one: JourneyRequest): string => {
+    const amounts = effectsOf(route, one).moves.map(({ amount = 0 }) => Math.abs(amount));
+    const isId = ({ slot, recorded }: Use): boolean =>
+      slot.kind !== "header" && recorded !== one.key && (/id$/i.test(slot.name) || !amounts.includes(Number(recorded)));
+    return String(recording.actionOf(one).uses.flatMap((use) => (isId(use) ? use.recorded : [])));
+  };
   const isOwn =
     object.creator !== undefined &&
     recording.credentialsOf(request).length > 0 &&

@@ -1,5 +1,6 @@
 /** Makes a new operation from a recorded request, for the object at a position. */
 
+import { isLikeEvent } from "../possible-events.ts";
 import type { Variable } from "../../../actions/action.ts";
 import { replyOf, takenText } from "../../../actions/action.ts";
 import type { ClientValue, Use } from "../../../actions/recorded-actions.ts";
@@ -22,6 +23,8 @@ export interface Wish {
   /** The request whose customer sends the operation. */
   readonly customer?: JourneyRequest | undefined;
   readonly isNewCustomer?: boolean;
+  /** The value that selects the action, such as the code of a state. */
+  readonly label?: string | undefined;
 }
 
 /** The numbers of new keys begin here, after those that other trials use for the same request. */
@@ -62,8 +65,9 @@ export function newOperation(recording: Recording, position: Position, sample: S
   const keyUse = uses.find((one) => one.recorded === recorded.key);
   const key = keyUse ? textOf(keyUse) : recorded.key;
   // A service may rightly drop an event that is older than the last one.
-  const last = trail.findLast(({ role, sent }) => role === "action" && sent.onceBy === "event");
-  const request = last && recorded.onceBy === "event" ? newerThan({ request: own, key }, last.sent.request) : own;
+  const isEvent = (one: JourneyRequest): boolean => isLikeEvent(one, recording.all);
+  const last = isEvent(recorded) && trail.findLast((one) => one.role === "action" && isEvent(one.recorded));
+  const request = last ? newerThan({ request: own, key }, last.sent.request, wish.label) : own;
   const copy = { ...recorded, request, key };
   // A key that is a small number, or a part of a header, has no variable of its own.
   const isGiven = keyUse && ("source" in keyUse.variable || naming.includes(keyUse.variable));

@@ -5,6 +5,7 @@
  * actions of its own, so it counts as a part of its order, and both requests are actions of `orders`.
  */
 
+import { meantStatus } from "../../../model/target/inner-error.ts";
 import { byRanks } from "../../../core/by-ranks.ts";
 import { grouped } from "../../../core/grouped.ts";
 import { onceFor } from "../../../core/once-for.ts";
@@ -62,6 +63,9 @@ export function objectKindsOf(route: JourneyRoute): readonly ObjectKind[] {
 export const ownKindOf = onceFor((route: JourneyRoute): ObjectKind | undefined => {
   const { request, all } = route;
   if (!isAction(route, request) || effectsOf(route, request).moves.length === 0) return undefined;
+  // A plain repeat already shows all that such a request can do.
+  const hasAmount = effectsOf(route, request).moves.some(({ amount }) => amount !== undefined);
+  if (!hasAmount && request.key === undefined && subjectsOf(route, request).length === 0) return undefined;
   const samples = all.filter((one) => one.route === request.route && isAction(route, one)).slice(0, ALIKE_MAX);
   const sample = { request, object: subjectsOf(route, request)[0] };
   const labels = labelsOf(route, request, samples);
@@ -74,7 +78,7 @@ export function actionsOf({ actions }: ObjectKind, { request }: JourneyRoute): r
 }
 
 function isAction(route: JourneyRoute, one: JourneyRequest): boolean {
-  const isWrite = one.changes.length > 0 && one.response.status < 400 && !isPage(one);
+  const isWrite = one.changes.length > 0 && meantStatus(one.response) < 400 && !isPage(one);
   return isWrite && one.answer !== "untested" && effectsOf(route, one).changes.length > 0;
 }
 

@@ -1,5 +1,6 @@
 /** Repeats a step for as long as it books, as the instalments of a loan do. */
 
+import { numbersAt } from "./position.ts";
 import type { Move } from "../bounds/step-effects.ts";
 import { rounded } from "../bounds/step-effects.ts";
 import { ownNumbersAt } from "./position.ts";
@@ -7,7 +8,7 @@ import type { Step } from "./steps.ts";
 import type { Passage, Visit, Walker } from "./walker.ts";
 
 /** A limit that the snapshot knows is searched for longer, because the owner may have raised it. */
-const REPEATS_MAX = { unknown: 13, saved: 60 };
+const REPEATS_MAX = { unlikely: 4, likely: 13, saved: 60 };
 
 /**
  * Returns the state in which the step has reached its limit, or undefined if none was found. If the snapshot has a limit
@@ -15,7 +16,7 @@ const REPEATS_MAX = { unknown: 13, saved: 60 };
  */
 export async function atLimitOf(walker: Walker, from: Visit, step: Step, isSaved: boolean): Promise<Visit | undefined> {
   let visit = from;
-  for (let left = REPEATS_MAX[isSaved ? "saved" : "unknown"]; left > 0; left -= 1) {
+  for (let left = REPEATS_MAX[isSaved ? "saved" : await chanceOfLimit(walker, from, step)]; left > 0; left -= 1) {
     const passage = await walker.take(visit, step);
     if (passage === undefined) return undefined;
     if (passage.outcome !== "books") {
@@ -30,6 +31,17 @@ export async function atLimitOf(walker: Walker, from: Visit, step: Step, isSaved
     visit = passage.to;
   }
   return isSaved ? (firstUsedUp(visit, from, step) ?? visit) : undefined;
+}
+
+/** A near limit is likely if the object has a number that a few such bookings reach. */
+async function chanceOfLimit(walker: Walker, from: Visit, step: Step): Promise<"likely" | "unlikely"> {
+  const { moves = [] } = (await walker.take(from, step)) ?? {};
+  const limit = walker.limits.get(step.action);
+  const sizes = [1, ...(limit && limit.largest === limit.huge ? [] : moves.map(({ amount = 0 }) => Math.abs(amount)))];
+  const isNear = [...numbersAt(walker.sender.route, from, step.action).values()].some((value) =>
+    sizes.some((size) => value > size && value < size * REPEATS_MAX.likely),
+  );
+  return isNear || step.way === "large" ? "likely" : "unlikely";
 }
 
 function firstUsedUp({ path }: Visit, from: Visit, step: Step): Visit | undefined {

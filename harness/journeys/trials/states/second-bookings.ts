@@ -1,5 +1,6 @@
 /** Finds the steps whose numbers suggest harm: they book a finished object again, or more than its own amount. */
 
+import { isLikeEvent } from "../possible-events.ts";
 import { fieldsOf } from "../../../actions/request/exact-request.ts";
 import { EFFECT } from "../../../model/run/effect-bound.ts";
 import { isNumeric } from "../../../model/run/state-changes.ts";
@@ -43,7 +44,7 @@ export function secondBookingOf(walker: Walker, search: Search, passage: Passage
   const repeat = repeatIn(passage);
   const isPart = hasLimit || (repeat !== undefined && leavesRoom(passage, repeat));
   return (
-    (repeat && !isPart ? (afterFinish(passage, repeat) ?? ofOneFact(passage, repeat)) : undefined) ??
+    (repeat && !isPart ? (afterFinish(passage, repeat) ?? ofOneFact(walker, passage, repeat)) : undefined) ??
     beyondAmount(walker, passage, isPart)
   );
 }
@@ -134,8 +135,8 @@ function movesAgain(sent: JourneyRequest, { place, column, to }: Transition): bo
 }
 
 /** An event with a new id stores the id of the same payment with a second booking. */
-function ofOneFact(passage: Passage, { earlier, moves }: Repeat): SecondBooking | undefined {
-  if (passage.sent.onceBy !== "event" || earlier.step.action !== passage.step.action) return undefined;
+function ofOneFact({ sender }: Walker, passage: Passage, { earlier, moves }: Repeat): SecondBooking | undefined {
+  if (!isLikeEvent(passage.step.action.request, sender.route.all) || earlier.step.action !== passage.step.action) return undefined;
   const booked = writtenRows(passage.sent).flatMap(({ place, table, before, after = {} }) =>
     !before && !table.dependency && moves.some(({ pattern }) => pattern.place === place) ? Object.values(after) : [],
   );

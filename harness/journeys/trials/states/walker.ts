@@ -1,5 +1,6 @@
 /** Plays sequences of steps on one object. Each sequence is played once, and keeps its checkpoint. */
 
+import { labelIn } from "./action-names.ts";
 import { lastingWorkIn } from "../../../model/run/effect-bound.ts";
 import type { SavedState, StepOutcome } from "../../../model/target/saved-state.ts";
 import { tablesIn } from "../../play/state/checkpoint.ts";
@@ -101,6 +102,7 @@ export class Walker {
       renews: keepsIds ? [] : ["id", "name"],
       amount,
       customer: this.#ownerFor(action),
+      label: labelIn(action.name),
       ...use.wish,
     };
     const result = await sender.send(ready, use.sample, wish, "action");
