@@ -1,8 +1,9 @@
 /** The states of each object in a report. Each route has a copy of its objects, and the report joins these copies. */
 import { z } from "zod";
 import { grouped } from "../core/grouped.ts";
-import { type ObjectStates, STEP_MARKS, STEP_OUTCOMES } from "../model/run/object-states.ts";
+import { type ObjectStates, STEP_MARKS } from "../model/run/object-states.ts";
 import type { RouteGroup } from "../model/run/route-group.ts";
+import { STEP_OUTCOMES } from "../model/target/saved-state.ts";
 
 const booking = z.strictObject({
   site: z.string().describe("A column, or a route of a dependency"),

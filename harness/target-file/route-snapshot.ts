@@ -8,7 +8,6 @@ import { resolve } from "node:path";
 import { messageOf } from "../core/fail.ts";
 import { isMap } from "../core/json.ts";
 import { suggestion } from "../core/nearest-name.ts";
-import type { SavedState } from "../model/target/saved-state.ts";
 import {
   type JourneyFile,
   plainRoute,
@@ -18,6 +17,7 @@ import {
   snapshotNameOf,
 } from "../model/target/journeys.ts";
 import { ROUTE_ANSWERS, SCOPED_EXAMPLES, scopeOf } from "../model/target/route-answer.ts";
+import type { SavedState } from "../model/target/saved-state.ts";
 import type { TargetFile } from "../model/target/target.ts";
 import type { Mistake } from "./mistake.ts";
 import { readStates, STATES_KEY } from "./saved-states.ts";

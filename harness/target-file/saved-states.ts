@@ -1,14 +1,14 @@
 /** Reads and updates the part `states` of a snapshot, which has one line for each state of an object. */
-import { withoutHiddenMarks } from "./text/file-text.ts";
+
+import { isNode, isMap as isYamlMap, parseDocument } from "yaml";
+import { isMap } from "../core/json.ts";
 import { suggestion } from "../core/nearest-name.ts";
+import type { ObjectState, ObjectStates } from "../model/run/object-states.ts";
 import { stateName } from "../model/run/object-states.ts";
-import { YamlSource } from "./text/yaml-source.ts";
 import type { SavedState } from "../model/target/saved-state.ts";
 import { STEP_OUTCOMES } from "../model/target/saved-state.ts";
-import type { ObjectStates } from "../model/run/object-states.ts";
-import type { ObjectState } from "../model/run/object-states.ts";
-import { isMap } from "../core/json.ts";
-import { isNode, isMap as isYamlMap, parseDocument } from "yaml";
+import { withoutHiddenMarks } from "./text/file-text.ts";
+import type { YamlSource } from "./text/yaml-source.ts";
 
 export const STATES_KEY = /^\s*states\s*$/i;
 
@@ -122,7 +122,7 @@ function blockOf(objects: readonly (readonly [string, readonly Line[]])[]): stri
 function withComments(block: string, old: string): string {
   const keyed = (text: string) => {
     let object = "";
-    return [...text.matchAll(/^((?:[ \t]*#.*\n)*)([ \t]*([^#\s].*?):(?: +\{.*\})?)( +#.*)?$/gm)].map(
+    return [...text.matchAll(/^((?:[ \t]*(?:#.*)?\n)*)([ \t]*([^#\s].*?):(?: +\{.*\})?)( +#.*)?$/gm)].map(
       ([, above = "", line = "", key = "", beside = ""]) => {
         if (!/^"?(at first|after )/.test(key)) object = key;
         return { id: `${object} ${key}`, above, line, beside };

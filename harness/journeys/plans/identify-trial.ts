@@ -3,8 +3,8 @@
  * Unlike a trial's description, this name never changes between releases.
  */
 
-import { BOUND_NAMES } from "../../model/run/effect-bound.ts";
 import { BATCH_TRIALS } from "../../model/run/batch.ts";
+import { BOUND_NAMES } from "../../model/run/effect-bound.ts";
 import { FAULT_FORMS } from "../../model/run/fault-form.ts";
 import { hasNewKey, hasSecondCredential, type KeyUse, keyUseIn } from "../../model/run/key-use.ts";
 import { olderMemberFacts } from "../../model/run/older-files.ts";

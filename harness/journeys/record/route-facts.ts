@@ -95,6 +95,7 @@ export async function factsOf(writer: Writer, all: readonly JourneyRequest[], jo
     mayRace: mayRace(request),
     pairs: [],
     ...(answer && { answer }),
+    ...(request.scope && { scope: request.scope }),
     ...(isScheduled && { isScheduled }),
     ...(isPage(request) && { isPage: true as const }),
     ...(problem !== undefined && { notTested: problem }),

@@ -130,7 +130,11 @@ function neededOf(setup: readonly Linked[], later: readonly Linked[]): readonly 
   return needed;
 }
 
-function requestsBefore({ request, run }: JourneyRoute, { start, setup, walk }: TrialPlan, all: readonly JourneyRequest[]) {
+function requestsBefore(
+  { request, run }: JourneyRoute,
+  { start, setup, walk }: TrialPlan,
+  all: readonly JourneyRequest[],
+) {
   if (walk) return undefined;
   if (setup) {
     const rival = setup.followsAnchor ? undefined : run.plays.requests.get(setup.name);

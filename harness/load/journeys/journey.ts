@@ -2,8 +2,8 @@
 
 import type { Action } from "../../actions/action.ts";
 import type { Responded } from "../../model/target/operation.ts";
-import type { RouteAnswer } from "../../model/target/route-answer.ts";
 import type { Refusals } from "../../model/target/refusals/refusals.ts";
+import type { RouteAnswer } from "../../model/target/route-answer.ts";
 import type { StepEvidence } from "./step-evidence.ts";
 import type { Sums } from "./sums.ts";
 

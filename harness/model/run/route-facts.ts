@@ -2,7 +2,7 @@
 
 import type { Source } from "../../core/source-line.ts";
 import type { RepeatEffect } from "../target/journeys.ts";
-import type { RouteAnswer } from "../target/route-answer.ts";
+import type { RouteAnswer, Scope } from "../target/route-answer.ts";
 import type { EffectBound } from "./effect-bound.ts";
 import type { RouteKey } from "./key-checks.ts";
 import type { KeyLife } from "./key-life.ts";
@@ -76,6 +76,8 @@ export interface RouteFacts {
   readonly hasFormToken?: true;
   /** The user's setting for this route in the target file: `once`, `allowed`, or `untested`. */
   readonly answer?: RouteAnswer;
+  /** What that answer says beyond `once`. */
+  readonly scope?: Scope;
   /**
    * What sending the request twice does, if it was tested.
    * Read it with `repeatOf`, because older histories call a server error `refused`.

@@ -1,9 +1,9 @@
 /** `journeys` in a target file: the team's own tests, which each run records. */
 
 import { z } from "zod";
-import type { SavedState } from "./saved-state.ts";
 import type { Contract } from "./contract.ts";
 import { ROUTE_ANSWERS, SCOPED_ANSWER, SCOPED_EXAMPLES } from "./route-answer.ts";
+import type { SavedState } from "./saved-state.ts";
 import { field, pointer, text } from "./schema-text.ts";
 import { setupRequest } from "./setup.ts";
 import { signSchema } from "./signature.ts";

@@ -14,4 +14,3 @@ export interface SavedState {
   readonly steps: Readonly<Record<string, StepOutcome>>;
   readonly line: number;
 }
-

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { BOUND_KINDS } from "../../model/run/effect-bound.ts";
+import { BOUND_SETTINGS } from "../../model/run/effect-bound.ts";
 import { parseTarget } from "../target-file.ts";
 import { withDottedKeys } from "./dotted-keys.ts";
 
@@ -34,7 +34,7 @@ test("a misspelt key in such a line is refused", () => {
   expect(() => parsed({ "tables.cuont": ["fees"] })).toThrow(/cuont/);
 });
 
-test.each(["routes", "differentRequest", ...Object.keys(BOUND_KINDS)])(
+test.each(["routes", "differentRequest", ...Object.keys(BOUND_SETTINGS)])(
   "the answer %s for a route can be pasted",
   (setting) => {
     const route = "POST /v1.2/orders/:id/routes.json";

@@ -61,7 +61,9 @@ function viewOf(
     results: isOwnRoute ? (facts.results ?? []) : steadyIdsOf(first, repeat),
     hasKey:
       facts.onceBy[member] === "header" ||
-      (isOwnRoute && facts.onceBy[member] === "field" && (facts.isPlainKey ?? facts.answer === "once")),
+      (isOwnRoute &&
+        facts.onceBy[member] === "field" &&
+        (facts.isPlainKey ?? (facts.answer === "once" && !facts.scope))),
     isAlone: isAlone && !wasDone,
     isDisturbed: isDisturbed(trial),
     isUnresolved: end.unresolved?.includes(member) ?? false,

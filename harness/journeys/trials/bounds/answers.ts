@@ -43,9 +43,7 @@ export function mustRun(
 }
 
 export function agree(parts: readonly string[], one: Sent, other: Sent): boolean {
-  return parts.every(
-    (part) => valueOfPart(part, one) !== undefined && valueOfPart(part, one) === valueOfPart(part, other),
-  );
+  return parts.every((part) => hasPart(one, part, parts) && valueOfPart(part, one) === valueOfPart(part, other));
 }
 
 /**
@@ -59,7 +57,10 @@ export function valueOfPart(part: string, sent: Sent): string | undefined {
       .toLowerCase()
       .replaceAll(".", "/")
       .replace(/^\/|[_-]/g, "");
-  const named = all.filter(({ place, name }) => place !== "path" && `/${plain(name)}`.endsWith(`/${plain(part)}`));
+  const named = all.filter(
+    ({ place, name }) =>
+      place !== "path" && [plain(part), `${plain(part)}id`].some((one) => `/${plain(name)}`.endsWith(`/${one}`)),
+  );
   const exact = named.filter(({ name }) => plain(name) === plain(part));
   if (named.length > 0) return JSON.stringify((exact.length > 0 ? exact : named).map(({ value }) => value));
   if (/^[:{]|^id$/.test(part)) return sent.route.includes("/:") ? sent.request.path.split("?")[0] : undefined;
@@ -70,9 +71,25 @@ export function valueOfPart(part: string, sent: Sent): string | undefined {
   ]).get(part.toLowerCase());
 }
 
+/** The part in which the requests of two customers differ. */
+export function customerPartOf(one: Sent, other: Sent): string {
+  const parts = partsOf(one.request, one.route).flatMap(({ name, value }) => (value === one.key ? [] : name));
+  return ["user", ...parts].find((part) => valueOfPart(part, one) !== valueOfPart(part, other)) ?? "user";
+}
+
+/** Whether the request has this one of the `parts`. Without credentials, `user` can only stand alone, for all requests. */
+export function hasPart(sent: Sent, part: string, parts: readonly string[]): boolean {
+  const value = valueOfPart(part, sent);
+  return value !== undefined && (value !== "" || part === "job" || parts.length === 1);
+}
+
 export function partNamesOf({ request, route, key }: Sent): readonly string[] {
   const names = partsOf(request, route).flatMap(({ place, name }) =>
     place === "field" ? name : place === "path" ? ":id" : [],
   );
-  return ["user", ...(key === undefined ? [] : ["key"]), ...names];
+  return [
+    ...(credentialsOf({ request, key }).length > 0 ? ["user"] : []),
+    ...(key === undefined ? [] : ["key"]),
+    ...names,
+  ];
 }

@@ -1,11 +1,14 @@
 // @module-tag toxiproxy
-import { appendFile, symlink, writeFile } from "node:fs/promises";
+
+import { appendFile, readFile, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { withTexts } from "../../../dev/mutants/mutations.ts";
 import { readService } from "../../../dev/mutants/service.ts";
 import { idemproof, PROJECT } from "../../../dev/testing/command.ts";
 import { temporaryFiles } from "../../../dev/testing/temporary-files.ts";
+import type { Report } from "../../../report/report.ts";
+import { singleQuestions } from "../../../report/reporters/questions.ts";
 
 const { files, defects = {} } = readService("gym");
 const CORRECT = files["server.mjs"] ?? "";
@@ -34,21 +37,24 @@ test("defects without a race or a fault ask, fail after the answers, and pass on
   const first = await run();
   expect(first.stdout).toMatch(/✗ POST \/members\/:id\/pause: .* has the key of the first one/);
   expect(first.stdout).toMatch(/✗ POST \/members\/:id\/pass: .* even after 4 h/);
-  const answers = [...new Set(first.stdout.match(/journeys\.smoke\..*: (once|runs)$/gm))].sort();
+  const { weakEvidence = [] }: Report = JSON.parse(
+    await readFile(join(directory, "reports/latest/report.json"), "utf8"),
+  );
+  const answers = [
+    ...new Set(singleQuestions(weakEvidence).flatMap(({ choices = [] }) => choices[0]?.line ?? [])),
+  ].sort();
   expect(answers.map((line) => line.replace("journeys.smoke.", ""))).toEqual([
-    "afterUndo.POST /webhooks/cards: runs",
     "equalEffects.POST /members/:id/pass: once",
     "equalEffects.POST /rentals/:id/pickup: once",
     "equalEffects.POST /webhooks/contracts: once",
     "equalEffects.POST /webhooks/deposits: once",
-    "otherSender.POST /webhooks/deposits: runs",
     "routes.POST /classes/:id/seats: once",
+    "routes.POST /fines/:id/pay: once per :id",
     "routes.POST /games: once",
-    "secondUse.POST /fines/:id/pay: once",
-    "secondUse.POST /invoices/:id/collect: once",
-    "secondUse.POST /invoices/:id/pay: once",
-    "secondUse.POST /webhooks/deposits: once",
-    "whileQueued.POST /members/:id/letters: runs",
+    "routes.POST /invoices/:id/pay: once per :id",
+    "routes.POST /members/:id/letters: once",
+    "routes.POST /webhooks/cards: once",
+    "routes.POST /webhooks/deposits: once per data/payment",
   ]);
 
   await appendFile(join(directory, "target.yaml"), answers.join("\n"));
@@ -56,7 +62,7 @@ test("defects without a race or a fault ask, fail after the answers, and pass on
   expect(answered.stdout).not.toContain("question:");
   for (const words of [
     "3 equal calls",
-    "fines.total",
+    "/fines/:id/pay",
     "towels.stock by -4",
     "two kinds of event",
     "/games",
@@ -65,7 +71,7 @@ test("defects without a race or a fault ask, fail after the answers, and pass on
     "another sender",
     "/seats",
     "/letters",
-    "is `paid`",
+    "/invoices/:id/pay",
     "the same data/payment",
   ])
     expect(answered.stdout.match(/^✗.*/gm)?.join("\n")).toContain(words);

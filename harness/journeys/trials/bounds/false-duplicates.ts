@@ -17,7 +17,6 @@ import { isStrict } from "./answers.ts";
 import type { BoundPlan } from "./bound-plan.ts";
 import { boundPlan } from "./bound-plan.ts";
 
-
 /** Sends a second operation before the job of the first has ended. It must do what it does after that job. */
 export async function whileQueuedPlans(route: JourneyRoute): Promise<readonly BoundPlan[]> {
   const { request, run } = route;

@@ -1,12 +1,12 @@
 /** Plans a request whose webhook never arrives. The clock then moves on, and the test's scheduled tasks run. */
 
-import { mayBeEvent } from "../possible-events.ts";
 import { spanText } from "../../../core/span-text.ts";
 import { inTurn, worded } from "../../../plan/trials/trial-steps.ts";
 import { AGES_MS } from "../../play/ending/ending.ts";
 import { isAboutCall, triggersWebhook } from "../event-trials.ts";
 import type { JourneyRoute } from "../journey-route.ts";
 import { join, laterThan } from "../journey-route.ts";
+import { mayBeEvent } from "../possible-events.ts";
 import type { BoundPlan } from "./bound-plan.ts";
 import { boundPlan } from "./bound-plan.ts";
 import { effectsOf, stateInWords } from "./step-effects.ts";
@@ -15,7 +15,9 @@ const SCHEDULED_MAX = 3;
 
 export async function lostWebhookPlans(route: JourneyRoute): Promise<readonly BoundPlan[]> {
   const { request, all } = route;
-  const event = laterThan(route).find((one) => triggersWebhook(request, one) || (mayBeEvent(one, all) && isAboutCall(request, one)));
+  const event = laterThan(route).find(
+    (one) => triggersWebhook(request, one) || (mayBeEvent(one, all) && isAboutCall(request, one)),
+  );
   const waiting = (event ? effectsOf(route, event).transitions : []).find(({ place }) =>
     request.changes.some((one) => one.place === place),
   );

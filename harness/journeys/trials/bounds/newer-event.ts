@@ -12,7 +12,11 @@ const DAY_MS = 86_400_000;
 const COUNTER = /^v?\d{1,9}$/;
 
 /** Moves each time of the event past the times of `later`, and continues each counter that has grown in `later`. The value `label` stays. */
-export function newerThan({ request, key }: Pick<JourneyRequest, "request" | "key">, later: HttpRequest, label?: string): HttpRequest {
+export function newerThan(
+  { request, key }: Pick<JourneyRequest, "request" | "key">,
+  later: HttpRequest,
+  label?: string,
+): HttpRequest {
   const [ours, theirs] = [partsOf(request, ""), partsOf(later, "")];
   return ours.reduce((copy, part) => {
     const next = [key, label].includes(String(part.value)) ? undefined : nextValueOf(part, theirs);

@@ -3,7 +3,6 @@
  * that stock again. Or two kinds of event about one payment each send the same receipt.
  */
 
-import { mayBeEvent } from "../possible-events.ts";
 import { isDeepStrictEqual } from "node:util";
 import { WHOLE_TIME } from "../../../core/timestamps.ts";
 import type { EffectBound, EffectPattern } from "../../../model/run/effect-bound.ts";
@@ -15,6 +14,7 @@ import { DISTINCT_CHARACTERS, partsOf, quantitiesOf } from "../../record/identit
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 import type { JourneyRoute } from "../journey-route.ts";
 import { laterThan } from "../journey-route.ts";
+import { mayBeEvent } from "../possible-events.ts";
 import type { BoundPlan } from "./bound-plan.ts";
 import { boundPlan } from "./bound-plan.ts";
 import { newRowsOf, onePerSite } from "./equal-effects.ts";
@@ -85,9 +85,7 @@ function repeatedCall(
   const calls = new Set(newRowsOf(event, effect.place));
   const isRepeat = earlier.some(
     (one) =>
-      isEvent(one) &&
-      newRowsOf(one, effect.place).some((call) => calls.has(call)) &&
-      reportOneObject(one, event),
+      isEvent(one) && newRowsOf(one, effect.place).some((call) => calls.has(call)) && reportOneObject(one, event),
   );
   const words = `two kinds of event about one object make the same call to ${EFFECT}`;
   return isRepeat ? { kind: "equalEffects", effects: [effect], most: 0, words } : undefined;

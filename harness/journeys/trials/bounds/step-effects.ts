@@ -62,7 +62,7 @@ function read(route: JourneyRoute, recorded: JourneyRequest, sent: JourneyReques
   const compared = sent.changes.filter(({ place }) => !isListed(group.rules.ignore, { table: place }));
   const isOnlyWork = recorded.changes.every(isRecord);
   const work = compared.filter((one) => isOnlyWork || !isRecord(one));
-  const moves = route.run.judge.bookingsIn(group, work).flatMap((pattern, at, all) => {
+  const moves = [...route.run.judge.bookingsIn(group, work), ...unitsIn(route, work)].flatMap((pattern, at, all) => {
     const isFirst = all.findIndex((one) => one.place === pattern.place && one.column === pattern.column) === at;
     return pattern.column === undefined ? newBooking(pattern, sent) : isFirst ? changedSums(pattern, sent) : [];
   });
@@ -81,6 +81,19 @@ function read(route: JourneyRoute, recorded: JourneyRequest, sent: JourneyReques
     work.every((one) => one.kind === "call" || storesKey(one)) &&
     recorded.changes.some((one) => !isRecord(one) && !storesKey(one));
   return { changes: isIdle || (isOnlyWork && moves.length + transitions.length === 0) ? [] : work, moves, transitions };
+}
+
+/** A number that grows by one counts requests, unless a request also lowers it, as it does a stock. */
+function unitsIn({ all }: JourneyRoute, changes: readonly StateChange[]): readonly EffectPattern[] {
+  const stepOf = ({ cells, was = {} }: StateChange, column: string): number =>
+    Number(cells[column] ?? NaN) - Number(was[column]);
+  const isLowered = (place: string, column: string): boolean =>
+    all.some((one) => one.changes.some((change) => change.place === place && stepOf(change, column) < 0));
+  return changes.flatMap((change) =>
+    Object.keys(change.was ?? {}).flatMap((column) =>
+      stepOf(change, column) === 1 && isLowered(change.place, column) ? { place: change.place, column } : [],
+    ),
+  );
 }
 
 /** The judge knows a request by the baseline of its route. Here the recording stands for that baseline. */

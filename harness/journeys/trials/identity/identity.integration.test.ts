@@ -63,7 +63,7 @@ test(
     const { code, output, cellOf } = await till("traces,tips,hashed,headers", { BROKEN: "1" }, OF_IDENTITY);
     expect(code, output).toBe(3);
     expect(output).toContain("journeys.smoke.routes.POST /traces: once");
-    expect(output).toContain("journeys.smoke.differentRequest.POST /tips: runs");
+    expect(output).toContain("journeys.smoke.routes.POST /tips: once");
     expect(output).toContain("POST /headers ignores another `cents` under a used `x-op-key`");
     expect(cellOf("tips", "payload")?.reason).toContain("only cents differs");
     expect(cellOf("hashed", "retry")?.reason).toContain("start.env.WEBHOOK_SECRET");

@@ -11,7 +11,7 @@ import { ask } from "../unpromised.ts";
 
 export async function tryOtherRequests(route: JourneyRoute, plans: readonly TrialPlan[]): Promise<void> {
   const { request, run } = route;
-  const isOpen = request.measuredKey && !valueFor(request.route, settingsOf(route).differentRequest);
+  const isOpen = request.measuredKey && !request.scope && !valueFor(request.route, settingsOf(route).differentRequest);
   for (const plan of plans) {
     const { review, play } = (await run.try(plan)) ?? {};
     if (!isOpen || review?.level !== "note" || !review.sites.includes("not-refused")) continue;
@@ -22,8 +22,8 @@ export async function tryOtherRequests(route: JourneyRoute, plans: readonly Tria
       harms: ["lost"],
       message: `${request.route} ignores ${other} under a used \`${request.measuredKey}\`, and reports a success`,
       choices: [
-        { when: "if it must run or be refused", line: answerLine(run.facts, "differentRequest", "runs") },
-        { when: "if the first request with that id wins", line: answerLine(run.facts, "differentRequest", "ignored") },
+        { when: "if it must run or be refused", line: answerLine(run.facts, "routes", "once") },
+        { when: "if the first request with that id wins", line: answerLine(run.facts, "routes", "once per key") },
       ],
     });
   }

@@ -1,10 +1,10 @@
 /** Reports the routes that got no trials although the snapshot lists them or the target file marks them `once`. */
 
-import { plainAnswerOf } from "../../../model/target/route-answer.ts";
 import { suggestion } from "../../../core/nearest-name.ts";
 import type { RouteGap } from "../../../model/run/route-facts.ts";
 import type { JourneyFile } from "../../../model/target/journeys.ts";
 import { plainRoute } from "../../../model/target/journeys.ts";
+import { plainAnswerOf } from "../../../model/target/route-answer.ts";
 import type { Target } from "../../../model/target/target.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 

@@ -3,13 +3,13 @@
 import { onceFor } from "../../../core/once-for.ts";
 import { isNumeric } from "../../../model/run/state-changes.ts";
 import { isSecretOrCardField } from "../../../model/target/secret-names.ts";
-import { redacted } from "../../../model/target/secrets.ts";
+import { redacted, withoutEnvironment } from "../../../model/target/secrets.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 import { effectsOf } from "../bounds/step-effects.ts";
 import type { JourneyRoute } from "../journey-route.ts";
 import { recordingOf } from "../rivals/recording.ts";
 
-const LABEL = /^([a-z][a-z_.-]{0,47}|\d)$/i;
+const LABEL = /^((v\d\.)?[a-z][a-z_./:-]{0,47}(v\d)?|\d)$/i;
 
 export function actionNamesIn<One extends { readonly request: JourneyRequest }>(
   route: JourneyRoute,
@@ -20,7 +20,7 @@ export function actionNamesIn<One extends { readonly request: JourneyRequest }>(
     const short = shortNameOf(request.route);
     const isTaken = all.some((one) => one.route !== request.route && shortNameOf(one.route) === short);
     const name = `${isTaken ? request.route : short} ${labelsOf(route, request, all)}`;
-    return name.replaceAll(",", " ").replace(/\s+/g, " ").trim();
+    return withoutEnvironment(name).replaceAll(",", " ").replace(/\s+/g, " ").trim();
   });
 }
 
@@ -45,7 +45,9 @@ export function labelsOf(route: JourneyRoute, request: JourneyRequest, all: read
   const same = all.filter((one) => one.route === request.route && recording.all.includes(one));
   const { size: kindsOfWork } = new Set(same.map(workOf));
   // A small number may also be a version, so a word goes first.
-  const fields = fieldsIn(request).toSorted((one, other) => Number(isNumeric(one.recorded)) - Number(isNumeric(other.recorded)));
+  const fields = fieldsIn(request).toSorted(
+    (one, other) => Number(isNumeric(one.recorded)) - Number(isNumeric(other.recorded)),
+  );
   const label = fields.find(({ slot }) => {
     const values = same.map((one) => fieldsIn(one).find((use) => use.slot.name === slot.name)?.recorded);
     const { size } = new Set(values);

@@ -4,7 +4,7 @@ import { suggestion } from "../../../core/nearest-name.ts";
 import type { EffectBound, EffectPattern } from "../../../model/run/effect-bound.ts";
 import { breachOf, EFFECT } from "../../../model/run/effect-bound.ts";
 import { isSealed, NO_SIGNER } from "../../record/identity/signers.ts";
-import { agree, isStrict, partNamesOf, valueOfPart } from "../bounds/answers.ts";
+import { agree, hasPart, isStrict, partNamesOf } from "../bounds/answers.ts";
 import type { BoundPlan } from "../bounds/bound-plan.ts";
 import { boundPlan } from "../bounds/bound-plan.ts";
 import { tryBound } from "../bounds/bound-trials.ts";
@@ -17,7 +17,7 @@ import { asOtherUsers, UNUSED_KEY, withNewKey } from "../requests/variants.ts";
 import type { Explored } from "./explore.ts";
 import { numbersAt } from "./position.ts";
 import { haveOneDirection, totalOf } from "./repeat-limit.ts";
-import { movesAmount } from "./saved-guards.ts";
+import { reverses } from "./saved-guards.ts";
 import { excessInWords, isRequested, runOf, senderOf } from "./second-bookings.ts";
 import type { Passage, Walker } from "./walker.ts";
 
@@ -40,14 +40,17 @@ export function forbiddenBooking(route: JourneyRoute, walker: Walker, passage: P
     ];
     if (whole !== undefined && total > whole) return withoutBooking([move], excessInWords(total, upTo ?? "", whole));
   }
-  const earlier = from.path.findLast((one) => movesAmount(one) || one.step.action === step.action);
-  if (earlier?.step.action !== step.action) return undefined;
-  const isUndone = earlier.transitions.some((old) =>
-    passage.transitions.some((now) => isSameCell(old, now) && old.from === now.from),
+  const earlier = from.path.findLast(
+    (one) => one.step.action === step.action && one.outcome === "books" && (!parts || agree(parts, one.sent, sent)),
   );
+  if (!earlier || from.path.slice(earlier.to.path.length).some((one) => reverses(one, earlier))) return undefined;
+  const isUndone =
+    earlier !== from.path.at(-1) &&
+    earlier.transitions.some((old) => passage.transitions.some((now) => isSameCell(old, now) && old.from === now.from));
   const isOnce = parts
-    ? agree(parts, earlier.sent, sent) && !parts.includes("job")
+    ? !parts.includes("job")
     : isStrict(route, "secondUse") &&
+      earlier === from.path.at(-1) &&
       step.name === earlier.step.name &&
       step.way !== "other" &&
       passage.transitions.length === 0;
@@ -67,9 +70,7 @@ export async function tryAnswer(route: JourneyRoute, explored: readonly Explored
   );
   const same = route.all.filter((one) => one.route === request.route);
   const unknown =
-    upTo && !numbers.includes(upTo)
-      ? upTo
-      : parts.find((part) => same.every((one) => valueOfPart(part, one) === undefined));
+    upTo && !numbers.includes(upTo) ? upTo : parts.find((part) => same.every((one) => !hasPart(one, part, parts)));
   if (unknown !== undefined) {
     const known = [...new Set(upTo ? numbers : same.flatMap(partNamesOf))];
     const reason = `found \`${unknown}\` in the answer for ${request.route}, expected one of: ${known.join(", ")}${suggestion(unknown, known)}`;

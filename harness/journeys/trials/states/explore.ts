@@ -1,7 +1,9 @@
 /** Explores the objects of a route. The first route of an object plays the search, and the others find its result. */
 
+import type { ObjectStates } from "../../../model/run/object-states.ts";
 import { hasEffect } from "../../../model/run/object-states.ts";
 import type { JourneyRoute } from "../journey-route.ts";
+import { settingsOf } from "../life/key-life.ts";
 import type { ObjectKind } from "./object-kinds.ts";
 import { actionsOf, objectKindsOf, ownKindOf } from "./object-kinds.ts";
 import type { SavedCheck } from "./saved-guards.ts";
@@ -31,7 +33,8 @@ export async function explore(route: JourneyRoute, routes: readonly JourneyRoute
   for (const kind of objectKindsOf(route))
     if (actionsOf(kind, route).length > 0 && isRestorable(kind)) all.push(await exploreKind(route, kind));
   const books = all.some(({ own }) => own.some(({ outcome }) => outcome === "books"));
-  const alone = books || request.isScheduled ? undefined : ownKindOf(route);
+  const isSaved = (ownKindOf(route)?.name ?? "") in (settingsOf(route).states ?? {});
+  const alone = (books && !isSaved) || request.isScheduled ? undefined : ownKindOf(route);
   // Two uses of a route may have one name in the snapshot. The first one keeps it.
   const isFirst =
     routes.find((one) => one.request.route === request.route && ownKindOf(one)?.name === alone?.name)?.run.name ===
@@ -42,8 +45,12 @@ export async function explore(route: JourneyRoute, routes: readonly JourneyRoute
 
 export function noteStates({ run }: JourneyRoute, all: readonly Explored[], marks: Marks = new Map()): void {
   const marksOf = ({ passages }: Walker): Marks => new Map([...marks].filter(([one]) => passages.includes(one)));
-  if (!run.plays.losesMemory)
-    run.facts.objects = all.map(({ walker, search, check }) => graphOf(walker, search, check, marksOf(walker)));
+  const graphs = all.map(({ walker, search, check }) => graphOf(walker, search, check, marksOf(walker)));
+  // An object on which each step always takes effect has nothing to guard.
+  const hasGuard = ({ states, unchecked }: ObjectStates): boolean =>
+    unchecked !== undefined ||
+    states.some(({ steps }) => steps.some(({ outcome, mark }) => mark || !hasEffect(outcome)));
+  if (!run.plays.losesMemory) run.facts.objects = graphs.filter((one) => one.hasLostGuard || hasGuard(one));
 }
 
 async function exploreKind(route: JourneyRoute, kind: ObjectKind): Promise<Explored> {

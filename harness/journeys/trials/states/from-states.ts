@@ -47,23 +47,25 @@ export const tryRacesInStates: Phase = async (route, extent, routes) => {
   const { run } = route;
   if (run.findings.failureCount > 0 && extent.isQuick) return;
   const races = (await explore(route, routes)).flatMap(({ walker, search, own }) =>
-    search.states.flatMap(({ passages, targets }) => {
-      const ready = passages.filter(({ step, outcome }) => hasEffect(outcome) && step.way === "plain");
-      const excludes = (one: Passage, other: Passage): boolean =>
-        targets
-          .get(one.step.name)
-          ?.passages.some(({ step, outcome }) => step.name === other.step.name && outcome !== other.outcome) ?? false;
-      return ready
-        .filter((one) => own.includes(one) && !isAsRecorded(route, one))
-        .flatMap((ours) =>
-          ready.flatMap((theirs) => {
-            const isWorthIt =
-              (excludes(ours, theirs) || excludes(theirs, ours)) &&
-              [ours, theirs].some(({ outcome }) => outcome === "books");
-            return isWorthIt ? { walker, ours, theirs } : [];
-          }),
-        );
-    }),
+    search.states
+      .filter(({ like }) => !like)
+      .flatMap(({ passages, targets }) => {
+        const ready = passages.filter(({ step, outcome }) => hasEffect(outcome) && step.way === "plain");
+        const excludes = (one: Passage, other: Passage): boolean =>
+          targets
+            .get(one.step.name)
+            ?.passages.some(({ step, outcome }) => step.name === other.step.name && outcome !== other.outcome) ?? false;
+        return ready
+          .filter((one) => own.includes(one) && !isAsRecorded(route, one))
+          .flatMap((ours) =>
+            ready.flatMap((theirs) => {
+              const isWorthIt =
+                (excludes(ours, theirs) || excludes(theirs, ours)) &&
+                [ours, theirs].some(({ outcome }) => outcome === "books");
+              return isWorthIt ? { walker, ours, theirs } : [];
+            }),
+          );
+      }),
   );
   const distinct = [...grouped(races, ({ ours, theirs }) => `${workOf(ours)} ${workOf(theirs)}`).values()];
   const most = RACES_MAX[extent.isQuick ? "quick" : "whole"];

@@ -2,7 +2,7 @@
 
 import { Failure } from "../../../core/fail.ts";
 import type { Walk } from "../../../model/run/object-states.ts";
-import { stateName } from "../../../model/run/object-states.ts";
+import { hasEffect, stateName } from "../../../model/run/object-states.ts";
 import type { TrialPlan } from "../../../model/run/trial-plan.ts";
 import { isSealed } from "../../record/identity/signers.ts";
 import type { JourneyRoute } from "../journey-route.ts";
@@ -37,7 +37,7 @@ export function joinWalk(route: JourneyRoute, { kind }: Walker, from: Visit, pas
 export async function prepareWalk(route: JourneyRoute, story: string, walk: Walk): Promise<void> {
   const kind = [...objectKindsOf(route), ownKindOf(route)].find((one) => one?.name === walk.object);
   const visitOf = async (names: readonly string[]): Promise<Visit> => {
-    const visit = kind && (await visitAfter(walkerOf(route, kind), names));
+    const visit = kind && (await furthestVisit(walkerOf(route, kind), names));
     if (!visit)
       throw new Failure(
         "usage",
@@ -48,6 +48,14 @@ export async function prepareWalk(route: JourneyRoute, story: string, walk: Walk
   const passages: Passage[] = [];
   for (const names of Object.values(walk.members)) passages.push(...(await visitOf(names)).path.slice(-1));
   register(route, { story, walk }, await visitOf(walk.after), passages);
+}
+
+/** A repair may refuse an earlier step, without which the later ones cannot be sent. That refusal then stands for them. */
+async function furthestVisit(walker: Walker, names: readonly string[]): Promise<Visit | undefined> {
+  const visit = await visitAfter(walker, names);
+  if (visit || names.length === 0) return visit;
+  const shorter = await furthestVisit(walker, names.slice(0, -1));
+  return shorter?.path.find(({ outcome }) => !hasEffect(outcome))?.to;
 }
 
 /** The requests of a sequence for people. */

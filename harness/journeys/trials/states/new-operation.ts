@@ -1,6 +1,5 @@
 /** Makes a new operation from a recorded request, for the object at a position. */
 
-import { isLikeEvent } from "../possible-events.ts";
 import type { Variable } from "../../../actions/action.ts";
 import { replyOf, takenText } from "../../../actions/action.ts";
 import type { ClientValue, Use } from "../../../actions/recorded-actions.ts";
@@ -8,6 +7,7 @@ import type { Row } from "../../../model/run/store-state.ts";
 import { isSealed } from "../../record/identity/signers.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 import { newerThan } from "../bounds/newer-event.ts";
+import { isLikeEvent } from "../possible-events.ts";
 import { copyOf, withCredentialsOf, withNewKey } from "../requests/variants.ts";
 import type { Recording } from "../rivals/recording.ts";
 import { filledRequest } from "../rivals/rival-client.ts";

@@ -5,15 +5,17 @@
  * actions of its own, so it counts as a part of its order, and both requests are actions of `orders`.
  */
 
-import { meantStatus } from "../../../model/target/inner-error.ts";
 import { byRanks } from "../../../core/by-ranks.ts";
 import { grouped } from "../../../core/grouped.ts";
 import { onceFor } from "../../../core/once-for.ts";
+import { meantStatus } from "../../../model/target/inner-error.ts";
+import { withoutEnvironment } from "../../../model/target/secrets.ts";
 import { isSealed } from "../../record/identity/signers.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 import { isPage } from "../../record/journey-requests.ts";
 import { effectsOf } from "../bounds/step-effects.ts";
 import type { JourneyRoute } from "../journey-route.ts";
+import { settingsOf } from "../life/key-life.ts";
 import { type Recording, recordingOf } from "../rivals/recording.ts";
 import { actionNamesIn, labelsOf } from "./action-names.ts";
 import type { Subject } from "./subjects.ts";
@@ -69,7 +71,7 @@ export const ownKindOf = onceFor((route: JourneyRoute): ObjectKind | undefined =
   const samples = all.filter((one) => one.route === request.route && isAction(route, one)).slice(0, ALIKE_MAX);
   const sample = { request, object: subjectsOf(route, request)[0] };
   const labels = labelsOf(route, request, samples);
-  return kindOf(route, labels ? `${request.route} ${labels}` : request.route, [sample]);
+  return kindOf(route, withoutEnvironment(`${request.route} ${labels}`.trim()), [sample]);
 });
 
 /** Whether the kind has the route's request, or one that does the same. */
@@ -118,7 +120,10 @@ function find(route: JourneyRoute, { all }: Recording): readonly ObjectKind[] {
       ({ actions }) => actions.length > 1 || actions.some((one) => effectsOf(route, one.request).moves.length > 0),
     )
     .sort((one, other) => byRanks(ranksOf(other), ranksOf(one)) || one.name.localeCompare(other.name))
-    .filter((kind, at, sorted) => !sorted.slice(0, at).some((larger) => covers(larger, kind)));
+    .filter(
+      (kind, at, sorted) =>
+        kind.name in (settingsOf(route).states ?? {}) || !sorted.slice(0, at).some((larger) => covers(larger, kind)),
+    );
 }
 
 function ranksOf({ actions }: ObjectKind): readonly number[] {

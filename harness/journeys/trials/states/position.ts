@@ -13,6 +13,7 @@ import { writtenRows } from "../../record/journey-actions.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 import { effectsOf, rounded } from "../bounds/step-effects.ts";
 import type { JourneyRoute } from "../journey-route.ts";
+import { haveOneUser } from "../requests/variants.ts";
 import type { ObjectKind, Sample } from "./object-kinds.ts";
 import type { Subject } from "./subjects.ts";
 import { isLowered, isSameSubject } from "./subjects.ts";
@@ -54,12 +55,12 @@ export function rowAt({ checkpoint }: Position, row: Pick<Subject, "place" | "id
   return row && tablesIn(checkpoint).get(row.place)?.rows.get(row.id);
 }
 
-/** The request on the way that stands for the creator of a recorded part: the same one if it can, and the latest. */
+/** The request on the way that stands for the creator of a recorded part: the latest, of the same user if it can. */
 export function creatorAt({ trail }: Position, { creator, place }: Subject): Trace | undefined {
   const all = trail.filter(
     ({ role, recorded, sent }) => role === "action" && recorded.route === creator?.route && newRowOf(sent, place),
   );
-  return all.findLast(({ recorded }) => recorded === creator) ?? all.at(-1);
+  return all.findLast(({ recorded }) => creator && haveOneUser(recorded, creator)) ?? all.at(-1);
 }
 
 /** The row that now stands for a recorded part. Undefined if no step has created one. */

@@ -1,9 +1,8 @@
 /** Repeats a step for as long as it books, as the instalments of a loan do. */
 
-import { numbersAt } from "./position.ts";
 import type { Move } from "../bounds/step-effects.ts";
 import { rounded } from "../bounds/step-effects.ts";
-import { ownNumbersAt } from "./position.ts";
+import { numbersAt, ownNumbersAt } from "./position.ts";
 import type { Step } from "./steps.ts";
 import type { Passage, Visit, Walker } from "./walker.ts";
 
@@ -18,19 +17,21 @@ export async function atLimitOf(walker: Walker, from: Visit, step: Step, isSaved
   let visit = from;
   for (let left = REPEATS_MAX[isSaved ? "saved" : await chanceOfLimit(walker, from, step)]; left > 0; left -= 1) {
     const passage = await walker.take(visit, step);
-    if (passage === undefined) return undefined;
-    if (passage.outcome !== "books") {
-      // A guard that is off by one lets a single step pass after the object is used up.
-      const before = visit === from ? visit : (visit.path.at(-1)?.from ?? visit);
-      return isUsedUp(before, step) && !isUsedUp(visit, step) ? before : visit;
-    }
-    const lowered = passage.moves.filter(({ amount = 0, now }) => amount < 0 && now !== undefined);
-    if (isSaved && lowered.some(({ amount = 0, now = 0 }) => now < 0 && now === amount)) return visit;
-    // A number that is still running down shows that the limit is only far away.
-    if (left === 1 && lowered.some(({ now = 0 }) => now >= 0) && !firstUsedUp(visit, from, step)) return undefined;
+    // The customers of the test may be all that the object has, as with the shares of a bill.
+    if (passage === undefined) return step.way === "other" ? visit : undefined;
+    // A weak guard lets steps pass after the object is used up, until another limit stops them.
+    if (passage.outcome !== "books") return lastUsedUp(visit, from, step) ?? visit;
     visit = passage.to;
   }
-  return isSaved ? (firstUsedUp(visit, from, step) ?? visit) : undefined;
+  return isSaved ? (lastUsedUp(visit, from, step) ?? (hasRoom(visit, from, step) ? undefined : visit)) : undefined;
+}
+
+/** The limit is only far away if a number still runs down, or counts up towards another one of the object. */
+function hasRoom(visit: Visit, from: Visit, { action }: Step): boolean {
+  const [before, now] = [ownNumbersAt(from, action), ownNumbersAt(visit, action)];
+  const most = Math.max(...[...now].map(([site, value]) => (before.get(site) === value ? value : 0)));
+  const runsDown = visit.path.at(-1)?.moves.some(({ amount = 0, now: left = -1 }) => amount < 0 && left >= 0);
+  return runsDown || [...now].some(([site, value]) => value > (before.get(site) ?? value) && value < most);
 }
 
 /** A near limit is likely if the object has a number that a few such bookings reach. */
@@ -41,18 +42,18 @@ async function chanceOfLimit(walker: Walker, from: Visit, step: Step): Promise<"
   const isNear = [...numbersAt(walker.sender.route, from, step.action).values()].some((value) =>
     sizes.some((size) => value > size && value < size * REPEATS_MAX.likely),
   );
-  return isNear || step.way === "large" ? "likely" : "unlikely";
+  return isNear || step.action.peers.length >= REPEATS_MAX.unlikely || step.way === "large" ? "likely" : "unlikely";
 }
 
-function firstUsedUp({ path }: Visit, from: Visit, step: Step): Visit | undefined {
-  return path.slice(from.path.length).find(({ to }) => isUsedUp(to, step))?.to;
+function lastUsedUp({ path }: Visit, from: Visit, step: Step): Visit | undefined {
+  return path.slice(from.path.length).findLast(({ to }) => isUsedUp(to, step))?.to;
 }
 
 /** Whether a sum has reached 0, or the number or the total of the bookings equals a fixed number of the object. */
 function isUsedUp(visit: Visit, { action }: Step): boolean {
   const own = visit.path.filter((one) => one.step.action === action && one.outcome === "books");
   const [first, last] = [own[0], own.at(-1)];
-  if (!first || !last) return false;
+  if (!first || !last || first === last) return false;
   const before = ownNumbersAt(first.from, action);
   const fixed = [...ownNumbersAt(visit, action)].flatMap(([site, value]) => (before.get(site) === value ? value : []));
   const totals = last.moves.map((move) => totalOf(own, move));

@@ -1,7 +1,7 @@
 /** Plays the lines of the snapshot again, and finds the steps that had no effect there and now book. */
 
-import type { SavedState, StepOutcome } from "../../../model/target/saved-state.ts";
 import { hasEffect, stateName } from "../../../model/run/object-states.ts";
+import type { SavedState, StepOutcome } from "../../../model/target/saved-state.ts";
 import { atLimitOf } from "./repeat-limit.ts";
 import { stepNamed, TO_LIMIT } from "./steps.ts";
 import type { Passage, Visit, Walker } from "./walker.ts";
@@ -10,6 +10,8 @@ export interface LostGuard {
   readonly passage: Passage;
   readonly line: SavedState;
   readonly was: StepOutcome;
+  /** The step without an effect in the line, if the booking only follows it. */
+  readonly opening?: Passage;
 }
 
 export interface SavedCheck {
@@ -32,7 +34,7 @@ export async function checkSaved(walker: Walker): Promise<SavedCheck> {
       const passage = step && (await walker.take(visit, step));
       if (passage === undefined) unchecked.add(stateName(line.after));
       else if (passage.outcome === "books") lost.push({ passage, line, was });
-      else if (passage.outcome === "runs") lost.push(...reopenedBy(walker, passage, line));
+      else if (passage.outcome === "runs") lost.push(...(await reopenedBy(walker, passage, line)));
     }
   }
   return { lost, unchecked: [...unchecked] };
@@ -49,17 +51,36 @@ export async function visitAfter(walker: Walker, names: readonly string[]): Prom
   return visit;
 }
 
-/** A step that newly runs may book nothing itself, and only let a paid object be paid again. */
-function reopenedBy({ passages, saved }: Walker, opening: Passage, line: SavedState): readonly LostGuard[] {
-  return passages.flatMap((passage) => {
-    const { name } = passage.step;
-    const was = line.steps[name];
-    if (was === undefined || hasEffect(was) || !passage.from.path.includes(opening) || !movesAmount(passage)) return [];
-    const hasRepeated = saved.some(({ after, steps }) => after.includes(name) && steps[name] === "books");
-    const last = passage.from.path.findLast(movesAmount);
-    const isSecond = last?.step.name === name && opening.from.path.includes(last);
-    return isSecond && !hasRepeated ? { passage, line, was } : [];
-  });
+/**
+ * A step that newly runs may book nothing itself, and only let a paid object be paid again. So the steps of the line follow
+ * once more. One that books a row or makes a call is left out, because it may pay for the second round.
+ */
+async function reopenedBy(walker: Walker, opening: Passage, line: SavedState): Promise<readonly LostGuard[]> {
+  const { path } = opening.from;
+  const last = path.findLast(movesAmount);
+  const was = last && line.steps[last.step.name];
+  if (!last || !was || hasEffect(was)) return [];
+  const { name } = last.step;
+  if (walker.saved.some(({ after, steps }) => after.includes(name) && steps[name] === "books")) return [];
+  const onlyReserves = (one: Passage): boolean =>
+    !reverses(last, one) && one.moves.every(({ amount, now }) => amount === undefined || now !== undefined);
+  let visit = opening.to;
+  for (const earlier of [undefined, ...path.slice(0, path.indexOf(last)).filter(onlyReserves)]) {
+    const taken = earlier && (await walker.take(visit, earlier.step));
+    if (taken && hasEffect(taken.outcome)) visit = taken.to;
+    const passage = await walker.take(visit, last.step);
+    if (passage && movesAmount(passage)) return [{ passage, line, was, opening }];
+  }
+  return [];
+}
+
+/** Whether `later` moves an amount of `earlier` back, or sends an amount to another route of a provider. */
+export function reverses(later: Passage, earlier: Passage): boolean {
+  return later.moves.some(({ site, amount = 0, isCall }) =>
+    earlier.moves.some((one) =>
+      one.site === site ? amount * (one.amount ?? 0) < 0 : isCall && one.isCall && amount === one.amount,
+    ),
+  );
 }
 
 export function movesAmount({ moves }: Passage): boolean {

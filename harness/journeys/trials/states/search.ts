@@ -1,9 +1,9 @@
 /**
  * Searches the states of an object breadth first.
  *
- * Two sequences reach one state if they take the same steps and leave the same values. A sequence also returns to a state
- * on its own way if the values are those of that state, and each step then has the same outcome. So "pause, resume" is
- * the first state again, and a deposit leads from a state to itself.
+ * Two sequences reach one state if they take the same steps and leave the same values. The search also ends at a sequence
+ * that has the values of a state on its own way, and the same outcome for each step, as "pause, resume" has. If a step has
+ * no effect there, that sequence still gets a line, because its guard may be other code.
  */
 
 import { hasEffect } from "../../../model/run/object-states.ts";
@@ -18,6 +18,8 @@ export interface State {
   readonly after: readonly string[];
   readonly visit: Visit;
   readonly parent: State | undefined;
+  /** The earlier state that behaves alike. The steps lead where they do from there. */
+  readonly like?: State;
   readonly passages: readonly Passage[];
   /** Where each step with an effect leads, by its name. */
   readonly targets: Map<string, State>;
@@ -57,13 +59,13 @@ class StateSearch {
   async run(): Promise<Search> {
     await this.#stateAt(await this.#walker.start(), [], undefined);
     for (const state of this.#states)
-      for (const passage of state.passages) {
+      for (const passage of state.like ? [] : state.passages) {
         const { step, outcome, to } = passage;
         if (!hasEffect(outcome) || isProbe(step)) continue;
         const isLoop = this.#loops.has(step.name) && fingerprintOf(to) === fingerprintOf(state.visit);
         const target = isLoop ? state : await this.#stateAt(to, [...state.after, step.name], state);
         if (target) state.targets.set(step.name, target);
-        if (target === state && !state.after.includes(step.name)) this.#loops.add(step.name);
+        if ((target?.like ?? target) === state && !state.after.includes(step.name)) this.#loops.add(step.name);
         if (target && outcome === "books") await this.#repeat(state, passage, target);
       }
     return { states: this.#states, bound: this.#bound };
@@ -73,16 +75,22 @@ class StateSearch {
     const id = `${[...new Set(after)].sort()} ${fingerprintOf(visit)}`;
     const known = this.#byFingerprint.get(id);
     if (known) return known;
-    if (after.length > BOUNDS.depth || this.#states.length === BOUNDS.states) {
+    if (after.length > BOUNDS.depth || this.#isFull) {
       this.#bound = after.length > BOUNDS.depth ? `${BOUNDS.depth} steps` : `${BOUNDS.states} states`;
       return undefined;
     }
     const state: State = { after, visit, parent, passages: await this.#tryAll(visit), targets: new Map() };
     let same = parent;
     while (same && behaviourOf(same) !== behaviourOf(state)) same = same.parent;
-    this.#byFingerprint.set(id, same ?? state);
-    if (!same) this.#states.push(state);
-    return same ?? state;
+    const hasGuard = state.passages.some(({ step, outcome }) => !hasEffect(outcome) && !isProbe(step));
+    const found = same ? (hasGuard ? { ...state, like: same, targets: same.targets } : same) : state;
+    this.#byFingerprint.set(id, found);
+    if (found !== same) this.#states.push(found);
+    return found;
+  }
+
+  get #isFull(): boolean {
+    return this.#states.filter(({ like }) => !like).length >= BOUNDS.states;
   }
 
   async #tryAll(visit: Visit): Promise<readonly Passage[]> {
@@ -122,12 +130,13 @@ class StateSearch {
     const limit = walker.limits.get(action);
     if (!booksAgain || this.#repeated.has(action) || limit?.isDivisible || step.way === "refilled") return;
     this.#repeated.add(action);
+    if (action.object === undefined && (!limit || limit.largest === limit.huge)) return;
     if (limit && limit.largest === limit.huge) await walker.take(from, stepOf(action, "huge"));
     const isLimited = limit && step.way === "plain" && limit.largest > limit.recorded && limit.largest < limit.huge;
     const repeated = isLimited ? stepOf(action, "large") : step;
     const name = repeated.name + TO_LIMIT;
     const visit = await atLimitOf(walker, from, repeated, false);
-    if (visit === undefined || this.#states.length === BOUNDS.states) return;
+    if (visit === undefined || this.#isFull) return;
     // Whether a smaller amount still fits there is chance.
     const others = (await this.#tryAll(visit)).filter((one) => one.step.action !== action);
     const passages = [...others, ...[await walker.take(visit, repeated)].filter((one) => one !== undefined)];

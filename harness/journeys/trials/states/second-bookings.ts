@@ -1,6 +1,5 @@
 /** Finds the steps whose numbers suggest harm: they book a finished object again, or more than its own amount. */
 
-import { isLikeEvent } from "../possible-events.ts";
 import { fieldsOf } from "../../../actions/request/exact-request.ts";
 import { EFFECT } from "../../../model/run/effect-bound.ts";
 import { isNumeric } from "../../../model/run/state-changes.ts";
@@ -11,7 +10,9 @@ import { writtenRows } from "../../record/journey-actions.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 import type { Move, Transition } from "../bounds/step-effects.ts";
 import { effectsOf, isSameCell, rounded, stateInWords } from "../bounds/step-effects.ts";
+import { isLikeEvent } from "../possible-events.ts";
 import type { AmountLimit } from "./amount-limit.ts";
+import { objectKindsOf } from "./object-kinds.ts";
 import { ownNumbersAt } from "./position.ts";
 import { haveOneDirection, totalOf } from "./repeat-limit.ts";
 import { movesAmount } from "./saved-guards.ts";
@@ -31,6 +32,8 @@ export interface SecondBooking {
   readonly answer: string;
 }
 
+const INSTALMENTS = { least: 13, most: 60 };
+
 /** These names only raise a question that the numbers alone do not. */
 const OWED = /total|amount/i;
 const MOVING_TIME = /last|latest|first|updated|modified|seen/i;
@@ -42,11 +45,12 @@ export function secondBookingOf(walker: Walker, search: Search, passage: Passage
     ({ after, visit }) => after.at(-1)?.endsWith(TO_LIMIT) && visit.path.at(-1)?.step.action === action,
   );
   const repeat = repeatIn(passage);
-  const isPart = hasLimit || (repeat !== undefined && leavesRoom(passage, repeat));
-  return (
-    (repeat && !isPart ? (afterFinish(passage, repeat) ?? ofOneFact(walker, passage, repeat)) : undefined) ??
-    beyondAmount(walker, passage, isPart)
-  );
+  const room = repeat ? roomFor(passage, repeat) : 0;
+  // A near limit would have been found. A number that holds very many such bookings, as a total holds its bonus, is unrelated.
+  const isInstalment = hasLimit || room === Infinity || (room >= INSTALMENTS.least && room <= INSTALMENTS.most);
+  const isPart = isInstalment || (room >= 2 && walker.limits.get(action) !== undefined);
+  const again = repeat && !isPart ? (afterFinish(passage, repeat) ?? ofOneFact(walker, passage, repeat)) : undefined;
+  return again ?? beyondAmount(walker, passage, isPart || room >= 2);
 }
 
 interface Repeat {
@@ -55,7 +59,7 @@ interface Repeat {
 }
 
 /** The last step with an equal booking, if no other amount has moved since. Two actions may send different mails. */
-export function repeatIn({ from, step, moves: all }: Passage): Repeat | undefined {
+function repeatIn({ from, step, moves: all }: Passage): Repeat | undefined {
   const earlier = from.path.findLast((one) => movesAmount(one) || one.step.action === step.action);
   const moves = all.filter(({ site, amount }) =>
     earlier?.moves.some(
@@ -81,18 +85,17 @@ export function excessInWords(total: number, site: string, whole: number): strin
   return `its bookings at ${EFFECT} add up to ${total}, although ${site} is ${whole}`;
 }
 
-/** Whether the bookings are for different periods, or still fit into a fixed number of the object. */
-function leavesRoom(passage: Passage, { earlier, moves }: Repeat): boolean {
+/** How many such bookings fit into a fixed number of the object. Those for different periods have no limit. */
+function roomFor(passage: Passage, { earlier, moves }: Repeat): number {
   const datesOf = ({ changes }: Passage) =>
     changes.flatMap(({ cells }) => Object.values(cells).filter((one) => /^<in |^20\d\d-/.test(one ?? "")));
   const extendsPeriod = passage.changes.some(({ times = {}, was = {} }) =>
     Object.keys(times).some((column) => was[column]),
   );
   const hasNewDate = datesOf(passage).some((date) => !datesOf(earlier).includes(date));
-  const total = Math.max(...moves.map((move) => totalOf([earlier, passage], move)));
-  return (
-    extendsPeriod || hasNewDate || (total > 0 && fixedNumbersOf(passage, earlier).some(([, value]) => value >= total))
-  );
+  if (extendsPeriod || hasNewDate) return Infinity;
+  const size = Math.max(...moves.map((move) => totalOf([passage], move)));
+  return size && Math.max(0, ...fixedNumbersOf(passage, earlier).map(([, value]) => value / size));
 }
 
 function afterFinish(passage: Passage, { earlier, moves }: Repeat): SecondBooking | undefined {
@@ -136,7 +139,8 @@ function movesAgain(sent: JourneyRequest, { place, column, to }: Transition): bo
 
 /** An event with a new id stores the id of the same payment with a second booking. */
 function ofOneFact({ sender }: Walker, passage: Passage, { earlier, moves }: Repeat): SecondBooking | undefined {
-  if (!isLikeEvent(passage.step.action.request, sender.route.all) || earlier.step.action !== passage.step.action) return undefined;
+  if (!isLikeEvent(passage.step.action.request, sender.route.all) || earlier.step.action !== passage.step.action)
+    return undefined;
   const booked = writtenRows(passage.sent).flatMap(({ place, table, before, after = {} }) =>
     !before && !table.dependency && moves.some(({ pattern }) => pattern.place === place) ? Object.values(after) : [],
   );
@@ -158,7 +162,9 @@ function beyondAmount(walker: Walker, passage: Passage, isPart: boolean): Second
         return (
           isRequested(passage, move, limit) && whole >= limit.recorded && isDebt(walker, passage, move, site, whole)
         );
-      return before === whole && (run.length > 2 ? !limit || limit.site !== undefined : !isPart && !isPrice(passage));
+      return (
+        before === whole && (run.length > 2 ? !limit || limit.site !== undefined : !isPart && !isPrice(walker, passage))
+      );
     };
     const [site, whole = 0] = fixedNumbersOf(passage, run[0] ?? passage).find(isOwed) ?? [];
     if (site === undefined) continue;
@@ -190,8 +196,8 @@ function isDebt(
   return ofWhole.length > 0 || OWED.test(site.replace(/^.*\./, ""));
 }
 
-/** A price is rightly booked many times: by others, for a quantity, from a stock, or from a seeded list. */
-function isPrice(passage: Passage): boolean {
+/** A price is rightly booked many times: by others, for a new order, from a stock, or from a seeded list. */
+function isPrice({ sender }: Walker, passage: Passage): boolean {
   const { step, changes, moves } = passage;
   const { object, part, peers, request } = step.action;
   const naming = [object, part].flatMap((one) => one?.naming.map(({ use }) => use) ?? []);
@@ -204,7 +210,8 @@ function isPrice(passage: Passage): boolean {
   );
   const hasStock = moves.some(({ amount, now }) => amount === -1 && now !== undefined);
   const isRepeatedByTest = peers.some((one) => isSameSubject(one.object, object));
-  const isOrdered = quantitiesOf(request).includes(1);
+  const createsObject = objectKindsOf(sender.route).some(({ first }) => first.object?.creator?.route === request.route);
+  const isOrdered = createsObject || quantitiesOf(request).includes(1);
   if (step.way === "other" || naming.length === 0) return true;
   return !isNamedAsBill && (!isOwn || counts || hasStock || isRepeatedByTest || isOrdered);
 }

@@ -50,12 +50,12 @@ export class Sender {
     }
     this.requests += 1;
     this.ms += performance.now() - startedAt;
-    if (sent === undefined) return undefined;
+    if (sent === undefined || play.hasMetRateLimit) return undefined;
     const isUnchanged = writtenRows(sent).length === 0;
     const checkpoint = isUnchanged ? from.checkpoint : sent.settled;
     if (!isUnchanged) await play.rules?.look(checkpoint);
     const breaksRule = Boolean(play.rules?.broken.length);
-    if (!breaksRule && !play.hasMetRateLimit) this.#open = { play, checkpoint, playCount: this.#playCount };
+    if (!breaksRule) this.#open = { play, checkpoint, playCount: this.#playCount };
     const [trace, isSuccess] = [{ recorded, sent, chosen, role }, problem === undefined];
     return {
       trace,

@@ -2,7 +2,6 @@
 
 import type { ObjectState, ObjectStates, StateStep } from "../../../model/run/object-states.ts";
 import { hasEffect } from "../../../model/run/object-states.ts";
-import { redacted } from "../../../model/target/secrets.ts";
 import type { SavedCheck } from "./saved-guards.ts";
 import type { Search, State } from "./search.ts";
 import { valuesOf } from "./state-values.ts";
@@ -17,7 +16,7 @@ const BOOKINGS_MAX = 8;
 export function graphOf(walker: Walker, { states, bound }: Search, check: SavedCheck, marks: Marks): ObjectStates {
   const { kind, sender, saved, passages } = walker;
   const { run } = sender.route;
-  const { secrets, target } = run.plays.tools.stage;
+  const { target } = run.plays.tools.stage;
   // An action that works in no state was not built rightly, so its refusals say nothing.
   const working = new Set(passages.flatMap(({ step, outcome }) => (hasEffect(outcome) ? step.action : [])));
   const shown = (state: State): ObjectState => {
@@ -38,7 +37,7 @@ export function graphOf(walker: Walker, { states, bound }: Search, check: SavedC
       };
     };
     const own = state.passages.filter(({ step }) => working.has(step.action)).map((one) => stepOf(one));
-    const toLimits = [...targets].flatMap(([name, end]) =>
+    const toLimits = (state.like ? [] : [...targets]).flatMap(([name, end]) =>
       name.endsWith(TO_LIMIT)
         ? end.visit.path.slice(-1).map((one) => ({ ...stepOf(one, name), isExtra: true as const }))
         : [],
@@ -47,7 +46,7 @@ export function graphOf(walker: Walker, { states, bound }: Search, check: SavedC
   };
   const all = states.map(shown);
   return {
-    object: redacted(kind.name, secrets),
+    object: kind.name,
     states: [...marks].reduce((graph, [passage, mark]) => withMark(graph, states, passage, mark, check), all),
     bound,
     hasLostGuard: check.lost.length > 0 || undefined,

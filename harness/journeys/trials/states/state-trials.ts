@@ -15,20 +15,25 @@
 import { breachOf, EFFECT } from "../../../model/run/effect-bound.ts";
 import { stateName } from "../../../model/run/object-states.ts";
 import { isSameScope, scopeOf } from "../../../model/target/route-answer.ts";
+import { withoutEnvironment } from "../../../model/target/secrets.ts";
 import { inTurn, trialOf } from "../../../plan/trials/trial-steps.ts";
-import { answerOf, isStrict, mustRun } from "../bounds/answers.ts";
+import { answerOf, customerPartOf, isStrict, mustRun } from "../bounds/answers.ts";
 import type { BoundPlan } from "../bounds/bound-plan.ts";
 import { tryBound } from "../bounds/bound-trials.ts";
 import { effectsOf } from "../bounds/step-effects.ts";
 import type { JourneyRoute, Phase } from "../journey-route.ts";
+import { settingsOf } from "../life/key-life.ts";
+import { recordingOf } from "../rivals/recording.ts";
 import { forbiddenBooking, tryAnswer, withoutBooking } from "./answer-trials.ts";
 import type { Explored } from "./explore.ts";
 import { explore, noteStates } from "./explore.ts";
 import { joinWalk, sequenceInWords } from "./join-walk.ts";
+import { objectKindsOf } from "./object-kinds.ts";
 import { partsNaming, secondBookingOf } from "./second-bookings.ts";
 import type { Marks } from "./state-graph.ts";
 import { swallowedIn } from "./swallowed-steps.ts";
 import type { Passage, Walker } from "./walker.ts";
+import { walkerOf } from "./walker.ts";
 
 interface Suspect extends Pick<BoundPlan, "bound" | "byDefault" | "answers"> {
   readonly walker: Walker;
@@ -44,6 +49,7 @@ export const tryStates: Phase = async (route, _, routes) => {
   const marks: Marks = new Map();
   noteStates(route, all);
   if (run.plays.losesMemory) return noteMemory(route);
+  noteLostObjects(route);
   for (const { walker, own } of all)
     for (const passage of own.filter(({ breaksRule }) => breaksRule).slice(0, SUSPECTS_MAX)) {
       const { members, start } = joinWalk(route, walker, passage.from, [passage]);
@@ -70,6 +76,20 @@ async function isConfirmed(route: JourneyRoute, { walker, passage, ...rest }: Su
   return tryBound(route, { ...plan, ...rest });
 }
 
+function noteLostObjects(route: JourneyRoute): void {
+  const { states = {} } = settingsOf(route);
+  const used = objectKindsOf(route).map((kind) => walkerOf(route, kind).saved);
+  const isOfRoute = (name: string): boolean =>
+    recordingOf(route).all.some((one) => name.startsWith(withoutEnvironment(one.route)));
+  const lost = Object.entries(states).filter(([name, lines]) => !used.includes(lines) && !isOfRoute(name));
+  if (lost.length > 0 && !route.run.plays.tools.stage.target.updatesSnapshots)
+    route.run.noteGap(
+      "retry",
+      "partial",
+      `no request acts on ${lost.map(([name]) => name).join(", ")}, so its saved states were not checked. Restore them in the test, or run with --update-routes`,
+    );
+}
+
 function noteMemory(route: JourneyRoute): void {
   const { run, request } = route;
   const isPromised = isStrict(route, "secondUse") || isStrict(route, "afterUndo") || request.scope !== undefined;
@@ -84,12 +104,12 @@ function lostGuards({ run }: JourneyRoute, { walker, check, own }: Explored): re
   const lost = own.flatMap((passage) => check.lost.filter((one) => one.passage === passage));
   const lines = [...new Set(lost.map(({ line }) => line.line))].sort((one, other) => one - other);
   const where = `${lines.length > 1 ? "lines" : "line"} ${lines.join(", ")} of ${run.facts.snapshot?.name}`;
-  return lost.map(({ passage, line, was }) => {
+  return lost.map(({ passage, line, was, opening }) => {
     const [move] = passage.moves;
     const now = move?.isCall
       ? `calls ${EFFECT}`
       : `books ${move?.amount === undefined ? "" : `${move.amount} `}at ${EFFECT}`;
-    const words = `${stateName(line.after)}, \`${passage.step.name}\` ${was === "refused" ? "was refused" : "changed nothing"}, and now ${now}`;
+    const words = `${stateName(line.after)}, \`${passage.step.name}\` ${was === "refused" ? "was refused" : "changed nothing"}, and now ${now}${opening ? ` again, because \`${opening.step.name}\` takes effect` : ""}`;
     const advice = `If you intend that, delete ${where}, and run with --update-routes`;
     return {
       walker,
@@ -100,11 +120,13 @@ function lostGuards({ run }: JourneyRoute, { walker, check, own }: Explored): re
   });
 }
 
-function secondUses(route: JourneyRoute, { walker, search, own }: Explored): readonly Suspect[] {
+function secondUses(route: JourneyRoute, { walker, search, check, own }: Explored): readonly Suspect[] {
   const { request, run } = route;
   // If even a plain repeat runs again, the route already has a failure, a question, or an answer about that.
   if (run.facts.repeat?.effect === "runs-again" || answerOf(route, "secondUse") === "allowed") return [];
   return own.flatMap((passage): Suspect | [] => {
+    // After a lost guard, the numbers of the object mean nothing.
+    if (check.lost.some((one) => passage.from.path.includes(one.passage))) return [];
     const forbidden = forbiddenBooking(route, walker, passage);
     if (forbidden) return { walker, passage, byDefault: "failure", bound: forbidden };
     const found = secondBookingOf(walker, search, passage);
@@ -115,7 +137,10 @@ function secondUses(route: JourneyRoute, { walker, search, own }: Explored): rea
     const isForbidden =
       setting === "once" ? !answer.startsWith("once up to") : isSameScope(request.scope, scopeOf(answer));
     if (!isForbidden && (setting || request.scope || request.answer === "allowed")) return [];
-    const ofUser = passage.step.way === "other" && `once per user, ${partsNaming(passage)}`;
+    const ofUser =
+      passage.step.way === "other" &&
+      earlier &&
+      `once per ${customerPartOf(earlier.sent, passage.sent)}, ${partsNaming(passage)}`;
     const answers = { strict: answer, lenient: ofUser || (request.key === undefined ? "allowed" : "once per key") };
     return {
       walker,

@@ -58,7 +58,8 @@ export function isSameSubject(one: Subject | undefined, other: Subject | undefin
 /** Most tables have a row 1. So the table that issued a small number counts first, and then the first one that is used. */
 function rowNamedBy(recording: Recording, request: JourneyRequest, use: Use) {
   const { slot, recorded } = use;
-  const [source] = recording.sourcesOf(request, [use]);
+  // A request that has sent the value itself has not issued it.
+  const source = recording.sourcesOf(request, [use]).find((one) => one.route !== request.route);
   const used = [
     ...request.steps.flatMap(({ at, tables }) => (at.isLate ? [] : tables)),
     ...writtenRows(request).map(({ place }) => baseNameOf(place)),

@@ -1,6 +1,5 @@
 /** Plays sequences of steps on one object. Each sequence is played once, and keeps its checkpoint. */
 
-import { labelIn } from "./action-names.ts";
 import { lastingWorkIn } from "../../../model/run/effect-bound.ts";
 import type { SavedState, StepOutcome } from "../../../model/target/saved-state.ts";
 import { tablesIn } from "../../play/state/checkpoint.ts";
@@ -10,6 +9,7 @@ import { effectsOf } from "../bounds/step-effects.ts";
 import type { JourneyRoute } from "../journey-route.ts";
 import { settingsOf } from "../life/key-life.ts";
 import { recordingOf } from "../rivals/recording.ts";
+import { labelIn } from "./action-names.ts";
 import type { AmountLimit } from "./amount-limit.ts";
 import { amountIn, amountLimitOf, SHARE, unitOf } from "./amount-limit.ts";
 import { firstPosition } from "./first-state.ts";

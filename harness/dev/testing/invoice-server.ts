@@ -1,0 +1,114 @@
+/** A service with guards of states and limits. `DEFECTS` lists the guards to weaken, and the harmless changes to make. */
+import { createServer, type IncomingMessage } from "node:http";
+import { json } from "node:stream/consumers";
+import pg from "pg";
+
+type Sql = (text: string, ...values: unknown[]) => Promise<Record<string, number> | undefined>;
+type Route = (sql: Sql, input: { id: string; user: string; amount: number; code: string }) => Promise<unknown>;
+
+const has = (defect: string): boolean => (process.env["DEFECTS"] ?? "").split(",").includes(defect);
+const [OPEN, PAID, VOID] = has("harmless") ? [7, 3, 9] : [1, 2, 4];
+const PRICE = has("harmless") ? 9600 : 2400;
+
+const pool = new pg.Pool({ connectionString: process.env["DATABASE_URL"] });
+pool.on("error", () => undefined).on("connect", (client) => client.on("error", () => undefined));
+await pool.query(`select pg_advisory_xact_lock(1);
+  create table if not exists request_keys (key text primary key, response json);
+  create table if not exists invoices (id serial primary key, phase int, worth int);
+  create table if not exists moves (id serial primary key, invoice int references invoices, amount int);
+  create table if not exists loans (id int primary key, worth int, rate int, repaid int default 0);
+  create table if not exists vouchers (code text primary key, worth int);
+  create table if not exists baskets (id serial primary key, customer text);
+  create table if not exists discounts (id serial primary key, code text, customer text, amount int);
+  insert into loans values (1, ${PRICE}, 800) on conflict do nothing;
+  insert into vouchers values ('SPRING', 500) on conflict do nothing`);
+
+const ROUTES: Readonly<Record<string, Route>> = {
+  "/invoices": (sql) => sql("insert into invoices (phase, worth) values ($1, $2) returning id", OPEN, PRICE),
+  async "/invoices/:id/pay"(sql, { id }) {
+    const from = has("void") ? [OPEN, VOID] : [OPEN];
+    const paid = await sql(
+      "update invoices set phase = $2 where id = $1 and phase = any($3) returning worth",
+      id,
+      PAID,
+      from,
+    );
+    return paid && sql("insert into moves (invoice, amount) values ($1, $2) returning id", id, paid["worth"]);
+  },
+  async "/invoices/:id/void"(sql, { id }) {
+    const { phase } =
+      (await sql(`select phase from invoices where id = $1 ${has("lock") ? "" : "for update"}`, id)) ?? {};
+    if (phase === VOID) return has("harmless") && {};
+    if (phase === PAID) {
+      if (has("keys")) await sql("delete from request_keys where key like '%/pay %'");
+      await sql("insert into moves (invoice, amount) select $1, $2", id, -(await balanceOf(sql, id)));
+    }
+    return sql("update invoices set phase = $2 where id = $1 returning id", id, VOID);
+  },
+  async "/invoices/:id/refund"(sql, { id, amount }) {
+    const { worth = 0 } =
+      (await sql("select worth from invoices where id = $1 and phase = $2 for update", id, PAID)) ?? {};
+    const isCovered = amount > 0 && amount <= Math.min(worth, has("sum") ? worth : await balanceOf(sql, id));
+    return isCovered && sql("insert into moves (invoice, amount) values ($1, $2) returning id", id, -amount);
+  },
+  "/loans/:id/repay": (sql, { id }) =>
+    sql(
+      `update loans set repaid = repaid + rate where id = $1 and repaid ${has("last") ? "<=" : "<"} worth returning id`,
+      id,
+    ),
+  "/baskets": (sql, { user }) => sql("insert into baskets (customer) values ($1) returning id", user),
+  async "/checkout"(sql, { user, code }) {
+    const voucher = await sql("select worth from vouchers where code = $1 for update", code);
+    const used = await sql(
+      "select 1 from discounts where code = $1 and (customer = $2 or $3)",
+      code,
+      user,
+      has("swallow"),
+    );
+    if (!voucher || (used && !has("voucher"))) return has("swallow") && {};
+    const basket = await sql("delete from baskets where customer = $1 returning id", user);
+    return (
+      basket &&
+      sql(
+        "insert into discounts (code, customer, amount) values ($1, $2, $3) returning id",
+        code,
+        user,
+        voucher["worth"],
+      )
+    );
+  },
+};
+
+async function balanceOf(sql: Sql, invoice: string): Promise<number> {
+  return Number((await sql("select sum(amount) from moves where invoice = $1", invoice))?.["sum"]);
+}
+
+async function handle(request: IncomingMessage): Promise<unknown> {
+  const { url = "", method, headers } = request;
+  if (method === "GET") return {};
+  const body = (await json(request)) as { amount: number; code: string };
+  const input = { ...body, id: /\d+/.exec(url)?.[0] ?? "", user: headers.authorization ?? "" };
+  const key = `${url} ${headers["idempotency-key"]}`;
+  const client = await pool.connect();
+  const sql: Sql = async (text, ...values) => (await client.query(text, values)).rows[0];
+  try {
+    await sql("begin");
+    if (!(await sql("insert into request_keys values ($1) on conflict do nothing returning 1", key)))
+      return (await sql("select response from request_keys where key = $1", key))?.["response"];
+    const result = await ROUTES[url.replace(/\d+/, ":id")]?.(sql, input);
+    await sql("update request_keys set response = $2 where key = $1", key, result || null);
+    if (result) await sql("commit");
+    return result;
+  } finally {
+    await sql("rollback").finally(() => client.release());
+  }
+}
+
+createServer((request, response) => {
+  const respond = (status: number, body: unknown) =>
+    response.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(body));
+  handle(request).then(
+    (body) => respond(body ? 200 : 422, body || { error: "not possible" }),
+    () => respond(500, {}),
+  );
+}).listen(Number(process.env["PORT"]), "127.0.0.1");
