@@ -36,8 +36,8 @@ const ROUTES: Readonly<Record<string, Route>> = {
     return paid && sql("insert into moves (invoice, amount) values ($1, $2) returning id", id, paid["worth"]);
   },
   async "/invoices/:id/void"(sql, { id }) {
-    const { phase } =
-      (await sql(`select phase from invoices where id = $1 ${has("lock") ? "" : "for update"}`, id)) ?? {};
+    const unlocked = has("lock") && (await sql("select phase from invoices where id = $1 and phase = $2", id, PAID));
+    const { phase } = unlocked || (await sql("select phase from invoices where id = $1 for update", id)) || {};
     if (phase === VOID) return has("harmless") && {};
     if (phase === PAID) {
       if (has("keys")) await sql("delete from request_keys where key like '%/pay %'");

@@ -68,6 +68,8 @@ function blameOtherTables(one: Listed, other: Listed): boolean {
 export function haveOneCause(lead: Listed, other: Listed): boolean {
   const [ours, theirs] = [lead.route, other.route];
   if (lead.violation.rule || other.violation.rule) return breakOneRule(lead, other);
+  // Two routes may share the statement that books, but each has its own guard.
+  if (ours.name !== theirs.name && [lead, other].some(({ trial }) => trial.end.bound && trial.plan?.walk)) return false;
   const [repair, otherRepair] = [lead.reported.advice, other.reported.advice];
   if (ours.name === theirs.name && lead.repair?.includes?.includes(otherRepair?.id ?? "")) return true;
   if (isInSameKeyLayer(lead, other)) return true;

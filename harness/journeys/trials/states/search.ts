@@ -66,13 +66,14 @@ class StateSearch {
         const target = isLoop ? state : await this.#stateAt(to, [...state.after, step.name], state);
         if (target) state.targets.set(step.name, target);
         if ((target?.like ?? target) === state && !state.after.includes(step.name)) this.#loops.add(step.name);
-        if (target && outcome === "books") await this.#repeat(state, passage, target);
+        if (target && outcome === "books") await this.#repeat(state, passage);
       }
     return { states: this.#states, bound: this.#bound };
   }
 
   async #stateAt(visit: Visit, after: readonly string[], parent: State | undefined): Promise<State | undefined> {
-    const id = `${[...new Set(after)].sort()} ${fingerprintOf(visit)}`;
+    const taken = visit.path.map(({ step, outcome }) => `${step.name} ${outcome}`);
+    const id = `${[...new Set([...after, ...taken])].sort()}  ${fingerprintOf(visit)}`;
     const known = this.#byFingerprint.get(id);
     if (known) return known;
     if (after.length > BOUNDS.depth || this.#isFull) {
@@ -124,9 +125,9 @@ class StateSearch {
   }
 
   /** Repeats each action that books twice in a row up to its limit, from the first state in which it does. */
-  async #repeat(state: State, { step, from }: Passage, target: State): Promise<void> {
+  async #repeat(state: State, { step, from, to }: Passage): Promise<void> {
     const [walker, { action }] = [this.#walker, step];
-    const booksAgain = target.passages.some((one) => one.step.name === step.name && one.outcome === "books");
+    const booksAgain = to.next.get(step.name)?.outcome === "books";
     const limit = walker.limits.get(action);
     if (!booksAgain || this.#repeated.has(action) || limit?.isDivisible || step.way === "refilled") return;
     this.#repeated.add(action);

@@ -11,6 +11,7 @@ const CLIENT = `const post = (path, body = {}, user = "ann") =>
     "content-type": "application/json", "idempotency-key": crypto.randomUUID(), authorization: "Bearer fake-" + user } }).then((one) => one.json());`;
 const REFUND = `const paid = "/invoices/" + (await post("/invoices")).id;
 await post(paid + "/pay"); await post(paid + "/refund", { amount: 150 + Date.now() % 50 });`;
+const PAY = `await post("/invoices/" + (await post("/invoices")).id + "/pay");`;
 const VOID = `await post("/invoices/" + (await post("/invoices")).id + "/void");`;
 const LOAN = `await post("/loans/1/repay");`;
 const VOUCHER = `await post("/baskets"); await post("/baskets", {}, "bob"); await post("/checkout", { code: "SPRING" });`;
@@ -80,8 +81,8 @@ test("without a snapshot, the owner's answer decides", { timeout: 400_000 }, asy
 });
 
 test("a race and a late retry start in states that the test never reaches", { timeout: 400_000 }, async () => {
-  const { run } = await project(REFUND + VOID);
-  const raced = await run("lock", ["--only", "race", "--except", "distinct-keys-at-once", "--route", "/void"]);
+  const { run } = await project(PAY + VOID);
+  const raced = await run("lock", ["--only", "race", "--route", "/void"]);
   expect(raced.code, raced.output).toBe(1);
   expect(raced.output).toContain("(invoices after pay)");
   const retried = await run("keys,void", [...STATES, "--route", "/pay"]);
