@@ -106,7 +106,7 @@ function blockOf(objects: readonly (readonly [string, readonly Line[]])[]): stri
   const quoted = (name: string): string =>
     /^[a-z][\w ./()-]*$/i.test(name) && !/^(true|false|null)$/i.test(name) ? name : JSON.stringify(name);
   const keyOf = (name: string): string =>
-    /^[a-z][\w ./(),:-]*[\w)/]$/i.test(name) && !name.includes(": ") ? name : JSON.stringify(name);
+    /^[a-z][\w ./(),:-]*[\w)/]$/i.test(name) && !/: |^(true|false|null)$/i.test(name) ? name : JSON.stringify(name);
   const textOf = ({ after, steps }: Line): string => {
     const lists = STEP_OUTCOMES.flatMap((outcome) => {
       const names = Object.keys(steps).filter((name) => steps[name] === outcome);

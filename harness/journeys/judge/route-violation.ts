@@ -6,13 +6,12 @@ import { plainPlaces } from "../../model/run/plain-places.ts";
 import type { ConfirmedTrial } from "../../model/run/recipe.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import { type StateDifference, siteOfDifference } from "../../model/run/state-changes.ts";
-import { isState } from "../../model/run/usual-names.ts";
 import type { Harm } from "../../model/target/harm.ts";
 import { repeatInWords } from "../../model/target/journeys.ts";
 import type { Assessment } from "./assessment.ts";
 import { brokenRulesText } from "./broken-rules.ts";
 import { byHarm } from "./roles/rank.ts";
-import { mainDifference, withStatisticsLast } from "./roles/shown-difference.ts";
+import { isOfState, mainDifference, withStatisticsLast } from "./roles/shown-difference.ts";
 import { amountsOf, routeLineOf, wordsOf } from "./route-tallies.ts";
 
 const OTHERS_NAMED_MAX = 3;
@@ -59,7 +58,7 @@ export function factsOfFailure(group: RouteGroup, trial: RouteTrial, assessment:
 /** Names the first few places and each wrong state. A cell comes with its values. */
 function alsoWrong(differences: readonly StateDifference[], assessment: Assessment): readonly string[] {
   return [...grouped(differences, siteOfDifference)].flatMap(([site, [one]], index) => {
-    if (index >= OTHERS_NAMED_MAX && !isState(one.column ?? "")) return [];
+    if (index >= OTHERS_NAMED_MAX && !isOfState(one)) return [];
     const { found, expected } = amountsOf(one, assessment);
     return one.side === "other" && found !== expected ? `${site} (${found}, not ${expected})` : site;
   });

@@ -60,3 +60,8 @@ export function shownAmountIn(group: RouteGroup, difference: StateDifference): s
     return hasClearQuantity(group, { side: "extra", change: { ...change, cells } });
   });
 }
+
+/** A wrong state is always shown, however many other places are wrong. */
+export function isOfState({ column = "" }: StateDifference): boolean {
+  return isState(column);
+}

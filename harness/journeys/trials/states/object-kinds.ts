@@ -99,7 +99,7 @@ function find(route: JourneyRoute, { all }: Recording): readonly ObjectKind[] {
     );
     const ofWholes = wholes.flatMap(({ object }) => {
       const own = direct.find((one) => one.request === request && isSameSubject(one.object, object))?.object;
-      return own || routes.size <= ROUTES_OF_PART_MAX
+      return own || routes.size <= ROUTES_OF_PART_MAX || decidesCreation(route, direct, object, row)
         ? { request, object: own ?? { ...object, naming: [] }, part: row }
         : [];
     });
@@ -126,6 +126,12 @@ function find(route: JourneyRoute, { all }: Recording): readonly ObjectKind[] {
     );
 }
 
+/** Whether one route has created such rows in different ways for this object, as it does for a seat and a waiting list. */
+function decidesCreation(route: JourneyRoute, all: readonly Sample[], whole: Subject, { creator }: Subject): boolean {
+  const same = all.filter(({ request, object }) => request.route === creator?.route && isSameSubject(object, whole));
+  return new Set(same.map(({ request }) => effectsOf(route, request).moves.length)).size > 1;
+}
+
 function ranksOf({ actions }: ObjectKind): readonly number[] {
   const uses = actions.flatMap(({ object }) => object?.naming ?? []);
   return [actions.length, uses.length, uses.filter(({ use }) => use.slot.kind === "path").length];
@@ -149,8 +155,17 @@ function kindOf(route: JourneyRoute, name: string, all: readonly Sample[]): Obje
   const isOfModel = ({ object }: Sample): boolean => isSameSubject(object, first.object);
   const isAimable = ({ object, part, request }: Sample): boolean =>
     !isSealed(request) && [object, part].some((one) => one?.naming.length);
-  const samples = [...all.filter(isOfModel), ...all.filter((one) => !isOfModel(one) && isAimable(one))];
-  const actions = [...grouped(samples, nameOf)]
+  const recording = recordingOf(route);
+  const ofModel = all.filter(isOfModel);
+  // A member can leave only after joining. So each action comes from the customer who takes the most actions.
+  const reachOf = onceFor(
+    ({ request }: Sample) =>
+      new Set(ofModel.filter((one) => recording.haveOneCustomer(one.request, request)).map(nameOf)).size,
+  );
+  const byReach = ofModel.toSorted((one, other) => reachOf(other) - reachOf(one));
+  const others = all.filter((one) => !isOfModel(one) && isAimable(one));
+  const samples = [...ofModel, ...others];
+  const actions = [...grouped([...byReach, ...others], nameOf)]
     .slice(0, ACTIONS_MAX)
     .map(([name, [sample, ...peers]]) => ({ ...sample, name, peers }));
   return { name, first, samples, actions: actions.sort((one, other) => one.name.localeCompare(other.name)) };
