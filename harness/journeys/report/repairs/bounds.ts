@@ -55,8 +55,13 @@ const OF_TWO_STEPS = {
 
 export function boundRepair({ deeds, statements }: Seen, { kind, effects, repeatsStep }: EffectBound): Repair {
   const places = effects.map(({ place }) => place);
+  // A guard stands before the first booking. The last one may be a mail that a job sends.
+  const first = deeds.find((one) => isLasting(one) && isAt(one, places));
+  const isOfGuard = kind === "savedState" || kind === "secondUse";
   const deed =
-    deeds.findLast((one) => isLasting(one) && isAt(one, places)) ?? statements.find(({ step }) => step.hasKey);
+    (isOfGuard ? first : undefined) ??
+    deeds.findLast((one) => isLasting(one) && isAt(one, places)) ??
+    statements.find(({ step }) => step.hasKey);
   return {
     ...(repeatsStep ? OF_TWO_STEPS : REPAIRS[kind]),
     about: deed?.step,

@@ -58,28 +58,34 @@ export async function visitAfter(walker: Walker, names: readonly string[]): Prom
 async function reopenedBy(walker: Walker, opening: Passage, line: SavedState): Promise<readonly LostGuard[]> {
   const { path } = opening.from;
   const last = path.findLast(movesAmount);
-  const was = last && line.steps[last.step.name];
-  if (!last || !was || hasEffect(was)) return [];
+  const [booking] = last?.moves ?? [];
+  if (!last || !booking) return [];
   const { name } = last.step;
   if (walker.saved.some(({ after, steps }) => after.includes(name) && steps[name] === "books")) return [];
+  const booksAlike = ({ moves: [one] }: Passage): boolean =>
+    one?.site === booking.site && one.amount === booking.amount;
+  const steps = new Map([last, ...walker.passages.filter(booksAlike)].map(({ step }) => [step.name, step]));
   const onlyReserves = (one: Passage): boolean =>
     !reverses(last, one) && one.moves.every(({ amount, now }) => amount === undefined || now !== undefined);
   let visit = opening.to;
   for (const earlier of [undefined, ...path.slice(0, path.indexOf(last)).filter(onlyReserves)]) {
     const taken = earlier && (await walker.take(visit, earlier.step));
     if (taken && hasEffect(taken.outcome)) visit = taken.to;
-    const passage = await walker.take(visit, last.step);
-    if (passage && movesAmount(passage)) return [{ passage, line, was, opening }];
+    for (const step of steps.values()) {
+      const was = line.steps[step.name];
+      const passage = was && !hasEffect(was) && (await walker.take(visit, step));
+      if (was && passage && booksAlike(passage)) return [{ passage, line, was, opening }];
+    }
   }
   return [];
 }
 
 /** Whether `later` moves an amount of `earlier` back, or sends an amount to another route of a provider. */
 export function reverses(later: Passage, earlier: Passage): boolean {
-  return later.moves.some(({ site, amount = 0, isCall }) =>
-    earlier.moves.some((one) =>
-      one.site === site ? amount * (one.amount ?? 0) < 0 : isCall && one.isCall && amount === one.amount,
-    ),
+  const [[ours], [theirs]] = [later.moves, earlier.moves];
+  if (ours?.isCall && theirs?.isCall && ours.site !== theirs.site && ours.amount === theirs.amount) return true;
+  return later.moves.some(({ site, amount = 0 }) =>
+    earlier.moves.some((one) => one.site === site && amount * (one.amount ?? 0) < 0),
   );
 }
 

@@ -6,6 +6,7 @@ import type { SavedCheck } from "./saved-guards.ts";
 import type { Search, State } from "./search.ts";
 import { valuesOf } from "./state-values.ts";
 import { TO_LIMIT } from "./steps.ts";
+import { isSameSubject } from "./subjects.ts";
 import type { Passage, Walker } from "./walker.ts";
 
 export type Marks = Map<Passage, "failed" | "asked">;
@@ -17,8 +18,9 @@ export function graphOf(walker: Walker, { states, bound }: Search, check: SavedC
   const { kind, sender, saved, passages } = walker;
   const { run } = sender.route;
   const { target } = run.plays.tools.stage;
-  // An action that works in no state was not built rightly, so its refusals say nothing.
+  // If an action from another object works in no state, it may not fit this one, and its refusals say nothing.
   const working = new Set(passages.flatMap(({ step, outcome }) => (hasEffect(outcome) ? step.action : [])));
+  for (const action of kind.actions) if (isSameSubject(action.object, kind.first.object)) working.add(action);
   const shown = (state: State): ObjectState => {
     const { after, visit, targets } = state;
     const line = saved.find((one) => String(one.after) === String(after));
