@@ -78,7 +78,9 @@ export function conflictsBetween(
   }
   const written = [...ofWrites.values()].flatMap(({ kind, sides }) => (kind === "column" ? sides[0].row?.place : []));
   const reads = (reader: JourneyRequest, { changes }: JourneyRequest): boolean =>
-    changes.some(({ place }) => facts.isEffect(place) && !written.includes(place) && mayRead(reader, place));
+    changes
+      .filter(({ kind }) => kind !== "call" || reader.dependencies.length > 0)
+      .some(({ place }) => facts.isEffect(place) && !written.includes(place) && mayRead(reader, place));
   const areOfOneObject =
     (ofWrites.size === 0 && rows.some((pair) => pair.every(({ before }) => before))) ||
     (one.onceBy === "event" && other.onceBy === "event");
