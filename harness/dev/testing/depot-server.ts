@@ -36,10 +36,11 @@ const bookAgain = ({ body }: Call) => query(BOOK, body["cents"]).catch(console.e
 
 serve(
   {
-    "POST /rare": (call) => book(call, () => errors++ % 3 === 0 && bookAgain(call)),
+    // The first error comes from the experiment that learns how the service says no.
+    "POST /rare": (call) => book(call, () => errors++ % 3 === 1 && bookAgain(call)),
     "POST /late": (call) => book(call, () => setTimeout(() => void bookAgain(call), 1_500)),
-    // After the first baseline runs, this route writes through a view. So trials never see the original statement.
-    "POST /moving": (call) => book(call, undefined, moves++ < 4 ? BOOK : BOOK.replace("loads", "loads_later")),
+    // After the experiments and the first baseline runs, this route writes through a view. So trials never see the original statement.
+    "POST /moving": (call) => book(call, undefined, moves++ < 14 ? BOOK : BOOK.replace("loads", "loads_later")),
     "POST /replays": (call) => book(call).then((result) => (BROKEN && !result.isNew ? { cents: 0 } : result)),
     "POST /fields": (call) => book({ ...call, key: String(call.body["requestId"]), sent: BROKEN ? "" : call.sent }),
   },

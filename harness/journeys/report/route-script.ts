@@ -46,6 +46,7 @@ function isUntriedRace({ plan, end }: FailedTrial["trial"]): boolean {
 function obstacleOf({ trial, violation }: FailedTrial): NoScript | undefined {
   const { fault, plan, end } = trial;
   const [start = {}, steps = []] = [plan?.start, plan?.steps];
+  if (end.bound?.kind === "savedState") return { whyNot: "send the requests of the trigger in turn" };
   if (end.bound || plan?.batch || violation.rule) return { whyNot: "the responses do not show this failure" };
   if (fault || "hasCrashed" in start || steps.some((step) => step.do === "fail")) return NEEDS_FAULT;
   if (steps.some((step) => step.do !== "deliver") && !end.withoutHolding?.failed && !isUntriedRace(trial))

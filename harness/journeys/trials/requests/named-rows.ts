@@ -43,10 +43,6 @@ export function nameOneRow(one: Naming, other: Naming): boolean {
   return pairsOf(one, other).some(({ ours, theirs }) => ours.id === theirs.id && (ours.isChanged || theirs.isChanged));
 }
 
-export function namesChangedRow(one: Naming, place: string): boolean {
-  return namedRows(one).some(({ site, isChanged }) => isChanged && site.startsWith(`${place}.`));
-}
-
 /** The cells of the stored rows that the request names and reads, each with its table and column. */
 export function cellsNamedBy({ request, route, before, reads }: JourneyRequest) {
   const parts = partsOf(request, route).filter(({ place }) => place !== "header");

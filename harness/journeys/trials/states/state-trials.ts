@@ -109,7 +109,7 @@ function lostGuards({ run }: JourneyRoute, { walker, check, own }: Explored): re
     const now = move?.isCall
       ? `calls ${EFFECT}`
       : `books ${move?.amount === undefined ? "" : `${move.amount} `}at ${EFFECT}`;
-    const words = `${stateName(line.after)}, \`${passage.step.name}\` ${was === "refused" ? "was refused" : "changed nothing"}, and now ${now}${opening ? ` again, because \`${opening.step.name}\` takes effect` : ""}`;
+    const words = `${line.after.length > 0 ? stateName(line.after) : "as the first step"}, \`${passage.step.name}\` ${was === "refused" ? "was refused" : "changed nothing"}, and now ${now}${opening ? ` again, because \`${opening.step.name}\` takes effect` : ""}`;
     const advice = `If you intend that, delete ${where}, and run with --update-routes`;
     return {
       walker,

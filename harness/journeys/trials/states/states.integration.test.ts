@@ -20,9 +20,15 @@ const STATES = ["--only", "same-fact", "--except", "race"];
 async function project(steps: string) {
   const directory = await temporaryFiles({ "smoke.mjs": CLIENT + steps });
   const write = (name: string, text: string) => writeFile(join(directory, name), text);
-  const command = async (DEFECTS: string, words: string[], routes = {}) => {
-    const env = { PORT: "${port}", DATABASE_URL: "${postgres}", DEFECTS };
-    const start = { command: `exec node ${JSON.stringify(SERVER)}`, env, ready: "GET /", replicas: 1 };
+  const command = async (defects: string, words: string[], routes = {}) => {
+    const env = { PORT: "${port}", DATABASE_URL: "${postgres}" };
+    await write("defects.txt", defects);
+    const start = {
+      command: `DEFECTS=$(cat defects.txt) exec node ${JSON.stringify(SERVER)}`,
+      env,
+      ready: "GET /",
+      replicas: 1,
+    };
     const journeys = { smoke: { command: "node smoke.mjs", environments: 1, routes } };
     await write("target.yaml", JSON.stringify({ name: "invoices", start, journeys }));
     const { code, stdout, stderr } = await idemproof(words, { directory });
@@ -54,7 +60,7 @@ test("weakened guards fail against the snapshot, and harmless commits change non
   expect(await snapshot()).toBe(saved);
   const again = await command("last", ["again"]);
   expect(again.code, again.output).toBe(1);
-  expect(again.output).toMatch(/fixed.*\/refund/);
+  expect(again.output).toMatch(/fixed.*\/refund/i);
 
   await write("smoke.mjs", CLIENT + VOUCHER + LOAN + VOID + REFUND);
   const harmless = await run("harmless", update);
