@@ -147,7 +147,7 @@ export function together(parts: readonly Reconciliation[]): Reconciliation {
     counts,
     notCompared: parts.reduce((sum, part) => sum + part.notCompared, 0),
     unresolved: parts.flatMap((part) => part.unresolved),
-    reason: compared.length > 0 ? null : (parts[0]?.reason ?? "no scenario ran"),
+    reason: compared.length > 0 ? null : (parts[0]?.reason ?? "no scenario ran to its end"),
   };
 }
 

@@ -108,8 +108,7 @@ export function judgeScenario(
     },
   );
   const findings = withoutConsequences(scenario.isCutShort ? checked.filter(holdsWithoutTheEnd) : checked);
-  if (scenario.isCutShort && !findings.some((one) => weight(one) === "fail"))
-    return skipped(history, scenario.skipped ?? "");
+  if (scenario.isCutShort && !findings.some((one) => weight(one) === "fail")) return cutShort(history);
   const abandoned = abandonedNotes(history);
   const reconciled = reconcileSafely(history, findings);
   const reconciliation = reconciled instanceof Error ? notReconciled(reconciled.message) : reconciled;
@@ -168,6 +167,14 @@ function skipped(history: History, reason: string): ScenarioVerdict {
     reconciliation: null,
     tellsReplays: null,
   };
+}
+
+/** A scenario that ended early cannot pass. A journey's trials are complete, so their questions and counts remain. */
+function cutShort(history: History): ScenarioVerdict {
+  const verdict = skipped(history, history.scenario.skipped ?? "");
+  const reconciliation = hasRoutes(history) ? reconcileSafely(history, []) : null;
+  if (reconciliation === null || reconciliation instanceof Error) return verdict;
+  return { ...verdict, reconciliation, doubts: doubtsIn(history) };
 }
 
 /**

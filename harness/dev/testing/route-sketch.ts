@@ -49,6 +49,7 @@ export function reportOfRoutes(
   routes: readonly RouteSketch[],
   untested: readonly string[] = [],
   known?: readonly KnownFile[],
+  isOutOfTime = false,
 ): Report {
   const sketch = new HistorySketch().withoutGroundTruth();
   for (const [index, { statuses = [201, 201], isOneReplica }] of routes.entries())
@@ -59,7 +60,7 @@ export function reportOfRoutes(
         20,
         answer(status),
       );
-  return reportWith(sketch, routes.map(groupOfRoute), untested, known);
+  return reportWith(sketch, routes.map(groupOfRoute), untested, known, isOutOfTime);
 }
 
 function reportWith(
@@ -67,6 +68,7 @@ function reportWith(
   routes: readonly RouteGroup[],
   untested: readonly string[],
   known?: readonly KnownFile[],
+  isOutOfTime = false,
 ): Report {
   const groups = routes.map((group) => routeEvent(group, SCENARIO, 30_000));
   const events = sketch
@@ -75,6 +77,12 @@ function reportWith(
       (event): Event =>
         event.type === "run"
           ? { ...event, run: { ...event.run, isRelated: true, groupKinds: ["journey"], untested } }
+          : event,
+    )
+    .map(
+      (event): Event =>
+        isOutOfTime && event.type === "scenario" && event.state === "finished"
+          ? { ...event, state: "skipped", title: "Tested", reason: "no time", kind: "no-time", isCutShort: true }
           : event,
     );
   return reportOf(judge(withJourneyJudge(historyOf(events.toSpliced(-2, 0, ...groups))), invariants), known);

@@ -24,7 +24,7 @@ export function routePlaces(recorded: RunHistory): readonly Place[] {
   return recorded.scenarios.flatMap((history, scenario) =>
     routeGroupsIn([history]).flatMap((group) => {
       const victims = victimsIn(group);
-      // Skip an interrupted run: the judge raises no questions about it, so a planted defect would seem to go unnoticed.
+      // Skip a run that ended early. It cannot pass, so it needs no self-check.
       if (victims.length === 0 || recorded.scenarios[scenario]?.scenario.isCutShort) return [];
       return writesBySite(group).map(
         (write): Place => ({
