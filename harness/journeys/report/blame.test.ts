@@ -111,6 +111,16 @@ test.each([
   expect(finding?.details).toContain(also);
 });
 
+test("a wrong status also comes before a counter in a new row", () => {
+  const end = (num_orders: string, status: string) => [
+    row("addresses", { street: "Main", city: "Leeds", num_orders }),
+    set("status", "new", status, "baskets"),
+  ];
+  const [finding] = findingsIn({ ...RACE, changes: { once: end("1", "submitted"), actual: end("2", "open") } });
+  expect(finding?.headline).toContain("baskets.status");
+  expect(finding?.details.join()).toContain("addresses.num_orders (2, not 1)");
+});
+
 test("a provider that got another call is not said to have got none", () => {
   const call = (path: string) =>
     ({ kind: "call", place: `POST ${path} at bank`, cells: { "body/amount": "5" } }) as const;

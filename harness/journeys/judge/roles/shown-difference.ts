@@ -32,7 +32,7 @@ export function withStatisticsLast(
     one.side === "other" &&
     !isState(one.column) &&
     !tested.has(one.column.toLowerCase()) &&
-    Number(one.expected) - Number(one.change.was?.[one.column]) === 1;
+    Number(one.expected) - Number(one.change.kind === "insert" ? 0 : one.change.was?.[one.column]) === 1;
   const hasWorse = ranked.some(({ change, column = "" }) => change.kind === "call" || isState(column));
   const rankOf = (one: StateDifference): number => Number(isNamedSo(one) || (hasWorse && isCounter(one)));
   return ranked.toSorted((one, other) => rankOf(one) - rankOf(other));
