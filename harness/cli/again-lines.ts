@@ -1,9 +1,12 @@
-/** What `again` prints: a few lines for each failure, and the verdict. */
-import { escapedLines } from "../core/escaped.ts";
+/** What `again` prints: a few lines for each failure, the questions, and the verdict. */
+import { escaped, escapedLines } from "../core/escaped.ts";
 import { exitCodeOf } from "../core/exit.ts";
 import { type Result, worstOf } from "../model/run/invariant.ts";
+import { questionLines } from "../report/reporters/questions.ts";
 import { lastLine } from "../report/reporters/terminal/last-line.ts";
+import { OUTPUT_LINES_MAX, wholeBlocks } from "../report/reporters/terminal/shared-room.ts";
 import { colorsOf } from "../report/reporters/terminal/terminal-style.ts";
+import type { RunSummary } from "../report/run-summary-schema.ts";
 import { hasColor } from "../terminal/color.ts";
 import type { Outcome } from "./again-journeys.ts";
 
@@ -16,7 +19,35 @@ const STATES = {
 } as const;
 const INDENT = 15;
 
-export function outcomeText({ state, lines }: Outcome): string {
+/** After this many lines, a fixed failure is only counted, and any other gets one line. */
+const FULL_LINES_MAX = 50;
+/** After this many lines, every failure is only counted. That leaves room for the questions. */
+const OUTCOME_LINES_MAX = 80;
+
+/** Formats each outcome as it arrives. Without `isWhole`, all of them and the end take at most `OUTPUT_LINES_MAX`. */
+export function againText(isWhole: boolean) {
+  let [used, hidden] = [0, 0];
+  return {
+    outcome(outcome: Outcome): string {
+      const all = outcomeText(outcome).split(/(?<=\n)/);
+      const isListed = outcome.state !== "fixed" && used < OUTCOME_LINES_MAX;
+      const lines = isWhole || used + all.length <= FULL_LINES_MAX ? all : all.slice(0, Number(isListed));
+      used += lines.length;
+      hidden += Number(lines.length === 0);
+      return lines.join("");
+    },
+    end(outcomes: readonly Outcome[], questions: RunSummary["questions"]): string {
+      const more = hidden === 0 ? [] : [`… and ${hidden} more. --verbose lists all open failures`];
+      const blocks = questions.map(({ text, answers }) =>
+        questionLines({ message: text, choices: answers }).map(escaped),
+      );
+      const room = isWhole ? Infinity : OUTPUT_LINES_MAX - used - more.length - 1;
+      return `${[...more, ...wholeBlocks(blocks, room, "question"), countsLine(outcomes)].join("\n")}\n`;
+    },
+  };
+}
+
+function outcomeText({ state, lines }: Outcome): string {
   return `${`${STATES[state].mark}  `.padEnd(INDENT)}${lines.map(escapedLines).join(`\n${" ".repeat(INDENT)}`)}\n`;
 }
 
@@ -24,7 +55,7 @@ export function verdictOf(outcomes: readonly Outcome[]): Result {
   return worstOf(["pass", ...outcomes.map(({ state }) => STATES[state].result)]);
 }
 
-export function countsLine(outcomes: readonly Outcome[]): string {
+function countsLine(outcomes: readonly Outcome[]): string {
   if (outcomes.length === 0) return "no failure is open";
   const figures = Object.entries(STATES).flatMap(([state, { counted, isRare }]) => {
     const { length } = outcomes.filter((one) => one.state === state);

@@ -21,10 +21,11 @@ import { summaryText, summaryWith } from "../report/reporters/run-summary.ts";
 import type { ReportedFinding, RunSummary } from "../report/run-summary-schema.ts";
 import { interruption } from "../terminal/interruption.ts";
 import { collect, several } from "../terminal/repeatable-options.ts";
+import { isVerbose } from "../terminal/verbose.ts";
 import { recheckedFinding } from "./again-findings.ts";
 import { type Outcome, type Rechecked, recheckJourneys } from "./again-journeys.ts";
 import { debugFailure } from "./again-keep.ts";
-import { countsLine, outcomeText, verdictOf } from "./again-lines.ts";
+import { againText, verdictOf } from "./again-lines.ts";
 import { addEnvironmentOptions } from "./options/environment-options.ts";
 import { upTo } from "./options/options.ts";
 import { repeatsOf } from "./repeats.ts";
@@ -75,6 +76,7 @@ export function againCommand(): Command {
 
 async function replayOpen(target: string | undefined, options: Options): Promise<number> {
   const signal = interruption();
+  const text = againText(isVerbose());
   const outcomes: Outcome[] = [];
   const findings: ReportedFinding[] = [];
   const questions: RunSummary["questions"] = [];
@@ -95,7 +97,7 @@ async function replayOpen(target: string | undefined, options: Options): Promise
         const { state, lines, headline = failure?.headline ?? failure?.message ?? "" } = outcome;
         const finding = options.json && (await recheckedFinding(outcome, together[index]));
         if (finding) findings.push(finding);
-        if (!options.json) process.stdout.write(outcomeText({ state, lines: [escaped(headline), ...lines] }));
+        if (!options.json) process.stdout.write(text.outcome({ state, lines: [escaped(headline), ...lines] }));
         if (failure && state === "fixed") await closeFailure(directory, failure);
       }
       outcomes.push(...found.outcomes);
@@ -104,7 +106,7 @@ async function replayOpen(target: string | undefined, options: Options): Promise
   }
   const reasons = outcomes.flatMap(({ state, lines }) => (state === "cannot-tell" ? lines : []));
   const summary = summaryWith(verdictOf(outcomes), { findings, questions, reasons: [...new Set(reasons)] });
-  process.stdout.write(options.json ? summaryText(summary) : `${countsLine(outcomes)}\n`);
+  process.stdout.write(options.json ? summaryText(summary) : text.end(outcomes, questions));
   return exitCodeOf(verdictOf(outcomes));
 }
 

@@ -115,7 +115,7 @@ test("with --fail-on-limits, a documented limit is a failure in every format", (
 test("a pass prints every open question in full, however many there are, and has no tick for its harm", () => {
   const judgement = withTables({ warnings: Array.from({ length: 12 }, (_, index) => question(`usage${index}`)) });
   const report = reportOf(judgement);
-  expect(printed(report)).toMatch(/^ {2}– POST .*a question is open.*^PASS/ms);
+  expect(printed(report)).toMatch(/^ {2}– POST .*^question: usage.*^PASS/ms);
   expect(guideOf(report)).toMatch(/A retry never executes the operation again\.$/m);
   expect(htmlReport(report, [])).toContain("a question is open</h1>");
   expect(disagreementsIn(judgement)).toEqual([]);

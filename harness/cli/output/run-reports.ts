@@ -41,10 +41,14 @@ export function printReport(report: Report, judgement: Judgement | null, printin
 export function readableReport(report: Report, options: Printing & TerminalOptions): string {
   const { directory, notice, exitCode = exitCodes.pass } = options;
   if (isIdleShard(report) && exitCode === exitCodes.pass) return idleShardLine(report.shard);
-  const text = (isVerbose() ? terminalReport : briefReport)(report, options);
   // Only verbose output needs this line, because the brief report already shows the path of report.html.
   const folder = isVerbose() && directory !== null ? `reports in ${shownPath(directory)}` : null;
-  return withNotice(text, notice, costHint(report, options.isNarrowed), folder);
+  const notices = [notice, costHint(report, options.isNarrowed), folder];
+  const usedLines = withNotice("", ...notices).split("\n").length - 1;
+  return withNotice(
+    isVerbose() ? terminalReport(report, options) : briefReport(report, options, usedLines),
+    ...notices,
+  );
 }
 
 export function terminalOptions(judgement: Judgement | null, directory: string | null): TerminalOptions {

@@ -111,9 +111,34 @@ test("two routes that lose an update at one line are one entry, with the read of
   expect(titlesOf(lostUpdate("POST /sales", 7, 40), lostUpdate("POST /menus", 9, 50))).toHaveLength(2);
 });
 
-test("a failure beyond the full ones has its line of code", () => {
-  const others = ["a", "b", "c", "d"].map((name, index) => lostUpdate(`POST /${name}`, index + 1, 10 + index));
-  expect(briefReport(reportOfRoutes(others), PLAIN)).toMatch(/^✗ POST .d: .* at app.js:4$/m);
+const lostUpdates = (length: number) =>
+  Array.from({ length }, (_, index) => lostUpdate(`POST /r${index}`, index + 1, 100 + index));
+
+test("only the worst failure has its trace, and each other one has its headline, its code, and its repair", () => {
+  const brief = briefReport(reportOfRoutes(lostUpdates(3)), PLAIN);
+  expect(brief.match(/reads without a lock/g)).toHaveLength(1);
+  expect(brief).toMatch(/\n\n(✗ POST .r[12]: .*\n +code +app.js:[23]\n +repair .*guard-the-write.\n){2}\nidemproof /);
+});
+
+test("a run with 60 failures and a long trace has at most 100 lines, and keeps the harm and the question", () => {
+  const [first, ...others] = lostUpdates(60) as [RouteSketch, ...RouteSketch[]];
+  const writes = Array.from({ length: 90 }, (_, index): StatementSketch => [1, `update wallets set c${index} = ?`]);
+  const given = reportOfRoutes([
+    { ...first, statements: first.statements?.toSpliced(2, 0, ...writes) ?? [] },
+    ...others,
+  ]);
+  const question = {
+    name: "views",
+    harms: ["twice" as const],
+    message: "A log?",
+    choices: [{ when: "if so", line: "x" }],
+  };
+  const brief = briefReport({ ...given, weakEvidence: [question] }, PLAIN, 3);
+  expect(brief.trimEnd().split("\n").length).toBeLessThanOrEqual(97);
+  expect(brief).toMatch(/reads without a lock.*\n {2}✗ +\d+ .*\n +repair .*\n✗ POST .r1: .* at app.js:2\n/s);
+  expect(brief).toMatch(
+    /\n… \d+ more failures.*\d+ more routes.*\nquestion: A log\?\n {2}if so: x\n.*FAIL .* 60 failures/s,
+  );
 });
 
 test("a long trace shows about 30 steps around the harm, and the page has all", () => {

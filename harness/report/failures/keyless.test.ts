@@ -137,7 +137,8 @@ test("an amount that moved twice cannot be permitted by ignoring its table", asy
 });
 
 test("a stale read points at the write that commits with the effect, and not at a counter", async () => {
-  expect((await judged("deposit")).brief).toMatch(
+  const { report, options } = await judged("deposit");
+  expect(terminalReport(report, options)).toMatch(
     /select \* from rentals .*\n.* this reads before the write of step 13 [\s\S]* 13 {2}A2 +update rentals set status/,
   );
 });

@@ -11,7 +11,7 @@ import { fewNames } from "./few-names.ts";
 
 export const KEY_HEADINGS: KeyRow = ["keys", "result", "routes"];
 
-/** The scenarios that the brief table shows, in display order. */
+/** These scenarios come first, in this order. */
 const MAIN = [
   "retry-after-answer",
   "duplicates-against-slow-handler",
@@ -49,8 +49,7 @@ const COLUMNS: Readonly<Record<string, string>> = {
 
 export type KeyRow = readonly [situation: string, result: string, routes: string];
 
-/** With `isBrief`, lists only the observed results of the main situations. The scorecard shows what was not tested. */
-export function keyRows({ routes = [] }: Pick<Report, "routes">, isBrief = false): readonly KeyRow[] {
+export function keyRows({ routes = [] }: Pick<Report, "routes">): readonly KeyRow[] {
   const keyed = routes.filter(({ key }) => key?.checks.length);
   const checks = keyed
     .flatMap(({ route, key, cells = [] }) =>
@@ -61,7 +60,6 @@ export function keyRows({ routes = [] }: Pick<Report, "routes">, isBrief = false
         cell: cells.find(({ situation }) => situation === TRIED_IN[one.scenario]),
       })),
     )
-    .filter(({ scenario, got }) => !isBrief || (MAIN.includes(scenario) && got !== undefined))
     .sort((one, other) => rankOf(one.scenario) - rankOf(other.scenario));
   const rows = [...grouped(checks, ({ situation }) => situation)].flatMap(([situation, all]) =>
     [...grouped(all, ({ got, notChecked, cell }) => got ?? `${triedText(cell)}not checked: ${notChecked}`)]
@@ -76,7 +74,7 @@ export function keyRows({ routes = [] }: Pick<Report, "routes">, isBrief = false
             ? rest
             : fewNames(
                 same.map(({ route }) => route),
-                isBrief ? 2 : Infinity,
+                Infinity,
               ),
         ];
       }),
@@ -86,7 +84,7 @@ export function keyRows({ routes = [] }: Pick<Report, "routes">, isBrief = false
     ({ key }) => key?.notChecked,
   );
   return [
-    ...identityRows(routes, isBrief),
+    ...identityRows(routes),
     ...rows,
     ...[...unchecked].map(
       ([why, same]): KeyRow => ["the contract", `not checked: ${why}`, same.map(({ route }) => route).join(", ")],
@@ -94,28 +92,21 @@ export function keyRows({ routes = [] }: Pick<Report, "routes">, isBrief = false
   ];
 }
 
-/** What the experiments on the identity of each route have shown. The brief table has only the routes with a key. */
-function identityRows(routes: NonNullable<Report["routes"]>, isBrief: boolean): readonly KeyRow[] {
-  const facts = routes.flatMap(({ route, key, identity }) => {
-    if (identity === undefined || (isBrief && key === undefined)) return [];
+/** What the experiments on the identity of each route have shown. */
+function identityRows(routes: NonNullable<Report["routes"]>): readonly KeyRow[] {
+  const facts = routes.flatMap(({ route, identity }) => {
+    if (identity === undefined) return [];
     const { parts, unknown, headerTwice } = identity;
     // Without this remark, a key would seem to be shared among users.
-    const open = unknown.filter((part) => !isBrief || part === "user");
-    const rest = open.length === 0 ? "" : ` (not varied: ${fewNames(open)})`;
+    const rest = unknown.length === 0 ? "" : ` (not varied: ${fewNames(unknown)})`;
     return [
       ...(parts.length > 0 ? [{ route, situation: "the same operation if", result: fewNames(parts, 6) + rest }] : []),
-      ...(headerTwice && (!isBrief || headerTwice === "runs again")
-        ? [{ route, situation: "the header twice", result: headerTwice }]
-        : []),
+      ...(headerTwice ? [{ route, situation: "the header twice", result: headerTwice }] : []),
     ];
   });
   return [...grouped(facts, ({ situation }) => situation)].flatMap(([situation, all]) =>
     [...grouped(all, ({ result }) => result)].map(
-      ([result, same]): KeyRow => [
-        situation,
-        result,
-        fewNames([...new Set(same.map(({ route }) => route))], isBrief ? 2 : Infinity),
-      ],
+      ([result, same]): KeyRow => [situation, result, fewNames([...new Set(same.map(({ route }) => route))], Infinity)],
     ),
   );
 }

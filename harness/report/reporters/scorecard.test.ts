@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { reportOfRoutes } from "../../dev/testing/route-sketch.ts";
-import { FAULT } from "../../dev/testing/trial-sketch.ts";
+import { FAULT, row } from "../../dev/testing/trial-sketch.ts";
 import { type ScoreCell, SITUATION_IDS } from "../../model/run/scorecard.ts";
 import { comparedWith, knownFileOf } from "../known.ts";
 import type { Report } from "../report.ts";
@@ -16,7 +16,7 @@ import { briefReport } from "./terminal/terminal-brief.ts";
 const PLAIN = { color: false, callerHeaders: {}, page: "report.html" };
 const PAY = { route: "POST /pay" };
 const passed = reportOfRoutes([PAY]);
-const ONE_USER = { state: "limit", reason: "the test has one user" } as const;
+const ONE_USER = { state: "limit", reason: "the test has one user. Add another" } as const;
 
 /** Builds a route that passes in every column except `user`. */
 function routeWith(route: string, user: Partial<ScoreCell> = ONE_USER): ReportedRoute {
@@ -30,14 +30,18 @@ const textsOf = (report: Report) => [briefReport(report, PLAIN), terminalReport(
 const marksOf = (report: Report) => scorecardOf(report).rows.flatMap(({ cells }) => cells.map(({ mark }) => mark));
 
 test("equal reasons share a footnote, and a tick may have one", () => {
-  const routes = [routeWith("POST /a"), routeWith("POST /b"), routeWith("POST /c", { reason: "only in part" })];
+  const routes = [
+    routeWith("POST /a"),
+    routeWith("POST /b"),
+    routeWith("POST /c", { reason: "only in part → add more" }),
+  ];
   for (const text of textsOf({ ...passed, routes })) expect(text.match(/the test has one user/g)).toHaveLength(1);
   expect(briefReport({ ...passed, routes }, PLAIN)).toMatch(
     /–1 .*\n.*–1 .*\n.*✓2 .*\n {2}1 the test.*\n {2}2 only in part/,
   );
 });
 
-test("a pass has six lines beside its grid in 100 columns, and its marks stand below their heading", () => {
+test("the grid of a pass fits into 100 columns, and its marks stand below their heading", () => {
   const notes = Array.from({ length: 20 }, (_, index) => `difference ${index}`);
   const routes = ["PUT /a", "POST /orders/:id/pay-from-wallet", `POST ${"/long".repeat(15)}`].map((one) => ({
     ...routeWith(one),
@@ -47,11 +51,11 @@ test("a pass has six lines beside its grid in 100 columns, and its marks stand b
     .trimEnd()
     .split("\n");
   // The grid has a heading, and the longest name takes two lines.
-  expect(lines).toHaveLength(6 + 5);
+  expect(lines).toHaveLength(5 + 5);
   expect(lines.filter(({ length }) => length > 100)).toEqual([]);
   const columns = lines.filter((line) => line.includes("–1")).map((line) => line.indexOf("–1") - 1);
   expect(columns).toEqual(routes.map(() => lines[1]?.indexOf("user")));
-  expect(lines.join()).toContain("--verbose has 19 more notes");
+  expect(lines.join()).toContain("--verbose has 20 more notes");
 });
 
 test("no number of footnotes and notes hides an unwatched store", () => {
@@ -104,7 +108,7 @@ test("a reason cannot add markup, or start a line with a command of CI", () => {
   expect(briefReport(report, PLAIN)).not.toMatch(/^\s*::/m);
 });
 
-test("routes whose keys do the same share a row, and the brief table has the measured times", () => {
+test("routes whose keys do the same share a row, which only the page and --verbose show", () => {
   const routes = ["409", "409", "waits"].map((got, index) => {
     const checks = [
       { scenario: "expired-lease", situation: "the lease", got: "30 s" },
@@ -113,12 +117,48 @@ test("routes whose keys do the same share a row, and the brief table has the mea
     ];
     return { ...routeWith(`POST /r${index}`), key: { checks } };
   });
-  expect(keyRows({ routes }, true)).toEqual([
+  expect(keyRows({ routes })).toEqual([
     ["in flight", "waits", "POST /r2"],
     ["in flight", "409", "the other 2"],
     ["the lease", "30 s", "all 3 with a key"],
+    ["malformed", "400", "all 3 with a key"],
   ]);
-  expect(keyRows({ routes })).toHaveLength(4);
+  const report = { ...passed, routes };
+  const views = [briefReport(report, PLAIN), terminalReport(report, PLAIN), htmlReport(report, [])];
+  expect(views.map((view) => view.includes("all 3 with a key"))).toEqual([false, true, true]);
+});
+
+test("the terminal has five notes that ask for something, and the page and --verbose have all", () => {
+  const reasons = ["a plain fact", ...Array.from({ length: 8 }, (_, index) => `gap ${index}. Close it`)];
+  const routes = reasons.map((reason, index) => ({ ...routeWith(`POST /r${index}`, { reason }), notes: ["seen"] }));
+  const report = { ...passed, routes, notes: ["of the run"] };
+  const brief = briefReport(report, PLAIN);
+  expect(brief.match(/(?<=^ {2}\d |^note: ).*/gm)).toEqual([...reasons.slice(1, 5), "of the run"]);
+  expect(brief).toContain("--verbose has 6 more notes");
+  for (const view of [terminalReport(report, PLAIN), htmlReport(report, [])])
+    for (const text of [...reasons, "of the run", "ote: seen"]) expect(view).toContain(text);
+});
+
+test("a route that was not tested at all has its reason in place of its cells", () => {
+  const report = reportOfRoutes([PAY, { route: "PUT /cart", notTested: "a clean play got 401" }]);
+  const cells = SITUATION_IDS.map(
+    (situation): ScoreCell => ({ situation, state: "undecided", reason: "why", trials: [] }),
+  );
+  const routes = report.routes?.map((one) => (one.route === "PUT /cart" ? { ...one, cells } : one));
+  expect(briefReport({ ...report, routes }, PLAIN)).toMatch(/^ {2}\? PUT .cart +not tested: why$/m);
+});
+
+test("a run that its budget has ended still asks its questions, and counts its trials", () => {
+  const once = [row("orders"), row("audit_log")];
+  const report = reportOfRoutes(
+    [{ ...PAY, changes: { once, actual: [...once, row("audit_log")] } }],
+    [],
+    undefined,
+    true,
+  );
+  expect(report.verdict).toBe("inconclusive");
+  expect(report.reconciliation.reason).toBeNull();
+  expect(briefReport(report, PLAIN)).toMatch(/^question: .*audit_log.*tables.count/ms);
 });
 
 test("the brief form joins footnotes of ticks that differ only in their names", () => {

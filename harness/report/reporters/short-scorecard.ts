@@ -1,4 +1,4 @@
-/** Shortens the scorecard of a passing run, so that its summary fits on one screen. */
+/** Shortens a scorecard, so that the summary of a run fits on one screen. */
 import { grouped } from "../../core/grouped.ts";
 import { counted } from "./counted.ts";
 import type { Scorecard, ScoreRow } from "./scorecard.ts";
@@ -18,21 +18,14 @@ export function fittedLines(
   return lines;
 }
 
+const RANKS: readonly ScoreRow["mark"][] = ["fail", "known", "inconclusive", "skip", "pass"];
+
 function rankOf({ mark }: ScoreRow): number {
-  return mark === "known" ? 0 : mark === "pass" ? 2 : 1;
+  return RANKS.indexOf(mark);
 }
 
 function withRows(card: Scorecard, kept: readonly ScoreRow[]): Scorecard {
-  const used = [...new Set(kept.flatMap((row) => [row, ...row.cells]).flatMap(({ footnote }) => footnote ?? []))];
-  used.sort((one, other) => one - other);
-  const renumbered = (footnote: number | undefined) => footnote && used.indexOf(footnote) + 1;
-  const rows = card.rows
-    .filter((row) => kept.includes(row))
-    .map((row) => ({
-      ...row,
-      footnote: renumbered(row.footnote),
-      cells: row.cells.map((cell) => ({ ...cell, footnote: renumbered(cell.footnote) })),
-    }));
+  const rows = card.rows.filter((row) => kept.includes(row));
   const others = card.rows.filter((row) => !kept.includes(row));
   const rest = [...grouped(others, ({ mark }) => mark)].map(
     ([mark, { length }]): ScoreRow => ({
@@ -43,5 +36,23 @@ function withRows(card: Scorecard, kept: readonly ScoreRow[]): Scorecard {
       cells: [],
     }),
   );
-  return { ...card, rows: [...rows, ...rest], footnotes: used.flatMap((one) => card.footnotes[one - 1] ?? []) };
+  return withFootnotes({ ...card, rows: [...rows, ...rest] }, footnotesOf(rows));
+}
+
+export function footnotesOf(rows: readonly ScoreRow[]): number[] {
+  return [...new Set(rows.flatMap((row) => [row, ...row.cells]).flatMap(({ footnote }) => footnote ?? []))];
+}
+
+/** Keeps only the footnotes with these numbers, and numbers them anew. */
+export function withFootnotes(card: Scorecard, numbers: readonly number[]): Scorecard {
+  const kept = numbers.toSorted((one, other) => one - other);
+  const renumbered = <One extends { readonly footnote?: number | undefined }>(one: One): One => ({
+    ...one,
+    footnote: kept.indexOf(one.footnote ?? 0) + 1 || undefined,
+  });
+  return {
+    ...card,
+    rows: card.rows.map((row) => ({ ...renumbered(row), cells: row.cells.map(renumbered) })),
+    footnotes: kept.flatMap((one) => card.footnotes[one - 1] ?? []),
+  };
 }

@@ -37,7 +37,6 @@ export interface CauseOptions {
 export function causeLines(cause: ToldCause, options: CauseOptions, colors: Colors): readonly string[] {
   const { title, lead, others, scenarios, target } = cause;
   const shown = shownFailure(cause);
-  const labelled = (lines: readonly Line[]): string[] => lines.map(([label, text]) => `    ${label.padEnd(9)} ${text}`);
   const story = storyLines(shown, { mark: colors.red, fault: colors.yellow, dim: colors.dim });
   const commands = [
     ...(options.page === undefined ? [] : scriptLines(lead, options.page)),
@@ -75,10 +74,19 @@ export function causeLines(cause: ToldCause, options: CauseOptions, colors: Colo
   ];
 }
 
+export function labelled(lines: readonly Line[]): string[] {
+  return lines.map(([label, text]) => `    ${label.padEnd(9)} ${text}`);
+}
+
+export function causeHeadline(cause: ToldCause, options: CauseOptions, colors: Colors): string {
+  const { id, scenario, route } = cause.lead;
+  const words = route ? cause.title : headline(cause, options);
+  return `${markOf(cause, colors)} ${partPrefix(cause)}${words}${standingText(cause)}${route ? "" : `: ${id} in ${scenario}`}`;
+}
+
 export function causeLine(cause: ToldCause, options: CauseOptions, colors: Colors): string {
-  const { id, scenario } = cause.lead;
   const [line] = cause.lead.route?.source ?? [];
-  return `${markOf(cause, colors)} ${partPrefix(cause)}${headline(cause, options)}${standingText(cause)}${line ? ` at ${lineText(line)}` : ""}${cause.lead.route ? "" : `: ${id} in ${scenario}`}`;
+  return causeHeadline(cause, options, colors) + (line ? ` at ${lineText(line)}` : "");
 }
 
 export function limitLines({ limits = [] }: Report, colors: Colors): readonly string[] {

@@ -3,7 +3,7 @@
 import { KEY_HEADINGS, type KeyRow } from "../key-table.ts";
 import { MEANINGS, type Scorecard, type ScoreRow } from "../scorecard.ts";
 import { type Colors, mark } from "./terminal-style.ts";
-import { fits, hanging, LINE_CHARACTERS_MAX, wrapped } from "./wrapped.ts";
+import { hanging, LINE_CHARACTERS_MAX } from "./wrapped.ts";
 
 /** The width before a route's name: the indent, its result mark, and a space. */
 const MARGIN = 4;
@@ -95,28 +95,13 @@ export function footnoteLines({ footnotes }: Scorecard, width = Infinity): reado
   return footnotes.flatMap((text, index) => hanging(`${String(index + 1).padStart(MARGIN - 1)} `, text, width));
 }
 
-/** Puts short footnotes on a shared line, to keep the report of a passing run short. */
-export function packedFootnoteLines(card: Scorecard): readonly string[] {
-  const lines: string[] = [];
-  for (const line of footnoteLines(card, LINE_CHARACTERS_MAX)) {
-    const both = `${lines.at(-1)}  ${line}`;
-    if (lines.length > 0 && fits(both)) lines[lines.length - 1] = both;
-    else lines.push(line);
-  }
-  return lines;
-}
-
-export function keyTableLines(rows: readonly KeyRow[], colors: Colors, width = Infinity): readonly string[] {
+export function keyTableLines(rows: readonly KeyRow[], colors: Colors): readonly string[] {
   if (rows.length === 0) return [];
   const all = [KEY_HEADINGS, ...rows];
   const situations = Math.max(...all.map(([{ length }]) => length));
   const results = Math.min(RESULT_CHARACTERS_MAX, Math.max(...all.map(([, { length }]) => length)));
-  const [headings = "", ...lines] = all.flatMap(([situation, result, routes]) => {
-    const middle = wrapped(result, width === Infinity ? width : results);
-    const right = wrapped(routes, width - MARGIN - situations - results - 4);
-    return Array.from({ length: Math.max(middle.length, right.length) }, (_, index) =>
-      `${" ".repeat(MARGIN)}${(index === 0 ? situation : "").padEnd(situations)}  ${(middle[index] ?? "").padEnd(results)}  ${right[index] ?? ""}`.trimEnd(),
-    );
-  });
+  const [headings = "", ...lines] = all.map(([situation, result, routes]) =>
+    `${" ".repeat(MARGIN)}${situation.padEnd(situations)}  ${result.padEnd(results)}  ${routes}`.trimEnd(),
+  );
   return [colors.dim(headings), ...lines];
 }
