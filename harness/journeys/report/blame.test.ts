@@ -118,7 +118,7 @@ test("a wrong status also comes before a counter in a new row", () => {
   ];
   const [finding] = findingsIn({ ...RACE, changes: { once: end("1", "submitted"), actual: end("2", "open") } });
   expect(finding?.headline).toContain("baskets.status");
-  expect(finding?.details.join()).toContain("addresses.num_orders (2, not 1)");
+  expect(finding?.details?.join()).toContain("addresses.num_orders (2, not 1)");
 });
 
 test("a provider that got another call is not said to have got none", () => {
