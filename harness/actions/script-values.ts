@@ -23,7 +23,7 @@ interface Knowledge {
 
 /** `fetch` sets these itself, or they belong to the address and the moment of the recording. */
 const OF_TRANSPORT =
-  /^(host|connection|keep-alive|expect|upgrade|origin|referer|user-agent|accept-(encoding|language)|content-(length|encoding)|transfer-encoding|sec-.*|if-none-match)$/;
+  /^(host|connection|keep-alive|expect|upgrade|user-agent|accept-(encoding|language)|content-(length|encoding)|transfer-encoding|sec-.*|if-none-match)$/;
 /** A script cannot try each stored text alone, as a play can, so names choose those that it varies. */
 const UNIQUE_NAME =
   /(^|_)(ids?|uuid|pk|from|to|e?mail|(user)?name|login|slug|sku|code|ref(erence)?|title|key|owner|user|customer)$/;
@@ -32,7 +32,8 @@ const OPAQUE = /^(?!\d{4}-\d\d-\d\d)(?=.*\d)(?=.*[a-z])[\w-]{12,}$/i;
 const PLACEHOLDER = /(\{\{\w*\}\})/;
 
 export class ScriptValues {
-  readonly secrets: string[] = [];
+  /** The value of each environment variable that the script needs. Only their names may be stored. */
+  readonly variables: Record<string, string> = {};
   readonly keys: Record<string, string> = {};
   readonly names: Record<string, string> = {};
   readonly #knowledge: Knowledge;
@@ -41,6 +42,10 @@ export class ScriptValues {
 
   constructor(knowledge: Knowledge) {
     this.#knowledge = knowledge;
+  }
+
+  get secrets(): readonly string[] {
+    return Object.keys(this.variables);
   }
 
   /** Call it in the order of the actions. */
@@ -52,10 +57,22 @@ export class ScriptValues {
       return text === undefined || text === asLiteral(slot.value) ? undefined : [text];
     });
     const pairs = templates.headers.map(([name, value]) => [name, this.#textOf(value)] as const);
-    const headers = Object.fromEntries(pairs.filter(([name, value]) => !OF_TRANSPORT.test(name) && value !== "*/*"));
+    const [, host] = pairs.find(([name]) => name === "host") ?? [];
+    const headers = Object.fromEntries(
+      pairs
+        .filter(([name, value]) => !OF_TRANSPORT.test(name) && value !== "*/*")
+        .map(([name, value]) => [name, /^(origin|referer)$/.test(name) ? this.#page(value, host) : value]),
+    );
     const [path, body] = [this.#textOf(templates.path), this.#textOf(templates.body)];
     const request = { method: templates.method, path, headers, ...(body && { body }) };
     return { ...request, ...(signer && this.#signed(signer, headers)), ...this.#saving(sent.takes) };
+  }
+
+  /** CSRF checks compare the origin of a page with the host, so it follows the URL of the script. */
+  #page(url: string, host: string | undefined): string {
+    const [, origin = "", own, rest = ""] = /^(https?:\/\/([^/]+))(.*)$/.exec(url) ?? [];
+    if (own === undefined) return url;
+    return (own === host ? "{{origin}}" : origin) + (this.#knowledge.isSecret(rest) ? "/" : rest);
   }
 
   #inSlot(slot: Slot, sent: Sent): string {
@@ -113,13 +130,13 @@ export class ScriptValues {
     return name;
   }
 
-  #secret(value: string, wanted: string): string {
-    const [known, base] = [this.#placeholders.get(value), wanted.toUpperCase()];
+  #secret(value: string, wanted: string, source = value): string {
+    const [known, base] = [this.#placeholders.get(source), wanted.toUpperCase()];
     if (known) return known;
     const { length } = this.secrets.filter((one) => one.replace(/_\d+$/, "") === base);
     const variable = length === 0 ? base : `${base}_${length + 1}`;
-    this.secrets.push(variable);
-    this.#placeholders.set(value, variable);
+    this.variables[variable] = value;
+    this.#placeholders.set(source, variable);
     return variable;
   }
 
@@ -150,7 +167,7 @@ export class ScriptValues {
     const signatures = signer.signatures.map(({ secret, prefix, idHeader, ...form }) => ({
       ...form,
       prefix: textOf(prefix, headers[idHeader]),
-      variable: this.#secret(`signs with ${secret}`, "SIGNING_SECRET"),
+      variable: this.#secret(secret, "SIGNING_SECRET", `signs with ${secret}`),
     }));
     const signed = Object.entries(signer.headers).map(([name, value]) => [name, textOf(value)]);
     return { headers: { ...headers, ...Object.fromEntries(signed) }, signatures };

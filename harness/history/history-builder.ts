@@ -7,6 +7,7 @@ import type { Minimised } from "../model/run/minimised.ts";
 import type { Outbound } from "../model/run/outbound.ts";
 import type { RecordedRuleReading } from "../model/run/owner-rules.ts";
 import { hasDefaultContract } from "../model/run/replay-settings.ts";
+import type { ScriptTry } from "../model/run/script-plan.ts";
 import { groupFromStored } from "../model/run/stored-route.ts";
 import type { TableReading } from "../model/run/writes.ts";
 import { headersJudged } from "../model/target/contract.ts";
@@ -38,6 +39,7 @@ export class HistoryBuilder {
   #end: Extract<Event, { type: "ended" }> | null = null;
   #busy: History["busy"] = [];
   #spending: RunHistory["spending"];
+  readonly #scripts: ScriptTry[] = [];
   #lastAt: Micros = 0;
   /** The number of outcomes whose attempt is missing. */
   #orphans = 0;
@@ -56,6 +58,10 @@ export class HistoryBuilder {
   add(event: Event): void {
     if (event.type === "spent") {
       this.#spending = event.spending;
+      return;
+    }
+    if (event.type === "script") {
+      this.#scripts.push(event.tried);
       return;
     }
     if (event.type === "trial" || event.type === "minimised") this.#addExperiment(event);
@@ -170,6 +176,7 @@ export class HistoryBuilder {
       scenarios,
       ...(this.#tables.size > 0 && { tables: new Map(this.#tables) }),
       ...(this.#experiments && { experiments: { ...this.#experiments, trials: this.#experiments.trials.build() } }),
+      ...(this.#scripts.length > 0 && { scripts: [...this.#scripts] }),
       ...(this.#spending && { spending: this.#spending }),
       durationMs: Math.round(this.#lastAt / 1000),
       attempts: scenarios.reduce((sum, { attemptCount }) => sum + attemptCount, 0),

@@ -28,6 +28,7 @@ import { joinedRecords, recordOf } from "./trials/schedule/route-record.ts";
 import { compareWithSnapshot } from "./trials/schedule/saved-repeats.ts";
 import { SpareCapacity } from "./trials/schedule/spare-capacity.ts";
 import { Tiers } from "./trials/schedule/tiers.ts";
+import { scriptMemoryOf } from "./trials/script-service.ts";
 import { explore, noteStates } from "./trials/states/explore.ts";
 import { unchosenInWords } from "./trials/untested-phases.ts";
 
@@ -47,6 +48,7 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools, first?: 
   using traces = new TrialTraces(stage, only?.trials ?? again?.failures.flat().map(({ plan }) => plan));
   if (first) traces.endIdleTime(first.statements);
   const { start, restless } = first ?? (await observeIdleService(target, traces));
+  scriptMemoryOf(stage.journal).seed = start;
   const choice = new ChosenRoutes(chosen);
   using keyChecks = new KeyChecks(stage, chosen?.scenarios);
   const groups: RouteGroup[] = [];
@@ -125,6 +127,7 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools, first?: 
       await runOne(one, ({ route }) => route === choice.spares.get(one[0]));
   // Reset the stores, because an inconclusive scenario may run again in this environment.
   await target.restore(start);
+  scriptMemoryOf(stage.journal).seed = undefined;
 }
 
 /** Learns what each route does when its request is sent twice, and in each state of its objects, without races or faults. */

@@ -76,6 +76,7 @@ function joinedHistory(histories: readonly RunHistory[], verdicts: readonly Scen
     scenarios,
     ...(watched.length > 0 && { watchedTables: joinedTables(watched) }),
     ...joinedExperiments(histories),
+    scripts: histories.flatMap(({ scripts = [] }) => scripts),
     // Uses the longest duration, because shards run in parallel.
     durationMs: Math.max(0, ...histories.map(({ durationMs }) => durationMs)),
     attempts: scenarios.reduce((sum, { attemptCount }) => sum + attemptCount, 0),

@@ -22,6 +22,15 @@ const reportedFinding = z.object({
     .describe("Absent if the trace supports none"),
   steps: z.array(z.string()).optional().describe("Without a repair or its statements: the main steps of the trace"),
   rerun: z.string().optional().describe("The command that tests it again"),
+  script: z
+    .object({
+      file: z.string().optional().describe("Its path, relative to this summary"),
+      variables: z.array(z.string()).optional().describe("The environment variables that it needs"),
+      urls: z.int().optional().describe("How many URLs of replicas it needs as arguments"),
+      whyNot: z.string().optional().describe("Why the finding has no script. The other fields are then absent"),
+    })
+    .optional()
+    .describe("Reproduces the finding without Idemproof: exits with 1 before the repair, and with 0 after it"),
   recheck: z
     .object({
       result: z.enum(["fixed", "still-fails", "fails-otherwise", "unrelated", "cannot-tell"]),

@@ -5,7 +5,9 @@ import type { Skip } from "../model/run/skip-kind.ts";
 import type { Stage } from "./stage.ts";
 
 /** Time reserved after the last scenario to read the ground truth, stop the target, and write the reports. */
-const WIND_DOWN_MS = 1_500;
+export const WIND_DOWN_MS = 1_500;
+/** The largest share of the time that work after the last scenario may reserve. */
+const RESERVED_SHARE_MAX = 0.15;
 const LOOK_EVERY_MS = 50;
 
 const NO_TIME = { skip: "left out, because the time of --budget was over", kind: "no-time" } as const;
@@ -14,12 +16,15 @@ const BAILED = { skip: "left out, because --bail ended the run at its first fail
 export class Budget {
   readonly #endsAt: number;
   readonly #spent = new AbortController();
+  readonly #reservedMs: () => number;
   #restartMs = 0;
   #skip: Required<Skip> = NO_TIME;
 
   /** `endsAt` is the deadline, as a `performance.now` time. `bail` is aborted when a failure ends the run. */
-  constructor(endsAt = Infinity, bail?: AbortSignal) {
+  constructor(endsAt = Infinity, bail?: AbortSignal, reservedMs = (): number => 0) {
+    const most = RESERVED_SHARE_MAX * (endsAt - performance.now());
     this.#endsAt = endsAt;
+    this.#reservedMs = () => Math.max(0, Math.min(reservedMs(), most));
     if (endsAt !== Infinity) this.#look();
     bail?.addEventListener("abort", () => {
       if (!this.signal.aborted) this.#skip = BAILED;
@@ -53,7 +58,7 @@ export class Budget {
   }
 
   #look(): void {
-    if (performance.now() + WIND_DOWN_MS + this.#restartMs > this.#endsAt) this.#spent.abort();
+    if (performance.now() + WIND_DOWN_MS + this.#restartMs + this.#reservedMs() > this.#endsAt) this.#spent.abort();
     else setTimeout(() => this.#look(), LOOK_EVERY_MS).unref();
   }
 }

@@ -34,6 +34,8 @@ export type Stages = readonly [Stage, ...Stage[]];
 export interface ScenarioWatch {
   /** Aborts when a failure ends the run. Absent without `--bail`. */
   readonly bail?: AbortSignal | undefined;
+  /** The time that the failures so far need after the last scenario. */
+  readonly reservedMs?: number;
   /** Called when a scenario has ended. The next scenario in its lane waits for this call. */
   after(stage: Stage): Promise<void>;
   /** Returns functions that judge groups of related requests while their scenario is still running. */
@@ -75,7 +77,7 @@ export async function runAll(
   const size = sizeFor(scenarios, given);
   for (const { background, timeoutMs } of stages) background.fit(size.takesTurns ?? false, timeoutMs);
   const waiting = new Set(scenarios.filter(isOwn));
-  const budget = new Budget(size.scenariosUntil, watch?.bail);
+  const budget = new Budget(size.scenariosUntil, watch?.bail, () => watch?.reservedMs ?? 0);
   try {
     await runWaiting(stages, waiting, { size, budget, progress, watch });
   } finally {

@@ -17,6 +17,8 @@ export interface FolderStore {
   unrestored(): readonly string[];
   /** Sentences about what is restored but not compared. */
   uncompared?(): readonly string[];
+  /** The paths of its SQLite databases. */
+  sqliteFiles?(): Promise<readonly string[]>;
 }
 
 interface Options {
@@ -92,7 +94,7 @@ function ownFolder(name: string, watch: DataFiles, scratch: string | undefined, 
             `the binary files in ${join(name, folder)} are restored but not compared, because each write replaces them, as in a search index`,
         ),
     },
-    { store: databases, unrestored: () => databases.unrestored },
+    { store: databases, unrestored: () => databases.unrestored, sqliteFiles: () => files.databases() },
   ];
 }
 

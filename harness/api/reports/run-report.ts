@@ -5,9 +5,9 @@ import type { Judgement } from "../../judge/judge.ts";
 import type { KnownFile } from "../../report/known-file.ts";
 import { makeReport } from "../../report/make-report.ts";
 import type { Report } from "../../report/report.ts";
-import { withOperationScripts } from "../../report/scripts/with-scripts.ts";
+import { withScripts } from "./with-scripts.ts";
 
 /** `known` is used only to separate the causes of known failures from those of new ones. */
 export function reportOf(judgement: Judgement, known?: readonly KnownFile[]): Report {
-  return withOperationScripts(makeReport(judgement, journeyReport, known), judgement.history);
+  return withScripts(makeReport(judgement, journeyReport, known), judgement);
 }

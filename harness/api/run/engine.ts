@@ -24,6 +24,7 @@ import type { ShardStart } from "../../model/run/shard.ts";
 import { redacted, secretsOf } from "../../model/target/secrets.ts";
 import type { Target } from "../../model/target/target.ts";
 import { EmptiedAtStart } from "../../probes/tables/emptied-tables.ts";
+import type { Report } from "../../report/report.ts";
 import { calibrate } from "../../runner/calibration/calibrate.ts";
 import { furtherRepeaters } from "../../runner/calibration/readiness.ts";
 import { endClients } from "../../runner/claims/last-retries.ts";
@@ -47,6 +48,7 @@ import { withoutQueries } from "./journey-queries.ts";
 import { withOverheardTraces } from "./overheard-traces.ts";
 import { type RepeatOptions, Repeats } from "./repeats.ts";
 import type { StartedService } from "./started-service.ts";
+import { withTriedScripts } from "./try-scripts.ts";
 
 export interface RunOptions extends FitOptions, Pick<RepeatOptions, "knowsFailures"> {
   readonly version: string;
@@ -63,6 +65,8 @@ export interface RunOptions extends FitOptions, Pick<RepeatOptions, "knowsFailur
   readonly onEvent?: (event: Event) => void;
   /** Should the failures of this judgement be minimised? Default: no. */
   readonly minimises?: (judgement: Judgement) => boolean;
+  /** The report whose new failures get scripts, which the run then tries. Default: none. */
+  readonly scriptsFor?: (judgement: Judgement) => Report;
   /** The option that disables minimising, for messages. Default: `--no-minimise`. */
   readonly skippedBy?: string;
   /** Called with the verdict while everything still runs. The environments stop when it has resolved. */
@@ -200,13 +204,13 @@ async function record(
     const next = repeats.after(judgement);
     if (next === null) {
       // A journey needs no minimising, because its failed trial already has a plan and a trace.
-      if (target.file.journeys) return judgement;
+      const afterwards = { ...options, stages, until: size.scenariosUntil };
+      if (target.file.journeys) return withTriedScripts(judgement, afterwards);
       const isDue =
         judgement.result === "fail" && judgement.history.ending === "done" && options.minimises?.(judgement);
-      const minimising = { ...options, stages, until: size.scenariosUntil };
       // Records traces before minimising, because a history accepts no traces of the run after its first trial.
       const traced = await withOverheardTraces(judgement, stages, invariants);
-      return isDue ? await minimise(traced, minimising) : traced;
+      return withTriedScripts(isDue ? await minimise(traced, afterwards) : traced, afterwards);
     }
     work = next;
   }

@@ -45,11 +45,14 @@ const TIME_SHARE = { usual: 0.03, bail: 0.2 };
 const LINES_MAX = 5;
 /** With `--bail`, the next scenario waits this long at most for a violation to become certain. */
 const WAIT_MS_MAX = 5_000;
+/** The time that a run with `--budget` keeps for trying the script of a failed route. */
+const SCRIPT_MS = 6_000;
 
 export interface WatchChoices {
   readonly bail: boolean;
   readonly failOnLimits: boolean;
   readonly known: readonly KnownFile[] | undefined;
+  readonly triesScripts?: boolean;
 }
 
 interface Suspect {
@@ -67,6 +70,8 @@ export class FailureWatch implements ScenarioWatch {
   /** Finished scenarios that have not been judged, or whose violations are not certain yet. */
   readonly #undecided = new Set<string>();
   readonly #failed = new Set<string>();
+  /** The routes with a new failure that a script may show. */
+  readonly #scripted = new Set<string>();
   /** The failures of journeys so far, by their routes and trials. */
   readonly #onRoutes = new Map<string, RouteViolation>();
   /** The last check of each environment. Its parallel scenarios queue their checks behind it. */
@@ -81,6 +86,10 @@ export class FailureWatch implements ScenarioWatch {
 
   get bail(): AbortSignal | undefined {
     return this.#choices.bail ? this.#bail.signal : undefined;
+  }
+
+  get reservedMs(): number {
+    return this.#choices.triesScripts ? SCRIPT_MS * this.#scripted.size : 0;
   }
 
   readonly onEvent = (event: Event): void => {
@@ -137,6 +146,7 @@ export class FailureWatch implements ScenarioWatch {
       const { invariant, verdict, history } = finding;
       for (const violation of verdict.result === "fail" && weight(finding) === "fail" ? verdict.violations : []) {
         const { route } = failedTrialOf(history, violation) ?? {};
+        if (route && route.disturbance !== "fault" && this.#failed.has(route.name)) this.#scripted.add(route.name);
         if (!route || this.#failed.has(route.name)) continue;
         const found = { invariant: invariant.id, scenario: id, route, harm: violation.harm };
         this.#onRoutes.set(JSON.stringify([route.name, route.trial]), found);
@@ -151,6 +161,7 @@ export class FailureWatch implements ScenarioWatch {
         };
         if (isTold || !isNewOnRoute(found, withRenames(known, [today]).files, others)) continue;
         this.#failed.add(route.name);
+        if (route.disturbance !== "fault") this.#scripted.add(route.name);
         // Later trials may change the headline of the route, so name only what is settled.
         this.#progress.failure?.(failedTrialText(route));
         if (bail) this.#bail.abort();

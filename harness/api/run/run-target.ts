@@ -202,7 +202,8 @@ async function runOnce(
   const { signal, progress, inspect } = observer;
   const { directory } = part;
   const { bail = false, failOnLimits = false } = choices;
-  const watch = new FailureWatch({ bail, failOnLimits, known }, progress);
+  const minimises = choices.minimise ?? minimisesByDefault();
+  const watch = new FailureWatch({ bail, failOnLimits, known, triesScripts: minimises }, progress);
   const conclude = async (judgement: Judgement): Promise<FinishedRun | null> => {
     const found = withKnown(withFit(reportOf(judgement, known), judgement), known);
     const called = part.source === null ? withRepeatCalls(found, (one) => runCall(choices, size.seed, one)) : found;
@@ -223,8 +224,8 @@ async function runOnce(
         : [],
     knowsFailures: known !== undefined,
     minimises: (judged) =>
-      (choices.minimise ?? minimisesByDefault()) &&
-      (known === undefined || withKnown(reportOf(judged), known).known?.result !== "pass"),
+      minimises && (known === undefined || withKnown(reportOf(judged), known).known?.result !== "pass"),
+    ...(minimises && { scriptsFor: (judged) => withKnown(reportOf(judged, known), known) }),
     shard,
     onEvent: watch.onEvent,
     // Filters a shard's scenarios only here. The shard starts and calibrates as an unsharded run does, so its scenarios

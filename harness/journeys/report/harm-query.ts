@@ -1,32 +1,31 @@
-/** Tells the user of a script how to see a harm in the store, where no response shows it. */
-import { writesOnce } from "../judge/right-ends.ts";
+/** Writes the SQL queries by which a script sees a harm that no response shows. Each has one number as its result. */
+import { isNumeric, type StateDifference } from "../../model/run/state-changes.ts";
 import type { FailedTrial } from "./failed-trial.ts";
 
-const COLUMNS_MAX = 4;
+/** Other names are of files, Redis keys, or paths in JSON, or could end the quotes in some client. */
+const NAME = /^[\p{L}\p{N}_ -]+$/u;
+/** The history shows other texts as hashes or masks. */
+const WORD = /^[a-z][\w .-]*$/i;
 
-export function queryFor({ wrong: [worst], route, group }: FailedTrial): readonly string[] {
-  const { evidence, varying } = group.facts;
-  const change = worst?.change ?? writesOnce(group).find(({ place }) => !evidence?.keyRecords.includes(place));
-  const figures = `In one round, Idemproof found: ${route.got}. Expected: ${route.expected}.`;
-  if (change === undefined) return [figures];
-  const { place, kind, cells } = change;
-  if (kind === "call") return [figures, `Count the calls in the log of the provider: ${place}`];
-  if (/[:*/]/.test(place)) return [figures, `Look at the keys or files that match ${place}`];
-  const table = place.split(".").map(identifier).join(".");
-  // Masked values, such as new ids and times, differ between the two copies of a row.
-  const isSteady = (column: string): boolean =>
-    !column.includes("/") && !/^[<[{]/.test(cells[column] ?? "<") && !(`${place}.${column}` in varying);
-  const columns = Object.keys(cells)
-    .filter((one) => one !== "id" && isSteady(one))
-    .slice(0, COLUMNS_MAX)
-    .map(identifier)
-    .join(", ");
-  const isCount = kind === "insert" && worst?.side !== "other" && columns !== "";
-  const query = isCount ? `select ${columns}, count(*) from ${table} group by ${columns};` : `select * from ${table};`;
-  return [figures, `This query shows it: ${query}`];
+/** Measures the worst difference that SQL can. A repair may rebuild the table of keys, so that is left out. */
+export function queriesFor({ wrong, group }: Pick<FailedTrial, "wrong" | "group">): readonly string[] {
+  const { keyRecords = [] } = group.facts.evidence ?? {};
+  const all = wrong.filter(({ change }) => !keyRecords.includes(change.place)).map(queriesOf);
+  return all.find(({ length }) => length > 0) ?? [];
 }
 
-function identifier(name: string): string {
-  const isPlain = /^[a-z_][a-z\d_]*$/.test(name) && !/^(user|order|group|from|to|limit|end)$/.test(name);
-  return isPlain ? name : `"${name.replaceAll('"', '""')}"`;
+export function queriesOf(difference: StateDifference): readonly string[] {
+  const { place, kind } = difference.change;
+  const names = place.split(".");
+  if (kind === "call" || !names.every((name) => NAME.test(name))) return [];
+  const table = names.map((name) => `"${name}"`).join(".");
+  if (difference.side !== "other") return [`select count(*) from ${table}`];
+  if (!NAME.test(difference.column)) return [];
+  const column = `"${difference.column}"`;
+  const values = [difference.actual, difference.expected];
+  if (values.includes(null)) return [`select count(${column}) from ${table}`];
+  if (values.every(isNumeric)) return [`select coalesce(sum(${column}), 0) from ${table}`];
+  return values.flatMap((value) =>
+    WORD.test(value ?? "") ? `select count(*) from ${table} where ${column} = '${value}'` : [],
+  );
 }

@@ -21,7 +21,6 @@ import { transactionOf } from "./repairs/key-layer.ts";
 import { type Repair, seenIn } from "./repairs/seen.ts";
 import { repairOf } from "./route-advice.ts";
 import { routeRemarks } from "./route-remarks.ts";
-import { routeScript } from "./route-script.ts";
 import { routeSource } from "./route-source.ts";
 import { followsFrom, haveOneCause, isFurtherStep, type Listed } from "./same-cause.ts";
 import { stepAtFault } from "./step-at-fault.ts";
@@ -50,12 +49,7 @@ export function routeFailuresOf(
   const kinds = [...grouped(all, ({ reported }) => isKnown?.(reported)).values()];
   const found = kinds.flatMap(causesOf).sort((one, other) => severityOf(one.lead.route) - severityOf(other.lead.route));
   // The trace normally belongs to the reproduction steps (`recipe`). If the history has none, attach it to the violation.
-  const shown = new Map(
-    found.map(({ lead, cause, script }) => [
-      cause.violation,
-      { ...(cause.recipe ? lead.reported : traced(lead)), ...(script && { script }) },
-    ]),
-  );
+  const shown = new Map(found.map(({ lead, cause }) => [cause.violation, cause.recipe ? lead.reported : traced(lead)]));
   return {
     violations: all.map(({ reported }) => shown.get(reported.id) ?? reported),
     causes: found.map(({ cause }) => cause),
@@ -77,7 +71,7 @@ function causesOf(all: readonly Listed[]) {
   return clusters.map(ledBy).map((members) => {
     const followers = all.filter((one) => culpritOf(one) && members.includes(rootOf(one)));
     const lead = withFurtherSteps(members);
-    return { lead, cause: causeOf([lead, ...members.slice(1)], followers), script: routeScript(members) };
+    return { lead, cause: causeOf([lead, ...members.slice(1)], followers) };
   });
 }
 

@@ -1,63 +1,100 @@
-/** Chooses the trial of a cause that plain requests show best, and the checks by which its script sees the harm. */
+/** Drafts the scripts for a cause: the trials that plain requests may show, each with the checks that see its harm. */
+import { grouped } from "../../core/grouped.ts";
 import { type NoScript, responseFields, type TrialScript } from "../../model/run/script-plan.ts";
+import { meantStatus } from "../../model/target/inner-error.ts";
 import { routeHeadline } from "../../report/reported-route.ts";
-import { NEEDS_DELAY, NEEDS_FAULT, type ReportedScript } from "../../report/reported-script.ts";
+import { NEEDS_DELAY, NEEDS_FAULT } from "../../report/reported-script.ts";
 import {
   changedRetry,
   foreignResult,
   lostUpdate,
   otherRead,
+  refusedDuplicate,
   severalResults,
   twoWinners,
 } from "../../report/scripts/checks.ts";
+import { DATABASE } from "../../report/scripts/database-client.ts";
+import { isRace, type ScriptDraft } from "../../report/scripts/draft.ts";
 import type { Check, ScriptPlan } from "../../report/scripts/runtime.ts";
-import { scriptOf } from "../../report/scripts/script-text.ts";
 import { assessmentsOf } from "../judge/route-tallies.ts";
 import type { FailedTrial } from "./failed-trial.ts";
-import { queryFor } from "./harm-query.ts";
+import { queriesFor } from "./harm-query.ts";
 
-/** A race may miss. A read needs two rounds, because it is compared with two control runs. */
-const ROUNDS = { race: 12, inTurn: 2 };
-/** Each round may need four control runs. */
-const PLAYS_PER_ROUND = 5;
+/** A race may miss. Its rounds are slow if each waits for jobs. */
+const ROUNDS = { race: 30, raceWithJobs: 12, inTurn: 1 };
+/** A round may need two control runs for each of four orders. */
+const PLAYS = { ofRound: 3, ofControls: 8 };
 const PAUSES_MS = { plain: 100, withJobs: 1000 };
+/** Each draft may cost the run a try. This many use only responses, and as many use the database. */
+const DRAFTS_MAX = 2;
 
-type Comparison = Partial<Pick<ScriptPlan, "fields" | "steps">> & { readonly check?: Check };
+type Comparison = Partial<Pick<ScriptPlan, "fields" | "steps" | "wrong">> & { readonly check?: Check };
 
-export function routeScript(failures: readonly [FailedTrial, ...FailedTrial[]]): ReportedScript | undefined {
-  const scripts = failures.flatMap((failed) => {
-    const { script } = failed.trial;
-    return script && "steps" in script && !obstacleOf(failed) ? scriptFor(failed, script) : [];
-  });
+/** The best draft comes first. Without any, the list has the reason. */
+export function routeDrafts(failures: readonly [FailedTrial, ...FailedTrial[]]): readonly (ScriptDraft | NoScript)[] {
   const [lead] = failures;
-  const ofLead = scripts.filter(({ harm }) => harm === lead.violation.harm);
-  const best = [...ofLead, ...scripts].find(({ canSee }) => canSee) ?? scripts[0];
-  const { script } = lead.trial;
-  return best?.script ?? obstacleOf(lead) ?? (script && "whyNot" in script ? script : undefined);
+  const rankOf = (failed: FailedTrial, { plan }: ScriptDraft): number =>
+    2 * Number(failed.violation.harm !== lead.violation.harm) + Number(isRace(plan));
+  const ranked = failures
+    .flatMap((failed) => {
+      const { script } = failed.trial;
+      const drafts = script && "steps" in script && !obstacleOf(failed) ? draftsFor(failed, script) : [];
+      return drafts.map((draft) => ({
+        draft,
+        rank: rankOf(failed, draft),
+        members: [failed.group.name, script && "members" in script && script.members],
+      }));
+    })
+    .sort((one, other) => one.rank - other.rank);
+  const alike = grouped(ranked, ({ members, draft: { plan, checks } }) =>
+    JSON.stringify([members, plan.steps, plan.queries, checks.map(({ name }) => name)]),
+  );
+  const distinct = [...alike.values()].map(([{ draft }]) => draft);
+  const best = [false, true].flatMap((usesDatabase) =>
+    distinct.filter(({ plan }) => "queries" in plan === usesDatabase).slice(0, DRAFTS_MAX),
+  );
+  const [first] = best;
+  if (first === undefined) return [whyNoneFor(lead)];
+  // A lock or a key in the memory of a process hides the harm at one URL.
+  return first.plan.urls > 1 ? best : [...best, { ...first, plan: { ...first.plan, urls: 2 } }];
+}
+
+function whyNoneFor(failed: FailedTrial): NoScript {
+  const { script } = failed.trial;
+  const [worst] = failed.wrong;
+  const reason = obstacleOf(failed) ?? (script && "whyNot" in script ? script : undefined);
+  if (reason) return reason;
+  if (script === undefined) return { whyNot: "the history lacks the requests of this failure" };
+  return worst?.change.kind === "call"
+    ? { whyNot: `only the provider sees this harm: count the calls of ${worst.change.place}` }
+    : { whyNot: "no response, and no count or sum in a SQL table, shows this harm" };
 }
 
 /** A service that needs a restart for each play gets no bursts, so only its script shows whether a race needs a delay. */
 function isUntriedRace({ plan, end }: FailedTrial["trial"]): boolean {
   const [step, ...others] = plan?.steps ?? [];
-  const isRace = step?.do === "overtake" && step.members.length > 1 && step.pauseMs === undefined;
-  return isRace && others.length === 0 && !end.expects && !end.isInJob && !end.withoutHolding;
+  const isHeld = step?.do === "overtake" && step.members.length > 1 && step.pauseMs === undefined;
+  return isHeld && others.length === 0 && !end.expects && !end.isInJob && !end.withoutHolding;
 }
 
 function obstacleOf({ trial, violation }: FailedTrial): NoScript | undefined {
   const { fault, plan, end } = trial;
   const [start = {}, steps = []] = [plan?.start, plan?.steps];
-  if (end.bound?.kind === "savedState") return { whyNot: "send the requests of the trigger in turn" };
-  if (end.bound || plan?.batch || violation.rule) return { whyNot: "the responses do not show this failure" };
+  if (end.bound?.kind === "savedState" || plan?.walk)
+    return { whyNot: "a script cannot lead an object through its states. Send the requests of the trigger by hand" };
+  if (end.bound || plan?.batch || violation.rule)
+    return { whyNot: "a script cannot check a rule, a batch, or a bound on effects" };
   if (fault || "hasCrashed" in start || steps.some((step) => step.do === "fail")) return NEEDS_FAULT;
   if (steps.some((step) => step.do !== "deliver") && !end.withoutHolding?.failed && !isUntriedRace(trial))
     return NEEDS_DELAY;
   return [start, ...steps].some((one) => "agedMs" in one) ? { whyNot: "this failure needs time to pass" } : undefined;
 }
 
-function scriptFor(failed: FailedTrial, script: TrialScript) {
-  const { group, trial, route, wrong, violation } = failed;
-  const { members, readTables, secrets, keys, names, setup, requests } = script;
-  const { check, fields = [], steps = withFinalRetry(failed, script) } = comparisonOf(failed, script);
+/** One draft that sees the harm in responses, and one that sees it in the database, if each can. */
+function draftsFor(failed: FailedTrial, script: TrialScript): readonly ScriptDraft[] {
+  const { group, trial, route, wrong } = failed;
+  const { members, readTables, secrets, keys, names, setup, requests, envelope } = script;
+  const { check, fields = [], steps = withFinalRetry(failed, script), ...expected } = comparisonOf(failed, script);
   const showsHarm = (tables: readonly string[] = []): boolean =>
     wrong.some(
       ({ change }) =>
@@ -66,14 +103,11 @@ function scriptFor(failed: FailedTrial, script: TrialScript) {
   const isOneOperation = trial.kind === "repeat" && !trial.plan?.start && `${trial.end.expects}` === members[0];
   const isSequence = !isOneOperation && steps.length > 1 && members.length > 1;
   // A control run of different requests in turn would be the trial itself.
-  const reads =
-    isSequence && steps.flat().length === members.length
-      ? []
-      : script.reads.filter((_read, at) => showsHarm(readTables[at]));
-  const checks = [...(check ? [check] : []), ...(reads.length > 0 ? [otherRead] : [])];
-  const isRace = steps.some(({ length }) => length > 1);
-  const rounds = isRace ? ROUNDS.race : reads.length > 0 ? ROUNDS.inTurn : 1;
-  const isRepeat = route.disturbance === "repeat";
+  const hasControl = !isSequence || steps.flat().length > members.length;
+  const reads = script.reads.filter((_read, at) => hasControl && showsHarm(readTables[at]));
+  const hasJobs = group.hasBackgroundWork || group.trials.some(({ end }) => end.isInJob || end.beforeJobs);
+  const rounds = isRace({ steps }) ? ROUNDS[hasJobs ? "raceWithJobs" : "race"] : ROUNDS.inTurn;
+  const [warmUp] = isRace({ steps }) ? script.reads : [];
   const plan: ScriptPlan = {
     secrets,
     keys,
@@ -81,24 +115,44 @@ function scriptFor(failed: FailedTrial, script: TrialScript) {
     setup,
     requests,
     steps,
+    cleanSteps: cleanStepsOf(failed, script, steps),
     reads,
+    ...(warmUp && { warmUp }),
+    ...(envelope && { envelope }),
     fields,
-    once: members.flatMap((name, at) => (name in group.facts.onceBy || isRepeat ? at : [])),
+    ...expected,
+    once: members.flatMap((name, at) => (name in group.facts.onceBy || route.disturbance === "repeat" ? at : [])),
     ...(isOneOperation && { isOneOperation }),
     rounds,
-    requestsMax: rounds * PLAYS_PER_ROUND * (script.setup.length + steps.flat().length + 2 * reads.length),
-    pauseMs:
-      group.hasBackgroundWork || group.trials.some(({ end }) => end.isInJob || end.beforeJobs)
-        ? PAUSES_MS.withJobs
-        : PAUSES_MS.plain,
+    requestsMax: (rounds * PLAYS.ofRound + PLAYS.ofControls) * (setup.length + steps.flat().length + 2 * reads.length),
+    pauseMs: PAUSES_MS[hasJobs ? "withJobs" : "plain"],
     urls: trial.end.needsTwoReplicas || trial.plan?.crossesReplicas ? 2 : 1,
-    query: [
-      ...(isRace ? ["A race can miss, or need two replicas: give one URL for each."] : []),
-      ...(isUntriedRace(trial) ? ["Idemproof saw this race with an injected delay, and did not try it without."] : []),
-      ...queryFor(failed),
-    ],
   };
-  return { harm: violation.harm, canSee: checks.length > 0, script: scriptOf(routeHeadline(route), plan, checks) };
+  const checks = [...(check ? [check] : []), ...(reads.length > 0 ? [otherRead] : [])];
+  const queries = hasControl ? queriesFor(failed) : [];
+  const withDatabase = { ...plan, secrets: [...secrets, DATABASE], reads: [], queries };
+  const about = { failure: routeHeadline(route), trial: trial.reference };
+  return [
+    ...(checks.length > 0 ? [{ ...about, plan, checks }] : []),
+    ...(queries.length > 0 ? [{ ...about, plan: withDatabase, checks: [otherRead] }] : []),
+  ];
+}
+
+/**
+ * A repaired service handles a race as it handles those requests in turn, so that is the most telling clean play.
+ * If even that repeats the work, each request is sent once. A request that reuses a key is left out.
+ */
+function cleanStepsOf(
+  failed: FailedTrial,
+  { members }: TrialScript,
+  steps: TrialScript["steps"],
+): TrialScript["steps"] {
+  const { group, trial, route } = failed;
+  const all = steps.flat();
+  if (route.disturbance === "race" && group.facts.repeat?.effect !== "runs-again") return all.map((one) => [one]);
+  const isOnlyFirst =
+    failed.keyUse !== undefined || trial.kind === "variation" || `${trial.end.expects}` === members[0];
+  return [...new Set(isOnlyFirst ? all.slice(0, 1) : all)].map((one) => [one]);
 }
 
 /** Adds the retry that ends each trial with a key, if only that retry has shown the harm. */
@@ -119,6 +173,8 @@ function comparisonOf(failed: FailedTrial, script: TrialScript): Comparison {
   const isDuplicate = script.members.length === 1 && script.steps.some(({ length }) => length > 1);
   const successes = responses.filter(({ reading }) => reading === "success");
   if (isDuplicate && successes.length > 1 && group.facts.repeat?.effect === "refused") return { check: twoWinners };
+  const refusal = isDuplicate && successes.length > 0 ? refusalIn(failed) : undefined;
+  if (refusal) return { check: refusedDuplicate, wrong: refusal };
   const columns = new Set(failed.wrong.flatMap(({ change }) => Object.keys(change.was ?? {})));
   const isPair = script.members.length === 2 && script.steps.length === 1 && script.steps.flat().length === 2;
   if (isPair && script.reads.length === 0 && columns.size > 0)
@@ -130,6 +186,16 @@ function comparisonOf(failed: FailedTrial, script: TrialScript): Comparison {
   // A refusal that leaves its key behind shows in the response to its retry.
   const leavesKey = route.places.every((place) => group.facts.evidence?.holdsKey.includes(place));
   return leavesKey ? { check: changedRetry, steps: [...steps, ...steps.slice(-1)] } : {};
+}
+
+/** The final refusal that made the trial fail. A correct service may use a 409 or a 200 too, so those need their wording. */
+function refusalIn({ group, trial, history }: FailedTrial): ScriptPlan["wrong"] {
+  const refused = trial.end.responses.find(({ reading }) => reading === "refusal");
+  if (!refused || assessmentsOf(group).get(trial)?.response?.level !== "failure") return undefined;
+  const outcomes = history.attempts.flatMap(({ outcome }) => (outcome.kind === "responded" ? outcome : []));
+  const { status, body } = outcomes.find((one) => meantStatus(one) === refused.status) ?? {};
+  if (status === undefined || body === undefined) return undefined;
+  return status === 409 || status < 400 ? { status, text: body.text } : { status };
 }
 
 /** An id that the successes of one request must share, and that differed in the trial. */

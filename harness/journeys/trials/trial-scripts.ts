@@ -5,6 +5,7 @@ import type { ConfirmedTrial } from "../../model/run/recipe.ts";
 import type { RouteTrial } from "../../model/run/route-group.ts";
 import { type NoScript, responseFields, type TrialScript } from "../../model/run/script-plan.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
+import { meantStatus } from "../../model/target/inner-error.ts";
 import { withHashesAt } from "../../model/target/personal-data.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import type { FixedRequest } from "../play/play.ts";
@@ -15,6 +16,7 @@ import type { JourneyRequest } from "../record/journey-requests.ts";
 import { sequenceOf } from "../record/record-test.ts";
 import type { JourneyRoute } from "./journey-route.ts";
 import { requestsUpToRival } from "./rivals/setup-requests.ts";
+import { scriptMemoryOf } from "./script-service.ts";
 
 type Linked = JourneyRequest & Pick<RecordedAction, "uses" | "takes">;
 
@@ -31,19 +33,18 @@ export function withScripts(route: JourneyRoute, trials: readonly RouteTrial[]):
   return trials.map((trial) => {
     const isWanted = trial.end.isSecondPlay && !trial.fault && trial.kind !== "clean";
     const plan = isWanted ? trialPlans.get(trial.reference) : undefined;
-    return plan ? { ...trial, script: scriptOf(route, plan) } : trial;
+    return plan ? { ...trial, script: scriptOf(route, plan, trial.reference) } : trial;
   });
 }
 
-function scriptOf(route: JourneyRoute, plan: TrialPlan): TrialScript | NoScript {
+function scriptOf(route: JourneyRoute, plan: TrialPlan, reference: string): TrialScript | NoScript {
   const { requests: known, tools } = route.run.plays;
   const { secrets, target, refusals } = tools.stage;
-  if (refusals.hasEnvelope) return { whyNot: "a script cannot see a refusal inside a 200" };
   const all = sequenceOf(route.request, route.all);
   const steps = plan.steps.map((step) => ("members" in step ? step.members.slice(0, LIMITS.atOnce) : [step.member]));
   const members = [...new Set(steps.flat())];
   const sent = members.flatMap((name) => known.get(name) ?? []);
-  const earlier = requestsBefore(route, plan, all)?.filter(({ response }) => response.status < 400);
+  const earlier = requestsBefore(route, plan, all)?.filter(({ response }) => meantStatus(response) < 400);
   const series = seriesBefore(plan, sent[0], known);
   if (earlier === undefined || series === undefined || sent.length < members.length)
     return { whyNot: "a script cannot create the objects that this failure needs" };
@@ -92,6 +93,7 @@ function scriptOf(route: JourneyRoute, plan: TrialPlan): TrialScript | NoScript 
   const reused = from < 0 || series.length > 0 || plan.setup ? [] : needed.slice(from);
   const order = [...new Set([...reused.map(({ name }) => name), ...members])];
   const first = reused[0] ?? sent[0];
+  scriptMemoryOf(tools.stage.journal).variables.set(reference, values.variables);
   return {
     secrets: values.secrets,
     keys: values.keys,
@@ -100,6 +102,7 @@ function scriptOf(route: JourneyRoute, plan: TrialPlan): TrialScript | NoScript 
     requests: order.flatMap((name, at) => (reused[at] ? setup[from + at] : requests[members.indexOf(name)]) ?? []),
     steps: [...reused.map((_, at) => [at]), ...steps.map((step) => step.map((name) => order.indexOf(name)))],
     reads,
+    ...(refusals.hasEnvelope && { envelope: refusals.fields }),
     members: order,
     firstBody: redacted(withHashesAt(first?.response.body.text ?? "", target.file.redact ?? []), secrets),
     readTables: readers.map((one) => one.reads),

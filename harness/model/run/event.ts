@@ -21,6 +21,7 @@ import type { RecoveryCheck } from "./recovery.ts";
 import type { StoredGroup } from "./related.ts";
 import type { Remedy } from "./repeat.ts";
 import type { ReplaySettings } from "./replay-settings.ts";
+import type { ScriptTry } from "./script-plan.ts";
 import type { Batch } from "./sequence.ts";
 import type { ShardStart } from "./shard.ts";
 import type { SkipKind } from "./skip-kind.ts";
@@ -453,6 +454,8 @@ export type Event =
    * verdict.
    */
   | { readonly type: "trial"; readonly at: Micros; readonly event: Event }
+  /** Follows the end of the run, and does not affect its verdict. */
+  | { readonly type: "script"; readonly at: Micros; readonly tried: ScriptTry }
   | { readonly type: "minimised"; readonly at: Micros; readonly result: Minimised }
   | {
       readonly type: "ended";

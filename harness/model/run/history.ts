@@ -16,6 +16,7 @@ import type { RecordedRuleReading } from "./owner-rules.ts";
 import type { RecoveryCheck } from "./recovery.ts";
 import type { RelatedGroup } from "./related.ts";
 import type { Remedy } from "./repeat.ts";
+import type { ScriptTry } from "./script-plan.ts";
 import type { Batch } from "./sequence.ts";
 import type { SkipKind } from "./skip-kind.ts";
 import type { Spending } from "./spending.ts";
@@ -238,6 +239,8 @@ export interface RunHistory {
   readonly spending?: Spending;
   /** The trials that minimised the run's failures, and their results. Absent if there were none. */
   readonly experiments?: { readonly trials: RunHistory; readonly results: readonly Minimised[] };
+  /** The scripts that the run has tried for its failures. Absent if there were none. */
+  readonly scripts?: readonly ScriptTry[];
   readonly durationMs: number;
   readonly attempts: number;
   /** How the run ended. `cut` means that the history is truncated. */

@@ -1,4 +1,5 @@
 /** The requests of a script that reproduces a failure without Idemproof. They hold no secret, and no id of the run. */
+import type { TellingField } from "../target/refusals/telling-fields.ts";
 
 /**
  * A request template. The script replaces `{{name}}` with a value at run time. `{{}}` is the escape for a literal `{{`.
@@ -53,6 +54,8 @@ export interface ScriptRequests {
   /** Each step lists the indices of the `requests` that it sends concurrently. */
   readonly steps: readonly (readonly number[])[];
   readonly reads: readonly ScriptRequest[];
+  /** How the service refuses inside a 2xx: by any other value in one of these fields. */
+  readonly envelope?: readonly TellingField[];
 }
 
 /** The data for a reproduction script. The history stores it with a failed trial that has no injected fault. */
@@ -69,6 +72,12 @@ export interface TrialScript extends ScriptRequests {
 
 export interface NoScript {
   readonly whyNot: string;
+}
+
+/** The run has run a script against its own copy of the service. It has worked unless there is a `whyNot`. */
+export interface ScriptTry extends Partial<NoScript> {
+  /** A hash of the script's plan and checks. */
+  readonly id: string;
 }
 
 export function asLiteral(text: string): string {

@@ -2,6 +2,7 @@
 import { lineText } from "../../core/source-line.ts";
 import { triggerText } from "../failures/trigger.ts";
 import type { Report, ReportedViolation } from "../report.ts";
+import { scriptNameOf } from "../reported-script.ts";
 import type { ReportedFinding } from "../run-summary-schema.ts";
 import { sourceOf } from "./failures/failure-source.ts";
 import { defectsText, fixedGroupsOf } from "./failures/known-text.ts";
@@ -54,7 +55,12 @@ export function findingOf(cause: ToldCause): ReportedFinding {
     repair: repairOf(shown),
     steps: route?.atFault ? undefined : stepsOf(shown),
     rerun: lead.repeat,
+    script: scriptOf(lead),
   };
+}
+
+function scriptOf({ id, script }: ReportedViolation): ReportedFinding["script"] {
+  return script && "text" in script ? { file: scriptNameOf(id), variables: script.secrets, urls: script.urls } : script;
 }
 
 function repairOf({ advice, repair }: ReportedViolation): ReportedFinding["repair"] {

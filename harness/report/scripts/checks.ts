@@ -16,8 +16,8 @@ export const severalResults: Check = ({ replies }, { fields }) => {
 
 export const foreignResult: Check = ({ replies }, { fields }) => {
   const [first, other] = [replies[0], replies.findLast(({ request }) => request !== 0)];
-  if (!first?.ok || !other || other.status >= 500) return undefined;
-  const isReplay = other.ok && fields.every((field) => first.fields.get(field) === other.fields.get(field));
+  if (!first?.ok || (other && other.status >= 500)) return undefined;
+  const isReplay = other?.ok === true && fields.every((field) => first.fields.get(field) === other.fields.get(field));
   return isReplay && `a different request got ${other.status} with the result of the first one`;
 };
 
@@ -38,6 +38,7 @@ export const wrongStatus: Check = ({ replies }, { wrong }) =>
 
 export const missingHeader: Check = ({ replies }, { wrong }) => {
   const { step, status, header = "" } = wrong ?? {};
+  if (step && replies.length === 1 && replies[0]?.ok) return false;
   const own = replies.filter((one) => one.step === step && one.status === status);
   // One success in the first step may lack the header, because it is the original response and not a replay.
   const excused = step === 0 && own[0]?.ok ? 1 : 0;
@@ -48,6 +49,15 @@ export const missingHeader: Check = ({ replies }, { wrong }) => {
   );
 };
 
+/** With `wrong.text`, the refusal must also have that wording, because a correct service may use its status too. */
+export const refusedDuplicate: Check = ({ replies }, { wrong, envelope = [] }) => {
+  const words = (text: string) => text.replace(envelope.length > 0 ? /[\w-]{8,}(?<=\d.{0,7})/g : /[\w-]*\d[\w-]*/g, "");
+  const isAsReported = ({ ok, status, text }: Reply) =>
+    !ok && status === wrong?.status && words(text) === words(wrong.text ?? text);
+  if (!replies.some(({ ok }) => ok)) return undefined;
+  return replies.some(isAsReported) && `a request succeeded, and its duplicate got a final refusal (${wrong?.status})`;
+};
+
 export const twoWinners: Check = async ({ replies }, _plan, play) => {
   const winners = replies.filter(({ ok }) => ok).map(({ request }) => [request]);
   if (winners.length < 2) return false;
@@ -55,7 +65,7 @@ export const twoWinners: Check = async ({ replies }, _plan, play) => {
   for (const order of [winners, winners.toReversed()]) {
     const inTurn = await play(order).then(
       (round) => round.replies,
-      (error) => (areRivals && error.usedUpAfter === 1 && !error.isInSetup ? undefined : Promise.reject(error)),
+      (error) => (areRivals && error.usedUpAfter === 1 ? undefined : Promise.reject(error)),
     );
     // The first round has used up a stock, so only the run's own control can show how far that stock reaches.
     if (!inTurn) return `${winners.length} requests succeeded at once, although the test's seed data allows fewer`;
@@ -95,10 +105,11 @@ export const listedTwice: Check = ({ after: [list], values }) => {
 };
 
 export const otherRead: Check = async (round, plan, play, memory) => {
-  // Compares the GET responses before and after a round. Returns the change in each number and item count, and the
-  // final status values.
-  const changesOf = ({ before, after }: Round) => {
-    const [sums, states] = [new Map<string, number>(), new Map<string, string>()];
+  const UNCHANGED = "changed by 0";
+  // Compares the GET responses and the queries before and after a round. Returns the change in each number and item
+  // count, and the final status values.
+  const changesOf = ({ before, after, counted }: Round) => {
+    const [sums, states] = [new Map(counted), new Map<string, string>()];
     for (const [at, { fields }] of [...before, ...after].entries())
       for (const [field, value] of fields) {
         const name = `${field.replace(/\/\d+\b/g, "/*")} of GET ${plan.reads[at % after.length]?.path}`;
@@ -112,29 +123,51 @@ export const otherRead: Check = async (round, plan, play, memory) => {
     return states;
   };
   const isUnclear = ({ before, replies, after }: Round) =>
-    !after.every(({ ok }) => ok) || [...before, ...replies].some(({ isShed, status }) => isShed || status >= 500);
+    !after.every(({ ok }) => ok) ||
+    before.some(({ status }) => status >= 500) ||
+    [...before, ...replies].some(({ isShed }) => isShed);
+  const hasError = ({ replies }: Round) => replies.some(({ status }) => status >= 500);
   if (isUnclear(round)) return undefined;
-  // Compares the result with control runs that send the accepted requests sequentially. Uses only values on which two
-  // control runs agree.
-  const all = round.replies.flatMap(({ ok, request }) => (ok ? (plan.isOneOperation ? 0 : request) : []));
-  const accepted = all.filter((one, at) => !plan.once.includes(one) || all.indexOf(one) === at);
-  const orders = plan.steps.length > 1 || new Set(all).size < 2 ? [accepted] : [accepted, accepted.toReversed()];
-  const [actual, results] = [changesOf(round), [] as (string | false | undefined)[]];
-  const got = (name: string) => actual.get(name) ?? "changed by 0";
+  const actual = changesOf(round);
+  const got = (name: string) => actual.get(name) ?? UNCHANGED;
   // Whether the field belongs to a list or a running total. Only those reveal a duplicate effect, unlike the fields of
   // one new object.
   const addsUp = (name: string) =>
     name.includes("/*") || round.before.some(({ fields }) => fields.has(name.split(" ")[0] ?? ""));
-  for (const order of orders) {
-    const inTurn = await play(order.map((one) => [one]));
-    if (isUnclear(inTurn)) return undefined;
-    const [earlier, control] = [memory.get(`${order}`), changesOf(inTurn)];
-    memory.set(`${order}`, control);
-    // Ignores numbers that the control runs did not change. They may still change occasionally, as a page count does.
-    const steady = [...control].filter(([name, value]) => earlier?.get(name) === value && value !== "changed by 0");
+  // Uses only values on which all control runs agree. Ignores numbers of a response that they did not change, because
+  // those may still change occasionally, as a page count does.
+  const comparedWith = ([first = new Map(), ...others]: readonly Map<string, string>[]) => {
+    const steady = [...first].filter(
+      ([name, value]) =>
+        others.every((one) => one.get(name) === value) && (value !== UNCHANGED || round.counted.has(name)),
+    );
     const [name, expected] = steady.find(([one, value]) => got(one) !== value) ?? [];
-    const showsWork = steady.some(([one, value]) => addsUp(one) && value.startsWith("changed"));
-    results.push(name ? `${name} ${got(name)}. In a control run it ${expected}` : showsWork ? false : undefined);
+    const showsWork = steady.some(
+      ([one, value]) => round.counted.has(one) || (addsUp(one) && value.startsWith("changed")),
+    );
+    return name ? `${name} ${got(name)}. In a control run it ${expected}` : showsWork ? false : undefined;
+  };
+  // A control run sends the accepted requests in turn. After a race it may also send the refused ones.
+  const requestsOf = (replies: Round["replies"]) =>
+    replies
+      .map(({ request }) => (plan.isOneOperation ? 0 : request))
+      .filter((one, at, all) => !plan.once.includes(one) || all.indexOf(one) === at);
+  const [accepted, sent] = [requestsOf(round.replies.filter(({ ok }) => ok)), requestsOf(round.replies)];
+  const orders = plan.steps.length > 1 ? [accepted] : [accepted, accepted.toReversed(), sent, sent.toReversed()];
+  const results: (string | false | undefined)[] = [];
+  for (const order of new Map(orders.map((one) => [`${one}`, one])).values()) {
+    const controls = memory.get(`${order}`) ?? [];
+    // Earlier control runs can clear a round. Only a later one can confirm its harm, because a list may have filled its page.
+    if (controls.length > 1 && comparedWith(controls) === false) return false;
+    do {
+      const inTurn = await play(order.map((one) => [one]));
+      if (isUnclear(inTurn) || hasError(inTurn)) return undefined;
+      controls.push(changesOf(inTurn));
+    } while (controls.length < 2);
+    memory.set(`${order}`, controls);
+    results.push(comparedWith(controls));
+    if (results.includes(false)) return false;
   }
-  return results.includes(false) ? false : results.includes(undefined) ? undefined : results[0];
+  // A request with a server error may have taken effect.
+  return results.includes(undefined) || hasError(round) ? undefined : results[0];
 };

@@ -5,15 +5,15 @@ import { onceFor } from "../../core/once-for.ts";
 import type { RecordedResponse } from "../../judge/evidence/responses/responses.ts";
 import { idsIn } from "../../judge/evidence/responses/result-ids.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
-import { responseFields } from "../../model/run/script-plan.ts";
+import { type NoScript, responseFields } from "../../model/run/script-plan.ts";
 import { isUnderLoad } from "../../model/run/shed-load.ts";
 import type { ViolationKind } from "../../model/run/violation-kind.ts";
 import type { ReportedViolation } from "../report.ts";
-import { NEEDS_DELAY, NEEDS_FAULT, type ReportedScript } from "../reported-script.ts";
+import { NEEDS_DELAY, NEEDS_FAULT } from "../reported-script.ts";
 import { foreignResult, listedTwice, missingHeader, severalResults, wrongStatus } from "./checks.ts";
+import type { ScriptDraft } from "./draft.ts";
 import { operationRequests } from "./operation-requests.ts";
 import type { Check, ScriptPlan } from "./runtime.ts";
-import { scriptOf } from "./script-text.ts";
 
 /** Limits that make a script send few requests, slowly, because the service may belong to a third party. */
 const BOUNDS = { atOnce: 4, steps: 5, writes: 20, pauseMs: 500 };
@@ -34,22 +34,18 @@ const OF_STATUS: readonly (ViolationKind | undefined)[] = [
 
 type Steps = readonly (readonly Recorded[])[];
 
-/** Builds a script for the first of a cause's violations that can be reproduced with HTTP requests alone. */
-export function operationScript(
+/** Drafts a script for each of a cause's violations with its harm, or says why HTTP requests alone cannot show it. */
+export function* operationDrafts(
   violations: readonly ReportedViolation[],
   histories: ReadonlyMap<string, History>,
-): ReportedScript | undefined {
-  let fallback: ReportedScript | undefined;
+): Generator<ScriptDraft | NoScript> {
   for (const violation of violations.filter(({ harm }) => harm === violations[0]?.harm)) {
     const history = histories.get(violation.scenario);
-    const script = history && scriptFor(violation, history);
-    if (script && "text" in script) return script;
-    fallback ??= script;
+    if (history) yield draftFor(violation, history);
   }
-  return fallback;
 }
 
-function scriptFor(violation: ReportedViolation, history: History): ReportedScript {
+function draftFor(violation: ReportedViolation, history: History): ScriptDraft | NoScript {
   if (isUnderLoad(history.scenario)) return { whyNot: "only `run` writes one, and this failure came under load" };
   if (history.faults.length > 0) return NEEDS_FAULT;
   if (violation.order) return NEEDS_DELAY;
@@ -71,18 +67,19 @@ function scriptFor(violation: ReportedViolation, history: History): ReportedScri
   if ("whyNot" in requests) return requests;
   const { checks, ...compared } = checksOf(history, violation, steps, own as RecordedResponse[]);
   if (checks.length === 0 && !violation.harm) return { whyNot: "a script cannot check this promise" };
+  if (checks.length + requests.reads.length === 0) return { whyNot: "no response shows this harm" };
   const rounds = sent.length > steps.length ? Math.floor(BOUNDS.writes / sent.length) : 1;
   const plan = {
     ...requests,
     ...compared,
+    ...(sent.length > 1 && compared.wrong?.step !== 0 && { cleanSteps: [[0]] }),
     rounds,
     requestsMax: rounds * (sent.length + 2 * requests.reads.length),
     pauseMs: BOUNDS.pauseMs,
     urls: violation.advice?.id === "share-keys" ? 2 : 1,
     once: [],
-    query: [`Check the result of each round. Expected: ${violation.expected}. Idemproof found: ${violation.actual}.`],
   };
-  return scriptOf(violation.message, plan, [...checks, ...(requests.reads.length > 0 ? [listedTwice] : [])]);
+  return { failure: violation.message, plan, checks: [...checks, ...(requests.reads.length > 0 ? [listedTwice] : [])] };
 }
 
 function isCovered({ invokedAt }: Recorded, steps: Steps): boolean {

@@ -8,9 +8,11 @@ import type {
 } from "../../model/run/script-plan.ts";
 
 export interface ScriptPlan extends ScriptRequests {
+  /** The steps of `--clean`, which sends the requests as a clean play did. Absent if the first step is already wrong. */
+  readonly cleanSteps?: ScriptRequests["steps"];
   readonly rounds: number;
   readonly requestsMax: number;
-  /** The pause after each step. */
+  /** The pause before each step and each read. */
   readonly pauseMs: number;
   /** How many replicas the failure needs. */
   readonly urls: number;
@@ -20,10 +22,17 @@ export interface ScriptPlan extends ScriptRequests {
   readonly isOneOperation?: true;
   /** The fields of a response that the checks compare. */
   readonly fields: readonly string[];
-  /** The response that broke a promise: its step, its status, and the header that it lacked. */
-  readonly wrong?: { readonly step: number; readonly status: number; readonly header?: string };
-  /** Instructions that the script prints for checking the harm in the database. */
-  readonly query: readonly string[];
+  /** The response that broke a promise. `header` is the one that it lacked, and `text` its body. */
+  readonly wrong?: {
+    readonly step?: number;
+    readonly status: number;
+    readonly header?: string;
+    readonly text?: string;
+  };
+  /** SQL queries for one number each, if only the database shows the harm. */
+  readonly queries?: readonly string[];
+  /** A read that opens connections before a race, so that even the first round can overlap. */
+  readonly warmUp?: ScriptRequest;
 }
 
 export interface Reply {
@@ -41,24 +50,34 @@ export interface Round {
   readonly replies: readonly (Reply & { readonly request: number; readonly step: number })[];
   readonly before: readonly Reply[];
   readonly after: readonly Reply[];
+  /** How much the result of each query has changed. */
+  readonly counted: ReadonlyMap<string, number>;
 }
 
-/** If the service refuses what it accepted in earlier plays, the error has their number as `usedUpAfter`. */
-type Play = (steps: ScriptPlan["steps"]) => Promise<Round>;
+/**
+ * If the service refuses what it accepted in earlier plays, the error has their number as `usedUpAfter`.
+ * With `isSpread`, the requests of a race start at random moments within the duration of the last race.
+ */
+type Play = (steps: ScriptPlan["steps"], isSpread?: boolean) => Promise<Round>;
 
 /** Returns the harm in words, false if there is none, or undefined if this round cannot tell. */
 export type Check = (
   round: Round,
   plan: ScriptPlan,
   play: Play,
-  memory: Map<string, Map<string, string>>,
+  memory: Map<string, Map<string, string>[]>,
 ) => Promise<string | false | undefined> | string | false | undefined;
 
-type Sign = (signature: ScriptSignature, text: string) => string;
+interface Tools {
+  readonly fieldsOf: typeof responseFields;
+  sign(signature: ScriptSignature, text: string): string;
+  /** Returns the results of the plan's queries. */
+  count(): readonly number[];
+}
 
-export function player(plan: ScriptPlan, urls: readonly string[], fieldsOf: typeof responseFields, sign: Sign): Play {
-  let [sent, played, variesNames] = [0, 0, true];
-  const pause = () => new Promise((resolve) => setTimeout(resolve, plan.pauseMs));
+export function player(plan: ScriptPlan, urls: readonly string[], { fieldsOf, sign, count }: Tools): Play {
+  let [sent, played, raceMs, variesNames] = [0, 0, 0, true];
+  const pause = (ms = plan.pauseMs) => new Promise((resolve) => setTimeout(resolve, ms));
   const random = (letters: string) => letters.charAt(Math.random() * letters.length);
   const varied = (text: string) =>
     text.replace(/[a-z\d]{1,12}(?=[^a-z\d]*(@.*)?$)/i, (end) =>
@@ -76,16 +95,26 @@ export function player(plan: ScriptPlan, urls: readonly string[], fieldsOf: type
     for (const [at, one] of signatures.entries()) values.set(`signature${at}`, sign(one, fill(one.prefix) + body));
     if (hmac) values.set("signature", sign(hmac, fill(hmac.prefix) + body));
     const url = `${urls[sent % urls.length]?.replace(/\/$/, "")}/${fill(path, encodeURIComponent).slice(1)}`;
+    values.set("origin", new URL(url).origin);
     const filled = Object.fromEntries(Object.entries(headers).map(([name, value]) => [name, fill(value)]));
     const signal = AbortSignal.timeout(30_000);
     const response = await fetch(url, { method, headers: filled, body: body || null, redirect: "manual", signal });
     const [{ status }, text] = [response, await response.text()];
     const fields = fieldsOf(text, ...["set-cookie", "location"].map((name) => response.headers.get(name) ?? ""));
     for (const [name, field] of Object.entries(saves)) values.set(name, fields.get(field) ?? "");
-    const [ok, isShed] = [status < 400 && !fields.has("/errors/0/message"), [429, 502, 503, 504].includes(status)];
+    const [ok, isShed] = [status < 400 && !refusesInside(fields), [429, 502, 503, 504].includes(status)];
     const reply = { status, ok, isShed, text, fields, headers: response.headers };
     for (const [name, place] of Object.entries(takes)) values.set(name, valueIn(reply, place));
     return reply;
+  }
+
+  function refusesInside(fields: Reply["fields"]): boolean {
+    const saysNo = (plan.envelope ?? []).some(({ pointer, successes }) => {
+      const value = fields.get(pointer) ?? ([...fields.keys()].some((one) => one.startsWith(`${pointer}/`)) ? "{" : "");
+      const mirrorsSuccess = /^20[014]$/.test(value) && successes.some((one) => /^20\d$/.test(one));
+      return !["", "null", ...successes].includes(value) && !mirrorsSuccess;
+    });
+    return saysNo || fields.has("/errors/0/message") || (fields.has("/jsonrpc") && fields.has("/error/code"));
   }
 
   function valueIn({ text, fields, headers }: Reply, { field, header, isDecoded }: ResponsePlace): string {
@@ -99,50 +128,89 @@ export function player(plan: ScriptPlan, urls: readonly string[], fieldsOf: type
     );
   }
 
-  return async function play(steps): Promise<Round> {
+  return async function play(steps, isSpread = false): Promise<Round> {
     const values = new Map(plan.secrets.map((name) => [name, process.env[name] ?? ""]));
     for (const [name, value] of Object.entries(plan.keys)) values.set(name, varied(value));
     for (const [name, value] of Object.entries(plan.names))
       values.set(name, variesNames ? varied(value.replace(/(?=@|$)/, "aaaaaaaa")) : value);
-    const orAsRecorded = (problem: string, isInSetup = false) => {
-      if (played > 0) throw Object.assign(new Error(problem), { usedUpAfter: played, isInSetup });
+    const orAsRecorded = (problem: string) => {
+      if (played > 0) throw Object.assign(new Error(problem), { usedUpAfter: played });
       if (!variesNames || Object.keys(plan.names).length === 0) throw new Error(problem);
       variesNames = false;
       return play(steps);
     };
     for (const request of plan.setup) {
-      const { ok, status } = await send(request, values);
-      if (!ok) return orAsRecorded(`${request.method} ${request.path} got ${status}`, true);
+      const first = await send(request, values);
+      // The request may depend on the background work of an earlier one.
+      const { ok, status } = first.ok ? first : await pause().then(() => send(request, values));
+      if (!ok)
+        return orAsRecorded(`${request.method} ${request.path} got ${status}${status < 400 ? " with a refusal" : ""}`);
     }
-    const read = () => pause().then(() => Promise.all(plan.reads.map((one) => send(one, values))));
-    const [before, replies] = [await read(), [] as Round["replies"][number][]];
+    const { warmUp, queries = [] } = plan;
+    const read = () => Promise.all(plan.reads.map((one) => send(one, values)));
+    await pause();
+    const [before, counts, replies] = [await read(), count(), [] as Round["replies"][number][]];
     for (const [step, requests] of steps.entries()) {
+      if (step > 0) await pause();
+      const isRace = requests.length > 1;
+      if (isRace && warmUp && played === 0) await Promise.all([...urls, ...requests].map(() => send(warmUp, values)));
+      const from = performance.now();
       const all = requests.map(async (request) => {
+        if (isRace && isSpread) await pause(Math.random() * raceMs);
         replies.push({ request, step, ...(await send(plan.requests[request] as ScriptRequest, values)) });
       });
-      await Promise.all(all).then(pause);
+      await Promise.all(all);
+      if (isRace && !isSpread) raceMs = performance.now() - from;
     }
-    if (!replies.some(({ ok, isShed, status }) => ok || isShed || status === plan.wrong?.status))
+    if (
+      !replies.some(({ ok, isShed, status }) => ok || isShed || (status === plan.wrong?.status && "step" in plan.wrong))
+    )
       return orAsRecorded(`every request was refused (${replies.map(({ status }) => status)})`);
     played += 1;
-    return { values, replies, before, after: await read() };
+    if (before.length + queries.length > 0) await pause();
+    const [after, now] = [await read(), count()];
+    const counted = new Map(queries.map((query, at) => [query, (now[at] ?? 0) - (counts[at] ?? 0)]));
+    return { values, replies, before, after, counted };
   };
 }
 
-export async function reproduce(plan: ScriptPlan, play: Play, checks: readonly Check[], say: (line: string) => void) {
-  const memory = new Map<string, Map<string, string>>();
-  let [code, reason] = [3, "no response can show this harm."];
-  for (let number = 1; number <= plan.rounds; number += 1) {
-    const round = await play(plan.steps);
-    say(`round ${number}: ${round.replies.map(({ status }) => status).join(", ")}`);
-    const shed = round.replies.find(({ isShed }) => isShed);
-    if (shed) reason = `requests were refused with ${shed.status}. Use a URL without a rate limit.`;
-    for (const check of checks) {
-      const harm = await check(round, plan, play, memory);
-      if (harm === false && !shed) code = 0;
-      if (harm) return { code: 1, lines: [`FAIL: ${harm}`] };
+interface Choices {
+  readonly steps: ScriptPlan["steps"];
+  readonly rounds: number;
+  say(line: string): void;
+}
+
+export async function reproduce(
+  plan: ScriptPlan,
+  play: Play,
+  checks: readonly Check[],
+  { steps, rounds, say }: Choices,
+) {
+  const memory = new Map<string, Map<string, string>[]>();
+  const isRace = steps.some(({ length }) => length > 1);
+  let [decided, reason] = [0, "no round could tell."];
+  try {
+    for (let number = 1; number <= rounds; number += 1) {
+      // Some races need one request to be a little ahead.
+      const round = await play(steps, number % 3 === 0);
+      say(`round ${number}: ${round.replies.map(({ status }) => status).join(", ")}`);
+      const shed = round.replies.find(({ isShed }) => isShed);
+      if (shed) reason = `requests were refused with ${shed.status}. Use a URL without a rate limit.`;
+      let isDecided = false;
+      for (const check of checks) {
+        const harm = await check(round, plan, play, memory);
+        if (harm) return { code: 1, line: `FAIL: ${harm}` };
+        isDecided ||= harm === false && !shed;
+      }
+      decided += Number(isDecided);
     }
+  } catch (error) {
+    const { usedUpAfter, message } = error as Error & { usedUpAfter?: number };
+    if (!usedUpAfter) throw error;
+    reason = `${message}. The rounds may have used up a stock or a limit. For more, restore the seed data.`;
+    if (decided > 0) say(`The script ends early: ${reason}`);
   }
-  const result = code === 0 ? "PASS: no round showed the harm." : `UNDECIDED: ${reason}`;
-  return { code, lines: [result, ...plan.query] };
+  if (decided === 0) return { code: 3, line: `UNDECIDED: ${reason}` };
+  const result = decided === 1 ? "the one round that could tell showed no harm" : `${decided} rounds showed no harm`;
+  return { code: 0, line: `PASS: ${result}.${isRace ? " A race can miss, or need one URL for each replica." : ""}` };
 }

@@ -48,7 +48,7 @@ function planOf(...lists: readonly [setup: Exchange[], requests: Exchange[], rea
   const written = actionsOf(all).map((action, at) => values.of({ ...(all[at] as Exchange), ...action }));
   const [setup = [], requests = [], reads = []] = lists.map((list) => written.splice(0, list?.length));
   const { secrets, keys, names } = values;
-  const usual = { rounds: 2, requestsMax: 60, pauseMs: 0, urls: 1, once: [0], fields: ["/id"], query: ["select 1;"] };
+  const usual = { rounds: 2, requestsMax: 60, pauseMs: 0, urls: 1, once: [0], fields: ["/id"] };
   return { ...usual, secrets, keys, names, setup, requests, reads, steps: [[0], [0]] };
 }
 
@@ -107,8 +107,7 @@ async function runScript(
 async function outputOf(given: Server, plan: ScriptPlan, checks: readonly Check[], env = {}, scheme = "http") {
   await using server = given.listen(0, "127.0.0.1");
   await once(server, "listening");
-  const script = scriptOf(NOTE, plan, checks);
-  const source = "text" in script ? script.text : "";
+  const source = scriptOf({ failure: NOTE, plan, checks }).text;
   expect(source).not.toMatch(/cret-|recorded-token-1/);
   const words = ["--input-type=module", "-", `${scheme}://127.0.0.1:${(server.address() as AddressInfo).port}`];
   return await new Promise<string>((resolve) => {
@@ -135,8 +134,8 @@ test("a script fails a replay only for a header that it lacks", async () => {
   expect(await run("date")).toMatch(/^0 /);
 });
 
-test("a script that cannot see the harm prints the query, and does not pass", async () => {
-  expect(await runScript("ignores keys", [])).toMatch(/^3 .*select 1;/s);
+test("a script that cannot see the harm does not pass", async () => {
+  expect(await runScript("ignores keys", [])).toMatch(/^3 .*UNDECIDED/s);
 });
 
 test("a script stops at a missing secret, a refused setup, and its limit of requests", async () => {
@@ -236,7 +235,7 @@ test("a script takes an authority and a client certificate from variables, and n
 
 test.each([
   ["fails if both get the last item", 2, /^1 .*seed data allows fewer/s],
-  ["is undecided once one has got it", 1, /^3 .*Restore the seed data/s],
+  ["passes if only one gets it, and says that it had one round", 1, /^0 .*restore the seed data.*the one round/s],
   ["is undecided far from the limit", 99, /^3 /],
 ])("a script with two rivals for a seeded stock %s", async (_, accepted, output) => {
   let count = 0;

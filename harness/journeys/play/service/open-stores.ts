@@ -15,6 +15,7 @@ export interface OpenedStores {
   readonly unrestored: readonly string[];
   /** One message for each item that is restored but has no rows to compare. These do not prevent a pass. */
   readonly uncompared: readonly string[];
+  sqliteFiles(): Promise<readonly string[]>;
 }
 
 /**
@@ -67,6 +68,7 @@ export async function openStores(
   }
   return {
     stores,
+    sqliteFiles: async () => (await Promise.all(folders.map((one) => one.sqliteFiles?.() ?? []))).flat(),
     get uncompared() {
       return folders.flatMap((one) => one.uncompared?.() ?? []);
     },

@@ -143,6 +143,10 @@ export class RestorableTarget implements AsyncDisposable {
     return this.#opened.uncompared;
   }
 
+  sqliteFiles(): Promise<readonly string[]> {
+    return this.#opened.sqliteFiles();
+  }
+
   /** Watches the idle service to learn its polling. Returns the tables and columns that change without a request. */
   async observeIdle(): Promise<readonly string[]> {
     const sitesDuring = async (wait: () => Promise<unknown>): Promise<readonly string[]> => {

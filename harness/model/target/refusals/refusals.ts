@@ -39,6 +39,11 @@ export class Refusals {
     return this.#fields.length > 0;
   }
 
+  /** The fields that tell a success from a refusal inside a 2xx. */
+  get fields(): readonly TellingField[] {
+    return this.#fields;
+  }
+
   /** Sentences for the report about what the experiments have found. */
   get notes(): readonly string[] {
     return (this.#setting ? [] : this.#fields).map(({ pointer, successes }) => {
