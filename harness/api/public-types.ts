@@ -91,7 +91,7 @@ export interface RunOptions extends ExploreOptions {
   readonly quick?: boolean | undefined;
   /** Ends the run at the first failure. */
   readonly bail?: boolean | undefined;
-  /** After a failure, finds the fewest steps that reproduce it, for up to five causes. Default: true. */
+  /** After a failure, finds the fewest steps that reproduce it, for up to five causes, and tries its script. Default: true. */
   readonly minimise?: boolean | undefined;
   /** The seed for all random choices. Default: a new one, which the report names. */
   readonly seed?: number | undefined;

@@ -48,7 +48,7 @@ export function runCommand(): Command {
     .option("--except <scenario>", "skip these scenarios (repeatable, or comma-separated)", several)
     .option("--budget <time>", "limit the run to this time, such as 5m", budgetOf)
     .option("--bail", "stop at the first failure")
-    .option("--no-minimise", "do not shrink a failure to its fewest steps")
+    .option("--no-minimise", "do not shrink a failure to its fewest steps, or try a script for it")
     .addOption(new Option("--no-minimize").hideHelp())
     .option("--known <file>", "also accept the failures in this known.json or report.json (repeatable)", collect)
     .option("--dry-run", "print the planned requests and faults, and send nothing")

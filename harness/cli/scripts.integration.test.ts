@@ -12,6 +12,7 @@ import { expect, test } from "vitest";
 import { idemproof } from "../dev/testing/command.ts";
 import { studioTarget } from "../dev/testing/studio-target.ts";
 import { temporaryFiles } from "../dev/testing/temporary-files.ts";
+import { SCRIPT_MARK } from "../report/reported-script.ts";
 
 const LIMIT = { timeout: 300_000 };
 const CREDENTIAL = "Bearer hidden-from-scripts";
@@ -70,7 +71,12 @@ test("the script of a journey shows a stored refusal", LIMIT, async () => {
   const directory = await temporaryFiles({ "target.yaml": target });
   const ran = await idemproof("run target.yaml --quick --only each-field-changed --report-dir out".split(" "), {
     directory,
+    env: { IDEMPROOF_NO_MINIMISE: "" },
   });
   expect(ran.stdout).toContain("(refusal-keeps-record)");
+  const summary = JSON.parse(await readFile(join(directory, "out/summary.json"), "utf8"));
+  expect(summary.findings[0].script).toEqual({ file: "reproduce-1.mjs", variables: [], urls: 1 });
+  // The history holds the try, so a later command offers the script without a service.
+  expect((await idemproof(["check", "out/history.ndjson", "--json"], { directory })).stdout).toContain(SCRIPT_MARK);
   await expectRedThenGreen(service, directory, ran.stdout);
 });

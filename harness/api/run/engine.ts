@@ -205,12 +205,12 @@ async function record(
     if (next === null) {
       // A journey needs no minimising, because its failed trial already has a plan and a trace.
       const afterwards = { ...options, stages, until: size.scenariosUntil };
-      if (target.file.journeys) return withTriedScripts(judgement, afterwards);
+      if (target.file.journeys) return await withTriedScripts(judgement, afterwards);
       const isDue =
         judgement.result === "fail" && judgement.history.ending === "done" && options.minimises?.(judgement);
       // Records traces before minimising, because a history accepts no traces of the run after its first trial.
       const traced = await withOverheardTraces(judgement, stages, invariants);
-      return withTriedScripts(isDue ? await minimise(traced, afterwards) : traced, afterwards);
+      return await withTriedScripts(isDue ? await minimise(traced, afterwards) : traced, afterwards);
     }
     work = next;
   }

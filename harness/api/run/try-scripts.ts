@@ -85,7 +85,7 @@ class Trier implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     await using service = this.#service;
     // Only `--keep` shows the stores after this, so an error must not end the run.
-    await service?.reset(false).catch(() => undefined);
+    if (performance.now() < this.#endsAt) await service?.reset(false).catch(() => undefined);
   }
 
   async #try(draft: ScriptDraft, signal: AbortSignal): Promise<string | undefined> {

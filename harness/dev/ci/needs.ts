@@ -23,6 +23,10 @@ export interface Need {
 
 export const NEEDS: Readonly<Record<string, Need>> = {
   mysql: program("mariadb-server or MySQL", "mariadbd", "mysqld"),
+  "sql-clients": {
+    advice: "install psql, mysql, and sqlite3",
+    isMet: () => ["psql", "mysql", "sqlite3"].every((name) => programPath(name)),
+  },
   redis: program("redis-server", "redis-server"),
   rabbitmq: program("rabbitmq-server", "rabbitmq-server"),
   go: program("Go", "go"),

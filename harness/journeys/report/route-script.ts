@@ -90,7 +90,7 @@ function obstacleOf({ trial, violation }: FailedTrial): NoScript | undefined {
   return [start, ...steps].some((one) => "agedMs" in one) ? { whyNot: "this failure needs time to pass" } : undefined;
 }
 
-/** One draft that sees the harm in responses, and one that sees it in the database, if each can. */
+/** A draft for each way to see the harm: in the responses, in reads, and in the database. */
 function draftsFor(failed: FailedTrial, script: TrialScript): readonly ScriptDraft[] {
   const { group, trial, route, wrong } = failed;
   const { members, readTables, secrets, keys, names, setup, requests, envelope } = script;
@@ -105,37 +105,50 @@ function draftsFor(failed: FailedTrial, script: TrialScript): readonly ScriptDra
   // A control run of different requests in turn would be the trial itself.
   const hasControl = !isSequence || steps.flat().length > members.length;
   const reads = script.reads.filter((_read, at) => hasControl && showsHarm(readTables[at]));
-  const hasJobs = group.hasBackgroundWork || group.trials.some(({ end }) => end.isInJob || end.beforeJobs);
-  const rounds = isRace({ steps }) ? ROUNDS[hasJobs ? "raceWithJobs" : "race"] : ROUNDS.inTurn;
-  const [warmUp] = isRace({ steps }) ? script.reads : [];
-  const plan: ScriptPlan = {
-    secrets,
-    keys,
-    names,
-    setup,
-    requests,
-    steps,
-    cleanSteps: cleanStepsOf(failed, script, steps),
-    reads,
-    ...(warmUp && { warmUp }),
-    ...(envelope && { envelope }),
-    fields,
-    ...expected,
-    once: members.flatMap((name, at) => (name in group.facts.onceBy || route.disturbance === "repeat" ? at : [])),
-    ...(isOneOperation && { isOneOperation }),
-    rounds,
-    requestsMax: (rounds * PLAYS.ofRound + PLAYS.ofControls) * (setup.length + steps.flat().length + 2 * reads.length),
-    pauseMs: PAUSES_MS[hasJobs ? "withJobs" : "plain"],
-    urls: trial.end.needsTwoReplicas || trial.plan?.crossesReplicas ? 2 : 1,
+  const draftOf = (sees: Check, waitsForJobs: boolean, more: Partial<ScriptPlan> = {}): ScriptDraft => {
+    const rounds = isRace({ steps }) ? ROUNDS[waitsForJobs ? "raceWithJobs" : "race"] : ROUNDS.inTurn;
+    const [warmUp] = isRace({ steps }) ? script.reads : [];
+    const requestsOfPlay = setup.length + steps.flat().length + 2 * (more.reads?.length ?? 0);
+    const plan: ScriptPlan = {
+      secrets,
+      keys,
+      names,
+      setup,
+      requests,
+      steps,
+      cleanSteps: cleanStepsOf(failed, script, steps),
+      reads: [],
+      ...(warmUp && { warmUp }),
+      ...(envelope && { envelope }),
+      fields,
+      once: members.flatMap((name, at) => (name in group.facts.onceBy || route.disturbance === "repeat" ? at : [])),
+      ...(isOneOperation && { isOneOperation }),
+      rounds,
+      requestsMax: (rounds * PLAYS.ofRound + PLAYS.ofControls) * requestsOfPlay,
+      pauseMs: PAUSES_MS[waitsForJobs ? "withJobs" : "plain"],
+      urls: trial.end.needsTwoReplicas || trial.plan?.crossesReplicas ? 2 : 1,
+      ...more,
+    };
+    return { failure: routeHeadline(route), trial: trial.reference, plan, checks: [sees] };
   };
-  const checks = [...(check ? [check] : []), ...(reads.length > 0 ? [otherRead] : [])];
+  const hasJobs = group.hasBackgroundWork === true || group.trials.some(({ end }) => end.isInJob || end.beforeJobs);
+  const isLate = hasJobs && mayBeOfJob(failed);
   const queries = hasControl ? queriesFor(failed) : [];
-  const withDatabase = { ...plan, secrets: [...secrets, DATABASE], reads: [], queries };
-  const about = { failure: routeHeadline(route), trial: trial.reference };
   return [
-    ...(checks.length > 0 ? [{ ...about, plan, checks }] : []),
-    ...(queries.length > 0 ? [{ ...about, plan: withDatabase, checks: [otherRead] }] : []),
+    ...(check ? [draftOf(check, hasJobs && steps.length > 1, expected)] : []),
+    ...(reads.length > 0 ? [draftOf(otherRead, isLate, { reads })] : []),
+    ...(queries.length > 0 ? [draftOf(otherRead, isLate, { secrets: [...secrets, DATABASE], queries })] : []),
   ];
+}
+
+/** False if a clean play had written each harmed table before its jobs began. */
+function mayBeOfJob({ group, trial, wrong }: FailedTrial): boolean {
+  const { changes, beforeJobs } = assessmentsOf(group).get(trial)?.clean.end ?? {};
+  const ofHarm = (all: typeof changes) =>
+    JSON.stringify(
+      all?.filter(({ place, kind }) => kind !== "call" && wrong.some(({ change }) => change.place === place)),
+    );
+  return ofHarm(changes) !== ofHarm(beforeJobs);
 }
 
 /**

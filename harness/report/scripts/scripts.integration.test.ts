@@ -20,6 +20,7 @@ import {
   lostUpdate,
   missingHeader,
   otherRead,
+  refusedDuplicate,
   severalResults,
   twoWinners,
 } from "./checks.ts";
@@ -242,4 +243,27 @@ test.each([
   const server = createServer((_request, response) => response.writeHead(++count > accepted ? 409 : 201).end());
   const plan = { ...planOf([], [sent("POST /ann"), sent("POST /ben")]), steps: [[0, 1]] };
   expect(await outputOf(server, plan, [twoWinners])).toMatch(output);
+});
+
+test.each([
+  ["a final refusal", '{"code":4001}', /^1 .*final refusal/s],
+  ["another code", '{"code":4090}', /^0 /],
+])("a script reads %s inside a 200", async (_, second, output) => {
+  let count = 0;
+  const server = createServer((_request, response) => response.end(count++ % 2 === 0 ? '{"code":0}' : second));
+  const envelope = [{ pointer: "/code", successes: ["0"] }];
+  const wrong = { status: 200, text: '{"code":4001}' };
+  const plan = { ...planOf([], [sent("POST /captures")]), steps: [[0, 0]], envelope, wrong };
+  expect(await outputOf(server, plan, [refusedDuplicate])).toMatch(output);
+});
+
+test("a script sends the Referer with its own URL, and keeps the Origin of another site", async () => {
+  const received: object[] = [];
+  const server = createServer(({ headers: { host, origin, referer } }, response) => {
+    received.push({ origin, referer: referer?.replace(`${host}`, "HOST") });
+    response.end();
+  });
+  const headers = { host: "127.0.0.1:1", origin: "https://shop.test", referer: "http://127.0.0.1:1/basket/" };
+  await outputOf(server, planOf([], [sent("POST /orders", "", headers)]), []);
+  expect(received[0]).toEqual({ origin: "https://shop.test", referer: "http://HOST/basket/" });
 });
