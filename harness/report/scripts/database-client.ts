@@ -23,6 +23,6 @@ function count() {
   if (error) throw new Error(client + (error.code === "ENOENT" ? " is not installed" : " did not end"));
   const numbers = stdout.trim().split(/[|\t]/).map(parseFloat);
   if (status !== 0 || numbers.length !== plan.queries.length || numbers.some(Number.isNaN))
-    throw new Error(client + " could not query ${DATABASE}: " + stderr.trim().split("\n")[0]);
+    throw new Error(client + " could not query ${DATABASE}: " + (/.*error.*/i.exec(stderr)?.[0] ?? stderr));
   return numbers;
 }`;
