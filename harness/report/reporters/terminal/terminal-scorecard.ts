@@ -32,7 +32,9 @@ const LAYOUTS: readonly Layout[] = [{ gap: 2, repeat: "words" }, { gap: 1, repea
 export function gridLines(card: Scorecard, colors: Colors, isBrief = false): readonly string[] {
   const { rows, columns, folded } = card;
   if (rows.length === 0) return [];
-  const lengths = rows.filter(({ cells }) => cells.length === columns.length).map((row) => nameOf(row).length);
+  const lengths = rows
+    .filter(({ cells }) => isBrief || cells.length === columns.length)
+    .map((row) => nameOf(row).length);
   const layout = LAYOUTS.find((one) => !isBrief || Math.max(...lengths) <= roomForNames(card, one)) ?? TIGHTEST;
   const room = isBrief ? roomForNames(card, layout) : NAME_CHARACTERS_MAX;
   const width = Math.max("route".length + 2 * OVERLAP, ...lengths.filter((one) => one <= room));
