@@ -121,6 +121,51 @@ test("a wrong status also comes before a counter in a new row", () => {
   expect(finding?.details?.join()).toContain("addresses.num_orders (2, not 1)");
 });
 
+test("the read of a session that both requests touch is not at fault", () => {
+  const [read, touch] = ["select * from sessions where token = ?", "update sessions set page = ? where id = ?"];
+  const paid = [set("page", "a", "b", "sessions"), row("orders", { amount: "5" })];
+  const route = {
+    ...RACE,
+    onceBy: {},
+    changes: { once: paid, twice: paid, actual: [...paid, row("orders", { amount: "5" })] },
+  };
+  expect(findingsIn({ ...route, statements: raced([read], [INSERT, touch]) })).toMatchObject([{ statements: [] }]);
+});
+
+test.each([
+  ["orders where cart_id = ?", "let a unique constraint refuse the second row"],
+  ["orders where orders.cart_id in ($1)", "lock before you check or count"],
+  ["orders join parcels on parcels.id = orders.parcel_id where cart_id = ?", "lock before you check or count"],
+])("an empty read of %s gets the repair: %s", (from, title) => {
+  const read = { text: `select * from ${from}`, result: "SELECT 0", reads: from.match(/(?<=^|join )\w+/g) ?? [] };
+  expect(findingsIn({ ...RACE, statements: raced([read], [INSERT]) })[0]?.repair?.title).toBe(title);
+});
+
+test("a limit that holds with a 500 gets a repair, and a retry with a 500 does not get that one", () => {
+  const plan = { kind: "repeat", words: "", steps: [], start: { repeats: 2 } } as const;
+  const repairWith = (second: string) =>
+    findingsIn({
+      route: "POST /orders",
+      statuses: [201, 500],
+      trial: { plan, sent: ["POST /orders #1", second] },
+      statements: [
+        [0, INSERT],
+        [1, READ],
+      ],
+    })[0]?.repair?.id;
+  expect(repairWith("POST /orders #1 with a new key")).toBe("refuse-with-client-error");
+  expect(repairWith("POST /orders #1")).not.toBe("refuse-with-client-error");
+});
+
+test("a repeat that is refused but takes effect is not blamed on its write", () => {
+  const statements = ([0, 1] as const).flatMap((request): StatementSketch[] => [
+    [request, "select * from orders", { result: `SELECT ${request + 1}` }],
+    [request, INSERT, { source: [{ file: "app.js", line: 2 }] }],
+  ]);
+  const [finding] = findingsIn({ route: "POST /orders", rows: 2, statuses: [201, 409], statements });
+  expect(finding).toMatchObject({ harm: "twice", code: undefined });
+});
+
 test("a provider that got another call is not said to have got none", () => {
   const call = (path: string) =>
     ({ kind: "call", place: `POST ${path} at bank`, cells: { "body/amount": "5" } }) as const;

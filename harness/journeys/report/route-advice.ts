@@ -37,7 +37,7 @@ import {
   usedKey,
 } from "./repairs/keys.ts";
 import { doubleTakeover, expiredLease, readBesideWrite, releasedLock, unlockedRead } from "./repairs/races.ts";
-import { leftByRefusal } from "./repairs/refusals.ts";
+import { leftByRefusal, refusalAsError } from "./repairs/refusals.ts";
 import {
   finishedJobTaken,
   ignoredGuard,
@@ -66,6 +66,7 @@ const RULES: Readonly<Record<FailedTrial["route"]["disturbance"], readonly Rule[
   repeat: [
     limitBeforeKey,
     leftByRefusal,
+    refusalAsError,
     finishedJobTaken,
     keyOfCredential,
     deletedKey,

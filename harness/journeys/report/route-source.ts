@@ -3,9 +3,15 @@ import type { Source } from "../../core/source-line.ts";
 import { type Deed, isAt, isLasting, isStatement, isWrite, placeOf } from "../../report/trace/timeline.ts";
 import type { Repair, Seen } from "./repairs/seen.ts";
 
-/** A race has a line only with a repair. Its last write shows the harm, but the defect is in some check before it. */
+/**
+ * A race has a line only with a repair, and so has a repeat that is refused but takes effect. The last write shows the
+ * harm, but the defect is in some check before it.
+ */
 export function routeSource(seen: Seen, repair: Repair | undefined): Source | undefined {
-  const isUnexplained = seen.route.disturbance === "race" && repair === undefined && !seen.violation.rule;
+  const { route, violation, trial } = seen;
+  const isRefusedLate =
+    route.disturbance === "repeat" && violation.harm === "twice" && trial.end.responses.at(-1)?.reading === "refusal";
+  const isUnexplained = (route.disturbance === "race" || isRefusedLate) && repair === undefined && !violation.rule;
   return isUnexplained ? undefined : likelySource(seen, repair);
 }
 

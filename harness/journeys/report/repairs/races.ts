@@ -180,8 +180,7 @@ function inSql({ history, wrong: [worst], route, violation }: Seen, { kind, read
     };
   }
   const parent = lock("Before this read, lock a row that both requests need, such as that of the owner");
-  // Suggest a unique index only for an equality check, because it cannot prevent overlapping ranges.
-  if (kind === "absence" && !/ (<=?|>=?|&&|between|overlaps) /.test(read.step.text))
+  if (kind === "absence" && fitsUniqueIndex(read))
     return {
       title: "let a unique constraint refuse the second row",
       text: `Put a unique index on the columns of this check, and handle its conflict. A null conflicts with nothing. If no index fits: ${parent}`,
@@ -195,4 +194,13 @@ function inSql({ history, wrong: [worst], route, violation }: Seen, { kind, read
     title: "check and write in one step",
     text: `${lock("Read the row with `for update`")} Or put the check into the update, run that before any other write or call, and go on only if it changed a row.`,
   };
+}
+
+/**
+ * An index can replace only a test for equal values in one table. It cannot prevent overlapping ranges. And a query for
+ * the children of a list of parents is how an ORM loads a relation, which may have several rows.
+ */
+function fitsUniqueIndex({ step: { text, reads } }: Statement): boolean {
+  const loadsRelation = /\bwhere \(*[\w.]+ in \([^()]*\)+$/.test(text);
+  return reads.length <= 1 && !loadsRelation && !/ (<=?|>=?|&&|between|overlaps) /.test(text);
 }

@@ -1,4 +1,5 @@
-/** Suggests fixes for what a refused request leaves behind. */
+/** Suggests fixes for how a request is refused, and for what it leaves behind. */
+import { isRaceForLimit } from "../../../model/run/trial-plan.ts";
 import { isAt, isLasting, isWrite, note, rowsOf } from "../../../report/trace/timeline.ts";
 import { quoted, type Repair, type Seen } from "./seen.ts";
 
@@ -25,5 +26,20 @@ export function leftByRefusal({ trial, last, route }: Seen): Repair | undefined 
           title: "let a refusal roll back the earlier writes",
           text: "Make this write and the check in one transaction, and roll that back when the check refuses the request.",
         }),
+  };
+}
+
+/** Detects a limit that holds, but whose refusal reaches the client as a server error. */
+export function refusalAsError({ trial: { plan, sent }, violation, wrong, last }: Seen): Repair | undefined {
+  const isAtLimit = plan !== undefined && isRaceForLimit(plan) && new Set(sent).size > 1;
+  if (!isAtLimit || violation.kind !== "server-error" || wrong.length > 0) return undefined;
+  const refused = last.find(({ step }) => step.hasFailed);
+  const end = refused ?? last.findLast(({ step }) => step.kind === "read" || step.kind === "write");
+  return {
+    id: "refuse-with-client-error",
+    about: end?.step,
+    title: "refuse the request with a 4xx status",
+    text: `Catch ${refused ? "the error of this statement" : "the error that follows this statement"}, and respond with 409 or 422. A client retries after a 5xx, so its request may take effect much later.`,
+    facts: ["The request beyond the limit has no effect, and gets a server error although no fault was injected."],
   };
 }

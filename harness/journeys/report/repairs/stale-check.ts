@@ -7,7 +7,7 @@ import { isIncrement, type StaleRead, staleReads } from "../../../report/trace/s
 import { isAt, isLasting, isSameActor, rowsOf } from "../../../report/trace/timeline.ts";
 import { isSurplus } from "../../judge/differences.ts";
 import { writesOnce } from "../../judge/right-ends.ts";
-import { isRecord } from "../../judge/roles/roles.ts";
+import { isRecord, roleOf } from "../../judge/roles/roles.ts";
 import { committedAt, type Seen, type Statement } from "./seen.ts";
 
 export interface StaleCheck extends StaleRead {
@@ -37,7 +37,7 @@ export function staleCheckIn(seen: Seen): StaleCheck | undefined {
   const contested = plan?.contested?.length ? plan.contested : wrongCells;
   const all = staleReads(seen.deeds, contested)
     .map((one) => checkOf(seen, one, isLimit))
-    .filter((one) => !isHarmless(seen, one));
+    .filter((one) => !isHarmless(seen, one) && !isOfLog(seen, one));
   const order = isLimit ? ["overwrite", "sum", "state"] : ["overwrite", "absence", "state", "sum"];
   // A row too many, whose absence the request has checked, also explains a wrong balance. The reverse is not true.
   if (!isLimit && new Set(seen.trial.sent).size === 1 && seen.violation.harm === "twice") order.unshift("absence");
@@ -74,6 +74,15 @@ function isHarmless({ statements, wrong }: Seen, { read, missed, write }: StaleC
   const isFresh = ({ step }: Statement): boolean =>
     step.text === read.step.text && step.at > committedAt(missed) && step.at < write.step.at;
   return hasBoth && statements.some((one) => isFresh(one) && isSameActor(one, read));
+}
+
+/** Whether the rival has only updated a log, such as the user's session. Nearly every request reads that row first. */
+function isOfLog({ group, wrong }: Seen, { missed }: StaleCheck): boolean {
+  const roles = writesOnce(group).flatMap((change) =>
+    isAt(missed, [change.place]) ? [roleOf(group, { change, side: "extra" })?.kind] : [],
+  );
+  const isWrong = wrong.some(({ change }) => isAt(missed, [change.place]));
+  return missed.step.text.startsWith("update") && !isWrong && roles.length > 0 && roles.every((one) => one === "log");
 }
 
 function checkOf({ statements, wrong, group }: Seen, stale: StaleRead, isLimit: boolean): StaleCheck {

@@ -5,7 +5,7 @@ import type { ToldCause } from "./told-causes.ts";
 /** The source of the step that the repair is about, or else of the step that the trace highlights. */
 export function sourceOf({ recipe, lead }: ToldCause): Source | undefined {
   const { advice, route, trace } = recipe?.failure ?? lead;
-  if (route?.disturbance === "race" && advice === undefined) return route.source;
+  if (route && ["race", "repeat"].includes(route.disturbance) && advice === undefined) return route.source;
   const steps = trace?.rows.filter(({ kind }) => kind === "statement" || kind === "call") ?? [];
   return (
     route?.source ??
