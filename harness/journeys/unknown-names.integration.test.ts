@@ -24,6 +24,13 @@ const CASES = [
     asked: ["einzug", "laden", "siegel", "stempel", "termin"],
     later: ["kauf", "konto", "laden", "siegel", "stapel", "stempel", "termin"],
   },
+  {
+    steps: "abruf,miete,pacht,beleg,preis,zettel",
+    flags: ["--only", "retry-after-answer,same-fact,declined-charge,same-key-other-caller", "--except", "race"],
+    failed: ["pacht"],
+    asked: ["beleg", "einzug", "preis", "x-wer", "zettel"],
+    later: ["abruf", "beleg", "miete", "pacht", "preis", "zettel"],
+  },
 ];
 
 function kiosk(steps: string, env = {}): Promise<string> {
@@ -37,7 +44,7 @@ function kiosk(steps: string, env = {}): Promise<string> {
 const run = (directory: string, flags: readonly string[]) =>
   idemproof(["run", "target.yaml", "--quick", ...flags], { directory });
 const pathsIn = (lines: readonly string[] | null) =>
-  [...new Set(lines?.map((line) => /\/(\w+)/.exec(line)?.[1]))].sort();
+  [...new Set(lines?.map((line) => /(?:\/|userHeaders\.)([\w-]+)/.exec(line)?.[1]))].sort();
 const failedIn = (output: string) => pathsIn(output.match(/^ +✗ POST.*/gm));
 
 test.for(CASES)("the defects of $steps fail, or ask and fail after the answer", LIMIT, async (one) => {

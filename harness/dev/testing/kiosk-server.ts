@@ -12,6 +12,10 @@ await query(`select pg_advisory_xact_lock(1);
   create table if not exists termine (nr serial primary key, wann text ${BROKEN ? "" : "unique"});
   create table if not exists leute (wer text primary key);
   create table if not exists ausweise (nr text primary key, wer text);
+  create table if not exists mieten (nr serial primary key, wer text);
+  create table if not exists belege (nr serial primary key, wert int);
+  create table if not exists zettel (nr serial primary key, satz text);
+  insert into ausweise values ('erster-ausweis', 'ada'), ('zweiter-ausweis', 'ada') on conflict do nothing;
   insert into leute values ('ada') on conflict do nothing;
   insert into kassen values (1, 5000) on conflict do nothing`);
 
@@ -26,6 +30,12 @@ function book(mark: unknown, amount: unknown, also?: (run: Query, isNew: boolean
     const isNew = (await claim(run, mark)) !== undefined;
     if (isNew) await run("update kassen set stand = stand + $1", amount);
     await also?.(run, isNew);
+  });
+}
+
+function rent(mark: string, user: unknown) {
+  return transaction(async (run) => {
+    if (await claim(run, mark)) await run("insert into mieten (wer) values ($1)", user);
   });
 }
 
@@ -82,6 +92,29 @@ serve(
       if (user === undefined) throw refusal(401);
       await book(`${BROKEN ? token : user}:${call.key}`, 300);
     },
+    "POST /abruf": ({ key }) =>
+      book(key, 300, async (_, isNew) => {
+        const { status = 200 } = isNew ? await bank(key, { vorgang: "blau" }) : {};
+        if (status >= (BROKEN ? 500 : 400)) throw refusal(status);
+      }),
+    "POST /miete": (call) => rent(`${BROKEN ? "" : headerOf(call, "x-wer")}:${call.key}`, headerOf(call, "x-wer")),
+    "POST /pacht": async (call) => {
+      const [token, user] =
+        (await query("select nr, wer from ausweise where nr = $1", headerOf(call, "x-ausweis"))) ?? [];
+      if (user === undefined) throw refusal(401);
+      await rent(`${BROKEN ? token : user}:${call.key}`, user);
+    },
+    "POST /beleg": () =>
+      transaction(async (run) => {
+        if (!(await claim(run, "beleg"))) throw refusal(409);
+        await run("insert into belege (wert) select 450 from generate_series(1, $1)", BROKEN ? 2 : 1);
+      }),
+    "POST /preis": async ({ key }) => ({ brutto: (await claim(query, key)) || !BROKEN ? 535 : 450 }),
+    "POST /zettel": ({ body }) =>
+      transaction(async (run) => {
+        if (BROKEN || (await claim(run, body["pfand"])))
+          await run("insert into zettel (satz) values ($1)", body["satz"]);
+      }),
   },
   async () => undefined,
 );

@@ -37,6 +37,19 @@ const STEPS: Readonly<Record<string, (path: string) => Promise<unknown>>> = {
     const { id } = await post("einlass", { wer: "ada", losung: "nur-ein-test" });
     await post(path, {}, { ...withKey(), "x-ausweis": id });
   },
+  abruf: (path) => post(path, {}, withKey()),
+  preis: (path) => post(path, {}, withKey()),
+  async miete(path) {
+    for (const user of ["ada", "bob"]) await post(path, {}, { ...withKey(), "x-wer": user });
+  },
+  async pacht(path) {
+    for (const token of ["erster-ausweis", "zweiter-ausweis"])
+      await post(path, {}, { ...withKey(), "x-ausweis": token });
+  },
+  zettel(path) {
+    const body = new URLSearchParams({ satz: "guten Tag", pfand: "abcdef.ghijkl" });
+    return fetch(`${IDEMPROOF_URL}/${path}`, { method: "POST", headers: { cookie: "keks=abcdef.ghijkl" }, body });
+  },
 };
 
 for (const name of ROUTES.split(",")) await (STEPS[name] ?? post)(name);

@@ -28,7 +28,7 @@ const CREDIT = `with fresh as (insert into credits values ($1) on conflict do no
 const pool = new pg.Pool({ connectionString: DATABASE_URL }).on("error", console.error);
 
 async function work(key: string): Promise<"z"> {
-  for (const to of BUG === "mails" ? ["ann", "bob"] : []) {
+  for (const to of BUG === "mails" ? ["ann@example.com", "bob@example.com"] : []) {
     const headers = { "content-type": "application/json" };
     const { ok } = await fetch(`${MAIL_URL}/mails`, { method: "POST", headers, body: JSON.stringify({ to }) });
     if (!ok) throw new Error("the mail has failed");

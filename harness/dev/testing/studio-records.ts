@@ -97,6 +97,7 @@ export async function sendReminders(): Promise<void> {
     (await query(`update @@reminders set @attempts = @attempts + 1, @due = now() + interval '60 s'
       where id = (select id from @@reminders where @sent is null and @due <= now() limit 1 for update skip locked) returning id`)) ??
     [];
-  if (id !== undefined && (await fetch(`${MAIL_URL}/mails`, { method: "POST" })).ok)
+  const mail = { method: "POST", headers: { "content-type": "application/json" }, body: '{"to":"ann@example.com"}' };
+  if (id !== undefined && (await fetch(`${MAIL_URL}/mails`, mail)).ok)
     await query("update @@reminders set @sent = true where id = $1", id);
 }

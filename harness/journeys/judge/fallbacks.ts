@@ -23,7 +23,7 @@ export function fallbackIn({ group, trial, clean, differences }: Comparison): "o
   const effects = differences.filter((one) => !roleOf(group, one));
   const calls = effects.filter(({ change }) => change.kind === "call");
   const amountsOf = (side: string) =>
-    calls.flatMap((one) => (one.side === side && isPayment(group, one) ? amountSentBy(one.change) : []));
+    calls.flatMap((one) => (one.side === side && isPayment(group, one) ? amountSentBy(group, one.change) : []));
   // A second provider may take the place of the first, for the same amount.
   if (String(amountsOf("missing")) !== String(amountsOf("extra"))) return undefined;
   const isFailedPayment = clean.end.changes.some(
@@ -44,14 +44,17 @@ export function fallbackIn({ group, trial, clean, differences }: Comparison): "o
     : undefined;
 }
 
-export function fallbackChoices({ facts }: RouteGroup, { fault }: RouteTrial): Question["choices"] {
-  const { dependency, route } = routeAt(fault?.place ?? "");
-  const lineOf = (rule: "optional" | "required"): string => {
-    const listed = (facts.callRules?.[rule] ?? []).map(routeAt).filter((one) => one.dependency === dependency);
-    return `dependencies.${dependency}.${rule}: ${JSON.stringify([...listed.map((one) => one.route), route])}`;
-  };
+export function fallbackChoices(group: RouteGroup, { fault }: RouteTrial): Question["choices"] {
+  const place = fault?.place ?? "";
   return [
-    { when: "if this fallback is intended", line: lineOf("optional") },
-    { when: "if the request must not succeed without that call", line: lineOf("required") },
+    { when: "if this fallback is intended", line: callRuleLine(group, place, "optional") },
+    { when: "if the request must not succeed without that call", line: callRuleLine(group, place, "required") },
   ];
+}
+
+/** The line of a target file that adds a call to those of its dependency with this rule. */
+export function callRuleLine({ facts }: RouteGroup, place: string, rule: "optional" | "required"): string {
+  const { dependency, route } = routeAt(place);
+  const listed = (facts.callRules?.[rule] ?? []).map(routeAt).filter((one) => one.dependency === dependency);
+  return `dependencies.${dependency}.${rule}: ${JSON.stringify([...listed.map((one) => one.route), route])}`;
 }

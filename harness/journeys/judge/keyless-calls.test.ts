@@ -44,6 +44,31 @@ test.each<[string, string, Parameters<typeof route>]>([
   expect(trialResults(route(...given))[0]?.[1].state).toBe(state);
 });
 
+const [UNNAMED, SUM] = ["POST /einzug at bank", { "body/wert": "4999" }];
+
+test.each<[string, string, number, StateChange["cells"], { atMostOnce?: boolean; is?: string }]>([
+  ["a second call without an amount", "undecided", 2, {}, {}],
+  ["a second message without an amount", "pass", 2, {}, { is: "message" }],
+  ["a second call that a fault may repeat", "pass", 2, {}, { atMostOnce: false }],
+  ["a lost call with an amount", "undecided", 0, SUM, { atMostOnce: true }],
+  ["a lost message with an amount", "pass", 0, SUM, { atMostOnce: true, is: "message" }],
+  ["a lost optional call with an amount", "pass", 0, SUM, { atMostOnce: true, is: "optional" }],
+])("under unknown names, %s gives the state %s", (_, state, count, cells, { atMostOnce, is }) => {
+  const withCalls = (length: number) => [
+    row("buch"),
+    ...Array.from({ length }, (): StateChange => ({ place: UNNAMED, kind: "call", cells })),
+  ];
+  const lists = { holdsKey: [], keyRecords: [], polled: [], transient: [], caches: [] };
+  const facts = {
+    evidence: { ...lists, numbers: {}, messages: is === "message" ? [UNNAMED] : [] },
+    callRules: { optional: is === "optional" ? [UNNAMED] : [], required: [] },
+    keylessCalls: { [UNNAMED]: { atMostOnce } },
+    faultMay: { [UNNAMED]: atMostOnce ? "lose" : "repeat" },
+  } as const;
+  const trial = played("A503 A201", withCalls(count), FAULT, { isSecondPlay: true });
+  expect(trialResults(group({ A201: withCalls(1) }, { ...KEYED, ...facts }, [trial]))[0]?.[1].state).toBe(state);
+});
+
 test("a repeat under an undeclared key asks with two lines", () => {
   const [question] = providerQuestions(route(CHARGES, 1, undefined, { mergedCalls: [CHARGES] }));
   expect(question?.choices.map(({ line }) => line)).toEqual([

@@ -3,7 +3,7 @@
 import { routeAt } from "../../model/run/outbound.ts";
 import { differencesBetween, type StateDifference } from "../../model/run/state-changes.ts";
 import { varyingIn } from "./differences.ts";
-import { moneyIn } from "./roles/calls.ts";
+import { mayBePayment, moneyIn } from "./roles/calls.ts";
 import { mayBeLostOrRepeated } from "./signs.ts";
 import type { Comparison } from "./violation.ts";
 
@@ -45,12 +45,16 @@ export function isSecondCharge(context: DifferenceContext): boolean {
 }
 
 /**
- * Whether a lost or repeated call may move money.
- * A call that only mentions an amount, such as a receipt, is cleared once the user sets `atMostOnce`.
+ * Whether a lost or repeated call may move money. A capture needs no amount, so only a message without one is clear.
+ * `atMostOnce` clears any other call, except a payment and the loss of a call that may be one.
  */
 export function mayMoveMoney(context: DifferenceContext): boolean {
-  const money = isTolerated(context) ? moneyIn(context.group, context.difference) : undefined;
-  return money === "moved" || (money === "named" && !isAnswered(context));
+  const { group, difference } = context;
+  if (!isTolerated(context)) return false;
+  const money = moneyIn(group, difference);
+  if (money === "moved") return true;
+  if (isAnswered(context)) return difference.side === "missing" && mayBePayment(group, difference);
+  return money === "named" || group.facts.evidence?.messages?.includes(difference.change.place) === false;
 }
 
 /**

@@ -7,9 +7,9 @@ import { differencesBetween } from "../../model/run/state-changes.ts";
 import { varyingIn } from "./differences.ts";
 import type { Finding } from "./finding.ts";
 import { cleanOf, isOfEachTry, playsFor, writesOfRequest } from "./right-ends.ts";
-import { moneyIn } from "./roles/calls.ts";
+import { mayBePayment, moneyIn } from "./roles/calls.ts";
 import { likenessOf } from "./roles/likeness.ts";
-import { movesAmount } from "./roles/quantities.ts";
+import { amountOfCall, movesAmount } from "./roles/quantities.ts";
 import { roleOf } from "./roles/roles.ts";
 import type { Comparison } from "./violation.ts";
 
@@ -120,9 +120,11 @@ function bookedWithoutCall({ group, trial }: Comparison): Finding | null {
   )
     return null;
   const added = differencesBetween(trial.end.changes, once.end.changes, varyingIn(group, trial));
+  const isBookedPayment = (one: StateDifference): boolean =>
+    mayBePayment(group, one) && amountOfCall(group, one.change) !== undefined;
   const isLost = (one: StateDifference): boolean =>
     one.change.kind === "call" &&
-    moneyIn(group, one) === "moved" &&
+    (moneyIn(group, one) === "moved" || isBookedPayment(one)) &&
     added.every(({ change }) => change.place !== one.change.place);
   const lost = writesOfRequest(group).find(isLost);
   if (lost === undefined || !added.some((one) => !roleOf(group, one) && movesAmount(group, one))) return null;

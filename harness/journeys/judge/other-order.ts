@@ -53,7 +53,7 @@ function hasAmount({ group, difference }: DifferenceContext): boolean {
   if (difference.side !== "other")
     return (
       hasClearQuantity(group, difference) ||
-      (difference.change.kind === "call" && amountOfCall(difference.change) !== undefined)
+      (difference.change.kind === "call" && amountOfCall(group, difference.change) !== undefined)
     );
   return (
     isOtherNumber(group, difference) &&

@@ -170,7 +170,7 @@ export const POLICY: readonly Rule<Case>[] = [
   {
     id: "call-without-key",
     level: "note",
-    when: "After a fault, the service repeats a mail or a call to a mock with `ignoresKeys`, whose outcome it could not learn or record. With `atMostOnce: true`, it may lose the call instead",
+    when: "After a fault, the service repeats a mail, or a message to a mock with `ignoresKeys`, whose outcome it could not learn or record. With `atMostOnce: true`, it may lose the call instead",
     because: "the dependency takes no key",
     applies: (context) =>
       mayBeLostOrRepeated(context) === (context.difference.side === "extra" ? "repeat" : "lose") &&

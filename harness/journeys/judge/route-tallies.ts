@@ -17,9 +17,9 @@ import { choicesFor, lineFor } from "../../model/run/writes.ts";
 import type { RouteAnswer } from "../../model/target/route-answer.ts";
 import { type Assessment, assess, isWrong, type WeighedDifference } from "./assessment.ts";
 import { isSurplus } from "./differences.ts";
-import { fallbackChoices } from "./fallbacks.ts";
+import { callRuleLine, fallbackChoices } from "./fallbacks.ts";
 import { FORMER_NOTES, OF_WHOLE_ROUTE } from "./policy.ts";
-import { doubtAboutCall } from "./roles/calls.ts";
+import { doubtAboutCall, moneyIn } from "./roles/calls.ts";
 
 /** Judges every trial of a route except the baselines, and caches the results. */
 export const assessmentsOf = onceFor((group: RouteGroup): ReadonlyMap<RouteTrial, Assessment> => {
@@ -81,6 +81,11 @@ export function choicesAt(group: RouteGroup, difference: StateDifference, isAfte
   const { keylessCalls, faultMay } = group.facts;
   const { place } = difference.change;
   const isTolerated = keylessCalls?.[place] && faultMay[place] === (difference.side === "missing" ? "lose" : "repeat");
+  if (isTolerated && difference.side === "missing" && moneyIn(group, difference) !== "moved")
+    return [
+      ...choices.slice(0, 1),
+      { when: "if the request may go on without it", line: callRuleLine(group, place, "optional") },
+    ];
   if (isTolerated && keylessCalls[place]?.atMostOnce !== undefined) return choices;
   if (isTolerated || (difference.side === "extra" && faultMay[place] === "repeat" && isAfterFault))
     return [

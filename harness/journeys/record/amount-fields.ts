@@ -14,21 +14,29 @@ const CURRENCY = /^[a-z]{3}$/i;
 /** Matches numbers that are more likely an HTTP status or a Unix timestamp than an amount. */
 const NO_AMOUNT = /^(20\d|\d{10,}(\.\d+)?)$/;
 
-/** A number counts as an amount if the request sent it or stored it in a column, or if its field is named like a quantity. */
+/**
+ * Any larger number counts, because an amount may be computed. A small one may be a state or a count of tries, so it
+ * counts only if the request sent it, has moved a stored number to it, or names it like a quantity.
+ */
 export function amountFieldsOf(
   request: HttpRequest,
   { body }: Responded,
   changes: readonly StateChange[],
 ): readonly string[] {
   const sent = [...fieldsOf(request)];
-  const stored = changes.flatMap(({ cells }) => Object.entries(cells).filter(([column]) => !column.includes("/")));
-  const known = new Set([...sent, ...stored].map(([, value]) => Math.abs(Number(value))));
+  const sizes = new Set(sent.map(([, value]) => Math.abs(Number(value))));
+  const sums = changes.flatMap(({ cells, was = {} }) =>
+    Object.keys(was).flatMap((column) => {
+      const step = Number(cells[column]) - Number(was[column] ?? Number.NaN);
+      return step !== 1 && isNumeric(was[column]) && sizes.has(Math.abs(step)) ? Number(cells[column]) : [];
+    }),
+  );
   const isAmount = (field: string, value: string): boolean => {
     const isEcho = sent.some(([name, other]) => field.endsWith(name) && other === value);
     if (!isNumeric(value)) return isEcho && CURRENCY.test(value);
 
-    const size = Math.abs(Number(value));
-    return isEcho || isNamedAsQuantity(field) || (size > SMALL_NUMBER_MAX && known.has(size) && !NO_AMOUNT.test(value));
+    const isLarge = Math.abs(Number(value)) > SMALL_NUMBER_MAX || value.includes(".");
+    return isEcho || isNamedAsQuantity(field) || sums.includes(Number(value)) || (isLarge && !NO_AMOUNT.test(value));
   };
   return [...bodyFields(wholeText(body) ?? body.text, "")]
     .flatMap(([field, value]) => (!ID_FIELD.test(field) && isAmount(field, value.replaceAll('"', "")) ? field : []))

@@ -10,6 +10,7 @@ import { frameOf } from "../../model/target/refusals/frame.ts";
 import type { Refusals } from "../../model/target/refusals/refusals.ts";
 import { filledIn, type Idle, isOk, mayHaveEnvelope, type RouteSample } from "../../model/target/refusals/samples.ts";
 import { namesTheKey, saysInProgress } from "../../model/target/retry-signal.ts";
+import { userHeadersIn } from "./credential-headers.ts";
 import { withMeasuredKeys } from "./identity/measured-keys.ts";
 import type { Service } from "./identity/probe.ts";
 import { IdleRequests } from "./idle-requests.ts";
@@ -41,7 +42,12 @@ export async function withRefusalsAndKeys(
   const all = await withMeasuredKeys(service, file, marked(recorded));
   const frames = known ?? (await learnDuplicates(service, writersAmong(all), samples));
   framesOf(refusals).set(file, frames);
-  return marked(all).map((one) => ({ ...one, volatile: [...(one.volatile ?? []), ...(frames.get(one.route) ?? [])] }));
+  return marked(all).map((one) => ({
+    ...one,
+    volatile: [...(one.volatile ?? []), ...(frames.get(one.route) ?? [])],
+    amountFields: (one.amountFields ?? []).filter((field) => refusals.fields.every(({ pointer }) => pointer !== field)),
+    callerHeaders: [...(one.callerHeaders ?? []), ...userHeadersIn(file)],
+  }));
 }
 
 /** For each route, the request that wrote to the most places. A refused one may have written a log. */

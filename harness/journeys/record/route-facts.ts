@@ -1,14 +1,11 @@
 /** Collects the facts about a recorded request that are needed to judge its trials. */
 
-import { fieldsOf } from "../../actions/request/exact-request.ts";
 import { covers } from "../../environment/dependencies/declared-routes.ts";
 import { firstCallsIn } from "../../model/run/first-calls.ts";
 import { routeAt } from "../../model/run/outbound.ts";
-import { wholeText } from "../../model/run/response-values.ts";
 import type { RouteFacts } from "../../model/run/route-facts.ts";
 import { baseNameOf, isPattern } from "../../model/run/writes.ts";
 import { type JourneyFile, snapshotNameOf, valueFor } from "../../model/target/journeys.ts";
-import { CSRF_NAME } from "../../model/target/secret-names.ts";
 import { declaredKeyOf } from "../../model/target/target-dependencies.ts";
 import type { TrialTools } from "../../runner/trials/trial.ts";
 import { queuesWithVisibleWork } from "../play/background/job-tables.ts";
@@ -16,15 +13,13 @@ import type { RestorableTarget } from "../play/service/restorable-target.ts";
 import { holds, tablesIn } from "../play/state/checkpoint.ts";
 import { cachesIn } from "./cache-experiment.ts";
 import type { Writer } from "./find-writers.ts";
+import { hasFormToken } from "./form-token.ts";
 import { clientIdsOf, suggestsKey } from "./identity/client-ids.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
 import { isPage } from "./journey-requests.ts";
 import { rateLimitersIn } from "./rate-limiters.ts";
 import { requestRecordsIn } from "./request-records.ts";
 import { storedEvidence } from "./stored-evidence.ts";
-
-const TOKEN_VALUE = /^(?=.*\d)[\w+=-][\w+/=-]{15,}$/;
-const FORM_TOKEN = /(token|nonce|form_?key)\]?$/i;
 
 /** The evidence on which tables are logs, caches, or idempotency keys. All routes of a recorded test share it. */
 export type JourneyRoles = Required<Pick<RouteFacts, "evidence" | "ofEachRequest">>;
@@ -117,17 +112,6 @@ function hasSnapshot({ saved, routes, logs }: JourneyFile): boolean {
 function mayRace({ way, reads, changes }: JourneyRequest): boolean {
   const onlyInserts = /insert/i.test(way) && !/select|update|delete/i.test(way);
   return !onlyInserts || reads.length > 0 || changes.some(({ kind }) => kind !== "insert");
-}
-
-/** A token under any name shows itself by its value: an earlier page has it. */
-function hasFormToken(one: JourneyRequest, all: readonly JourneyRequest[]): boolean {
-  if (!/urlencoded|multipart/.test(one.request.headers["content-type"] ?? "")) return false;
-  const pages = all.slice(0, all.indexOf(one)).filter(isPage);
-  const isFromPage = (value: string): boolean =>
-    TOKEN_VALUE.test(value) && pages.some(({ response: { body } }) => (wholeText(body) ?? body.text).includes(value));
-  return [...fieldsOf(one.request)].some(
-    ([pointer, value]) => isFromPage(value) || FORM_TOKEN.test(pointer) || CSRF_NAME.test(pointer.slice(1)),
-  );
 }
 
 async function transientOf({ request, plays, problem }: Writer): Promise<readonly string[]> {

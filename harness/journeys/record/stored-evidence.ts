@@ -3,24 +3,29 @@
 import { createHash } from "node:crypto";
 import { fieldsOf } from "../../actions/request/exact-request.ts";
 import { isMap, parseJson } from "../../core/json.ts";
+import { onceFor } from "../../core/once-for.ts";
 import { WHOLE_TIME } from "../../core/timestamps.ts";
 import { bodyFields, fieldText } from "../../model/client/request-fields.ts";
 import { isLargeCell } from "../../model/run/large-cells.ts";
 import type { NumberEvidence, RoleEvidence } from "../../model/run/role-evidence.ts";
 import { isNumeric } from "../../model/run/state-changes.ts";
 import type { Row } from "../../model/run/store-state.ts";
+import { SMALL_NUMBER_MAX } from "../../model/run/tolerances.ts";
 import { type ChangedRow, changedRows, tablesIn } from "../play/state/checkpoint.ts";
 import { cellsOf } from "../play/state/row-cells.ts";
+import { amountsAmong, runningSumsOf, stepOf } from "./booked-numbers.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
 
 /** An idempotency key shorter than this could appear inside another value by chance. */
 const INSIDE_CHARACTERS_MIN = 8;
 const FIELDS_MAX = 3;
 const HASH = /^(\\x)?[\da-f]{32,1024}$/i;
+/** A mail address, a phone number, four words, or a sentence of a script without spaces. */
+const FOR_A_PERSON = /\w@[\w-]+\.\w|^\+\d{7,15}$|\p{L}(\s+\S{1,40}){3}|\p{Lo}{6}/u;
 
 export function storedEvidence(
   all: readonly JourneyRequest[],
-): Pick<RoleEvidence, "holdsKey" | "keyRecords" | "numbers"> {
+): Pick<RoleEvidence, "holdsKey" | "keyRecords" | "messages" | "numbers"> {
   const written = all
     .filter(({ changes }) => changes.length > 0)
     .flatMap((request) => changedRows(request.before, request.settled).map((row) => ({ request, row })));
@@ -39,8 +44,13 @@ export function storedEvidence(
         ({ request, row }) => bodiesOf(request).some((body) => storesResponse(row, body)) || isBare(row, request),
       ),
     ),
+    messages: placesOf(written.filter(({ row }) => isMessage(row))),
     numbers,
   };
+}
+
+function isMessage({ table, after = {} }: ChangedRow): boolean {
+  return table.dependency !== undefined && Object.values(cellsOf(after)).some((one) => FOR_A_PERSON.test(one ?? ""));
 }
 
 function keyColumnsOf({ before, after = {} }: ChangedRow, { key }: JourneyRequest): readonly string[] {
@@ -94,7 +104,13 @@ function isBare(row: ChangedRow, request: JourneyRequest): boolean {
   });
 }
 
-function numbersOf({ table, before, after }: ChangedRow, { request, settled }: JourneyRequest) {
+const amountsOf = onceFor(({ request, before, settled }: JourneyRequest) =>
+  amountsAmong(changedRows(before, settled), [...fieldsOf(request).values()]),
+);
+
+function numbersOf(changed: ChangedRow, one: JourneyRequest) {
+  const [{ table, before, after }, { request, settled }] = [changed, one];
+  const sums = runningSumsOf(changed, one.before);
   const row: Row = after ?? before ?? {};
   const fields = [...fieldsOf(request)];
   const isId = (value: string): boolean =>
@@ -105,7 +121,12 @@ function numbersOf({ table, before, after }: ChangedRow, { request, settled }: J
     const same = fields.flatMap(([pointer, other]) =>
       isNumeric(other) && Number(other) === Number(value) ? pointer : [],
     );
+    // A small number in a new row is no sure amount if two fields of the request have it.
+    const mayBeId = !before && Math.abs(Number(value)) <= SMALL_NUMBER_MAX && same.length > 1;
+    const isAmount = type !== "id" && !mayBeId && amountsOf(one)(before ? stepOf(changed, column) : Number(value));
     const evidence: NumberEvidence = {
+      ...(isAmount && { isAmount }),
+      ...(sums.includes(column) && { isRunningSum: true }),
       ...(type && { type }),
       ...(isId(value) && { isKnownId: true }),
       ...(same.length > 0 && { fields: same.slice(0, FIELDS_MAX) }),
@@ -117,6 +138,8 @@ function numbersOf({ table, before, after }: ChangedRow, { request, settled }: J
 function joined({ isKnownId, ...first }: NumberEvidence, other: NumberEvidence): NumberEvidence {
   return {
     ...(other.fields && { fields: other.fields }),
+    ...(other.isAmount && { isAmount: true }),
+    ...(other.isRunningSum && { isRunningSum: true }),
     ...first,
     ...(isKnownId && other.isKnownId && { isKnownId }),
   };

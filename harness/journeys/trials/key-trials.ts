@@ -13,6 +13,7 @@ import { tryOtherRequests } from "./identity/measured-payloads.ts";
 import { otherFormPlans } from "./identity/other-forms.ts";
 import { hasOwnKey, isShared, type JourneyRoute, laterThan, type Phase, startAfterRequest } from "./journey-route.ts";
 import { objectPlans, payloadPlans, untriedFields, usedKeyPlans } from "./keys/payload-plans.ts";
+import { askAboutUserHeaders } from "./keys/user-headers.ts";
 import { otherUserPlans, secondCredentialPlans } from "./keys/user-plans.ts";
 import { tryAll } from "./own-trials.ts";
 
@@ -64,6 +65,7 @@ export async function tryOtherUsers(route: JourneyRoute): Promise<void> {
   const plans = isShared(route, "caller") ? "the contract lets users share their keys" : await otherUserPlans(route);
   if (typeof plans === "string") run.noteGap("user", "limit", plans);
   else await tryAll(run, plans);
+  if (!isShared(route, "caller")) await askAboutUserHeaders(route);
   if (!run.hasFailed("repeat")) await tryAll(run, await secondCredentialPlans(route));
 }
 

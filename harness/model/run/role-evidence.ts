@@ -26,6 +26,8 @@ export interface RoleEvidence {
   readonly repeatLogs?: RepeatLogs;
   /** Only an experiment shows the key of this route, and the owner has not said that it binds its payload. */
   readonly isKeyOnlyMeasured?: true;
+  /** The calls that have an address or a sentence, as a mail does. Absent in older histories. */
+  readonly messages?: readonly string[];
   /** What is known about each numeric column that the test writes, by `table.column`. */
   readonly numbers: Readonly<Record<string, NumberEvidence>>;
 }
@@ -41,4 +43,8 @@ export interface NumberEvidence {
   readonly isKnownId?: true;
   /** The request fields whose value equals the stored number. */
   readonly fields?: readonly string[];
+  /** Some request books this number, or moves it by an amount. Absent in older histories. */
+  readonly isAmount?: true;
+  /** Each new row continues the sum of an earlier row. Absent in older histories. */
+  readonly isRunningSum?: true;
 }

@@ -114,6 +114,12 @@ export const journey = z.strictObject({
     .describe(
       "What a retry may do that has the header of its key twice. `same-key`: it must be replayed or refused. `allowed`: it may run again. Default: it may, and the scorecard says so",
     ),
+  userHeaders: z
+    .record(z.string(), z.boolean())
+    .optional()
+    .describe(
+      "For each header: whether it says which user sends a request. Another user must not get the replay of a used key. Default: known by its name, or by a 401 for another value",
+    ),
   differentRequest: z
     .record(z.string(), z.enum(["runs", "ignored"]))
     .optional()

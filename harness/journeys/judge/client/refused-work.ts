@@ -34,7 +34,7 @@ export function workAfterRefusal(group: RouteGroup, trial: RouteTrial): ClientVi
   );
   if (payment && !isUndone(group, left, payment.change)) return { words: `${payment.change.place} took effect` };
   const bookings = done.filter((one) => movedBy(group, one) !== undefined);
-  const price = work.flatMap(({ change }) => (change.kind === "call" ? Number(amountSentBy(change)) : []));
+  const price = work.flatMap(({ change }) => (change.kind === "call" ? Number(amountSentBy(group, change)) : []));
   const money = bookings.find((one) => price.some((size) => [size, size / 100].includes(movedBy(group, one) ?? 0)));
   const booking = money ?? bookings[0];
   // A shop may keep the stock of an unpaid order for a while. It has no such reason to keep the money.
@@ -64,7 +64,7 @@ function isUndone(group: RouteGroup, changes: Changes, payment: StateChange): bo
         kind === "call" && UNDOES.test(place) && writesOnce(group).every((one) => one.place !== place),
     )
     .filter(({ place }) => routeAt(place).dependency === routeAt(payment.place).dependency)
-    .filter((call) => [undefined, amountSentBy(payment)].includes(amountSentBy(call)));
+    .filter((call) => [undefined, amountSentBy(group, payment)].includes(amountSentBy(group, call)));
   return undoing.length > 0 && undoing.length === changes.filter(({ place }) => place === payment.place).length;
 }
 

@@ -7,7 +7,7 @@ import { differencesBetween, isNumeric } from "../../../model/run/state-changes.
 import { isListedIn } from "../differences.ts";
 import { doubtAboutCall } from "./calls.ts";
 import { isNamedAsAmount } from "./names.ts";
-import { likelyAmountOfCall, movesAmount, quantitiesIn } from "./quantities.ts";
+import { hasClearQuantity, likelyAmountOfCall, movesAmount, quantitiesIn } from "./quantities.ts";
 import { amountIn, byHarm } from "./rank.ts";
 import { isRecord } from "./roles.ts";
 
@@ -15,9 +15,12 @@ export function bookingsIn(group: RouteGroup, changes: readonly StateChange[]): 
   const isBooking = (one: StateDifference): boolean => {
     if (isListedIn(group.rules.ignore, one) || isRecord(group, one)) return false;
     if (one.change.kind === "call") return !doubtAboutCall(group, one);
-    return movesAmount(group, one) && (one.side === "other" || amountIn(group, one) !== undefined);
+    const hasAmount = one.side === "other" || hasClearQuantity(group, one) || amountIn(group, one) !== undefined;
+    return movesAmount(group, one) && hasAmount;
   };
   const bookings = differencesBetween(changes, [], group.facts.varying).filter(isBooking);
+  const { numbers = {} } = group.facts.evidence ?? {};
+  const sizeOf = (cell: string | null | undefined): number => Math.abs(Number(cell));
   const sums = runningSumsIn(changes);
   return byHarm(group, bookings).map(({ change, column }) => {
     const { place, kind, cells } = change;
@@ -27,7 +30,11 @@ export function bookingsIn(group: RouteGroup, changes: readonly StateChange[]): 
       kind === "call"
         ? [likelyAmountOfCall(group, change) ?? []].flat()
         : quantitiesIn(group, change).filter(isNamedAsAmount);
-    const own = amounts.filter((name) => !/balance/i.test(name) && !sums.has(Number(cells[name])));
+    const isSum = (name: string): boolean =>
+      numbers[`${place}.${name}`]?.isRunningSum === true || sums.has(Number(cells[name])) || /balance/i.test(name);
+    const left = amounts.filter((name) => !isSum(name));
+    // The first row of a ledger has its amount twice, and no earlier row shows which column is the sum.
+    const own = left.filter((name, at) => left.findIndex((one) => sizeOf(cells[one]) === sizeOf(cells[name])) === at);
     return { place, cells: Object.fromEntries(own.map((name) => [name, cells[name] ?? null])) };
   });
 }

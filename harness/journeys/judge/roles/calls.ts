@@ -23,7 +23,7 @@ export function doubtAboutCall(group: RouteGroup, difference: StateDifference): 
   const { change, side } = difference;
   if (change.kind !== "call" || side !== "extra" || isListedIn(group.rules.count, difference)) return undefined;
   const { route } = routeAt(change.place);
-  const hasAmount = amountOfCall(change) !== undefined || hasClearQuantity(group, difference);
+  const hasAmount = amountOfCall(group, change) !== undefined || hasClearQuantity(group, difference);
   const hasRecipient = recipientOf(change) !== "";
   // If the call is all that the request does, it must be the request's real effect.
   const hasOtherWrites = writesOnce(group).some(({ place }) => place !== change.place);
@@ -61,8 +61,19 @@ export function isPayment(group: RouteGroup, difference: StateDifference): boole
     /^\S+ \/?\*$/.test(routeAt(change.place).route) && !MESSAGE.test(change.place) && recipientOf(change) === "";
   return (
     change.kind === "call" &&
-    (moneyIn(group, difference) === "moved" || (isUnnamed && amountOfCall(change) !== undefined))
+    (moneyIn(group, difference) === "moved" || (isUnnamed && amountOfCall(group, change) !== undefined))
   );
+}
+
+/**
+ * Whether a call may be a payment under any name: it has an amount and is no message, and the owner has not made it
+ * `optional`. Older histories do not show which calls are messages.
+ */
+export function mayBePayment(group: RouteGroup, { change }: StateDifference): boolean {
+  const { evidence, callRules } = group.facts;
+  if (change.kind !== "call" || evidence?.messages === undefined) return false;
+  const isCleared = [...evidence.messages, ...(callRules?.optional ?? [])].includes(change.place);
+  return !isCleared && likelyAmountOfCall(group, change) !== undefined;
 }
 
 /** Whether a successful baseline makes the same call to the same recipient. */

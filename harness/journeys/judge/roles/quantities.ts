@@ -39,15 +39,15 @@ export function mayHaveQuantity(group: RouteGroup, difference: StateDifference):
 
 /**
  * Whether a repeated write books an amount.
- * An increment by one is taken for a request counter, unless its name suggests a quantity.
+ * An increment by one is taken for a request counter, unless another request moves the number by an amount, or its name
+ * suggests a quantity.
  */
 export function movesAmount(group: RouteGroup, difference: StateDifference): boolean {
   if (difference.side === "other") {
     const isOneMore = Number(difference.actual) - Number(difference.expected) === 1;
-    return (
-      hasClearQuantity(group, difference) &&
-      (!isOneMore || isNamedAsQuantity(`${difference.change.place}_${difference.column}`))
-    );
+    const { change, column } = difference;
+    const isSum = isShownAmount(group, change, column) || isNamedAsQuantity(`${change.place}_${column}`);
+    return hasClearQuantity(group, difference) && (!isOneMore || isSum);
   }
   return (
     difference.side === "extra" &&
@@ -66,13 +66,15 @@ export function quantitiesIn(group: RouteGroup, change: StateChange): readonly s
   );
 }
 
-/**
- * Finds the field of an outgoing call that is named like an amount.
- * It counts even if the request also stores the same number.
- */
-export function amountOfCall({ cells }: StateChange): string | undefined {
-  const isAmount = (field: string) => isNamedAsQuantity(field) && isNumeric(cells[field]) && Number(cells[field]) !== 0;
-  return Object.keys(cells).find(isAmount);
+/** Whether the recorded rows show that this column, or this field of a call, holds an amount. */
+export function isShownAmount({ facts }: RouteGroup, { place }: StateChange, column: string): boolean {
+  return facts.evidence?.numbers[`${place}.${column}`]?.isAmount === true;
+}
+
+/** Finds the field of an outgoing call that is named like an amount, or has one that the request books. */
+export function amountOfCall(group: RouteGroup, call: StateChange): string | undefined {
+  const numbers = Object.keys(call.cells).filter((one) => isNumeric(call.cells[one]) && Number(call.cells[one]) !== 0);
+  return numbers.find(isNamedAsQuantity) ?? numbers.find((field) => isShownAmount(group, call, field));
 }
 
 /** Also finds an amount under another name: a number that is too large for a code, and is no id or time. */
@@ -82,7 +84,7 @@ export function likelyAmountOfCall(group: RouteGroup, call: StateChange): string
     const isInRange = Number(value) > SMALL_NUMBER_MAX && Number(value) < EPOCH_SECONDS_MIN;
     return isNumeric(value) && isInRange && !isKnownId && !isNamedAsCode(field.replaceAll("/", "_"));
   };
-  return amountOfCall(call) ?? Object.entries(call.cells).find(isAmount)?.[0];
+  return amountOfCall(group, call) ?? Object.entries(call.cells).find(isAmount)?.[0];
 }
 
 /**
@@ -102,8 +104,8 @@ export function mayCountUnits(group: RouteGroup, difference: StateDifference): b
 }
 
 /** The value in the amount field of a call. */
-export function amountSentBy(call: StateChange): string | null | undefined {
-  return call.cells[amountOfCall(call) ?? ""];
+export function amountSentBy(group: RouteGroup, call: StateChange): string | null | undefined {
+  return call.cells[amountOfCall(group, call) ?? ""];
 }
 
 /** Whether the actual and expected values are both numbers, in a column that the schema does not mark as an id. */
@@ -113,28 +115,28 @@ export function isOtherNumber({ facts }: RouteGroup, difference: StateDifference
 }
 
 /**
- * Whether the column holds a quantity regardless of its value: it is a decimal,
- * or is filled from a request field such as `amount`.
+ * Whether the column holds a quantity regardless of its value: it is a decimal, a request books it,
+ * or it is filled from a request field such as `amount`.
  */
 export function isKnownQuantity({ facts }: RouteGroup, site: string): boolean {
-  const { type, fields = [] } = facts.evidence?.numbers[site] ?? {};
-  return type === "decimal" || (type !== "id" && fields.some(isNamedAsQuantity));
+  const { type, isAmount = false, fields = [] } = facts.evidence?.numbers[site] ?? {};
+  return isAmount || type === "decimal" || (type !== "id" && fields.some(isNamedAsQuantity));
 }
 
 /** Classifies one column value as a quantity, as no quantity, or as unclear. */
 function senseOfCell(group: RouteGroup, change: StateChange, column: string, value: string | null): Sense {
   const { evidence, varying } = group.facts;
   const site = `${change.place}.${column}`;
-  const { type, isKnownId, fields = [] } = evidence?.numbers[site] ?? {};
+  const { type, isKnownId, isAmount, fields = [] } = evidence?.numbers[site] ?? {};
   if (value === null || type === "id") return "none";
   if (!isNumeric(value) || Number(value) === 0) return "none";
   if (column.includes("/") && isCopy(group, value)) return "none";
   if (type === "decimal" || /[.-]/.test(value)) return "quantity";
   if (site in varying || value.length > QUANTITY_DIGITS_MAX) return "none";
-  // A small number may equal a request field by chance, so that field must also be named like a quantity.
+  // A small number may equal a request field by chance, so it must also be booked, or named like a quantity.
   const isAmountField = (field: string) =>
     Number(value) > SMALL_NUMBER_MAX ? !isNamedAsCode(field) : isNamedAsQuantity(field);
-  if (fields.some(isAmountField) && value !== "1") return "quantity";
+  if (((isAmount && fields.length > 0) || fields.some(isAmountField)) && value !== "1") return "quantity";
   if (type === "label") return "none";
   // Histories of earlier releases do not record which numbers are ids, so fall back on the column's name.
   const mayBeId = evidence === undefined ? isNamedAsCode(column) : isKnownId || fields.length > 0;

@@ -25,7 +25,8 @@ export function byHarm(
 
 export function damageOf(group: RouteGroup, difference: StateDifference): Damage {
   const { change, side } = difference;
-  if (change.kind === "call") return amountOfCall(change) && !isNotification(change) ? "wrong-amount" : "wrong-call";
+  if (change.kind === "call")
+    return amountOfCall(group, change) && !isNotification(change) ? "wrong-amount" : "wrong-call";
   if (side === "other") return damageOfCell(group, difference);
   if (isCopyOfWork(change.place)) return "other";
   if (change.kind === "delete") return side === "extra" ? "undone-state" : "other";
@@ -38,7 +39,7 @@ export function damageOf(group: RouteGroup, difference: StateDifference): Damage
  */
 export function amountIn(group: RouteGroup, difference: StateDifference): string | undefined {
   const { change } = difference;
-  if (change.kind === "call") return amountOfCall(change);
+  if (change.kind === "call") return amountOfCall(group, change);
   const columns = quantitiesIn(group, change);
   const booked = columns.find(
     (column) => isNamedAsQuantity(column) || (Number(change.cells[column]) < 0 && !isId(column)),

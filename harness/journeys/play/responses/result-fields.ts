@@ -8,6 +8,7 @@ import { WHOLE_TIME } from "../../../core/timestamps.ts";
 import { isLargeCell } from "../../../model/run/large-cells.ts";
 import type { ResultField } from "../../../model/run/route-facts.ts";
 import { hasText } from "../../../model/run/row-search.ts";
+import { SMALL_NUMBER_MAX } from "../../../model/run/tolerances.ts";
 import { byNearness, isVolatileField, traceFieldsOf } from "../../../model/run/trace-ids.ts";
 import type { Outcome } from "../../../model/target/operation.ts";
 import type { ChangedRow, Checkpoint } from "../state/checkpoint.ts";
@@ -30,6 +31,8 @@ interface Home {
   readonly place: string;
   readonly column: string;
   readonly isId: boolean;
+  /** The column is a primary or foreign key. */
+  readonly isReference: boolean;
 }
 
 interface Candidate {
@@ -62,9 +65,10 @@ export class ResultFields {
       const homes = homesInFirst(value).filter(isInSecond);
       const [isGenerated, isLong] = [value !== other, value.length >= LONG_ID_CHARACTERS];
       const isStoredId = isGenerated && homes.some(({ isId }) => isId || isLong);
-      return isStoredId || (isGenerated && ID_FORM.test(value)) || ID_FIELD.test(field)
-        ? { field, isGenerated, isLong, homes }
-        : [];
+      // A small number may equal a foreign key by chance.
+      const isReference = homes.some((home) => home.isReference) && !(Number(value) <= SMALL_NUMBER_MAX);
+      const isId = isStoredId || isReference || (ID_FORM.test(value) && (isGenerated || homes.length > 0));
+      return isId || ID_FIELD.test(field) ? { field, isGenerated, isLong, homes } : [];
     });
     this.#generated = [...ours.keys()].filter((field) => ours.get(field) !== theirs.get(field));
     this.#candidates = candidates.sort((one, other) => byNearness(one.field, other.field)).slice(0, FIELDS_MAX);
@@ -117,7 +121,14 @@ function homesIn(rows: readonly ChangedRow[]): (value: string) => readonly Home[
       // A JSON column may be a stored response, which has every field.
       if (value === null || /^[[{]/.test(value) || isLargeCell(value)) return [];
       const isId = ids.includes(column);
-      return (isId ? spellingsOf(value) : [value]).map((text) => ({ text, place: row.place, column, isId }));
+      const isReference = row.table.key.includes(column) || row.table.types?.[column] === "id";
+      return (isId ? spellingsOf(value) : [value]).map((text) => ({
+        text,
+        place: row.place,
+        column,
+        isId,
+        isReference,
+      }));
     });
   });
   const byText = grouped(cells, ({ text }) => text);

@@ -11,6 +11,7 @@ import { sequenceTrial } from "../../plans/route-plans.ts";
 import type { CleanPlay, Start } from "../../play/clean/clean-plays.ts";
 import type { FixedRequest } from "../../play/play.ts";
 import { type JourneyRoute, join, laterThan } from "../journey-route.ts";
+import { storesOwnerOfBoth } from "../requests/credential-rows.ts";
 import { AFTER_SIGN_IN, afterSecondSignIn, userOf } from "../requests/credentials.ts";
 import { effectAlone, UNAUTHORIZED } from "../requests/lone-effect.ts";
 import { asOtherUsers, copyOf, type OfOtherUser, withNewKey } from "../requests/variants.ts";
@@ -67,7 +68,8 @@ async function othersOf(route: JourneyRoute) {
   const ours = userOf(request, all);
   return others.map(({ other, effect }) => {
     const theirs = userOf(other.donor, all);
-    const isSameUser = ours && theirs ? ours === theirs : (showsUser && effect === "same") || undefined;
+    const isShown = effect === "same" && (showsUser || storesOwnerOfBoth(request, other.donor, route.run.records));
+    const isSameUser = ours && theirs ? ours === theirs : isShown || undefined;
     return { other, effect, isSameUser };
   });
 }

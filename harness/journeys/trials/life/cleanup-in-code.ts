@@ -2,9 +2,9 @@
 
 /** How far from the word `delete` to look for the table name and the age condition. */
 const NEAR_CHARACTERS = 120;
-/** In SQL, any column may be the time. The other forms are those of ORMs. */
+/** Any column may be the time, in SQL and in the forms of ORMs. */
 const IS_OLDER =
-  /\bwhere\s[^;`]*?\w"?\s*<(?!>)|(at|on|until|time|expir\w*|created)"?\s*<|(\b|__)lte?\b|LessThan|(at|time|date)Before/i;
+  /\bwhere\s[^;`]*?\w"?\s*<(?!>)|\.\w+ <=? |["'],\s*["']<=?["']|["']\w+ <=? [?:$@%]|(at|on|until|time|expir\w*|created)"?\s*<|(\b|__)lte?\b|LessThan|[a-z]Before\(|(at|time|date)Before/i;
 
 export function deletesOldRows(code: string, table: string): boolean {
   const plain = (text: string): string => text.toLowerCase().replaceAll("_", "");

@@ -3,11 +3,13 @@
  * and long outages.
  */
 
+import { grouped } from "../../../core/grouped.ts";
 import { routeAt } from "../../../model/run/outbound.ts";
 import type { StateChange } from "../../../model/run/state-changes.ts";
 import type { HandlerPoint } from "../../../model/run/trial-plan.ts";
 import { faultTrial, type ObservedStep, sampled } from "../../plans/route-plans.ts";
 import type { Play } from "../../play/play.ts";
+import type { Played } from "../../play/trial-player.ts";
 import type { JourneyRoute, Phase } from "../journey-route.ts";
 import { type Extent, handlerOf } from "../own-trials.ts";
 import { ask, wrongPlayOf } from "../unpromised.ts";
@@ -43,14 +45,18 @@ export const tryDeclines: Phase = async (route, extent) => {
   const { required = [], optional = [] } = run.facts.callRules ?? {};
   const awaited = (await callsOf(route, extent)).filter(({ isLate }) => !isLate);
   const booked = run.judge.bookingsIn(run.record(), changes).filter(({ cells = {} }) => Object.keys(cells).length > 0);
-  const withAmount = awaited.filter(({ place }) => booked.some((one) => one.place === place));
+  const hasAmount = ({ place }: HandlerPoint): boolean => booked.some((one) => one.place === place);
+  const isMessage = ({ place }: HandlerPoint): boolean => run.facts.evidence?.messages?.includes(place) === true;
+  const effects = awaited.filter((call) => changes.some(({ place }) => place === call.place));
+  const candidates = effects.filter((call) => hasAmount(call) || !isMessage(call));
+  // The names only choose the call whose decline can fail the route. The decline of any other call can raise a question.
   const at =
     awaited.find(({ place }) => changes.some((one) => one.place === place && isPayment(one))) ??
-    withAmount.find(({ place }) => required.includes(place));
-  if (at === undefined) {
-    for (const call of withAmount) if (!optional.includes(call.place)) await askAboutDecline(route, call);
-    return;
-  }
+    candidates.filter(hasAmount).find(({ place }) => required.includes(place));
+  for (const [call] of grouped(candidates, ({ place }) => place).values())
+    if (call.place !== at?.place && !optional.includes(call.place))
+      await tryOtherDecline(route, call, at === undefined && hasAmount(call));
+  if (at === undefined) return;
   const promised = String(settingsOf(route).afterDecline ?? promisesOf(route)?.stored.declined ?? "undocumented");
   const strict = promised === "stored" && ({ isStrict: true } as const);
   const played = await run.try(faultTrial(run.name, { id: "call-failed", form: "decline", at, ...strict }));
@@ -65,10 +71,16 @@ export const tryDeclines: Phase = async (route, extent) => {
   noteQuestion(route, "errors", "a retry after a decline is charged");
 };
 
-/** A call with an amount may be a payment, or only a notice of one. */
-async function askAboutDecline(route: JourneyRoute, at: HandlerPoint): Promise<void> {
+/**
+ * Any call may be a payment. A service need not expect the decline of an unlikely one, so there only a success without
+ * the call counts.
+ */
+async function tryOtherDecline(route: JourneyRoute, at: HandlerPoint, isLikely: boolean): Promise<void> {
   const { name, facts } = route.run;
-  if (!(await wrongPlayOf(route, faultTrial(name, { id: "call-failed", form: "decline", at })))) return;
+  const plan = faultTrial(name, { id: "call-failed", form: "decline", at });
+  const counts = ({ play }: Played): boolean => isLikely || play.end.responses[0]?.reading === "success";
+  if (!(await wrongPlayOf(route, plan, counts))) return;
+  if (facts.callRules?.required.includes(at.place)) return void (await route.run.try(plan));
   const call = routeAt(at.place);
   const lineOf = (rule: "required" | "optional"): string =>
     `dependencies.${call.dependency}.${rule}: ${JSON.stringify([...(standInOf(route, at)?.file[rule] ?? []), call.route])}`;

@@ -12,10 +12,12 @@ import { tablesIn } from "../../play/state/checkpoint.ts";
 import { isShared, type JourneyRoute, join } from "../journey-route.ts";
 import { playedAlone } from "./lone-effect.ts";
 import { leafOf, nextValue, otherValues } from "./other-values.ts";
-import { unsentFieldsOf, withUnknownField } from "./unsent-fields.ts";
+import { unsentFieldsOf, withAllChanged, withUnknownField } from "./unsent-fields.ts";
 import { copyOf } from "./variants.ts";
 
 const FIELDS_MAX = 40;
+/** Each guessed field costs a few plays. So one play shows whether the service reads any field after these. */
+const UNSENT_FIRST = 4;
 /**
  * Limits the values tried for one field.
  * A value with an unchanged effect does not end the search, because the service may have replaced it with a default.
@@ -87,7 +89,11 @@ async function withOtherValue(route: JourneyRoute, field: BodyField): Promise<Fi
 
 async function withUnsentFields(route: JourneyRoute): Promise<readonly FixedRequest[]> {
   const accepted: FixedRequest[] = [];
-  for (const field of unsentFieldsOf(route)) {
+  const fields = unsentFieldsOf(route);
+  const further = fields.slice(UNSENT_FIRST);
+  const isIgnored =
+    further.length > 0 && (await playedAlone(route, withAllChanged(route.request, further))).effect === "same";
+  for (const field of isIgnored ? fields.slice(0, UNSENT_FIRST) : fields) {
     const other = await withOtherValue(route, field);
     if (typeof other !== "string" && (await endsOtherwise(route, other))) accepted.push(other);
   }

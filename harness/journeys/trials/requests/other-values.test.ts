@@ -7,6 +7,8 @@ const inFile = (text: string) => ({ texts: [{ path: "file", text }] });
 test.each<[string, unknown, Partial<ValueSources>, unknown]>([
   ["currency", "usd", {}, "eur"],
   ["to/country", "US", {}, "DE"],
+  ["geld", "SEK", {}, "USD"],
+  ["ort", "Asia/Tokyo", {}, "UTC"],
   ["day", "2027-01-31", {}, "2027-02-01"],
   ["seats", 4, {}, 3],
   ["plan", "basic", { sent: ["basic", "gold"] }, "gold"],

@@ -13,20 +13,16 @@ const NEAR_CHARACTERS = 120;
 const PLACES_MAX = 20;
 const NEXT = "01234567890abcdefaghijklmnopqrstuvwxyzgABCDEFAGHIJKLMNOPQRSTUVWXYZG";
 const DAY_MS = 86_400_000;
-/**
- * Well-known codes, such as currencies.
- * A list applies if its pattern matches the field's name, or if it contains the recorded value.
- */
+/** Well-known codes, such as currencies, each with the form of a value that may be such a code. */
 const CODES: readonly (readonly [RegExp, string])[] = [
-  [/currency|ccy/, "USD EUR GBP CAD JPY CHF AUD INR BRL"],
-  [/currency|ccy/, "840 978 826"],
-  [/country/, "US DE GB FR CA"],
-  [/country/, "USA DEU GBR FRA"],
-  [/lang|locale/, "EN DE FR ES"],
-  [/lang|locale/, "en-US de-DE en-GB"],
-  [/time_?zone|^tz$/, "UTC Europe/Berlin America/New_York"],
-  [/iban/, "DE89370400440532013000 GB82WEST12345698765432"],
-  [/card|^pan$/, "4242424242424242 5555555555554444 4111111111111111"],
+  [/^[a-z]{3}$/i, "USD EUR GBP CAD JPY CHF AUD INR BRL"],
+  [/^[a-z]{3}$/i, "USA DEU GBR FRA"],
+  [/^\d{3}$/, "840 978 826"],
+  [/^[a-z]{2}$/i, "DE FR US EN GB ES CA"],
+  [/^[a-z]{2}-[a-z]{2}$/i, "en-US de-DE en-GB"],
+  [/^(UTC|[A-Z][a-z]+\/[A-Z][\w/-]+)$/, "UTC Europe/Berlin America/New_York"],
+  [/^[A-Z]{2}\d\d[A-Z\d ]{11,}$/, "DE89370400440532013000 GB82WEST12345698765432"],
+  [/^[\d ]{15,19}$/, "4242424242424242 5555555555554444 4111111111111111"],
 ];
 
 export interface ValueSources {
@@ -57,13 +53,15 @@ export function otherValues(name: string, value: unknown, { sent, stored, refusa
   const isNew = (one: string) => !tried.includes(one.toLowerCase()) && isNumeric(one) === isNumeric(text);
   const listed = (some: readonly string[]) =>
     listedWith(text, some).filter((one) => one.toLowerCase() !== leafOf(name));
+  const codes = codesLike(text);
   const lists = [
     sent.map(String),
     listed([refusal.replaceAll("\\", "")]),
-    codesLike(name, text),
+    codes.known,
     stored,
     listed(texts.map((one) => one.text)),
     computedFrom(text),
+    codes.alike,
   ].map((all) => [...new Set(all)].filter(isNew));
   const inTurns = Array.from({ length: VALUES_MAX }, (_, turn) => lists.flatMap((list) => list[turn] ?? [])).flat();
   return [...new Set(inTurns)].map((one) => (typeof value === "number" ? Number(one) : one));
@@ -74,12 +72,14 @@ export function leafOf(name: string): string {
   return snakeCased(name.split(/[/[\]]/).findLast((part) => /\D/.test(part)) ?? name);
 }
 
-function codesLike(name: string, value: string): readonly string[] {
-  return CODES.flatMap(([field, list]) => {
-    const codes = list.split(" ");
-    const isNamed = field.test(snakeCased(name)) && (value.length > 5 || codes[0]?.length === value.length);
-    return isNamed || codes.includes(value.toUpperCase()) ? codes.map((code) => inCaseOf(value, code)) : [];
-  });
+/** The lists that have the value, or else one code of each list with its form in turn. */
+function codesLike(value: string): { readonly known: readonly string[]; readonly alike: readonly string[] } {
+  const lists = CODES.filter(([form]) => form.test(value)).map(([, list]) =>
+    list.split(" ").map((code) => inCaseOf(value, code)),
+  );
+  const known = lists.filter((codes) => codes.includes(value)).flat();
+  const alike = Array.from({ length: VALUES_MAX }, (_, turn) => lists.flatMap((codes) => codes[turn] ?? [])).flat();
+  return { known, alike: known.length > 0 ? [] : alike };
 }
 
 /**

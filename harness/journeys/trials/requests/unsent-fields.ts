@@ -15,11 +15,11 @@ import { changedRows } from "../../play/state/checkpoint.ts";
 import { cellsOf } from "../../play/state/row-cells.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 import type { JourneyRoute } from "../journey-route.ts";
-import { leafOf } from "./other-values.ts";
+import { leafOf, nextValue } from "./other-values.ts";
 import { copyOf } from "./variants.ts";
 
-/** Limits the guessed fields, because each one costs a few restores and requests. */
-const FIELDS_MAX = 4;
+/** Limits the guessed fields of a very wide table. */
+const FIELDS_MAX = 16;
 /** Such columns come last. */
 const SET_BY_SERVICE = /(^|_)(id|at|by|key|status|state|attempts|error|version)$/;
 const DEFAULT = /^([a-z_]{0,16}|[01])$/i;
@@ -56,6 +56,12 @@ export function unsentFieldsOf({ request: { request, before, settled }, run }: J
 
 export function withUnknownField(one: JourneyRequest): FixedRequest {
   return copyOf(one, "with an unknown field", withField(one.request, "idemproof", "x"));
+}
+
+/** Sends another value in each of these fields at once. */
+export function withAllChanged(one: JourneyRequest, fields: readonly BodyField[]): FixedRequest {
+  const request = fields.reduce((all, { name, value }) => withField(all, name, nextValue(value)), one.request);
+  return copyOf(one, "with further fields", request);
 }
 
 function withField(request: HttpRequest, name: string, value: unknown): HttpRequest {

@@ -5,7 +5,7 @@ import { NEW_KEY } from "../../../model/run/key-use.ts";
 import type { HttpRequest } from "../../../model/target/operation.ts";
 import { keepSecretsOf } from "../../../runner/sending/recorded-secrets.ts";
 import type { FixedRequest } from "../../play/play.ts";
-import { isCredentialHeader } from "../../record/credential-headers.ts";
+import { isCredentialOf } from "../../record/credential-headers.ts";
 import { isSealed } from "../../record/identity/signers.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 import { withFreshKey } from "../keys/key-place.ts";
@@ -116,8 +116,4 @@ export function copyOf(
 
 export function credentialsOf(one: Pick<JourneyRequest, "request" | "key" | "callerHeaders">) {
   return headersOf(one.request).filter(([name, value]) => isCredentialOf(one, name) && value !== one.key);
-}
-
-function isCredentialOf({ callerHeaders = [] }: Pick<JourneyRequest, "callerHeaders">, header: string): boolean {
-  return isCredentialHeader(header) || callerHeaders.includes(header.toLowerCase());
 }

@@ -5,7 +5,7 @@ import { Failure } from "../../../core/fail.ts";
 import { onceFor } from "../../../core/once-for.ts";
 import type { RowAt } from "../../../model/run/rivals.ts";
 import { type ChangedRow, tablesIn } from "../../play/state/checkpoint.ts";
-import { isCredentialHeader } from "../../record/credential-headers.ts";
+import { isCredentialOf } from "../../record/credential-headers.ts";
 import { creatorOf, journeyActionsOf, writtenRows } from "../../record/journey-actions.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 import { sequenceOf } from "../../record/record-test.ts";
@@ -87,7 +87,7 @@ export class Recording {
 
   readonly credentialsOf = onceFor((request: JourneyRequest): readonly Use[] =>
     this.actionOf(request).uses.filter(
-      ({ slot, recorded }) => slot.kind === "header" && isCredentialHeader(slot.name) && recorded !== request.key,
+      ({ slot, recorded }) => slot.kind === "header" && isCredentialOf(request, slot.name) && recorded !== request.key,
     ),
   );
 
