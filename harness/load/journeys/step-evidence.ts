@@ -7,7 +7,7 @@ import type { JourneyRequest } from "../../journeys/record/journey-requests.ts";
 import { isPage } from "../../journeys/record/journey-requests.ts";
 import { rolesIn } from "../../journeys/record/route-facts.ts";
 import type { RouteFacts } from "../../model/run/route-facts.ts";
-import type { StateChange, Varying } from "../../model/run/state-changes.ts";
+import { type StateChange, stateColumnsOf, type Varying } from "../../model/run/state-changes.ts";
 import { type JourneyFile, snapshotNameOf } from "../../model/target/journeys.ts";
 import { PlacedFaults } from "../../runner/faults/placed-faults.ts";
 import { AttemptBuilder } from "../../runner/sending/attempt-builder.ts";
@@ -27,6 +27,8 @@ export interface StepEvidence {
   readonly ofRepeat: readonly StateChange[];
   /** The numeric columns of existing rows that the request changes in both recordings, as `table.column`. */
   readonly moved: readonly string[];
+  /** The columns that it changes from one word to another in both recordings. */
+  readonly states: readonly string[];
 }
 
 /** A request that writes. `other` is the same request in the journey's other recording. */
@@ -58,7 +60,8 @@ export async function evidenceOf(
       faultMay: {},
     };
     const ofRepeat = one.answer === "untested" ? [] : await repeat(new CleanPlays(tools, target, one, until));
-    found.push({ facts, changes, ofRepeat, moved: movedIn(one).filter((site) => movedIn(one.other).includes(site)) });
+    const inBoth = (sitesIn: typeof movedIn) => sitesIn(one).filter((site) => sitesIn(one.other).includes(site));
+    found.push({ facts, changes, ofRepeat, moved: inBoth(movedIn), states: inBoth(statesIn) });
   }
   await target.restore(end);
   // Clears the mocks' keys. The first users get the same generated ids as these plays, and the service may derive
@@ -87,6 +90,10 @@ function unsteadyNumbers(changes: readonly StateChange[], one: Writer): Varying 
 
 function movedIn({ changes }: JourneyRequest): readonly string[] {
   return [...movedBy(changes.filter(({ kind }) => kind === "update")).keys()];
+}
+
+function statesIn({ changes }: JourneyRequest): readonly string[] {
+  return changes.flatMap((change) => stateColumnsOf(change).map((column) => `${change.place}.${column}`));
 }
 
 export function toolsOf(stage: Stage): TrialTools {

@@ -12,6 +12,7 @@ export function summedColumns(journeys: readonly Journey[]): KindOfColumn {
   const shown = new Map<string, "state" | "amount">();
   for (const { evidence } of journeys.flatMap(({ steps }) => steps)) {
     for (const site of evidence?.moved ?? []) shown.set(site, "amount");
+    for (const site of evidence?.states ?? []) shown.set(site, "state");
     for (const { place, cells } of evidence?.ofRepeat ?? [])
       for (const [column, value] of Object.entries(cells))
         if (saysFailed({ cells: { [column]: value } })) shown.set(`${place}.${column}`, "state");

@@ -169,3 +169,10 @@ function unpaired(change: StateChange, side: "extra" | "missing", varying: Varyi
     return { change, side: "other", column, actual, expected };
   });
 }
+
+/** The columns in which a lasting row goes from one word to another, whatever their names. A flag is no word. */
+export function stateColumnsOf({ cells, was = {}, expires }: StateChange): readonly string[] {
+  const isWord = (value: string | null | undefined): boolean =>
+    /^(?!true$|false$)\p{L}[\p{L}_-]{1,31}$/u.test(value ?? "");
+  return expires ? [] : Object.keys(was).filter((column) => isWord(was[column]) && isWord(cells[column]));
+}

@@ -9,6 +9,7 @@ import {
   type StateChange,
   type StateDifference,
   siteOfDifference,
+  stateColumnsOf,
 } from "../../../model/run/state-changes.ts";
 import { isNamedAsQuantity, isState, senseOfColumn, senseOfTable } from "../../../model/run/usual-names.ts";
 import { differencesFrom, isExtraRow } from "../differences.ts";
@@ -110,8 +111,8 @@ function isRecordBesideEffect(group: RouteGroup, difference: StateDifference): b
   const changes = writesOnce(group);
   const isKeyless = !(group.name in onceBy);
   // An HTML page view may fill caches and count views. It gets no such allowance if it makes a call or changes a status.
-  const isOfPage =
-    isKeyless && isPage && !changes.some(({ kind, was = {} }) => kind === "call" || Object.keys(was).some(isState));
+  const changesState = (one: StateChange) => stateColumnsOf(one).length > 0 || Object.keys(one.was ?? {}).some(isState);
+  const isOfPage = isKeyless && isPage && !changes.some((one) => one.kind === "call" || changesState(one));
   const isCount = isCountOfRequests(difference) || (change.expires && isOfEachTry(group, change.place));
   const isTemporary = (isOfPage || change.expires) && (!isOtherAmount(difference) || isCount);
   const isOfEachRequest =
