@@ -36,7 +36,6 @@ const INSTALMENTS = { least: 13, most: 60 };
 
 /** These names only raise a question that the numbers alone do not. */
 const OWED = /total|amount/i;
-const MOVING_TIME = /last|latest|first|updated|modified|seen/i;
 
 export function secondBookingOf(walker: Walker, search: Search, passage: Passage): SecondBooking | undefined {
   if (passage.outcome !== "books" || passage.sent.isScheduled) return undefined;
@@ -49,7 +48,8 @@ export function secondBookingOf(walker: Walker, search: Search, passage: Passage
   // A near limit would have been found. A number that holds very many such bookings, as a total holds its bonus, is unrelated.
   const isInstalment = hasLimit || room === Infinity || (room >= INSTALMENTS.least && room <= INSTALMENTS.most);
   const isPart = isInstalment || (room >= 2 && walker.limits.get(action) !== undefined);
-  const again = repeat && !isPart ? (afterFinish(passage, repeat) ?? ofOneFact(walker, passage, repeat)) : undefined;
+  const again =
+    repeat && !isPart ? (afterFinish(walker, passage, repeat) ?? ofOneFact(walker, passage, repeat)) : undefined;
   return again ?? beyondAmount(walker, passage, isPart || room >= 2);
 }
 
@@ -98,8 +98,8 @@ function roomFor(passage: Passage, { earlier, moves }: Repeat): number {
   return size && Math.max(0, ...fixedNumbersOf(passage, earlier).map(([, value]) => value / size));
 }
 
-function afterFinish(passage: Passage, { earlier, moves }: Repeat): SecondBooking | undefined {
-  const { step, to, sent } = passage;
+function afterFinish(walker: Walker, passage: Passage, { earlier, moves }: Repeat): SecondBooking | undefined {
+  const { step, to } = passage;
   const since = to.path.slice(earlier.to.path.length).flatMap(({ transitions }) => transitions);
   // Another action finishes the object only if it leads to the same state by itself.
   const alone = step.action === earlier.step.action ? earlier : earlier.from.next.get(step.name);
@@ -107,7 +107,7 @@ function afterFinish(passage: Passage, { earlier, moves }: Repeat): SecondBookin
     (one) =>
       finishes(earlier, one) &&
       !since.some((other) => isSameCell(one, other)) &&
-      !movesAgain(sent, one) &&
+      !isTimeOfUse(walker, passage, one) &&
       alone?.transitions.some((other) => isSameCell(one, other) && one.to === other.to),
   );
   if (finished === undefined) return undefined;
@@ -116,25 +116,37 @@ function afterFinish(passage: Passage, { earlier, moves }: Repeat): SecondBookin
 }
 
 /** A part of the object's amount finishes nothing. A flag on a row that the request does not name only describes the user. */
-function finishes({ sent, step: { action }, moves }: Passage, { place, to }: Transition): boolean {
+function finishes(passage: Passage, { place, to }: Transition): boolean {
+  const { object, part } = passage.step.action;
+  const isNamed = [object, part].some((one) => one?.place === place && one.naming.length > 0);
+  if (to === null) return false;
+  return /^(t|f|true|false|<today>)$/.test(to) ? isNamed : isWhole(passage, place) && (isNamed || !isNumeric(to));
+}
+
+/** Whether the request books no amount of its own choice, or one that the row has stored. */
+function isWhole({ sent, moves }: Passage, place: string): boolean {
   const stored = writtenRows(sent).flatMap((one) =>
     one.place === place ? Object.values(one.before ?? {}).map(Number) : [],
   );
   const amounts = [...fieldsOf(sent.request).values()]
     .map(Number)
     .filter((one) => one > 1 && moves.some(({ amount = 0 }) => Math.abs(amount) === one));
-  const isWhole = amounts.length === 0 || amounts.some((amount) => stored.includes(amount));
-  const isNamed = [action.object, action.part].some((one) => one?.place === place && one.naming.length > 0);
-  return to !== null && (/^(t|f|true|false|<today>)$/.test(to) ? isNamed : isWhole && (isNamed || !isNumeric(to)));
+  return amounts.length === 0 || amounts.some((amount) => stored.includes(amount));
 }
 
-/** A time that each operation moves is no state. One in whole seconds may only seem to stay. */
-function movesAgain(sent: JourneyRequest, { place, column, to }: Transition): boolean {
-  if (to !== "<today>" || !MOVING_TIME.test(column)) return false;
-  const rows = writtenRows(sent).filter((one) => one.place === place);
-  return rows.some(
-    ({ before, after }) => before?.[column] !== after?.[column] || !/\.\d|^\d{13}/.test(after?.[column] ?? ""),
-  );
+/**
+ * A time that each operation moves may be that of the last use. A second redemption moves its time too, so something else
+ * must show that the object is used many times. A time in whole seconds may only seem to stay.
+ */
+function isTimeOfUse(walker: Walker, passage: Passage, { place, column, to }: Transition): boolean {
+  const timesIn = (one: JourneyRequest) =>
+    writtenRows(one).flatMap((row) =>
+      row.place === place ? { was: row.before?.[column], now: row.after?.[column] } : [],
+    );
+  const moves = timesIn(passage.sent).some(({ was, now }) => was !== now || !/\.\d|^\d{13}/.test(now ?? ""));
+  if (to !== "<today>" || !moves) return false;
+  const isMovedByTest = walker.sender.route.all.flatMap(timesIn).some(({ was, now }) => was && now && was !== now);
+  return isMovedByTest || !isWhole(passage, place) || isSale(walker, passage);
 }
 
 /** An event with a new id stores the id of the same payment with a second booking. */
@@ -196,10 +208,10 @@ function isDebt(
   return ofWhole.length > 0 || OWED.test(site.replace(/^.*\./, ""));
 }
 
-/** A price is rightly booked many times: by others, for a new order, from a stock, or from a seeded list. */
-function isPrice({ sender }: Walker, passage: Passage): boolean {
-  const { step, changes, moves } = passage;
-  const { object, part, peers, request } = step.action;
+/** A price is rightly booked many times: by others, in a sale, with a count of its uses, or from a seeded list. */
+function isPrice(walker: Walker, passage: Passage): boolean {
+  const { step, changes } = passage;
+  const { object, part } = step.action;
   const naming = [object, part].flatMap((one) => one?.naming.map(({ use }) => use) ?? []);
   const columns = Object.keys(object?.cells ?? {});
   const isOwn = object?.creator !== undefined || naming.some(({ slot }) => slot.kind === "path");
@@ -208,12 +220,17 @@ function isPrice({ sender }: Walker, passage: Passage): boolean {
     ({ place, cells, was = {} }) =>
       place === object?.place && Object.keys(was).some((one) => Math.abs(Number(cells[one]) - Number(was[one])) === 1),
   );
+  if (step.way === "other" || naming.length === 0) return true;
+  return !isNamedAsBill && (!isOwn || counts || isSale(walker, passage));
+}
+
+/** Whether the step takes from a stock or makes a new order, or the test itself takes it twice on this object. */
+function isSale({ sender }: Walker, { step, moves }: Passage): boolean {
+  const { object, peers, request } = step.action;
   const hasStock = moves.some(({ amount, now }) => amount === -1 && now !== undefined);
   const isRepeatedByTest = peers.some((one) => isSameSubject(one.object, object));
   const createsObject = objectKindsOf(sender.route).some(({ first }) => first.object?.creator?.route === request.route);
-  const isOrdered = createsObject || quantitiesOf(request).includes(1);
-  if (step.way === "other" || naming.length === 0) return true;
-  return !isNamedAsBill && (!isOwn || counts || hasStock || isRepeatedByTest || isOrdered);
+  return hasStock || isRepeatedByTest || createsObject || quantitiesOf(request).includes(1);
 }
 
 /** The numbers of the object that have not changed since the step `first`. */
