@@ -28,8 +28,9 @@ import { learnKeptTimes } from "./clean/kept-times.ts";
 import { isWrong } from "./ending/ending.ts";
 import type { Findings, NamedPlan } from "./findings.ts";
 import { explainFailure } from "./follow-up/explain-failure.ts";
+import type { Healer } from "./follow-up/healing.ts";
 import { hasRecovered, secondPlay } from "./follow-up/second-play.ts";
-import type { FixedRequest, Play } from "./play.ts";
+import type { Play } from "./play.ts";
 import { reachedPlay } from "./reached-play.ts";
 import { type Facts, groupOf, trialsApart } from "./recorded-group.ts";
 import { type Played, TrialPlayer } from "./trial-player.ts";
@@ -42,8 +43,8 @@ export class RouteRun {
   trials: RouteTrial[] = [];
   readonly omitted = new Set<string>();
   readonly gaps: CellGap[] = [];
-  /** The later writing requests of the recorded test, which may repair the state after a fault. */
-  later: readonly FixedRequest[] = [];
+  /** The later requests of the recorded test that may repair the state after a fault. */
+  later: readonly Healer[] = [];
   readonly findings: Findings;
   readonly turn = new Turn<Played | null>();
   /** The number of the latest run in which the recorded request was seen to work. */
@@ -253,6 +254,10 @@ export class RouteRun {
     }
     const { play } = second;
     if (isWrong(second.review)) await explainFailure(this.player, plan, second);
+    const hasHealedRule = (play.rules?.healed.length ?? 0) > 0;
+    for (const { name, doubt } of this.later)
+      if (doubt && (hasHealedRule || name === play.end.healedBy))
+        this.gaps.push({ ...doubt, situation: this.player.situationOf(plan) });
     for (const rule of play.rules?.healed ?? [])
       this.omitted.add(
         `after ${this.facts.route}, the rule ${rule} may hold only once a later webhook or scheduled request has come`,

@@ -16,11 +16,12 @@ import { idFieldsOf } from "./id-fields.ts";
 import { type OnceEvidence, onceEvidenceOf } from "./once-evidence.ts";
 import type { Exchanged, RecordedTest } from "./record-test.ts";
 import { formerIdWords, type IsIdWord, idWordsOf, itemWordsOf, routeOf } from "./route-names.ts";
+import type { TaskEvidence } from "./task-evidence.ts";
 
 /** Replaces a response that was not recorded. Replays are then classified against a plain 200. */
 const NO_RESPONSE: Responded = { kind: "responded", status: 200, headers: {}, body: { text: "", bytes: 0 } };
 
-export interface JourneyRequest extends FixedRequest, Exchanged, OnceEvidence {
+export interface JourneyRequest extends FixedRequest, Exchanged, OnceEvidence, TaskEvidence {
   /**
    * The route's name in earlier releases, which a saved snapshot may still use.
    * Never print it, because it may contain a secret token.

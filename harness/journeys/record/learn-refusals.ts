@@ -15,6 +15,7 @@ import { withMeasuredKeys } from "./identity/measured-keys.ts";
 import type { Service } from "./identity/probe.ts";
 import { IdleRequests } from "./idle-requests.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
+import { mayBeTask, withScheduledTasks } from "./scheduled-tasks.ts";
 
 /** The routes of a service share their style, so a few show it. A service with an envelope has codes for each route. */
 const ROUTES_MAX = { plain: 3, withEnvelope: 24 };
@@ -38,8 +39,8 @@ export async function withRefusalsAndKeys(
     all.map((one) => ({ ...one, response: refusals.marked(one.response) }));
   const known = framesOf(refusals).get(file);
   const samples: Samples = new Map();
-  if (!known) await learnEnvelope(service, writersAmong(recorded), samples);
-  const all = await withMeasuredKeys(service, file, marked(recorded));
+  if (!known) await learnEnvelope(service, recorded, samples);
+  const all = await withScheduledTasks(service, file, await withMeasuredKeys(service, file, marked(recorded)));
   const frames = known ?? (await learnDuplicates(service, writersAmong(all), samples));
   framesOf(refusals).set(file, frames);
   return marked(all).map((one) => ({
@@ -65,15 +66,16 @@ function writersAmong(all: readonly JourneyRequest[]): readonly JourneyRequest[]
   return [...grouped(sorted, ({ route }) => route).values()].map(([first]) => first);
 }
 
-async function learnEnvelope(service: Service, writers: readonly JourneyRequest[], samples: Samples): Promise<void> {
+async function learnEnvelope(service: Service, all: readonly JourneyRequest[], samples: Samples): Promise<void> {
   const { refusals, target } = service.tools.stage;
   if (target.file.envelope === "none") return;
-  // The sender of an event reads only the status, so a 200 after an error is a defect there.
-  const ofClients = writers.filter(
-    ({ onceBy, key, isScheduled }) => !isScheduled && (onceBy !== "event" || key === undefined),
-  );
+  const writers = writersAmong(all);
+  // The sender of an event reads only the status, so a 200 after an error is a defect there. A task may leave work for its next run.
+  const ofClients = writers.filter((one) => !one.isScheduled && (one.onceBy !== "event" || one.key === undefined));
+  const withInput = ofClients.filter((one) => !mayBeTask(one, all));
+  const asked = (withInput.length > 0 ? withInput : ofClients).filter(({ response }) => mayHaveEnvelope(response));
   for (const { route, response } of writers) samples.set(route, { successes: [response], idle: [] });
-  for (const [at, request] of ofClients.filter(({ response }) => mayHaveEnvelope(response)).entries()) {
+  for (const [at, request] of asked.entries()) {
     if (at >= routesMaxOf(refusals)) break;
     const requests = new IdleRequests(service, request);
     const idle = [...(await requests.repeat()), ...(await requests.failed()), ...(await requests.invalid())];

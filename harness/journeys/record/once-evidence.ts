@@ -10,8 +10,7 @@ import type { OnceBy } from "../../model/run/route-facts.ts";
 import type { Contract } from "../../model/target/contract.ts";
 import type { HttpRequest } from "../../model/target/operation.ts";
 import { snakeCased } from "../../model/target/secret-names.ts";
-import { type ChangedRow, changedRows, holds } from "../play/state/checkpoint.ts";
-import { RANDOM_ID } from "../play/state/row-cells.ts";
+import { holds } from "../play/state/checkpoint.ts";
 import type { Exchanged } from "./record-test.ts";
 
 const KEY = /idempoten|dedup|repeatability.request/;
@@ -20,7 +19,6 @@ const SIGNATURE = /signature|hmac|-sig$/;
 /** Matches webhook routes. On other routes, a signature field may belong to a signed link or a login. */
 const SIGNED_ROUTE = /hook|notif|\bipn\b/i;
 export const EVENT_ROUTE = /hook|event|notif|callback|inbox|message|\bipn\b/i;
-const SCHEDULED = /(^|_)(cron|job|run|tick|sweep|dispatch|drain|reconcile|flush|worker|relay|poll|sync|process)s?($|_)/;
 
 export interface OnceEvidence {
   readonly onceBy: OnceBy | undefined;
@@ -36,7 +34,6 @@ export interface OnceEvidence {
   readonly isSigned: boolean;
   /** The header that an experiment has shown to be a signature. */
   readonly signatureHeader?: string;
-  readonly isScheduled: boolean;
 }
 
 /** Reads the idempotency key from the header or body field that the contract names. A key in the path is not read. */
@@ -54,15 +51,10 @@ export function onceEvidenceOf(exchanged: Exchanged, route: string, contract?: C
   const key = contract && keyAt(exchanged.request, contract.key);
   if (contract === undefined || key === undefined) return guessed;
   if (key === guessed.key) return guessed;
-  return {
-    ...guessed,
-    key,
-    onceBy: "header" in contract.key.placement ? "header" : "field",
-    isScheduled: false,
-  };
+  return { ...guessed, key, onceBy: "header" in contract.key.placement ? "header" : "field" };
 }
 
-function guessedEvidence({ request, outcome, before, settled }: Exchanged, route: string): OnceEvidence {
+function guessedEvidence({ request, outcome, before }: Exchanged, route: string): OnceEvidence {
   const fields = [...fieldsOf(request)].map(([pointer, value]) => [snakeCased(pointer.slice(1)), value] as const);
   const header = (name: RegExp) =>
     Object.entries(request.headers)
@@ -93,15 +85,5 @@ function guessedEvidence({ request, outcome, before, settled }: Exchanged, route
   const inField = fields.find(([name, value]) => KEY.test(name) && value)?.[1];
   const isEvent = isSigned || event !== undefined || isAtHook;
   const onceBy = inHeader ? "header" : isEvent ? "event" : inField ? "field" : undefined;
-  // A scheduled task finds its own work, so it names no object that it changes.
-  const isNamed = (row: ChangedRow): boolean =>
-    row.before !== undefined &&
-    fields.some(([name, value]) => value === row.id && (name.endsWith("id") || value.match(RANDOM_ID)));
-  const isScheduled =
-    !onceBy &&
-    !route.includes(":id") &&
-    SCHEDULED.test(snakeCased(route)) &&
-    (fields.length === 0 || /run|cron|internal/.test(route)) &&
-    !changedRows(before, settled).some(isNamed);
-  return { onceBy, key: inHeader ?? event ?? inField, isSigned, isScheduled };
+  return { onceBy, key: inHeader ?? event ?? inField, isSigned };
 }

@@ -92,6 +92,7 @@ export async function factsOf(writer: Writer, all: readonly JourneyRequest[], jo
     ...(answer && { answer }),
     ...(request.scope && { scope: request.scope }),
     ...(isScheduled && { isScheduled }),
+    ...(request.findsOwnWork && { findsOwnWork: true as const }),
     ...(isPage(request) && { isPage: true as const }),
     ...(problem !== undefined && { notTested: problem }),
     unread: [...new Set(changes.flatMap(({ place, kind }) => (kind === "insert" && isUnread(place) ? place : [])))],

@@ -44,10 +44,14 @@ async function tryPossibleEvents(route: JourneyRoute, extent: Extent, isTested: 
   const { request, run, all } = route;
   const mayBeLate = mayBeEvent(request, all);
   // Two routes without ids are more likely the steps of one client.
+  const isOtherEvent = (one: JourneyRequest): boolean =>
+    mayBeEvent(one, all) && (one.route === request.route || Boolean(one.key && request.key));
+  // A report on a call may also come after the next request of a user.
+  const reportsCall = mayBeLate && request.key !== undefined && all.some((one) => isAboutCall(one, request));
   const isPeer = (one: JourneyRequest): boolean =>
-    mayBeLate && sharesRow(request, one) && (one.route === request.route || Boolean(one.key && request.key));
+    mayBeLate && sharesRow(request, one) && (reportsCall || isOtherEvent(one));
   const others = laterThan(route).filter(
-    (one) => mayBeEvent(one, all) && (isPeer(one) || isAboutCall(request, one)) && isTested(one),
+    (one) => (isPeer(one) || (mayBeEvent(one, all) && isAboutCall(request, one))) && isTested(one),
   );
   for (const other of others.slice(0, PARTNERS_MAX[extent.isQuick ? "quick" : "whole"])) {
     const name = join(route, other);

@@ -24,13 +24,15 @@ export async function wrongPlayOf(
   return (await play(false)) && play(true);
 }
 
-export function ask({ run }: JourneyRoute, situation: SituationId, question: Question): void {
-  const { secrets } = run.plays.tools.stage;
-  const gap: QuestionGap = {
+export function ask(route: JourneyRoute, situation: SituationId, question: Question): void {
+  route.run.gaps.push(gapOf(route, situation, question));
+}
+
+export function gapOf({ run }: JourneyRoute, situation: SituationId, question: Question): QuestionGap {
+  return {
     situation,
     kind: run.facts.acceptsQuestions ? "limit" : "undecided",
     reason: `answer the question about ${question.name}`,
-    question: { ...question, message: redacted(question.message, secrets) },
+    question: { ...question, message: redacted(question.message, run.plays.tools.stage.secrets) },
   };
-  run.gaps.push(gap);
 }

@@ -66,6 +66,8 @@ export interface RouteFacts {
   readonly situations?: readonly SituationId[];
   /** The request seems to come from a scheduler, which sends it again even after a success. */
   readonly isScheduled?: true;
+  /** The request has no input and no user, and writes about stored rows, as a scheduled task does. */
+  readonly findsOwnWork?: true;
   /** The key field is known to be an idempotency key, and not the id of an object. */
   readonly isPlainKey?: true;
   /** From the target file: the fields that may differ in a replay. */

@@ -3,12 +3,18 @@
  * such as a call to a reconciliation endpoint.
  */
 import type { TrialReview } from "../../../model/run/route-facts.ts";
+import type { CellGap } from "../../../model/run/scorecard.ts";
 import { siteOfDifference } from "../../../model/run/state-changes.ts";
 import { sequenceTrial } from "../../plans/route-plans.ts";
 import type { CleanPlays } from "../clean/clean-plays.ts";
 import { type FixedRequest, Play } from "../play.ts";
 import { POLL_MS_MAX } from "../service/restorable-target.ts";
 import type { Checkpoint } from "../state/checkpoint.ts";
+
+export interface Healer extends FixedRequest {
+  /** The question that a repair raises, because a user may have sent this request. */
+  readonly doubt?: CellGap;
+}
 
 interface Wrong {
   readonly play: Play;

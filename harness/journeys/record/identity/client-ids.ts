@@ -44,11 +44,12 @@ export function clientIdsOf({
 }
 
 /**
- * Lists the further new values that the request stores in a unique column while it changes a number, whatever their
+ * Lists the further new values that the request stores in a unique column while it books something, whatever their
  * names. A header counts only if no other request has its value, because it may name the caller.
  */
 export function uniqueValuesOf(one: JourneyRequest, all: readonly JourneyRequest[]): readonly RequestPart[] {
-  if (!one.changes.some(({ was = {} }) => Object.values(was).some(isNumeric))) return [];
+  const movesNumber = one.changes.some(({ was = {} }) => Object.values(was).some(isNumeric));
+  if (!movesNumber && one.changes.every(({ kind }) => kind !== "call")) return [];
   const unique = new Set(
     changedRows(one.before, one.settled).flatMap(({ table, before, after }) =>
       before ? [] : [...table.key, ...(table.unique ?? [])].map((column) => after?.[column]),
@@ -60,11 +61,27 @@ export function uniqueValuesOf(one: JourneyRequest, all: readonly JourneyRequest
     all.every((other) => other === one || other.request.headers[part.name.toLowerCase()] !== part.value);
   return partsOf(one.request, one.route).filter((part) => {
     const text = String(part.value);
-    if (!unique.has(text) || known.has(part.value) || !OPAQUE.test(text)) return false;
+    if (!unique.has(text) || known.has(part.value)) return false;
+    if (!OPAQUE.test(text)) return isCountedByClient(part, one, all);
     return (
       (part.place === "header" ? isOwnHeader(part) : !isOfCaller(part)) && !holds(one.before, JSON.stringify(text))
     );
   });
+}
+
+/** Whether the test counts this small number up in the requests of its route, and it is no id of a stored row. */
+function isCountedByClient({ name, value }: RequestPart, one: JourneyRequest, all: readonly JourneyRequest[]): boolean {
+  const values = all.flatMap(({ request, route }) =>
+    route === one.route
+      ? partsOf(request, route).flatMap((part) => (part.name === name ? Number(part.value) : []))
+      : [],
+  );
+  const isReference = changedRows(one.before, one.settled).some(({ table, after = {} }) =>
+    Object.entries(after).some(
+      ([column, cell]) => cell === String(value) && table.types?.[column] === "id" && String(table.key) !== column,
+    ),
+  );
+  return values.length > 1 && values.every((own, at) => own === (values[0] ?? 0) + at) && !isReference;
 }
 
 /** The new ids in the fields of a request. The id of a new customer does not count, because each later request has it too. */

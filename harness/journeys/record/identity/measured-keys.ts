@@ -60,7 +60,6 @@ export async function withMeasuredKeys(
         measuredKey: own.name,
         repeatLogs: own.repeatLogs,
         onceBy,
-        isScheduled: false,
         mayNameObject: mayNameObject(own, one, all),
       },
       file,

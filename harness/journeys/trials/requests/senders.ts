@@ -1,13 +1,14 @@
 /** Looks for a sign that two events come from two senders, each of which has its own ids. */
 import { WHOLE_TIME } from "../../../core/timestamps.ts";
 import { isNumeric } from "../../../model/run/state-changes.ts";
+import { baseNameOf } from "../../../model/run/writes.ts";
 import { snakeCased } from "../../../model/target/secret-names.ts";
-import { changedRows } from "../../play/state/checkpoint.ts";
+import { changedRows, tablesIn } from "../../play/state/checkpoint.ts";
 import { RANDOM_ID } from "../../play/state/row-cells.ts";
 import { partsOf, type RequestPart } from "../../record/identity/request-parts.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 
-type Event = Pick<JourneyRequest, "request" | "route" | "key" | "shape" | "before" | "settled">;
+type Event = Pick<JourneyRequest, "request" | "route" | "key" | "shape" | "before" | "settled" | "reads">;
 
 /** Such a name is a sign by itself. */
 const SENDER = /^(x_\w*?)?(source|provider|sender|tenant|project|store|shop|platform|gateway)(_(id|domain))?s?$/;
@@ -25,7 +26,16 @@ export function mayHaveTwoSenders(one: Event, other: Event): boolean {
     (part) =>
       String(part.value) !== one.key && theirs.some(({ name, value }) => name === part.name && value !== part.value),
   );
-  return differing.some((part) => isBesideId(one, part) || (COUNTED_ID.test(one.key ?? "") && isOuterName(part)));
+  const isCounted = COUNTED_ID.test(one.key ?? "");
+  return differing.some((part) => isBesideId(one, part) || (isCounted && (isOuterName(part) || isOfParty(one, part))));
+}
+
+/** Whether the value, at any depth, is the id of a row that the event reads and leaves as it is. An event changes its object. */
+function isOfParty({ before, settled, reads }: Event, { value }: RequestPart): boolean {
+  const changed = new Set(changedRows(before, settled).map(({ place }) => place));
+  return [...tablesIn(before)].some(
+    ([place, { rows }]) => rows.has(String(value)) && reads.includes(baseNameOf(place)) && !changed.has(place),
+  );
 }
 
 function isOuterName({ name, value }: RequestPart): boolean {
@@ -37,9 +47,11 @@ function isOuterName({ name, value }: RequestPart): boolean {
 
 /** Whether the service keeps the value and the event's id in a row of their own. A dotted word there is a type. */
 function isBesideId({ key, before, settled }: Event, part: RequestPart): boolean {
-  if (!isOuterName(part) || String(part.value).includes(".")) return false;
-  return changedRows(before, settled).some(({ after = {} }) => {
+  if (String(part.value).includes(".")) return false;
+  return changedRows(before, settled).some(({ after = {}, table }) => {
     const cells = Object.values(after).filter((cell) => cell !== null && !WHOLE_TIME.test(cell));
+    // Any other value beside the id may be the event's object or amount, unless the two form the row's key.
+    if (!isOuterName(part) && table.key.length !== 2) return false;
     return cells.length === 2 && cells.includes(key ?? "") && cells.includes(String(part.value));
   });
 }

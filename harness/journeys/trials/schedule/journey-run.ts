@@ -22,8 +22,9 @@ import { keyAt } from "../../record/once-evidence.ts";
 import { type Pauses, type RecordedTest, recordTest, sequenceOf, TestFailure } from "../../record/record-test.ts";
 import { factsOf, type JourneyRoles, rolesIn } from "../../record/route-facts.ts";
 import { SuiteGaps } from "../../record/suite/suite-gaps.ts";
-import { isInstallerOrSignIn, type JourneyRoute, laterThan } from "../journey-route.ts";
+import { isInstallerOrSignIn, type JourneyRoute } from "../journey-route.ts";
 import { placeInWords } from "../keys/key-place.ts";
+import { askAboutTask, laterRepairsOf } from "../later-repairs.ts";
 import { learnRepeat } from "../own-trials.ts";
 import { noteUniqueRow } from "../unique-rows.ts";
 import { NOT_BEGUN } from "../untested-phases.ts";
@@ -32,7 +33,6 @@ import { lostRoutesOf } from "./lost-routes.ts";
 import { compareWithSnapshot } from "./saved-repeats.ts";
 import { Survey } from "./survey.ts";
 
-const REPAIRING_REQUESTS_MAX = 4;
 const LOOK_EVERY_MS = 20;
 
 type Choice = (request: JourneyRequest) => boolean;
@@ -281,9 +281,7 @@ export class JourneyRun {
     const route = await this.#madeOf(writer, all);
     const { run } = route;
     plays.isInstallerOrSignIn = isInstallerOrSignIn(request, route.all);
-    run.later = laterThan(route)
-      .filter((one) => one.isScheduled || one.onceBy === "event")
-      .slice(0, REPAIRING_REQUESTS_MAX);
+    run.later = laterRepairsOf(route);
     const earlier = this.routes.get(request.name)?.run;
     if (earlier?.facts.repeat && problem !== undefined) return route;
     if (earlier?.facts.repeat) run.takeOver(earlier);
@@ -291,6 +289,7 @@ export class JourneyRun {
     if (earlier) this.agenda.doneOn(request.name).delete("bursts");
     this.routes.set(request.name, route);
     if (problem === undefined) await learnRepeat(run).then(() => noteUniqueRow(route));
+    if (problem === undefined) askAboutTask(route);
     if (problem === undefined && plays.replicas < this.tools.stage.running.urls.length)
       run.omitted.add(
         "some routes work only on the replica that was recorded, so their duplicates went to one process",
