@@ -154,6 +154,16 @@ test("a file of SQL that only removes is no migration, unless it is a numbered s
   expect((await proposed(steps))?.steps["migrate"]).toMatch(/ db$/);
 });
 
+test("a server that creates its tables is no migration, even if another file listens", async () => {
+  const files = (scripts: Record<string, string>) => ({
+    "package.json": manifest(["express", "pg"], scripts),
+    "tables.js": "await query('create table a ()'); boot();",
+    "kit.js": "export const boot = () => app.listen(3000)",
+  });
+  expect((await proposed(files({ start: "node tables.js" })))?.steps["migrate"]).toBeUndefined();
+  expect((await proposed(files({ start: "node kit.js", db: "node tables.js" })))?.steps["migrate"]).toBe("npm run db");
+});
+
 test("scripts that only print give way to the SQL that Compose mounts into the database", async () => {
   const files = (script: string, image = "mysql:8") => ({
     ".git/HEAD": "",

@@ -217,7 +217,8 @@ function otherMigration(files: ProjectFiles, scripts: Scripts, packages: readonl
   if (files.paths.some((path) => /^drizzle\.config\./.test(path))) return "npx drizzle-kit push";
   const { path } = schemaScript(files, /\.[cm]?[jt]s$/) ?? {};
   const own = path && Object.keys(scripts).find((name) => scripts[name]?.includes(path));
-  if (own && WORKER_SCRIPT.test(own)) return undefined;
+  // A server or a worker that creates its tables never exits.
+  if (own && (WORKER_SCRIPT.test(own) || /^(start|dev|serve)\b/.test(own))) return undefined;
   return own ? `npm run ${own}` : path?.endsWith("js") ? `node ${path}` : undefined;
 }
 
