@@ -1,14 +1,17 @@
 /** Plays the races of two rivals: each one is paused in turn while the other runs. */
 
+import { bodyTextOf } from "../../../actions/request/exact-request.ts";
 import type { TrialPlan } from "../../../model/run/trial-plan.ts";
 import { baseNameOf } from "../../../model/run/writes.ts";
 import { aroundCheck, jobInputTrials, pairTrials } from "../../plans/pair-plans.ts";
 import { afterFirstEffect, burstTrials, type Handler, heldTrials, twoJobTrials } from "../../plans/route-plans.ts";
 import type { Start } from "../../play/clean/clean-plays.ts";
+import type { FixedRequest } from "../../play/play.ts";
 import type { RouteRun } from "../../play/route-run.ts";
 import type { JourneyRoute } from "../journey-route.ts";
 import { type Extent, handlerOf, tryAll, tryHolds } from "../own-trials.ts";
 import { isRefusedForSession } from "../requests/used-sessions.ts";
+import { credentialsOf } from "../requests/variants.ts";
 import type { Rivals } from "./join-rival.ts";
 import { conflictFactsOf } from "./pairs.ts";
 import { UnsteadyRival } from "./probe.ts";
@@ -23,6 +26,7 @@ export async function tryRace(route: JourneyRoute, { anchor, rival, start }: Riv
     ({ trial }) => trial.end.responses[0]?.reading !== "success",
   );
   if (refused) throw new UnsteadyRival(plays.requestOf(refused.trial.sent[0] ?? rival).route, { anchor, rival, start });
+  if (both.play.open.length > 0 && isDuplicate(plays.requestOf(anchor), plays.requestOf(rival))) return true;
   if (reversed.play.open.length > 0 && (await isRefusedForSession(route, [anchor, rival], start))) return false;
   const [ours, theirs] = [await handlerOf(run, anchor, start), await handlerOf(run, rival, start)];
   const { isEffect } = conflictFactsOf(route);
@@ -60,6 +64,16 @@ export async function tryRace(route: JourneyRoute, { anchor, rival, start }: Riv
   if (!ours.points.some(({ at }) => at.statement && at.kind === "write"))
     await tryAll(run, from(start, burstTrials(ours, rival)));
   return true;
+}
+
+/**
+ * A rival that is aimed at the anchor's object may become the same request. Both may then succeed with one effect, and the
+ * trials of duplicates judge that.
+ */
+function isDuplicate(one: FixedRequest, other: FixedRequest): boolean {
+  const partsOf = (sent: FixedRequest) =>
+    JSON.stringify([sent.route, sent.request.path, bodyTextOf(sent.request), sent.key, credentialsOf(sent)]);
+  return other.follows === undefined && partsOf(one) === partsOf(other);
 }
 
 /** Sends a rival that is not ready before the anchor in between the anchor's commits, where a guard may admit it. */
