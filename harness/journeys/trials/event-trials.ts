@@ -4,7 +4,7 @@ import { fieldsOf } from "../../actions/request/exact-request.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import { baseNameOf } from "../../model/run/writes.ts";
 import { heldTrials, sequenceTrial } from "../plans/route-plans.ts";
-import { changedRows, holds } from "../play/state/checkpoint.ts";
+import { changedRows, holds, tablesIn } from "../play/state/checkpoint.ts";
 import type { JourneyRequest } from "../record/journey-requests.ts";
 import { type JourneyRoute, join, laterThan } from "./journey-route.ts";
 import { type Extent, handlerOf, tryHolds } from "./own-trials.ts";
@@ -47,9 +47,9 @@ async function tryPossibleEvents(route: JourneyRoute, extent: Extent, isTested: 
   const isOtherEvent = (one: JourneyRequest): boolean =>
     mayBeEvent(one, all) && (one.route === request.route || Boolean(one.key && request.key));
   // A report on a call may also come after the next request of a user.
-  const reportsCall = mayBeLate && request.key !== undefined && all.some((one) => isAboutCall(one, request));
+  const isReport = mayBeLate && all.some((one) => reportsCall(one, request));
   const isPeer = (one: JourneyRequest): boolean =>
-    mayBeLate && sharesRow(request, one) && (reportsCall || isOtherEvent(one));
+    mayBeLate && sharesRow(request, one) && (isReport || isOtherEvent(one));
   const others = laterThan(route).filter(
     (one) => (isPeer(one) || (mayBeEvent(one, all) && isAboutCall(request, one))) && isTested(one),
   );
@@ -107,10 +107,20 @@ export function triggersWebhook(request: JourneyRequest, event: JourneyRequest):
 }
 
 export function isAboutCall(request: JourneyRequest, event: JourneyRequest): boolean {
-  if (!request.changes.some(({ kind }) => kind === "call")) return false;
+  return idsOfCall(request, event).length > 0;
+}
+
+/** A client names its object by the id of the row. A provider knows its own id, or gives its event one. */
+function reportsCall(request: JourneyRequest, event: JourneyRequest): boolean {
+  const isRowId = (value: string): boolean => [...tablesIn(request.after).values()].some(({ rows }) => rows.has(value));
+  return idsOfCall(request, event).some((value) => event.key !== undefined || !isRowId(value));
+}
+
+function idsOfCall(request: JourneyRequest, event: JourneyRequest): readonly string[] {
+  if (!request.changes.some(({ kind }) => kind === "call")) return [];
   const isNew = (value: string) =>
     value.length >= ID_CHARACTERS_MIN && holds(request.after, value) && !holds(request.before, value);
-  return [...fieldsOf(event.request).values()].some(isNew);
+  return [...fieldsOf(event.request).values()].filter(isNew);
 }
 
 /**
