@@ -57,8 +57,11 @@ function read(route: JourneyRoute, recorded: JourneyRequest, sent: JourneyReques
   const { keyRecords = [], caches = [], rateLimiters = [], holdsKey = [] } = group.facts.evidence ?? {};
   const { ofEachRequest = [], snapshot, varying } = group.facts;
   const records = [...keyRecords, ...caches, ...rateLimiters, ...ofEachRequest, ...(snapshot?.logs ?? [])];
-  const isRecord = ({ place, kind }: StateChange): boolean =>
-    kind !== "call" && (records.includes(place) || isRecordTable(place));
+  // A name counts only for new and deleted rows without a booking. An object may live in a table such as `limits`.
+  const isNamedRecord = (one: StateChange): boolean =>
+    one.kind !== "update" && isRecordTable(one.place) && route.run.judge.bookingsIn(group, [one]).length === 0;
+  const isRecord = (one: StateChange): boolean =>
+    one.kind !== "call" && (records.includes(one.place) || isNamedRecord(one));
   const compared = sent.changes.filter(({ place }) => !isListed(group.rules.ignore, { table: place }));
   const isOnlyWork = recorded.changes.every(isRecord);
   const work = compared.filter((one) => isOnlyWork || !isRecord(one));
