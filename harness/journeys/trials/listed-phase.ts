@@ -24,7 +24,7 @@ export interface ListedPhase {
    * Only the first environment has Toxiproxy, and only its trials feed the self-check.
    */
   readonly needsFirstEnvironment?: true;
-  /** The phase shares its work among the routes, so it waits until all are known. Its cell needs all of its trials. */
+  /** The phase shares its work among the routes, so it waits until all are known. */
   readonly needsAllRoutes?: true;
   /** After all routes have finished this phase, the run waits for delayed writes that its trials may have caused. */
   readonly awaitsLateWrites?: true;

@@ -1,6 +1,8 @@
 /** Finds and describes the phases that a route has not had, by the choice of the user or for lack of time. */
+import { grouped } from "../../core/grouped.ts";
 import type { ScenarioChoice } from "../../model/run/route-choice.ts";
 import { isChosen } from "../../model/run/route-choice.ts";
+import type { CellGap } from "../../model/run/scorecard.ts";
 import type { ListedPhase } from "./listed-phase.ts";
 import { PHASES, TIERS } from "./phases.ts";
 
@@ -37,4 +39,14 @@ export function gapInWords(done: ReadonlySet<string>): string | undefined {
     return left.length < phases.length ? `the other ${title}` : title;
   });
   return `no failure in ${had.join(", ")}. Not tested: ${lacks.join(", ")}`;
+}
+
+/** A cell earns its tick only with all of its phases, because a later trial may fail where the first ones pass. */
+export function unfinishedCells(done: ReadonlySet<string>): readonly CellGap[] {
+  return [...grouped(PHASES, ({ situation }) => situation)].flatMap(([situation, phases]): CellGap | [] => {
+    const count = phases.filter(({ title }) => done.has(title)).length;
+    if (count === phases.length) return [];
+    const progress = count === 0 ? "before it finished these trials" : `after ${count} of ${phases.length} kinds of trials`;
+    return { situation, kind: "undecided", reason: `the run ended ${progress}` };
+  });
 }

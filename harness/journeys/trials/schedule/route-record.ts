@@ -13,10 +13,8 @@ import { tablesIn } from "../../play/state/checkpoint.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 import { listedCalls } from "../../record/suite/suite-gaps.ts";
 import type { JourneyRoute } from "../journey-route.ts";
-import type { ListedPhase } from "../listed-phase.ts";
-import { PHASES } from "../phases.ts";
 import { withScripts } from "../trial-scripts.ts";
-import { gapInWords } from "../untested-phases.ts";
+import { gapInWords, unfinishedCells } from "../untested-phases.ts";
 import { leftMsOf } from "./cell-count.ts";
 import type { JourneyRun } from "./journey-run.ts";
 
@@ -96,26 +94,16 @@ export function furtherRecordOf(journey: JourneyRun, route: JourneyRoute): Route
   return { ...group, facts: { ...group.facts, gaps: route.run.gaps } };
 }
 
-/**
- * Returns a coverage gap for each phase that has not run on the route. If the run only ended early, a scorecard column
- * keeps the result of its finished phases. The last missing phase is then always undecided, so the route cannot pass.
- */
+/** Returns a coverage gap for each scorecard cell that has not had all of its phases. */
 function unplayedGaps(
   { agenda }: JourneyRun,
   { run }: JourneyRoute,
   isWhole: boolean,
   problem: string | undefined,
 ): readonly CellGap[] {
-  const isDone = ({ title }: ListedPhase): boolean => agenda.doneOn(run.name).has(title);
-  return PHASES.filter((one) => !isDone(one)).map(({ situation, needsAllRoutes }, index, { length }) => {
-    if (problem) return { situation, kind: "undecided", reason: problem };
-    if (!isWhole) return { situation, kind: "partial", reason: "this command plays only some trials" };
-    const hasBegun = PHASES.some((one) => one.situation === situation && isDone(one));
-    const hasEarned =
-      agenda.toldOn(run.name).has(situation) || (hasBegun && run.trials.some(({ end }) => end.situation === situation));
-    return hasEarned && !needsAllRoutes && index < length - 1
-      ? { situation, kind: "partial", reason: "the run ended before its further trials" }
-      : { situation, kind: "undecided", reason: "the run ended before these trials" };
+  return unfinishedCells(agenda.doneOn(run.name)).map((gap) => {
+    if (problem) return { ...gap, reason: problem };
+    return isWhole ? gap : { ...gap, kind: "partial", reason: "this command plays only some trials" };
   });
 }
 
