@@ -30,21 +30,18 @@ test("the name of a task alone makes no pass", LIMIT, async () => {
   expect([code, questions], output).toEqual([3, [expect.stringContaining("only its name says that POST /sync")]]);
 });
 
-test(
-  "a late update, a second use, a counted key, and a task that runs again each raise a question",
-  LIMIT,
-  async () => {
-    const { questions, output } = await run("takt,kisten,bons,einwurf", ORDER_AND_STATES, { env: { BROKEN: "1" } });
-    expect(questions, output).toEqual([
-      expect.stringMatching(/^POST \/bons\/:id: .* although bons.last_used_at is set/),
-      expect.stringContaining("POST /einwurf ignores another `wert` under a used `zahl`"),
-      expect.stringContaining("a repeat of POST /takt runs again"),
-      expect.stringContaining("if PUT /kisten/:id arrives after"),
-    ]);
-  },
-);
+test("five defects behind misleading names each raise a question", LIMIT, async () => {
+  const { questions, output } = await run("takt,kisten,bons,einwurf,kurs", ORDER_AND_STATES, { env: { BROKEN: "1" } });
+  expect(questions, output).toEqual([
+    expect.stringMatching(/^POST \/bons\/:id: .* although bons.last_used_at is set/),
+    expect.stringContaining("POST /einwurf ignores another `wert` under a used `zahl`"),
+    expect.stringContaining("a repeat of POST /kurs runs again"),
+    expect.stringContaining("a repeat of POST /takt runs again"),
+    expect.stringContaining("if PUT /kisten/:id arrives after"),
+  ]);
+});
 
-test("the repaired update and second use pass without a question", LIMIT, async () => {
-  const { code, output } = await run("kisten,bons", ORDER_AND_STATES);
+test("the repaired routes pass without a question", LIMIT, async () => {
+  const { code, output } = await run("kisten,bons,kurs", ORDER_AND_STATES);
   expect(code, output).toBe(0);
 });

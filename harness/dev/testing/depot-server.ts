@@ -12,6 +12,7 @@ await query(`select pg_advisory_xact_lock(1);
   create table if not exists kassen (nr int primary key, summe int);
   create table if not exists zahlen (zahl int primary key);
   create table if not exists gesehen (marke text primary key);
+  create table if not exists sessions (nr serial primary key, wann text ${BROKEN ? "" : "unique"});
   insert into bons values (9, null) on conflict do nothing;
   insert into kassen values (1, 5000) on conflict do nothing`);
 
@@ -43,6 +44,7 @@ serve(
           throw refusal(409);
         await run("update kassen set summe = summe + 500");
       }),
+    "POST /kurs": ({ body }) => query("insert into sessions (wann) values ($1) on conflict do nothing", body["wann"]),
     "POST /einwurf": ({ body }) =>
       transaction(async (run) => {
         const isNew = await run("insert into zahlen values ($1) on conflict do nothing returning 1", body["zahl"]);

@@ -24,6 +24,7 @@ const STEPS: Readonly<Record<string, () => Promise<unknown>>> = {
     await send(`PUT /kisten/${id}`, { lage: "da", um: hoursAgo(1) }, USER);
   },
   bons: () => send("POST /bons/9", {}, { "idempotency-key": randomUUID() }),
+  kurs: () => send("POST /kurs", { wann: "2099-05-01T10:00:00Z" }),
   async einwurf() {
     await send("POST /einwurf", { zahl: 1, wert: 300 });
     await send("POST /einwurf", { zahl: 2, wert: 450 });

@@ -35,12 +35,26 @@ export async function noteUniqueRow(route: JourneyRoute): Promise<void> {
     .flatMap(({ side, change }) =>
       side === "extra" && change.kind === "insert" && !change.expires ? change.place : [],
     );
-  for (const place of new Set(doubled.filter((one) => !records.includes(one)))) {
-    const because = signOfUniqueRow(request, place) ?? (await brokenReader(route, place));
+  for (const place of new Set(doubled)) {
+    // A table may be named like a log, and hold the only work of the request, as the booked `sessions` of a studio do.
+    const because = records.includes(place)
+      ? run.writesOnlyRecords && !facts.ofEachRequest?.includes(place)
+        ? sentSlotIn(request)
+        : undefined
+      : (signOfUniqueRow(request, place) ?? (await brokenReader(route, place)));
     if (because === undefined) continue;
     facts.uniqueRow = { place, because };
     return;
   }
+}
+
+function sentSlotIn({ request, route }: JourneyRequest): string | undefined {
+  const slot = partsOf(request, route).find((one) => one.place === "field" && isFuture(one));
+  return slot && `both rows book the same ${slot.name}`;
+}
+
+function isFuture({ value }: { readonly value: unknown }): boolean {
+  return DATE.test(String(value)) && Date.parse(String(value)) > Date.now();
 }
 
 function signOfUniqueRow(request: JourneyRequest, place: string): string | undefined {
@@ -56,9 +70,7 @@ function signOfUniqueRow(request: JourneyRequest, place: string): string | undef
   const stored = cellsNamedBy(request).map((one) => ({ name: one.column, value: one.cell }));
   // A comment on a future event books nothing. A booking has no free text.
   const hasText = fields.some(({ value }) => String(value).split(" ").length > NAME_WORDS_MAX);
-  const slot = [...fields, ...(hasText ? [] : stored)].find(
-    ({ value }) => DATE.test(String(value)) && Date.parse(String(value)) > Date.now(),
-  );
+  const slot = [...fields, ...(hasText ? [] : stored)].find(isFuture);
   if (slot) return `both rows book the same ${slot.name}`;
   const tables = tablesIn(request.before);
   const isLink = (name: string, value: string): boolean =>

@@ -46,7 +46,8 @@ export function unfinishedCells(done: ReadonlySet<string>): readonly CellGap[] {
   return [...grouped(PHASES, ({ situation }) => situation)].flatMap(([situation, phases]): CellGap | [] => {
     const count = phases.filter(({ title }) => done.has(title)).length;
     if (count === phases.length) return [];
-    const progress = count === 0 ? "before it finished these trials" : `after ${count} of ${phases.length} kinds of trials`;
+    const progress =
+      count === 0 ? "before it finished these trials" : `after ${count} of ${phases.length} kinds of trials`;
     return { situation, kind: "undecided", reason: `the run ended ${progress}` };
   });
 }

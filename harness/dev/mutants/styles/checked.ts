@@ -11,6 +11,7 @@ export const CHECKED: readonly string[] = [
   "keys-go/key-51cf@3+envelope",
   "keys-python/swallow-2794@3+names+language+envelope",
   "lease/none@1+names+language+numbers",
+  "market/none@211+names+language+in-turn",
   "outbox/none@1+names+language+numbers",
   "outbox/transaction-4d03@3+names+numbers",
   "redis/none@3+names+language+in-turn",

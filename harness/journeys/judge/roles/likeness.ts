@@ -49,6 +49,7 @@ export function likenessOf(difference: StateDifference, comparison: Comparison):
 /** Whether the write looks like logging, so that `idemproof init` proposes its table or column as a log. */
 export function looksLikeLog(group: RouteGroup, write: StateDifference): boolean {
   const { place } = write.change;
+  if (group.facts.uniqueRow?.place === place) return false;
   if (isBookkeepingBesideEffect(group, write)) return true;
   if (isNamedAsRecord(place)) return isRecordBesideEffect(group, write);
   return mayBeLog(place) && write.change.kind === "insert" && isOfEachTry(group, place);
