@@ -56,9 +56,10 @@ function offered(
       continue;
     }
     const id = idOf(draft);
-    const { whyNot } = run?.outlivesRun ? {} : (scripts.find((one) => one.id === id) ?? UNTRIED);
-    if (whyNot === undefined) return scriptOf(draft);
-    ofTry ??= { whyNot };
+    const tried = scripts.find((one) => one.id === id);
+    if (run?.outlivesRun || (tried && tried.whyNot === undefined)) return scriptOf(draft);
+    // The last try has the best reason, because it says if the time ran out.
+    ofTry = tried?.whyNot ? { whyNot: tried.whyNot } : (ofTry ?? UNTRIED);
   }
   return ofTry ?? ofDraft;
 }

@@ -58,6 +58,7 @@ export async function withTriedScripts(judgement: Judgement, setting: Setting): 
       if (whyNot === undefined || whyNot === NO_TIME) break;
     }
   }
+  progress.phase?.("judging and reports");
   return scripts.length > 0 ? { ...judgement, history: { ...history, scripts } } : judgement;
 }
 

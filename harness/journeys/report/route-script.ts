@@ -56,7 +56,7 @@ export function routeDrafts(failures: readonly [FailedTrial, ...FailedTrial[]]):
   const [first] = best;
   if (first === undefined) return [whyNoneFor(lead)];
   // A lock or a key in the memory of a process hides the harm at one URL.
-  return first.plan.urls > 1 ? best : [...best, { ...first, plan: { ...first.plan, urls: 2 } }];
+  return first.plan.urls > 1 ? best : best.toSpliced(1, 0, { ...first, plan: { ...first.plan, urls: 2 } });
 }
 
 function whyNoneFor(failed: FailedTrial): NoScript {
@@ -131,7 +131,7 @@ function draftsFor(failed: FailedTrial, script: TrialScript): readonly ScriptDra
     };
     return { failure: routeHeadline(route), trial: trial.reference, plan, checks: [sees] };
   };
-  const hasJobs = group.hasBackgroundWork === true || group.trials.some(({ end }) => end.isInJob || end.beforeJobs);
+  const hasJobs = group.trials.some(({ end }) => end.isInJob || end.beforeJobs);
   const isLate = hasJobs && mayBeOfJob(failed);
   const queries = hasControl ? queriesFor(failed) : [];
   return [
@@ -168,9 +168,12 @@ function cleanStepsOf(
   return [...new Set(isOnlyFirst ? all.slice(0, 1) : all)].map((one) => [one]);
 }
 
-/** Adds the retry that ends each trial with a key, if only that retry has shown the harm. */
-function withFinalRetry({ trial, route }: FailedTrial, { steps }: TrialScript): TrialScript["steps"] {
-  return route.trial === trial.words && trial.end.repeat?.reading !== "refusal" ? steps : [...steps, [0]];
+/** Adds the retry that ends each trial with a key, if that retry was refused, or did the work again. */
+function withFinalRetry({ trial: { end, words }, route }: FailedTrial, { steps }: TrialScript): TrialScript["steps"] {
+  const { repeat, responses } = end;
+  const successes = responses.filter(({ member, reading }) => member === repeat?.member && reading === "success");
+  const hasNewResult = repeat?.ids !== undefined && successes.every(({ ids }) => JSON.stringify(ids) !== JSON.stringify(repeat.ids));
+  return repeat?.reading === "refusal" || route.trial !== words || hasNewResult ? [...steps, [0]] : steps;
 }
 
 function comparisonOf(failed: FailedTrial, script: TrialScript): Comparison {
