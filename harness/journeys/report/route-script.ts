@@ -172,7 +172,8 @@ function cleanStepsOf(
 function withFinalRetry({ trial: { end, words }, route }: FailedTrial, { steps }: TrialScript): TrialScript["steps"] {
   const { repeat, responses } = end;
   const successes = responses.filter(({ member, reading }) => member === repeat?.member && reading === "success");
-  const hasNewResult = repeat?.ids !== undefined && successes.every(({ ids }) => JSON.stringify(ids) !== JSON.stringify(repeat.ids));
+  const hasNewResult =
+    repeat?.ids !== undefined && successes.every(({ ids }) => JSON.stringify(ids) !== JSON.stringify(repeat.ids));
   return repeat?.reading === "refusal" || route.trial !== words || hasNewResult ? [...steps, [0]] : steps;
 }
 
