@@ -41,6 +41,23 @@ test("the failures of one middleware are one cause, whose repair names each tran
   expect(text).not.toContain("needs a unique index");
 });
 
+test("a crash that only keeps a middleware from storing its response is no cause of its own", () => {
+  const fault = { id: "kill", at: { kind: "commit", place: "keys" } } as const;
+  const plan = { kind: "fault", words: "a kill", steps: [{ do: "fail", member: "POST /orders #1", fault }] } as const;
+  const crash: RouteSketch = {
+    route: "POST /orders",
+    statuses: [500, 409],
+    trial: { ...FAULT, plan },
+    statements: [
+      [0, "select * from keys", KEY],
+      [0, INSERT],
+      [1, "select * from keys", KEY],
+    ],
+  };
+  expect(causesOf(crash)[0]?.lead.advice?.id).toBe("commit-writes-together");
+  expect(causesOf(crash, lateKey("orders"))).toHaveLength(1);
+});
+
 test("two middlewares stay apart", () => {
   expect(causesOf(lateKey("orders"), lateKey("refunds", "claims"))).toHaveLength(2);
 });

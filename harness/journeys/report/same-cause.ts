@@ -38,7 +38,9 @@ function isInSameKeyLayer(lead: Listed, other: Listed): boolean {
   const { repair } = other;
   if (!lead.repair?.isWholeClaim || repair === undefined) return false;
   const isCovered = COVERED.includes(repair.id) && keyStatementsOf(other).some(({ step }) => step === repair.about);
-  if (!repair.isWholeClaim && !isCovered && !isFurtherStep(repair)) return false;
+  // The work is complete, so the write that the fault has cut off is the key's response.
+  const lacksResponse = repair.id === "commit-writes-together" && other.wrong.length === 0;
+  if (!repair.isWholeClaim && !isCovered && !lacksResponse && !isFurtherStep(repair)) return false;
   const [ours, theirs] = [lead, other].map((one) =>
     keyStatementsOf(one).map(({ step }) => innermost(step.source) ?? step.text),
   );
