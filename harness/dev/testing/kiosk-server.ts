@@ -89,7 +89,7 @@ serve(
     "POST /konto": async (call) => {
       const [token, user] =
         (await query("select nr, wer from ausweise where nr = $1", headerOf(call, "x-ausweis"))) ?? [];
-      if (user === undefined) throw refusal(401);
+      if (user === undefined) throw refusal(403);
       await book(`${BROKEN ? token : user}:${call.key}`, 300);
     },
     "POST /abruf": ({ key }) =>

@@ -13,7 +13,7 @@ import type { JourneyFile } from "../../model/target/journeys.ts";
 import { snakeCased } from "../../model/target/secret-names.ts";
 import { changedRows, tablesIn } from "../play/state/checkpoint.ts";
 import { RANDOM_ID } from "../play/state/row-cells.ts";
-import { isCredentialHeader } from "./credential-headers.ts";
+import { isCredentialOf } from "./credential-headers.ts";
 import { idFieldsOf } from "./id-fields.ts";
 import { probeOf, type Service } from "./identity/probe.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
@@ -46,9 +46,7 @@ export async function withScheduledTasks(
 
 /** Whether the request has neither an input nor the credential of a user. */
 export function mayBeTask(one: JourneyRequest, all: readonly JourneyRequest[]): boolean {
-  const own = headersOf(one.request).filter(
-    ([name]) => isCredentialHeader(name) || one.callerHeaders?.includes(name.toLowerCase()),
-  );
+  const own = headersOf(one.request).filter(([name]) => isCredentialOf(one, name));
   const sendsIt = ({ request }: JourneyRequest): boolean =>
     own.some(([name, value]) => request.headers[name.toLowerCase()] === value);
   return !hasInput(one) && !all.some((other) => sendsIt(other) && hasInput(other));

@@ -16,7 +16,7 @@ import { headerParts, type RequestPart } from "./request-parts.ts";
 type Use = "credential" | "signature" | "other";
 
 const HEADERS_MAX = 8;
-const UNAUTHORIZED = 401;
+const NOT_ADMITTED = [401, 403];
 /** The shortest digest is that of SHA-1 in base64. */
 const DIGEST = /[\w+/]{27}/;
 
@@ -61,5 +61,5 @@ async function useOf(service: Service, one: JourneyRequest, header: RequestPart)
   const body = wholeBodyOf(one.request);
   const maySign = DIGEST.test(String(header.value)) && parseJson(body) !== undefined;
   if (maySign && !(await send(changed(one.request, { body: Buffer.from(`${body} `) }))).isSuccess) return "signature";
-  return status === UNAUTHORIZED ? "credential" : "other";
+  return NOT_ADMITTED.includes(status) ? "credential" : "other";
 }
