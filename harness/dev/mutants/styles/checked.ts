@@ -7,6 +7,7 @@ export const CHECKED: readonly string[] = [
   "inbox/condition-757a@1+names",
   "inbox/lock-58c6@3+names+language",
   "job/swallow-5017@3+names+language+numbers",
+  "job/swallow-5017@211+names+numbers",
   "job/none@3+names+envelope+numbers+interleaved",
   "keys-go/key-51cf@3+envelope",
   "keys-python/swallow-2794@3+names+language+envelope",

@@ -42,6 +42,11 @@ export async function takeSteps(play: Play, pollMsMax: number): Promise<boolean>
   const { steps, kind } = play.trial.plan;
   for (const [index, step] of steps.entries()) {
     if (index > 0) await target.settle(quietMs, pollMsMax);
+    // The job of an earlier request may send a statement like the one to fail, and so take the fault of the handler.
+    if (step.do === "fail" && !step.fault.at.isLate && steps[index - 1]?.do === "deliver") {
+      await target.drain(quietMs);
+      await target.settle(quietMs, POLL_MS_MAX);
+    }
     if ("agedMs" in step) {
       if (step.do === "deliver") await target.settle(quietMs, POLL_MS_MAX);
       await play.ageTo(step.agedMs, false);

@@ -24,3 +24,5 @@ harmless:
   swallow-e5f8: The response depends on the stored result. Without one it is 409, and the client retries.
 unrelated:
   key-83c3: Each payment goes to one shared balance.
+missed:
+  key-c471: All keys share one result. A new key leaves its claim behind, and so looks like a stored key whose request rightly does nothing.
