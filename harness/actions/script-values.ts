@@ -18,13 +18,15 @@ interface Knowledge {
   readonly isSecret: (value: string) => boolean;
   /** Whether the test has brought this text into the stores, even as a part of a cell or of a Redis key. */
   readonly isNew: (value: string) => boolean;
+  /** Whether a column that is unique by itself holds this text. */
+  readonly isUnique?: (value: string) => boolean;
   readonly signingSecrets: readonly string[];
 }
 
 /** `fetch` sets these itself, or they belong to the address and the moment of the recording. */
 const OF_TRANSPORT =
   /^(host|connection|keep-alive|expect|upgrade|user-agent|accept-(encoding|language)|content-(length|encoding)|transfer-encoding|sec-.*|if-none-match)$/;
-/** A script cannot try each stored text alone, as a play can, so names choose those that it varies. */
+/** A script cannot try each stored text alone, as a play can. It varies those with these names, or in unique columns. */
 const UNIQUE_NAME =
   /(^|_)(ids?|uuid|pk|from|to|e?mail|(user)?name|login|slug|sku|code|ref(erence)?|title|key|owner|user|customer)$/;
 /** Such a value does not occur twice by chance. Dates and amounts do not match. */
@@ -111,7 +113,8 @@ export class ScriptValues {
     // The prefix keeps a recorded name from choosing a variable such as `GITHUB_TOKEN`.
     if (isSecret(value) || (kind === "header" ? isSecretHeader(name) : isSecretOrCardField(name)))
       return this.#secret(value, `TEST_${snakeCased(name === "authorization" ? "token" : name || "secret")}`);
-    const mayBeUnique = kind === "path" || (kind !== "header" && UNIQUE_NAME.test(snakeCased(name)));
+    const isUniqueField = UNIQUE_NAME.test(snakeCased(name)) || this.#knowledge.isUnique?.(value) === true;
+    const mayBeUnique = kind === "path" || (kind !== "header" && isUniqueField);
     if (/^[\d.-]+$/.test(value)) return mayBeUnique ? known : undefined;
     if (known || !(mayBeUnique || OPAQUE.test(value))) return known;
     const made = uses.find(({ recorded }) => recorded === value)?.variable;

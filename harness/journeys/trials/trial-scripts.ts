@@ -9,7 +9,7 @@ import { meantStatus } from "../../model/target/inner-error.ts";
 import { withHashesAt } from "../../model/target/personal-data.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import type { FixedRequest } from "../play/play.ts";
-import { type Checkpoint, holds } from "../play/state/checkpoint.ts";
+import { type Checkpoint, changedRows, holds } from "../play/state/checkpoint.ts";
 import { isSealed } from "../record/identity/signers.ts";
 import { journeyActionsOf } from "../record/journey-actions.ts";
 import type { JourneyRequest } from "../record/journey-requests.ts";
@@ -76,7 +76,9 @@ function scriptOf(route: JourneyRoute, plan: TrialPlan, reference: string): Tria
     return { whyNot: "this failure needs an upload" };
   if ([...needed, ...own].some(isSealed))
     return { whyNot: "a script can sign a webhook only with a plain HMAC, whose secret is in start.env" };
-  const values = new ScriptValues({ isSecret, isNew, signingSecrets: all.flatMap((one) => one.signingSecrets ?? []) });
+  const unique = uniqueTextsOf(start, end);
+  const signingSecrets = all.flatMap((one) => one.signingSecrets ?? []);
+  const values = new ScriptValues({ isSecret, isNew, isUnique: (value) => unique.has(value), signingSecrets });
   const setup = [...needed, ...own.slice(0, series.length)].map((one) => values.of(one));
   const requests = own.slice(series.length).map((one) => values.of(one));
   const reads = readers.map((one) => values.of(one));
@@ -108,6 +110,14 @@ function scriptOf(route: JourneyRoute, plan: TrialPlan, reference: string): Tria
     readTables: readers.map((one) => one.reads),
     distinctFields: distinctFieldsOf([first, sent.at(-1)]).filter((field) => !isSecret(field)),
   };
+}
+
+/** A table with several unique columns may have a key such as user and currency, whose parts must not vary. */
+function uniqueTextsOf(start: Checkpoint, end: Checkpoint): ReadonlySet<string> {
+  const texts = changedRows(start, end).flatMap(({ table: { unique = [] }, after }) =>
+    unique.length === 1 ? unique.flatMap((column) => after?.[column] ?? []) : [],
+  );
+  return new Set(texts);
 }
 
 /** Only the setup gives values, because the `later` requests may run at once, or in another order. */

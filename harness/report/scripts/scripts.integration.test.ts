@@ -257,6 +257,13 @@ test.each([
   expect(await outputOf(server, plan, [refusedDuplicate])).toMatch(output);
 });
 
+test("a script varies a text in a unique column, whatever its field is called", () => {
+  const knowledge = { isSecret: () => false, isNew: () => true, signingSecrets: [] };
+  const values = new ScriptValues({ ...knowledge, isUnique: (value) => value === "ana" });
+  const { body } = values.of({ ...sent("POST /carteiras", '{"dono":"ana","moeda":"real"}'), uses: [], takes: [] });
+  expect(body).toBe('{"dono":"{{name1}}","moeda":"real"}');
+});
+
 test("a script sends the Referer with its own URL, and keeps the Origin of another site", async () => {
   const received: object[] = [];
   const server = createServer(({ headers: { host, origin, referer } }, response) => {
