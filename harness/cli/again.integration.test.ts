@@ -74,6 +74,8 @@ test("`again` records once, and tells a defect that has moved from a repair that
   const moved = await inMode("key-first", "again");
   expect(moved, moved.output).toMatchObject({ code: 1, recordings: 1 });
   expect(moved.output).toMatch(/^x FAILS IN ANOTHER WAY .*at a write to tips.*^x STILL FAILS .*trial: missing-key/ms);
+  // A user may answer a question before the repair.
+  await writeFile(join(moved.directory, "target.yaml"), `${TARGET}journeys.smoke.routes.POST /tips: once\n`);
   const repaired = await inMode("atomic", "again", "--json");
   expect(repaired, repaired.output).toMatchObject({ code: 0, recordings: 1 });
   const { findings } = runSummarySchema.parse(

@@ -106,9 +106,10 @@ function versionNotes(report: Report): readonly string[] {
 function changeNotes(
   recipe: ReplaySettings,
   target: DescribedTarget,
-  { repeat }: ReportedViolation,
+  { repeat, route, isOfJourney }: ReportedViolation,
 ): readonly string[] {
-  if (isDescribedAsIn(recipe, target)) return [];
+  // A journey is recorded anew, and the seed does not make its requests. So the user may paste answers meanwhile.
+  if (isDescribedAsIn(recipe, target) || (target.file.journeys && (route || isOfJourney))) return [];
   const { source, digestCovers } = recipe;
   const file = source.kind === "file" ? `the target file ${source.path ?? "of the reference"}` : null;
   // Only warns for a report of the first release. Its hash included defaults, so a newly added default looks like a
