@@ -4,6 +4,7 @@ import { grouped } from "../../core/grouped.ts";
 import type { Proof } from "../../model/run/invariant.ts";
 import { plainPlaces } from "../../model/run/plain-places.ts";
 import type { ConfirmedTrial } from "../../model/run/recipe.ts";
+import type { ReadResponse } from "../../model/run/route-facts.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import { type StateDifference, siteOfDifference } from "../../model/run/state-changes.ts";
 import type { Harm } from "../../model/target/harm.ts";
@@ -44,7 +45,7 @@ export function factsOfFailure(group: RouteGroup, trial: RouteTrial, assessment:
     also.length > 0 && `Also wrong: ${also.join(", ")}`,
     brokenRules && !response?.ownerRules && `Also, ${brokenRulesText(brokenRules)}`,
     kept.length > 0 && `The failed try has left a write in ${[...new Set(kept)].join(", ")}`,
-    `Responses: ${[...responses, ...(repeat ? [repeat] : [])].map(({ status }) => status || "none").join(", ")}${last ? ` (${last})` : ""}`,
+    `Responses: ${[...responses, ...(repeat ? [repeat] : [])].map(statusInWords).join(", ")}${last ? ` (${last})` : ""}`,
     frequency && `It does not happen each time: ${frequency.failed} of ${frequency.tries} plays showed it`,
     withoutHolding && withoutDelayText(withoutHolding),
     // Mention this only for retries.
@@ -53,6 +54,10 @@ export function factsOfFailure(group: RouteGroup, trial: RouteTrial, assessment:
   ].flatMap((text) => text || []);
   const got = [response?.actual, state && `${state.what} is ${state.found}`].filter(Boolean).join(": ");
   return { wrong: worst ? [worst, ...others] : [], kept, response, state, got, details };
+}
+
+function statusInWords({ status, sentStatus }: ReadResponse): string {
+  return sentStatus === undefined ? String(status || "none") : `${sentStatus} that means ${status}`;
 }
 
 /** Names the first few places and each wrong state. A cell comes with its values. */

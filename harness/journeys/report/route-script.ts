@@ -67,7 +67,7 @@ function whyNoneFor(failed: FailedTrial): NoScript {
   if (script === undefined) return { whyNot: "the history lacks the requests of this failure" };
   return worst?.change.kind === "call"
     ? { whyNot: `only the provider sees this harm: count the calls of ${worst.change.place}` }
-    : { whyNot: "no response, and no count or sum in a SQL table, shows this harm" };
+    : { whyNot: "a script can compare responses, counts, and sums, and Idemproof found none that shows this harm" };
 }
 
 /** A service that needs a restart for each play gets no bursts, so only its script shows whether a race needs a delay. */

@@ -172,6 +172,8 @@ export interface ReadResponse {
   readonly reading: Reading;
   /** The HTTP status, or the status that an error inside a 200 stands for. 0 if there was no response. */
   readonly status: number;
+  /** For an error inside a 2xx: the status that the service has sent. */
+  readonly sentStatus?: number;
   /** Hashes of the ids in a successful response, by field. */
   readonly ids?: Readonly<Record<string, string>>;
   /** Hashes of the amounts in a successful response, by field. Set only for a request with an idempotency key. */

@@ -25,6 +25,14 @@ test.each([
   expect(readResponse({ name: "A", response: recorded }, response, false).reading).toBe(reading);
 });
 
+test("an error inside a 200 keeps the status that the service has sent", () => {
+  const refusal = { ...got(200, '{"kod":2002}'), learned: { status: 409, code: "2002", message: "" } };
+  const read = (response: Parameters<typeof readResponse>[1]) =>
+    readResponse({ name: "A", response: got(200, '{"kod":0}') }, response, false);
+  expect(read(refusal)).toMatchObject({ status: 409, sentStatus: 200 });
+  expect(read(got(409))).not.toHaveProperty("sentStatus");
+});
+
 const RESULT = '{"code":0,"data":{"id":7,"total":5}}';
 
 test.each([

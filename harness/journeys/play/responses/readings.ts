@@ -54,6 +54,7 @@ export function readResponse(recorded: Recorded, outcome: Outcome, isFaulted: bo
     member,
     reading,
     status,
+    ...(status !== outcome.status && { sentStatus: outcome.status }),
     ...((reading === "success" || status < 300) && { ids: idsIn(outcome, recorded) }),
     ...(reading === "success" && status !== 202 && amountsIn(outcome, recorded)),
   };
