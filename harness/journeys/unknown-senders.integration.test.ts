@@ -10,7 +10,7 @@ const ERRORS = ["--only", "each-write-refused"];
 const ORDER_AND_STATES = ["--only", "out-of-order,same-fact,each-field-changed"];
 
 async function run(steps: string, flags: readonly string[], { env = {}, settings = {} } = {}) {
-  const target = studioTarget(steps, env, "depot");
+  const target = studioTarget(steps, env, "courier");
   const journeys = { smoke: { ...target.journeys.smoke, environments: 1, ...settings } };
   const directory = await temporaryFiles({ "target.yaml": stringify({ ...target, journeys }) });
   const { code, stdout, stderr } = await idemproof(["run", "target.yaml", "--quick", ...flags], { directory });

@@ -1,55 +1,48 @@
-/**
- * A test service whose names hide or pretend who sends a request. `BROKEN` enables one bug in each route that has one.
- */
-import { query, refusal, serve, transaction } from "./studio-kit.ts";
+/** A service whose defects are easy to miss in one try. `BROKEN` switches them on. Its test is depot-test.ts. */
+import { randomUUID } from "node:crypto";
+import { type Call, query, refusal, serve, transaction } from "./studio-kit.ts";
 
 const { BROKEN } = process.env;
+const BOOK = "insert into loads (cents) values ($1)";
+let errors = 0;
+let moves = 0;
 
 await query(`select pg_advisory_xact_lock(1);
-  create table if not exists kisten (nr serial primary key, ort text, lage text default 'neu', stand timestamptz);
-  create table if not exists zettel (nr serial primary key, kiste int references kisten);
-  create table if not exists bons (nr int primary key, last_used_at timestamptz);
-  create table if not exists kassen (nr int primary key, summe int);
-  create table if not exists zahlen (zahl int primary key);
-  create table if not exists gesehen (marke text primary key);
-  create table if not exists sessions (nr serial primary key, wann text ${BROKEN ? "" : "unique"});
-  insert into bons values (9, null) on conflict do nothing;
-  insert into kassen values (1, 5000) on conflict do nothing`);
+  create table if not exists slips (key text primary key, sent text);
+  create table if not exists loads (id serial primary key, cents int);
+  create or replace view loads_later as select * from loads`);
 
-/** An error leaves the boxes for the next run. */
-async function labelBoxes(): Promise<void> {
-  const due = BROKEN ? "select nr from kisten" : "update kisten set lage = 'fertig' where lage = 'neu' returning nr";
-  await query(`with due as (${due}) insert into zettel (kiste) select nr from due`).catch(() => undefined);
+/** Claims the key, and returns true if it is new. The SQL has a different table alias each time. */
+async function claim(run: typeof query, { key, sent }: Call): Promise<boolean> {
+  const alias = `a${randomUUID().replace(/[^a-f]/g, "z")}`;
+  if (await run(`insert into slips as ${alias} values ($1, $2) on conflict do nothing returning 1`, key, sent))
+    return true;
+  if (!(await run("select 1 from slips where key = $1 and sent = $2", key, sent))) throw refusal(422);
+  return false;
 }
+
+function book(call: Call, onError: () => unknown = () => undefined, sql = BOOK) {
+  return transaction(async (run) => {
+    const isNew = await claim(run, call).catch(async (error: Error) => {
+      if (BROKEN && !("status" in error)) await onError();
+      throw error;
+    });
+    if (isNew) await run(sql, call.body["cents"]);
+    return { cents: call.body["cents"], isNew };
+  });
+}
+
+const bookAgain = ({ body }: Call) => query(BOOK, body["cents"]).catch(console.error);
 
 serve(
   {
-    "POST /kisten": async ({ body }) => ({
-      id: String(await query("insert into kisten (ort) values ($1) returning nr", body["ort"])),
-    }),
-    "POST /takt": labelBoxes,
-    "POST /sync": labelBoxes,
-    "PUT /kisten/:id": ({ id, body }) =>
-      query(
-        `update kisten set lage = $2, stand = $3 where nr = $1 ${BROKEN ? "" : "and coalesce(stand < $3, true)"}`,
-        id,
-        body["lage"],
-        body["um"],
-      ),
-    "POST /bons/:id": ({ id, key }) =>
-      transaction(async (run) => {
-        if (!(await run("insert into gesehen values ($1) on conflict do nothing returning 1", key))) return;
-        const unused = BROKEN ? "" : "and last_used_at is null";
-        if (!(await run(`update bons set last_used_at = now() where nr = $1 ${unused} returning 1`, id)))
-          throw refusal(409);
-        await run("update kassen set summe = summe + 500");
-      }),
-    "POST /kurs": ({ body }) => query("insert into sessions (wann) values ($1) on conflict do nothing", body["wann"]),
-    "POST /einwurf": ({ body }) =>
-      transaction(async (run) => {
-        const isNew = await run("insert into zahlen values ($1) on conflict do nothing returning 1", body["zahl"]);
-        if (isNew) await run("update kassen set summe = summe + $1", body["wert"]);
-      }),
+    // The first error comes from the experiment that learns how the service says no.
+    "POST /rare": (call) => book(call, () => errors++ % 3 === 1 && bookAgain(call)),
+    "POST /late": (call) => book(call, () => setTimeout(() => void bookAgain(call), 1_500)),
+    // After the experiments and the first baseline runs, this route writes through a view. So trials never see the original statement.
+    "POST /moving": (call) => book(call, undefined, moves++ < 14 ? BOOK : BOOK.replace("loads", "loads_later")),
+    "POST /replays": (call) => book(call).then((result) => (BROKEN && !result.isNew ? { cents: 0 } : result)),
+    "POST /fields": (call) => book({ ...call, key: String(call.body["requestId"]), sent: BROKEN ? "" : call.sent }),
   },
   async () => undefined,
 );
