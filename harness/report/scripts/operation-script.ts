@@ -47,9 +47,9 @@ export function* operationDrafts(
 
 function draftFor(violation: ReportedViolation, history: History): ScriptDraft | NoScript {
   if (isUnderLoad(history.scenario)) return { whyNot: "only `run` writes one, and this failure came under load" };
+  if (history.run.isRelated) return { whyNot: "a script cannot repeat the setup of this request" };
   if (history.faults.length > 0) return NEEDS_FAULT;
   if (violation.order) return NEEDS_DELAY;
-  if (history.run.isRelated) return { whyNot: "a script cannot repeat the setup of this request" };
   const named = history.attempts.filter(({ attempt }) => violation.attempts.includes(attempt.id));
   const keys = new Set(named.flatMap(({ attempt }) => attempt.key ?? []));
   const until = violation.harm === "twice" ? Infinity : Math.max(...named.map(({ invokedAt }) => invokedAt));
