@@ -41,6 +41,13 @@ test("the failures of one middleware are one cause, whose repair names each tran
   expect(text).not.toContain("needs a unique index");
 });
 
+test("a pause that ends with an error is no cause of its own, if that error alone does the same harm", () => {
+  const paused: RouteSketch = { ...RACE, route: "POST /orders", end: { hasLateFault: true, hasExpired: true } };
+  const failed: RouteSketch = { ...TWICE, route: "POST /orders" };
+  expect(causesOf(paused, failed)).toHaveLength(1);
+  expect(causesOf({ ...paused, table: "refunds" }, failed)).toHaveLength(2);
+});
+
 test("a crash that only keeps a middleware from storing its response is no cause of its own", () => {
   const fault = { id: "kill", at: { kind: "commit", place: "keys" } } as const;
   const plan = { kind: "fault", words: "a kill", steps: [{ do: "fail", member: "POST /orders #1", fault }] } as const;

@@ -1,6 +1,7 @@
 /** Decides whether one change repairs two failed trials. */
 
 import { lineText, type Source } from "../../core/source-line.ts";
+import { differenceInWords } from "../../model/run/state-changes.ts";
 import { isRaceForLimit } from "../../model/run/trial-plan.ts";
 import type { ReportedViolation } from "../../report/report.ts";
 import { followsFromRace } from "../../report/same-race.ts";
@@ -50,7 +51,7 @@ function isInSameKeyLayer(lead: Listed, other: Listed): boolean {
 /** Whether `one` is a race that the repair of the simpler race `other` ends too. */
 export function followsFrom(one: Listed, other: Listed): boolean {
   if (one.violation.rule || other.violation.rule) return false;
-  if (needsNoLease(one, other)) return true;
+  if (needsNoLease(one, other) || needsOnlyItsError(one, other)) return true;
   // A claim stops only requests with the same key.
   if (other.repair?.isWholeClaim || !followsFromRace(one.route, other.route)) return false;
   return !blameOtherTables(one, other);
@@ -133,6 +134,17 @@ function needsNoLease(one: Listed, other: Listed): boolean {
   const code = codeOf(one, staleCheckIn(one)?.read.step);
   const isSameRead = code !== undefined && code === codeOf(other, other.repair?.about);
   return isSameRead && one.statements.every(({ step, makers }) => makers.length === 0 || texts.has(step.text));
+}
+
+/** Whether the race `one` ends with an injected error, and the error `other` leaves the same wrong data without a race. */
+function needsOnlyItsError(one: Listed, other: Listed): boolean {
+  const isAlone = !other.trial.end.hasLateFault && other.route.disturbance !== "race";
+  const isError = isAlone && ["write-refused", "call-failed"].includes(other.trial.fault?.id ?? "");
+  if (!one.trial.end.hasLateFault || one.repair || !isError || one.route.name !== other.route.name) return false;
+  const [ours, theirs] = [one, other].map(({ wrong, violation }) =>
+    String([violation.harm, wrong.map(differenceInWords)]),
+  );
+  return one.wrong.length > 0 && ours === theirs;
 }
 
 function innermost([line]: Source = []): string | undefined {
