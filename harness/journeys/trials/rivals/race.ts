@@ -8,10 +8,10 @@ import { afterFirstEffect, burstTrials, type Handler, heldTrials, twoJobTrials }
 import type { Start } from "../../play/clean/clean-plays.ts";
 import type { FixedRequest } from "../../play/play.ts";
 import type { RouteRun } from "../../play/route-run.ts";
+import { headerParts } from "../../record/identity/request-parts.ts";
 import type { JourneyRoute } from "../journey-route.ts";
 import { type Extent, handlerOf, tryAll, tryHolds } from "../own-trials.ts";
 import { isRefusedForSession } from "../requests/used-sessions.ts";
-import { credentialsOf } from "../requests/variants.ts";
 import type { Rivals } from "./join-rival.ts";
 import { conflictFactsOf } from "./pairs.ts";
 import { UnsteadyRival } from "./probe.ts";
@@ -71,9 +71,12 @@ export async function tryRace(route: JourneyRoute, { anchor, rival, start }: Riv
  * trials of duplicates judge that.
  */
 function isDuplicate(one: FixedRequest, other: FixedRequest): boolean {
-  const partsOf = (sent: FixedRequest) =>
-    JSON.stringify([sent.route, sent.request.path, bodyTextOf(sent.request), sent.key, credentialsOf(sent)]);
-  return other.follows === undefined && partsOf(one) === partsOf(other);
+  // Any header may name the user.
+  const headersIn = ({ request }: FixedRequest) =>
+    headerParts(request).map(({ name, value }) => `${name.toLowerCase()} ${value}`);
+  const textOf = (sent: FixedRequest) =>
+    JSON.stringify([sent.route, sent.request.path, bodyTextOf(sent.request), headersIn(sent).sort()]);
+  return other.follows === undefined && textOf(one) === textOf(other);
 }
 
 /** Sends a rival that is not ready before the anchor in between the anchor's commits, where a guard may admit it. */
