@@ -7,6 +7,7 @@ import type { Minimised } from "../model/run/minimised.ts";
 import type { Outbound } from "../model/run/outbound.ts";
 import type { RecordedRuleReading } from "../model/run/owner-rules.ts";
 import { hasDefaultContract } from "../model/run/replay-settings.ts";
+import type { RouteDeal } from "../model/run/route-deal.ts";
 import type { ScriptTry } from "../model/run/script-plan.ts";
 import { groupFromStored } from "../model/run/stored-route.ts";
 import type { TableReading } from "../model/run/writes.ts";
@@ -40,6 +41,7 @@ export class HistoryBuilder {
   #busy: History["busy"] = [];
   #spending: RunHistory["spending"];
   readonly #scripts: ScriptTry[] = [];
+  readonly #deals = new Map<string, RouteDeal>();
   #lastAt: Micros = 0;
   /** The number of outcomes whose attempt is missing. */
   #orphans = 0;
@@ -72,6 +74,9 @@ export class HistoryBuilder {
       case "run":
         this.#run = event.run;
         this.#attempts.keepHeaders(headersToKeep(event.run));
+        return;
+      case "dealt":
+        this.#deals.set(event.deal.journey, event.deal);
         return;
       case "scenario":
         this.#draft(event.id).addState(event);
@@ -177,6 +182,7 @@ export class HistoryBuilder {
       ...(this.#tables.size > 0 && { tables: new Map(this.#tables) }),
       ...(this.#experiments && { experiments: { ...this.#experiments, trials: this.#experiments.trials.build() } }),
       ...(this.#scripts.length > 0 && { scripts: [...this.#scripts] }),
+      ...(this.#deals.size > 0 && { deals: [...this.#deals.values()] }),
       ...(this.#spending && { spending: this.#spending }),
       durationMs: Math.round(this.#lastAt / 1000),
       attempts: scenarios.reduce((sum, { attemptCount }) => sum + attemptCount, 0),

@@ -56,11 +56,16 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools, first?: 
     ([name]) => again?.journeys.includes(name) ?? true,
   );
   let isUsed = false;
-  const runOne = async ([name, file]: (typeof journeys)[number], isWanted: (request: JourneyRequest) => boolean) => {
+  const runOne = async ([name, file]: (typeof journeys)[number], spare?: string) => {
+    const isWanted = (one: JourneyRequest): boolean => (spare === undefined ? choice.wants(one) : one.route === spare);
     if (isUsed) await target.restore(start, { restarts: true });
     const journey = new JourneyRun(tools, target, name, file, new Agenda(keyChecks, phases));
     if (first?.recorded && !isUsed) journey.adopt(first);
     isUsed = true;
+    journey.onRequests = (all) => {
+      const deal = spare === undefined && choice.deal(name, all);
+      if (deal) stage.journal.record({ type: "dealt", at: stage.now(), deal });
+    };
     for (const text of unchosenInWords(phases)) journey.omitted.add(text);
     if (chosen?.routes) journey.omitted.add(`--route left out all routes but ${chosen.routes.join(", ")}`);
     if (restless.length > 0)
@@ -118,13 +123,11 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools, first?: 
     const wantsAllRoutes = !only && !again && !chosen?.routes && !choice.spares.has(name);
     if (wantsAllRoutes && journey.routes.size === 0) throw noWriter(name, target);
   };
-  for (const one of journeys)
-    if (!only || groups.length === 0) await runOne(one, (request) => choice.wants(one[0], request));
+  for (const one of journeys) if (!only || groups.length === 0) await runOne(one);
   choice.check(groups.map(({ facts }) => facts.route));
   // A history without a trial proves nothing, so a shard that got no route tests one of another shard.
   for (const one of journeys.filter(([name]) => choice.spares.has(name)))
-    if (groups.every(({ facts }) => facts.answer === "untested"))
-      await runOne(one, ({ route }) => route === choice.spares.get(one[0]));
+    if (groups.every(({ facts }) => facts.answer === "untested")) await runOne(one, choice.spares.get(one[0]));
   // Reset the stores, because an inconclusive scenario may run again in this environment.
   await target.restore(start);
   scriptMemoryOf(stage.journal).seed = undefined;

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { invariants } from "../../judge/invariants/list.ts";
 import { joined } from "../../judge/joined.ts";
 import type { Judgement } from "../../judge/judge.ts";
+import { droppedRoutes } from "../../model/run/route-deal.ts";
 import { shardText } from "../../model/run/shard.ts";
 import { storiesOf } from "../../report/failures/make-story.ts";
 import type { Story } from "../../report/failures/story.ts";
@@ -21,7 +22,7 @@ import { bestStarts, type CountedScenario, countedScenarios, idOf, withoutLabels
 import type { FoundShards } from "./find-shards.ts";
 import { type JudgedStart, judgedStart } from "./judged-start.ts";
 import { notesOf, withScenarios, withViolationsOfShards } from "./merged-report.ts";
-import { missingIndexes, missingReasons, shardsNotes } from "./shard-texts.ts";
+import { droppedReasons, missingIndexes, missingReasons, shardsNotes } from "./shard-texts.ts";
 
 interface MergedRun extends FinishedRun {
   readonly stories: readonly Story[];
@@ -77,6 +78,7 @@ function judgementOf(starts: readonly JudgedStart[], scenarios: readonly Counted
   const lost = starts.filter(({ hasLostFailure }) => hasLostFailure);
   const reasons = [
     ...missingReasons(count, missingIndexes(count, indexes)),
+    ...droppedReasons(droppedBy(starts)),
     ...best.flatMap(({ shard, reasons }) => reasons.map((reason) => `shard ${shardText(shard)}: ${reason}`)),
     ...lost.map(({ shard, directory }) => {
       const report = shownPath(join(directory, "report.json"));
@@ -90,6 +92,13 @@ function judgementOf(starts: readonly JudgedStart[], scenarios: readonly Counted
   const proofs = best.flatMap(({ judgement }) => judgement ?? []);
   const verdicts = scenarios.map(({ verdict }) => verdict);
   return joined({ histories, scenarios: verdicts, reasons, hasFailed, proofs }, invariants);
+}
+
+/** The routes that no shard has taken. Empty while a shard is missing or incomplete, which is a reason by itself. */
+function droppedBy(starts: readonly JudgedStart[]): readonly string[] {
+  const complete = bestStarts(starts).filter(({ isComplete }) => isComplete);
+  if (complete.length !== starts[0]?.shard.count) return [];
+  return droppedRoutes(complete.flatMap(({ judgement }) => judgement?.history.deals ?? []));
 }
 
 /** The scenarios that a missing or killed shard has not reached. */
@@ -122,7 +131,8 @@ function withKnownOfShards(found: Report, starts: readonly JudgedStart[], plan: 
   const isProved = known.new.some(({ scenario }) =>
     proved.some(({ history, result }) => result === "fail" && history.scenario.id === scenario),
   );
-  const isOpen = known.result === "fail" ? !isProved : shards?.incomplete.length !== 0;
+  const hasGap = shards?.incomplete.length !== 0 || droppedBy(starts).length > 0;
+  const isOpen = known.result === "fail" ? !isProved : hasGap;
   return isOpen ? { ...report, known: { ...known, result: "inconclusive" } } : report;
 }
 

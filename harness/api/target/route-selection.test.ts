@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { isInShard, namesRoute } from "../../model/run/route-choice.ts";
+import { namesRoute } from "../../model/run/route-choice.ts";
 import { withoutJourneys } from "./part-scenarios.ts";
 import { partsWithRoutes, routeTexts } from "./route-selection.ts";
 import { partsOfObject } from "./target-parts.ts";
@@ -24,13 +24,6 @@ test.each([
   ["POST /graphql pay", "POST /graphql payout", false],
 ])("--route %j and the route %j: %j", (text, route, isNamed) => {
   expect(namesRoute(text, route)).toBe(isNamed);
-});
-
-test("each route is in exactly one shard, and each shard gets some", () => {
-  const routes = Array.from({ length: 30 }, (_, index) => `POST /things${index}`);
-  const shares = [1, 2, 3].map((index) => routes.filter((route) => isInShard(route, { index, count: 3 })));
-  expect(shares.flat().sort()).toEqual(routes.toSorted());
-  expect(shares).not.toContainEqual([]);
 });
 
 test("--route keeps the operations that it names, and lists the routes if it names none", () => {

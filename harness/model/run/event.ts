@@ -21,6 +21,7 @@ import type { RecoveryCheck } from "./recovery.ts";
 import type { StoredGroup } from "./related.ts";
 import type { Remedy } from "./repeat.ts";
 import type { ReplaySettings } from "./replay-settings.ts";
+import type { RouteDeal } from "./route-deal.ts";
 import type { ScriptTry } from "./script-plan.ts";
 import type { Batch } from "./sequence.ts";
 import type { ShardStart } from "./shard.ts";
@@ -447,6 +448,8 @@ export type Event =
       readonly reading: RuleReading;
     }
   | { readonly type: "written"; readonly at: Micros; readonly stage: StageName; readonly reading: TableReading }
+  /** Only in a shard. The latest event of each journey is the valid one. */
+  | { readonly type: "dealt"; readonly at: Micros; readonly deal: RouteDeal }
   /** The latest `spent` event is the valid one, even if it follows the end of the run. */
   | { readonly type: "spent"; readonly at: Micros; readonly spending: Spending }
   /**

@@ -16,6 +16,7 @@ import type { RecordedRuleReading } from "./owner-rules.ts";
 import type { RecoveryCheck } from "./recovery.ts";
 import type { RelatedGroup } from "./related.ts";
 import type { Remedy } from "./repeat.ts";
+import type { RouteDeal } from "./route-deal.ts";
 import type { ScriptTry } from "./script-plan.ts";
 import type { Batch } from "./sequence.ts";
 import type { SkipKind } from "./skip-kind.ts";
@@ -241,6 +242,8 @@ export interface RunHistory {
   readonly experiments?: { readonly trials: RunHistory; readonly results: readonly Minimised[] };
   /** The scripts that the run has tried for its failures. Absent if there were none. */
   readonly scripts?: readonly ScriptTry[];
+  /** How a shard has divided the routes of each journey. Absent without shards, and in older histories. */
+  readonly deals?: readonly RouteDeal[];
   readonly durationMs: number;
   readonly attempts: number;
   /** How the run ended. `cut` means that the history is truncated. */

@@ -80,12 +80,6 @@ export function namesRoute(text: string, route: string): boolean {
   return `${found} `.includes(wanted.startsWith("/") ? `${wanted} ` : wanted);
 }
 
-/** Assigns a route to a shard by a hash of its name, because each shard may record the requests in another order. */
-export function isInShard(route: string, { index, count }: Shard): boolean {
-  const hash = [...route].reduce((sum, letter) => (sum * 131 + letter.charCodeAt(0)) % 1_000_003, 0);
-  return hash % count === index - 1;
-}
-
 export function noSuchRoute(text: string, routes: Iterable<string>): string {
   return `--route: no route that writes matches ${JSON.stringify(text)}. Expected one of: ${[...new Set(routes)].sort().join(", ")}`;
 }

@@ -1,10 +1,15 @@
 /** Applies `--route` and `--shard` to the requests of a recording. */
-import { isInShard, namesRoute, noSuchRoute, type RouteChoice } from "../../../model/run/route-choice.ts";
+import { namesRoute, noSuchRoute, type RouteChoice } from "../../../model/run/route-choice.ts";
+import { type RouteDeal, RouteDealer } from "../../../model/run/route-deal.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 import { TestFailure } from "../../record/record-test.ts";
 
+/** These requests seldom write, and how many of them a test sends may depend on timing. */
+const READING = ["GET", "HEAD", "OPTIONS"];
+
 export class ChosenRoutes {
   readonly #choice: RouteChoice;
+  readonly #dealer: RouteDealer | undefined;
   /** Maps each route seen so far to the names that earlier releases gave it. */
   readonly #formerNames = new Map<string, Set<string>>();
   /** One fallback route for each journey, which a shard tests if no route was assigned to it. */
@@ -12,15 +17,33 @@ export class ChosenRoutes {
 
   constructor(choice: RouteChoice = {}) {
     this.#choice = choice;
+    this.#dealer = choice.shard && new RouteDealer(choice.shard);
   }
 
-  wants(journey: string, { route, formerName, answer }: JourneyRequest): boolean {
-    const { routes, shard } = this.#choice;
-    this.#formerNames.set(route, (this.#formerNames.get(route) ?? new Set<string>()).add(formerName));
-    if (routes?.every((text) => !this.#names(text, route))) return false;
-    if (shard === undefined) return true;
-    if (answer !== "untested") this.spares.set(journey, route);
-    return isInShard(route, shard);
+  /** Divides the routes of a journey's first recording among the shards. Undefined without `--shard`. */
+  deal(journey: string, all: readonly JourneyRequest[]): RouteDeal | undefined {
+    const dealer = this.#dealer;
+    if (dealer === undefined) return undefined;
+    for (const one of all) this.#noteName(one);
+    const chosen = all.filter(({ route }) => this.#isNamed(route));
+    const tested = chosen.filter(({ answer }) => answer !== "untested");
+    dealer.deal(
+      tested
+        .filter(({ request, response }) => !READING.includes(request.method) && response.status < 400)
+        // The experiment that measures a key may end otherwise on another machine.
+        .map(({ route, onceBy, measuredKey }) => ({ route, isPromised: onceBy !== undefined && !measuredKey })),
+    );
+    const writing = tested.filter(({ changes }) => changes.length > 0);
+    const spare = writing.findLast(({ request }) => !READING.includes(request.method)) ?? writing[0] ?? tested.at(-1);
+    if (spare) this.spares.set(journey, spare.route);
+    const routesOf = (some: readonly JourneyRequest[], isOwn: boolean): readonly string[] =>
+      [...new Set(some.map(({ route }) => route))].filter((route) => dealer.isOwn(route) === isOwn);
+    return { journey, own: routesOf(chosen, true), left: routesOf(writing, false) };
+  }
+
+  wants(request: JourneyRequest): boolean {
+    this.#noteName(request);
+    return this.#isNamed(request.route) && (this.#dealer?.isOwn(request.route) ?? true);
   }
 
   /**
@@ -39,6 +62,14 @@ export class ChosenRoutes {
           [...this.#formerNames.keys()].filter((route) => !namesRoute(text, route)),
         ),
       );
+  }
+
+  #noteName({ route, formerName }: JourneyRequest): void {
+    this.#formerNames.set(route, (this.#formerNames.get(route) ?? new Set<string>()).add(formerName));
+  }
+
+  #isNamed(route: string): boolean {
+    return this.#choice.routes?.some((text) => this.#names(text, route)) ?? true;
   }
 
   /** Whether a `--route` value matches the route, by its current name or by its name in earlier releases. */

@@ -50,6 +50,8 @@ export class JourneyRun {
   lostRoutes: readonly RouteGap[] = [];
   /** Tracks the routes of an in-process test suite that could not be tested. Undefined for other kinds of recordings. */
   gaps: SuiteGaps | undefined;
+  /** Receives the requests of the first recording, before any of them is chosen. */
+  onRequests: ((all: readonly JourneyRequest[]) => void) | undefined;
   /** The routes that seem to write, kept until the baselines are done so that an interrupted run can still list them. */
   #waiting: readonly JourneyRoute[] = [];
   /** Schedules the baseline runs of the first recording. */
@@ -92,6 +94,7 @@ export class JourneyRun {
     onClean?: (routes: readonly JourneyRoute[]) => Promise<void>,
   ): Promise<void> {
     const all = await this.#recordRequests();
+    this.onRequests?.(all);
     const writing = all.filter((one) => one.changes.length > 0 && isWanted(one));
     const distinct = [...grouped(writing, ({ shape }) => shape).values()].map(([first]) => first);
     onRecorded(distinct.length);
