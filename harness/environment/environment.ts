@@ -23,6 +23,7 @@ import { withDocuments } from "./dependency-documents.ts";
 import type { EnvironmentOptions } from "./environment-options.ts";
 import { LineHook } from "./lines/line-hook.ts";
 import { checkEnvironment } from "./machine/platform.ts";
+import { ownAddressesIn } from "./migration/stored-address.ts";
 import { freePort } from "./network/port.ts";
 import { ResetLink } from "./network/reset-link.ts";
 import { replicaRoutes, withLinks } from "./network/routes.ts";
@@ -199,6 +200,7 @@ async function startTarget(
   await options.beforeReplicas?.();
   const afterStart = await options.preparation.ofStart.apply(reaper, migrating);
   options.signal.throwIfAborted();
+  const startedAt = performance.now();
   options.onStep(`starting the replicas of ${file.name}`);
   const routed = await routedWorkers(besideNamesOf(file), servers, storeProxies.length > 0);
   const watch = new StartWatch(options.signal, shared.endsAtOtherPort);
@@ -257,6 +259,12 @@ async function startTarget(
         copy: options.sandbox?.serviceCopy,
         logs: options.stage === "calm" ? options.logs : dirname(options.logs),
         readyMs: Date.now(),
+        startMs: performance.now() - startedAt,
+        addresses: ownAddressesIn([
+          ...namesOfReplicas,
+          ...routed.map((one) => one.names),
+          { ...given.databases, copy: options.sandbox?.copy?.base ?? "" },
+        ]),
       },
       otherServers: await otherServersOf(start, replicas[0].process.pid),
     }),

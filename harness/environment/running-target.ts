@@ -33,6 +33,10 @@ export interface ServiceFolder {
   readonly logs: string;
   /** When the service was ready for its first request, by `Date.now()`. */
   readonly readyMs: number;
+  /** How long the processes and the seed took to get there, without `install` and `migrate`, which a run needs once. */
+  readonly startMs: number;
+  /** The ports and folders that belong to this environment, as they may be spelled in a row or in a request. */
+  readonly addresses: readonly string[];
 }
 
 export interface RunningTarget {

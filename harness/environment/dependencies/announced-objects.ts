@@ -5,7 +5,7 @@
 import { parseJson, valueAt } from "../../core/json.ts";
 import { jsonReply } from "../processor/processor-server.ts";
 import { routeOf } from "./declared-routes.ts";
-import type { Executed, Handler, Preset, Restore } from "./preset.ts";
+import type { Executed, Handler, Preset } from "./preset.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -42,11 +42,12 @@ export class AnnouncedObjects {
     if (this.#byId.size > OBJECTS_MAX) this.#byId.delete(oldest);
   }
 
-  save(): Restore {
-    const saved = [...this.#byId];
-    return () => {
-      this.#byId = new Map(saved);
-    };
+  save(): ReadonlyMap<string, Fields> {
+    return new Map(this.#byId);
+  }
+
+  restore(saved: ReadonlyMap<string, Fields>): void {
+    this.#byId = new Map(saved);
   }
 
   /** Wraps a mock's preset, so that a retrieved object includes the fields from its events. */

@@ -6,10 +6,11 @@ import type { GuessedReply, RestorableStore, Row, StoreState, TableState } from 
 import { tableOf, withRows } from "../../model/run/table-state.ts";
 import type { KeyPlace } from "../../model/target/target-dependencies.ts";
 import type { Incoming } from "../processor/processor-server.ts";
+import { type Saveable, savedTogether } from "../processor/saveable.ts";
 import { SavedMap } from "../processor/saved-map.ts";
 import type { ForwardedCalls } from "./forwarded-calls.ts";
 import { withSeededIds } from "./id-source.ts";
-import type { Handler, Restore } from "./preset.ts";
+import type { Handler } from "./preset.ts";
 import type { SeenCall } from "./seen-call.ts";
 
 interface Effect {
@@ -18,10 +19,18 @@ interface Effect {
   readonly digest: string;
 }
 
+type Notes = Required<Pick<StoreState, "guesses" | "mergedCalls" | "mergedFields" | "mismatchedCalls">>;
+
+interface Hidden {
+  readonly notes: Notes;
+  readonly counts: ReadonlyMap<string, number>;
+  readonly parts: unknown;
+}
+
 export class ExecutedCalls implements RestorableStore {
   /** Set only if calls are forwarded to the user's own mock. */
   readonly forwarded: ForwardedCalls | undefined;
-  readonly #save: () => Restore;
+  readonly #parts: Saveable;
   #tables: StoreState["tables"] = new Map();
   /**
    * How many calls have generated ids. It is counted per route, so that calls to one route do not change the ids of
@@ -32,28 +41,22 @@ export class ExecutedCalls implements RestorableStore {
   readonly #byKey = new SavedMap<Effect>();
   /** The last PUT or DELETE of each URL. */
   readonly #byUrl = new SavedMap<Effect>();
-  #notes: Required<Pick<StoreState, "guesses" | "mergedCalls" | "mergedFields" | "mismatchedCalls">> = {
+  #notes: Notes = {
     guesses: [],
     mergedCalls: [],
     mergedFields: {},
     mismatchedCalls: [],
   };
 
-  /** `save` takes a snapshot of the mock's other state, and returns a function that restores it. */
-  constructor(save: () => Restore, forwarded?: ForwardedCalls) {
-    this.#save = save;
+  /** `parts` hold the mock's other state. */
+  constructor(parts: readonly (Saveable | undefined)[], forwarded?: ForwardedCalls) {
+    this.#parts = savedTogether([this.#byKey, this.#byUrl, forwarded, ...parts]);
     this.forwarded = forwarded;
   }
 
   async read(): Promise<StoreState> {
-    const [counts, byKey, byUrl] = [[...this.#counts], this.#byKey.save(), this.#byUrl.save()];
-    const rest = [byKey, byUrl, this.#save(), this.forwarded?.save()];
     const notes = this.#notes;
-    const hidden: Restore = () => {
-      this.#notes = notes;
-      this.#counts = new Map(counts);
-      for (const restore of rest) restore?.();
-    };
+    const hidden: Hidden = { notes, counts: new Map(this.#counts), parts: this.#parts.save() };
     return {
       tables: this.#tables,
       counters: new Map(),
@@ -64,8 +67,11 @@ export class ExecutedCalls implements RestorableStore {
   }
 
   async write({ tables, hidden }: StoreState): Promise<void> {
+    const { notes, counts, parts } = hidden as Hidden;
     this.#tables = tables;
-    (hidden as Restore)();
+    this.#notes = notes;
+    this.#counts = new Map(counts);
+    this.#parts.restore(parts);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -11,7 +11,6 @@ import { digestOf } from "../processor/keyed-request.ts";
 import type { Incoming, Reply } from "../processor/processor-server.ts";
 import { bearsOn, namesInReply, type Subject } from "./call-subject.ts";
 import { type Exchange, OwnServer } from "./own-server.ts";
-import type { Restore } from "./preset.ts";
 import { replyOfTwin } from "./twin-objects.ts";
 
 /** Statuses that a mock returns after a restart has lost its objects, or when a token or a quota has run out. */
@@ -71,12 +70,13 @@ export class ForwardedCalls implements Disposable {
     this.#server = OwnServer.at(url, file.key);
   }
 
-  save(): Restore {
-    const [last, doubts] = [this.#last, this.doubts];
-    return () => {
-      [this.#last, this.doubts] = [last, doubts];
-      this.#restores += 1;
-    };
+  save() {
+    return { last: this.#last, doubts: this.doubts };
+  }
+
+  restore({ last, doubts }: ReturnType<ForwardedCalls["save"]>): void {
+    [this.#last, this.doubts] = [last, doubts];
+    this.#restores += 1;
   }
 
   async replyTo(call: ForwardedCall): Promise<Reply> {

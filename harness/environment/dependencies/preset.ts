@@ -2,9 +2,11 @@
  * A preset implements the routes of one kind of mock, such as Stripe. Shared code handles idempotency keys, faults, and
  * call logging.
  */
+
 import type { ProcessorBehaviour } from "../../model/run/fault.ts";
 import type { KeyPlace } from "../../model/target/target-dependencies.ts";
 import { type Incoming, jsonReply, type Reaction, type Reply } from "../processor/processor-server.ts";
+import type { Saveable } from "../processor/saveable.ts";
 import { idDigits } from "./id-source.ts";
 import type { News } from "./news-feed.ts";
 
@@ -82,12 +84,9 @@ export interface Preset {
   errorReply(problem: Problem, noun: string | null, message?: string): Reply;
   /** Deletes stored objects older than `time`. See `StandIn.forgetBefore`. */
   forgetBefore?(time: number): void;
-  /** Saves the state of a preset that keeps objects. */
-  save?(): Restore;
+  /** The state of a preset that keeps objects. */
+  readonly state?: Saveable;
 }
-
-/** Restores a saved state. It can be called repeatedly. */
-export type Restore = () => void;
 
 export const PROBLEMS: Readonly<Record<Problem, readonly [status: number, message: string]>> = {
   declined: [402, "The call was declined."],

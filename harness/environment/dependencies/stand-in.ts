@@ -16,6 +16,7 @@ import { KeyStore, type KeyUse } from "../processor/key-store.ts";
 import { digestOf, unpacked, valueIn } from "../processor/keyed-request.ts";
 import type { Incoming, Reaction, Reply } from "../processor/processor-server.ts";
 import { withHeader } from "../processor/replies.ts";
+import type { Saveable } from "../processor/saveable.ts";
 import { SavedMap } from "../processor/saved-map.ts";
 import { AnnouncedObjects } from "./announced-objects.ts";
 import { digestWithoutKey, likenessOf } from "./call-digest.ts";
@@ -173,19 +174,14 @@ export class StandIn {
    */
   restorable(): ExecutedCalls {
     const { forward } = this.file;
-    this.#executed ??= new ExecutedCalls(
-      () => {
-        const parts = [
-          this.#keys.save(),
-          this.announced.save(),
-          this.#lastWrites.save(),
-          this.#preset.save?.(),
-          this.lookups.objects.save(),
-        ];
-        return () => {
-          for (const restore of parts) restore?.();
-        };
+    const account: Saveable<string | undefined> = {
+      save: () => this.#usualAccount,
+      restore: (saved) => {
+        this.#usualAccount = saved ?? this.#usualAccount;
       },
+    };
+    this.#executed ??= new ExecutedCalls(
+      [this.#keys, this.announced, this.#lastWrites, this.#preset.state, this.lookups.objects, account],
       forward === undefined ? undefined : new ForwardedCalls(this.name, this.file, forward),
     );
     this.lookups.onGuess = (guess) => this.#executed?.noteGuess({ ...guess, dependency: this.name });

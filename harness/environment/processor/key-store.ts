@@ -1,7 +1,7 @@
 /** Stores the idempotency keys that a mock has seen, each with its first request and that request's result. */
 
 import { deferred } from "../deferred.ts";
-import { SavedMap } from "./saved-map.ts";
+import { type SavedEntries, SavedMap } from "./saved-map.ts";
 
 export interface KeyUse<Result> {
   /** The fingerprint of the first request, which a retry with this key must match. */
@@ -18,8 +18,15 @@ export interface Claim<Result> {
   release(): void;
 }
 
+type TimedUse<Result> = KeyUse<Result> & { readonly until: number; usedAt: number };
+
+interface SavedKeys<Result> {
+  readonly uses: SavedEntries<TimedUse<Result>>;
+  readonly inFlight: readonly string[];
+}
+
 export class KeyStore<Result> {
-  readonly #uses = new SavedMap<KeyUse<Result> & { readonly until: number; usedAt: number }>();
+  readonly #uses = new SavedMap<TimedUse<Result>>();
   readonly #inFlight = new Set<string>();
   readonly #retentionMs: number;
 
@@ -55,15 +62,14 @@ export class KeyStore<Result> {
     };
   }
 
-  /**
-   * Returns a function that restores the current keys. Keys in flight are left out, because they would never settle.
-   */
-  save(): () => void {
-    const [restore, inFlight] = [this.#uses.save(), [...this.#inFlight]];
-    return () => {
-      restore();
-      for (const key of inFlight) this.#uses.delete(key);
-    };
+  save(): SavedKeys<Result> {
+    return { uses: this.#uses.save(), inFlight: [...this.#inFlight] };
+  }
+
+  /** Leaves out the keys that were in flight, because they would never settle. */
+  restore({ uses, inFlight }: SavedKeys<Result>): void {
+    this.#uses.restore(uses);
+    for (const key of inFlight) this.#uses.delete(key);
   }
 
   /** Deletes the keys that were last used before `time`, a `performance.now()` value. Keys in flight are kept. */

@@ -10,6 +10,9 @@ interface Change<Value> {
   readonly value: Value | undefined;
 }
 
+/** The entries of a map at one moment, as its latest change. */
+export type SavedEntries<Value> = Change<Value> | undefined;
+
 export class SavedMap<Value> {
   #entries = new Map<string, Value>();
   #last: Change<Value> | undefined;
@@ -34,18 +37,19 @@ export class SavedMap<Value> {
     return this.#entries.entries();
   }
 
-  /** Returns a function that brings back the entries of this moment. */
-  save(): () => void {
+  save(): SavedEntries<Value> {
     if (!this.#isSaved) for (const [key, value] of this.#entries) this.#last = { previous: this.#last, key, value };
     this.#isSaved = true;
-    const last = this.#last;
-    return () => {
-      const changes: Change<Value>[] = [];
-      for (let change = last; change !== undefined; change = change.previous) changes.push(change);
-      this.#entries = new Map();
-      for (const { key, value } of changes.reverse())
-        value === undefined ? this.#entries.delete(key) : this.#entries.set(key, value);
-      this.#last = last;
-    };
+    return this.#last;
+  }
+
+  restore(last: SavedEntries<Value>): void {
+    const changes: Change<Value>[] = [];
+    for (let change = last; change !== undefined; change = change.previous) changes.push(change);
+    this.#entries = new Map();
+    for (const { key, value } of changes.reverse())
+      value === undefined ? this.#entries.delete(key) : this.#entries.set(key, value);
+    this.#last = last;
+    this.#isSaved = true;
   }
 }

@@ -199,7 +199,7 @@ export class Play {
     this.setting.tools.stage.signal.throwIfAborted();
     const read = names.flatMap((name, at) => (outcomes[at] ? this.#read(name, outcomes[at], isFaulted, follows) : []));
     for (const { member, reading } of read) {
-      const step = target.lastLateSteps.get(member);
+      const step = target.origin.lastLateSteps.get(member);
       if (step !== undefined && reading === "success") target.gate.expected.add(step);
     }
     this.tookMs = performance.now() - from;

@@ -64,11 +64,12 @@ export function groupOf({ name, plays, facts, trials, omitted, gaps }: RouteSoFa
 /**
  * Labels trials with their recording.
  * Each recording has other ids, so a trial must be compared only with baselines of the same one.
+ * A clone counts as a recording, and lists the baselines that it has taken over. Only its last trial is surely its own.
  */
 export function trialsApart({ trials }: RouteGroup): readonly RouteTrial[] {
   return trials.map((trial) => ({
     ...trial,
-    story: `${trial.story ?? ""} in the recording of ${trials[0]?.reference}`,
+    story: `${trial.story ?? ""} in the recording of ${trials.at(-1)?.reference}`,
   }));
 }
 

@@ -198,7 +198,7 @@ export function withCheckpoints(
       keepSecretsOf({ ...message, body });
       const times = (`${request.path} ${body}`.match(TIME) ?? []).map(epochMsOf);
       // Protect the request's timestamps from shifting, except those near the present, which every new row has too.
-      for (const ms of times) if (Math.abs(ms - Date.now()) > NOW_MS) target.namedTimes.add(ms);
+      for (const ms of times) if (Math.abs(ms - Date.now()) > NOW_MS) target.origin.namedTimes.add(ms);
     }
     await target.untilUp();
     const before = await target.checkpoint();

@@ -128,7 +128,7 @@ test("a file that cannot be followed is named, and the others are still read", a
 test("a service without a database gets a log only if it has written a file since it was ready", async () => {
   const { root } = folderWith({ "orders.txt": "" });
   const open = (readyMs: number) => {
-    const folder = { path: root, logs: join(root, "reports", "logs"), readyMs };
+    const folder = { path: root, logs: join(root, "reports", "logs"), readyMs, startMs: 0, addresses: [] };
     return openFileLog({ folder, scratch: undefined, ignored: [], isWanted: false, isEndless: false });
   };
   expect(await open(Date.now() + 1_000)).toBeNull();

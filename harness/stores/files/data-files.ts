@@ -21,6 +21,7 @@ export function mayBeData(name: string): boolean {
 export class DataFiles implements Disposable {
   /** The data files that existed when watching began. */
   readonly first: readonly string[];
+  readonly root: string;
   readonly #base: string;
   readonly #copiedMs: number;
   readonly #watch: FolderWatch;
@@ -35,7 +36,8 @@ export class DataFiles implements Disposable {
   constructor(root: string, skipped: readonly string[], base = root, copiedMs = 0) {
     this.#copiedMs = copiedMs;
     this.#base = realpathSync.native(base);
-    this.#watch = new FolderWatch(realpathSync.native(root), skipped);
+    this.root = realpathSync.native(root);
+    this.#watch = new FolderWatch(this.root, skipped);
     const all = this.#watch.beginWithAll();
     this.#logs = new Set(all.filter((path) => MAY_BE_LOG.test(this.nameOf(path)) && this.isWrittenInRun(path)));
     this.first = all.filter((path) => this.#isData(path));

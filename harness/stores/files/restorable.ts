@@ -3,7 +3,7 @@
  * separately.
  */
 import { closeSync, openSync, readFileSync } from "node:fs";
-import { sep } from "node:path";
+import { join, relative, sep } from "node:path";
 import type { RestorableStore, StoreState } from "../../model/run/store-state.ts";
 import { editedRows, type JoinedTables, NO_TABLES, tablesOf } from "../restoring.ts";
 import type { DataFiles } from "./data-files.ts";
@@ -24,6 +24,8 @@ const SQLITE = "SQLite format 3\0";
 const SQLITE_NAME = /\.(db|sqlite)3?$/i;
 
 interface Saved extends JoinedTables {
+  /** The folder that holds all these paths. */
+  readonly root: string;
   readonly files: ReadonlyMap<string, SavedFile>;
   readonly folders: ReadonlySet<string>;
 }
@@ -40,6 +42,7 @@ export class RestorableFolder implements RestorableStore {
   readonly #files = new Map<string, SavedFile>();
   readonly #tooLarge = new Set<string>();
   readonly #databases = new Set<string>();
+  readonly #firstFolders: readonly string[];
   #last = { ...NO_TABLES, files: new Map<string, SavedFile>() };
   #shown = NO_TABLES.tables;
   /** The files of the last read, by name. Null after a restore. */
@@ -48,6 +51,7 @@ export class RestorableFolder implements RestorableStore {
 
   constructor(watch: DataFiles) {
     this.#watch = watch;
+    this.#firstFolders = [...watch.folders];
     const sized = watch.first.map((path) => ({ path, size: statOf(path)?.size ?? 0 }));
     let room = BYTES_MAX;
     for (const { path } of sized.sort((one, other) => one.size - other.size)) {
@@ -78,12 +82,12 @@ export class RestorableFolder implements RestorableStore {
       this.#shown = this.segments.shown(this.#last.tables, named);
       this.#hasChanged = false;
     }
-    const hidden: Saved = { ...this.#last, folders: new Set(this.#watch.folders) };
+    const hidden: Saved = { ...this.#last, root: this.#watch.root, folders: new Set(this.#watch.folders) };
     return { tables: this.#shown, counters: new Map(), hidden };
   }
 
   async write({ tables, hidden }: StoreState): Promise<void> {
-    const { files, folders, exact } = hidden as Saved;
+    const { files, folders, exact } = this.#inOwnFolder(hidden as Saved);
     const edited = editedRows(exact, tables);
     await this.#follow();
     this.#seen = null;
@@ -111,6 +115,15 @@ export class RestorableFolder implements RestorableStore {
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.#watch[Symbol.dispose]();
+  }
+
+  /** Moves the state of another environment to this folder. The service keeps the folders that it made at its start. */
+  #inOwnFolder(saved: Saved): Saved {
+    const { root } = this.#watch;
+    if (saved.root === root) return saved;
+    const moved = (path: string): string => join(root, relative(saved.root, path));
+    const files = new Map([...saved.files].map(([path, file]) => [moved(path), file]));
+    return { ...saved, root, files, folders: new Set([...this.#firstFolders, ...[...saved.folders].map(moved)]) };
   }
 
   async #follow(): Promise<void> {

@@ -2,8 +2,8 @@
 import { isMap, parseJson, stepsOf } from "../../../core/json.ts";
 import { bodyFields, type Fields, fieldText } from "../../../model/client/request-fields.ts";
 import type { Incoming } from "../../processor/processor-server.ts";
-import { SavedMap } from "../../processor/saved-map.ts";
-import type { Executed, Restore } from "../preset.ts";
+import { type SavedEntries, SavedMap } from "../../processor/saved-map.ts";
+import type { Executed } from "../preset.ts";
 import { filtersIn, fits, isPlainNumber, isRequired, type Term, termsIn, termsOf } from "./search-terms.ts";
 
 type Members = Readonly<Record<string, unknown>>;
@@ -29,6 +29,9 @@ export interface MadeObject {
   readonly at: number;
 }
 
+/** Numbers the objects of all mocks, so that a mock can take the objects of another one. */
+let count = 0;
+
 export class MadeObjects {
   /** The objects, by a serial number that is never reused, even after a restore. */
   readonly #objects = new SavedMap<MadeObject>();
@@ -38,14 +41,13 @@ export class MadeObjects {
   readonly #index = new Map<string, Set<string>>();
   /** The parameters whose value some object has had. They are filters. */
   readonly #understood = new Set<string>();
-  #count = 0;
 
   /** Creates, updates, or deletes the stored object. Call this after a write has taken effect. */
   note(route: string, { request, text, fields, key }: ReadCall, { id = "", reply }: Executed): void {
     const { method } = request;
     const path = method === "POST" ? `${request.path.replace(/\/$/, "")}/${id}` : request.path;
-    const [number = String(this.#count), old] = this.#having(path).find(([, one]) => one.path === path) ?? [];
-    this.#count += 1;
+    const [number = String(count), old] = this.#having(path).find(([, one]) => one.path === path) ?? [];
+    count += 1;
     if (method === "DELETE") return void this.#objects.delete(number);
     const body = String(reply.body);
     const made = old ?? {
@@ -61,8 +63,7 @@ export class MadeObjects {
     const terms = [...made.terms.filter(isKept), ...own];
     const sent = { ...made.sent, ...(parseJson(text) === undefined ? nested(fields) : membersIn(text)) };
     this.#objects.set(number, { ...made, sent, terms, at: performance.now() });
-    for (const value of valuesOf({ path, terms }))
-      this.#index.set(value, (this.#index.get(value) ?? new Set<string>()).add(number));
+    this.#addToIndex(number, { path, terms });
   }
 
   /** The objects that match the terms, oldest first. */
@@ -92,8 +93,13 @@ export class MadeObjects {
     return found.some((one) => one.terms.every(({ name }) => !names.has(name))) ? [...names] : [];
   }
 
-  save(): Restore {
+  save(): SavedEntries<MadeObject> {
     return this.#objects.save();
+  }
+
+  restore(saved: SavedEntries<MadeObject>): void {
+    this.#objects.restore(saved);
+    for (const [number, object] of this.#objects) this.#addToIndex(number, object);
   }
 
   /** Deletes the objects that were last written before `time`, a `performance.now()` value. */
@@ -103,6 +109,11 @@ export class MadeObjects {
       for (const number of numbers) if (!this.#objects.get(number)) numbers.delete(number);
       if (numbers.size === 0) this.#index.delete(value);
     }
+  }
+
+  #addToIndex(number: string, object: Pick<MadeObject, "path" | "terms">): void {
+    for (const value of valuesOf(object))
+      this.#index.set(value, (this.#index.get(value) ?? new Set<string>()).add(number));
   }
 
   #having(value: string): readonly (readonly [string, MadeObject])[] {

@@ -36,7 +36,7 @@ export function stripePreset(file?: DependencyFile): Preset {
     accountOf: accountIn,
     errorReply,
     forgetBefore: (time) => store.forgetBefore(time),
-    save: () => store.save(),
+    state: store,
     handlerFor(request, text): Handler | null {
       const [, resource, id = "", verb = ""] = PATH.exec(request.path) ?? [];
       const route = `${request.method} ${resource}${id === "" ? "" : id === "search" ? "/search" : "/{id}"}${verb}`;

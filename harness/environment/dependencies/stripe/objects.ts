@@ -3,7 +3,7 @@
  * previous field values, which a lagging search still sees and an event reports as `previous_attributes`.
  */
 import { isDeepStrictEqual } from "node:util";
-import { newId, type Restore } from "../preset.ts";
+import { newId } from "../preset.ts";
 import { notFound } from "./errors.ts";
 import { eventFields, withoutRequest } from "./events.ts";
 import {
@@ -53,39 +53,52 @@ interface Entry {
   announcedAt?: number;
 }
 
+interface SavedObjects {
+  readonly savedAt: number;
+  readonly index: ReadonlyMap<string, readonly Entry[]>;
+  readonly entries: readonly { readonly entry: Entry; readonly copy: Entry; readonly fields: StripeObject }[];
+}
+
 /** The objects of all accounts. */
 export class ObjectStore {
   readonly byId = new Map<string, Entry>();
-  index = new TermIndex<Entry>();
+  readonly index = new TermIndex<Entry>();
   readonly searchLagMs: number;
   lastNumber = 0;
+  /** For each state that this store has seen: one with its own entries. */
+  readonly #own = new WeakMap<SavedObjects, SavedObjects>();
 
   constructor(searchLagMs: number) {
     this.searchLagMs = searchLagMs;
   }
 
-  /**
-   * A restore updates each object in place, because others refer to it. It also restores each object's age, because
-   * searches lag.
-   */
-  save(): Restore {
-    const [savedAt, index] = [performance.now(), this.index.copy()];
-    const saved = [...this.byId.values()].map((entry) => ({
+  save(): SavedObjects {
+    const entries = [...this.byId.values()].map((entry) => ({
       entry,
       copy: { ...entry, changes: [...entry.changes] },
       fields: { ...entry.object },
     }));
-    return () => {
-      const ageMs = performance.now() - savedAt;
-      this.index = index.copy();
-      this.byId.clear();
-      for (const { entry, copy, fields } of saved) {
-        const changes = copy.changes.map(({ at, previous }) => ({ at: at + ageMs, previous }));
-        refill(entry, { ...copy, changes, number: copy.number + ageMs });
-        refill(entry.object, fields);
-        this.byId.set(fields.id, entry);
-      }
-    };
+    const saved = { savedAt: performance.now(), index: this.index.save(), entries };
+    this.#own.set(saved, saved);
+    return saved;
+  }
+
+  /**
+   * Updates each object in place, because others refer to it. So the state of another store is copied first. Each object
+   * also gets back its age, because searches lag.
+   */
+  restore(saved: SavedObjects): void {
+    const own = this.#own.get(saved) ?? structuredClone(saved);
+    this.#own.set(saved, own);
+    const ageMs = performance.now() - own.savedAt;
+    this.index.restore(own.index);
+    this.byId.clear();
+    for (const { entry, copy, fields } of own.entries) {
+      const changes = copy.changes.map(({ at, previous }) => ({ at: at + ageMs, previous }));
+      refill(entry, { ...copy, changes, number: copy.number + ageMs });
+      refill(entry.object, fields);
+      this.byId.set(fields.id, entry);
+    }
   }
 
   /**

@@ -31,10 +31,13 @@ export class TermIndex<Item extends Numbered> {
       if (items[place]?.number !== above) yield items[place] as Item;
   }
 
-  copy(): TermIndex<Item> {
-    const copy = new TermIndex<Item>();
-    for (const [term, items] of this.#byTerm) copy.#byTerm.set(term, [...items]);
-    return copy;
+  save(): ReadonlyMap<string, readonly Item[]> {
+    return new Map([...this.#byTerm].map(([term, items]) => [term, [...items]]));
+  }
+
+  restore(saved: ReadonlyMap<string, readonly Item[]>): void {
+    this.#byTerm.clear();
+    for (const [term, items] of saved) this.#byTerm.set(term, [...items]);
   }
 
   keepOnly(kept: ReadonlySet<Item>): void {

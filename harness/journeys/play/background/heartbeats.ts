@@ -44,6 +44,11 @@ export class Heartbeats {
     for (const name of names) this.#ofRequests.add(name);
   }
 
+  /** The statements that are known to be the work of requests. */
+  get work(): readonly string[] {
+    return [...this.#ofRequests];
+  }
+
   isDue(name: string, process: unknown, at = performance.now()): boolean {
     const last = this.#last.get(`${process} ${name}`);
     if (!last?.isSteady || this.#ofRequests.has(name)) return false;

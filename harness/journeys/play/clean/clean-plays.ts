@@ -28,6 +28,7 @@ import { sendBeforeJob } from "../steps/delayed-job.ts";
 import { takeSteps } from "../steps/play-steps.ts";
 import { CleanBreaches } from "./clean-breaches.ts";
 import { isSlight, shardedCountersIn } from "./noise.ts";
+import { SharedBaselines } from "./shared-baselines.ts";
 
 /** The extra time that a control run gets to finish its work on a busy machine. */
 const LATE_MS = 500;
@@ -72,8 +73,8 @@ export class CleanPlays implements PlaySetting {
    * The key `undefined` has the state before the recorded request.
    */
   readonly checkpoints = new Map<string | undefined, Checkpoint>();
-  readonly varyingFields = new Set<string>();
-  readonly results = new ResultFields();
+  readonly varyingFields: Set<string>;
+  readonly results: ResultFields;
   readonly breaches = new CleanBreaches();
   tools: TrialTools;
   keptTimes: ReadonlySet<string> = new Set();
@@ -89,17 +90,43 @@ export class CleanPlays implements PlaySetting {
   /** The longest polling interval to wait for by default. Slower polls found no work during the recording. */
   readonly #jobPeriodMs: number;
   readonly #played = new Map<string, CleanPlay>();
+  readonly #shared: SharedBaselines<CleanPlay>;
   readonly #onOtherReplica = new Set<CleanPlay>();
   readonly #cost = { restarts: 0, restartsMs: 0 };
   #hasTriedStart = false;
 
-  constructor(tools: TrialTools, target: RestorableTarget, main: FixedRequest, checkpoint: Checkpoint) {
+  /** `theirs` are the baselines of the same request in the environment that this one is a clone of. */
+  constructor(
+    tools: TrialTools,
+    target: RestorableTarget,
+    main: FixedRequest,
+    checkpoint: Checkpoint,
+    theirs?: CleanPlays,
+  ) {
     this.tools = tools;
     this.target = target;
     this.main = main;
-    this.#jobPeriodMs = Math.min(target.polls.jobPeriodMs, POLL_MS_MAX);
+    this.#jobPeriodMs = Math.max(Math.min(target.polls.jobPeriodMs, POLL_MS_MAX), theirs ? theirs.#jobPeriodMs : 0);
+    this.#shared = theirs ? theirs.#shared : new SharedBaselines();
+    this.varyingFields = theirs?.varyingFields ?? new Set();
+    this.results = theirs?.results ?? new ResultFields();
     this.requests.set(main.name, main);
     this.checkpoints.set(undefined, checkpoint);
+  }
+
+  /** Makes these baselines those of a cloned environment too. A control must agree there before any trial. */
+  clonedTo(tools: TrialTools, target: RestorableTarget): CleanPlays {
+    const clone = new CleanPlays(tools, target, this.main, this.#checkpointOf(undefined), this);
+    const { keptTimes, replicas, quietMs, restoring, isInstallerOrSignIn } = this;
+    const { name } = this.main;
+    Object.assign(clone, { keptTimes, replicas, quietMs, restoring, isInstallerOrSignIn });
+    clone.requests.set(name, this.requestOf(name));
+    // The judge expects these three in each record, in this order.
+    for (const sequence of [[name], [], [name, name]]) {
+      const clean = this.#played.get(idOf(sequence));
+      if (clean) clone.#played.set(idOf(sequence), clean);
+    }
+    return clone;
   }
 
   get trials(): readonly RouteTrial[] {
@@ -173,8 +200,7 @@ export class CleanPlays implements PlaySetting {
   }
 
   async begin(plan: TrialPlan, options: RestoreOptions = {}): Promise<Play> {
-    const checkpoint = this.checkpoints.get(plan.story);
-    if (checkpoint === undefined) throw new Error(`${this.main.name} has no checkpoint ${plan.story}`);
+    const checkpoint = this.#checkpointOf(plan.story);
     const restoring = { ...this.restoring, ...options };
     // A restart only clears in-memory state, which does not matter when no request is sent.
     if (plan.steps.length === 0) restoring.restarts = false;
@@ -189,6 +215,12 @@ export class CleanPlays implements PlaySetting {
     if (plan.batch && this.itemWork)
       Object.assign(play.end, { batch: { ...this.itemWork, trial: plan.batch } } satisfies Partial<BatchEnd>);
     return play;
+  }
+
+  #checkpointOf(story: string | undefined): Checkpoint {
+    const checkpoint = this.checkpoints.get(story);
+    if (checkpoint === undefined) throw new Error(`${this.main.name} has no checkpoint ${story}`);
+    return checkpoint;
   }
 
   /** The `rules` that one of these requests is known to break by itself. */
@@ -234,9 +266,24 @@ export class CleanPlays implements PlaySetting {
   async of(sequence: readonly string[], start: Start = {}, options: CleanPlayOptions = {}): Promise<CleanPlay> {
     const { story } = start;
     this.breaches.noteOrigin(start);
-    const id = JSON.stringify([sequence, story, options]);
+    const id = idOf(sequence, story, options);
     const known = this.#played.get(id);
     if (known !== undefined) return known;
+    // Baselines with options follow a trial that looks wrong. So no failure rests on those of another environment alone.
+    if (Object.keys(options).length > 0) return this.#play(sequence, story, options);
+    const premises = {
+      id: JSON.stringify([id, this.restoring, this.delaysPolls]),
+      checkpoint: this.#checkpointOf(story),
+      requests: sequence.map((member) => this.requestOf(member)),
+    };
+    const theirs = this.#shared.find(premises);
+    if (theirs === undefined) return this.#shared.add(premises, await this.#play(sequence, story, options));
+    this.#played.set(id, theirs);
+    this.#noteBreaches(theirs.play);
+    return theirs;
+  }
+
+  async #play(sequence: readonly string[], story: string | undefined, options: CleanPlayOptions): Promise<CleanPlay> {
     const plan = sequenceTrial("clean", sequence, story === undefined ? {} : { story });
     const { delaysJobAt, isPatient } = options;
     const isDelayed = delaysJobAt !== undefined || (this.delaysPolls && !isPatient && new Set(sequence).size > 1);
@@ -253,15 +300,16 @@ export class CleanPlays implements PlaySetting {
       await this.target.settle(this.quietMs, POLL_MS_MAX);
     }
     await play.look();
-    return this.keep(play, this.target.gate.observed, id);
+    return this.keep(play, this.target.gate.observed, idOf(sequence, story, options));
   }
 
   /** Drops baselines that have turned out to be wrong. */
   forget(isWrong: (trial: RouteTrial) => boolean): void {
     for (const [id, { trial }] of this.#played) if (isWrong(trial)) this.#played.delete(id);
+    this.#shared.forget(isWrong);
   }
 
-  keep(play: Play, points: readonly ObservedStep[], id = JSON.stringify([[this.main.name], undefined, {}])): CleanPlay {
+  keep(play: Play, points: readonly ObservedStep[], id = idOf([this.main.name])): CleanPlay {
     if (play.end.beforeJobs && this.isEqual(play.end.beforeJobs, play.end.changes)) delete play.end.beforeJobs;
     const clean = { play, trial: play.record(), points: [...points] };
     this.#played.set(id, clean);
@@ -376,6 +424,10 @@ export class CleanPlays implements PlaySetting {
     const routes = new Set(members.map((member) => this.requestOf(member).route));
     return [...routes].filter((route) => route !== this.main.route);
   }
+}
+
+function idOf(sequence: readonly string[], story?: string, options: CleanPlayOptions = {}): string {
+  return JSON.stringify([sequence, story, options]);
 }
 
 function wayOfVarying(difference: StateDifference): Varying[string] | undefined {

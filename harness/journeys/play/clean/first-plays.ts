@@ -78,7 +78,7 @@ export async function playFirst(plays: CleanPlays, { ends, lateMs, steps }: Reco
   target.noise.noteSteady(changes.filter(({ place }) => second.play.end.changes.some((one) => one.place === place)));
   const pauseMs = Math.max(pauseMsOf(first, second), pauseMsOf(second, first));
   const lastLateStep = lastLateStepOf(first.timeline, second.timeline);
-  if (lastLateStep !== undefined) target.lastLateSteps.set(main.name, lastLateStep);
+  if (lastLateStep !== undefined) target.origin.lastLateSteps.set(main.name, lastLateStep);
   const firstNames = new Set(first.timeline.map(({ name }) => name));
   target.polls.heartbeats.noteWork(second.timeline.flatMap(({ name }) => (firstNames.has(name) ? name : [])));
   plays.quietMs = pauseMs === 0 ? QUIET_MS : MARGIN.times * pauseMs + MARGIN.ms;

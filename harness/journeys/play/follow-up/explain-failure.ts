@@ -87,7 +87,7 @@ async function waitAsLong(player: TrialPlayer, second: Played, waitsMs: number, 
   const { places, nearest } = await player.reviewInFull(second);
   const usual = new Set(plays.trials[0]?.end.changes.map(({ place }) => place));
   const mayBeOfJob = hasMetJob && places.some((place) => !usual.has(place));
-  const mayRunOut = (place: string): boolean => plays.target.expiries.mayRunOut(place, waitsMs);
+  const mayRunOut = (place: string): boolean => plays.target.origin.expiries.mayRunOut(place, waitsMs);
   const outlastsKeys = !mayBeOfJob && trial.plan.kind === "fault" && places.some(mayRunOut);
   if (isWrong(player.review(second.play)) && (mayBeOfJob || outlastsKeys))
     await plays.of(nearest, trial.plan, { isPatient: true, waitsMs, outlastsKeys, agedMs: end.agedMs });

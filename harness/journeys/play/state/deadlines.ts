@@ -18,12 +18,13 @@ export class Deadlines {
    * The first extension seen in each column, in seconds.
    * Later in the run, elapsed time could otherwise hide one of that size.
    */
-  readonly #steps = new Map<string, number>();
+  readonly #steps: Map<string, number>;
   /** For each backdated cell: its latest value, and the total seconds by which it was backdated. */
   readonly #ages = new Map<string, { readonly at: number; readonly seconds: number }>();
 
-  constructor(beganMs: number) {
+  constructor(beganMs: number, steps = new Map<string, number>()) {
     this.#beganMs = beganMs;
+    this.#steps = steps;
   }
 
   /** The deadlines that were set or moved in this row, by column. */

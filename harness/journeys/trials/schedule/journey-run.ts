@@ -29,6 +29,7 @@ import { learnRepeat } from "../own-trials.ts";
 import { noteUniqueRow } from "../unique-rows.ts";
 import { NOT_BEGUN } from "../untested-phases.ts";
 import type { Agenda } from "./agenda.ts";
+import { follow, type Take } from "./follow.ts";
 import { lostRoutesOf } from "./lost-routes.ts";
 import { compareWithSnapshot } from "./saved-repeats.ts";
 import { Survey } from "./survey.ts";
@@ -56,6 +57,8 @@ export class JourneyRun {
   #waiting: readonly JourneyRoute[] = [];
   /** Schedules the baseline runs of the first recording. */
   #survey: Survey | undefined;
+  /** The requests of the first recording, once the experiments on it are done. */
+  #recorded: readonly JourneyRequest[] | undefined;
   #start: Checkpoint | undefined;
   /**
    * The evidence about which tables are logs, caches, or idempotency-key tables.
@@ -109,6 +112,7 @@ export class JourneyRun {
     await this.target.settle(latestWorkMs(this.target, all));
     const survey = new Survey(stretchesOf(this.target, all));
     this.#survey = survey;
+    this.#recorded = all;
     const names: string[] = [];
     for (const stretch of survey.stretches) {
       await survey.play(stretch, Object.keys(this.file.saved ?? {}).length > 0, (one) =>
@@ -157,35 +161,22 @@ export class JourneyRun {
     return true;
   }
 
-  /**
-   * Records the test in an additional environment. Returns a function that plays the baselines of one route of `first`,
-   * and resolves to that route if it behaves here as it does there.
-   */
-  async follow(first: JourneyRun): Promise<(theirs: JourneyRoute) => Promise<JourneyRoute | undefined>> {
-    const { signal } = this.tools.stage;
+  /** Makes this a further environment of `first`, as soon as that one has recorded the test. */
+  async follow(first: JourneyRun): Promise<Take> {
+    const { tools, target } = this;
+    await until(() => first.#recorded !== undefined || tools.stage.signal.aborted, Infinity, LOOK_EVERY_MS);
+    tools.stage.signal.throwIfAborted();
     this.#pauses = first.#pauses;
-    this.target.promptRoutes = first.target.promptRoutes;
-    const all = await this.#recordRequests();
-    await until(() => first.#survey !== undefined || signal.aborted, Infinity, LOOK_EVERY_MS);
-    // Share the list of noisy tables only after recording.
-    // Otherwise this environment's startup writes could get a table ignored everywhere.
-    this.target.noise = first.target.noise;
     this.#roles = first.#roles;
-    const stretches = stretchesOf(this.target, all);
-    return async ({ request, run: { facts: theirs } }) => {
-      const isWanted: Choice = ({ name, shape }) => name === request.name && shape === request.shape;
-      const [route] = await this.#routesAmong(all, isWanted, stretches.find((one) => one.some(isWanted)) ?? []);
-      if (
-        !route ||
-        route.run.facts.notTested ||
-        theirs.notTested ||
-        route.run.facts.repeat?.effect !== theirs.repeat?.effect
-      )
-        return undefined;
-      // Copy the route's facts from the first environment, because the judge will evaluate these trials against them.
-      Object.assign(route.run.facts, theirs);
+    target.promptRoutes = first.target.promptRoutes;
+    const addRoute = async (writer: Writer, all: readonly JourneyRequest[]): Promise<JourneyRoute> => {
+      const route = await this.#madeOf(writer, all);
+      route.run.later = laterRepairsOf(route);
+      this.routes.set(route.run.name, route);
       return route;
     };
+    const [record, playRoutes] = [this.#recordRequests.bind(this), this.#routesAmong.bind(this)];
+    return follow({ tools, target, record, playRoutes, addRoute }, first, first.#recorded ?? []);
   }
 
   async #recordRequests(): Promise<readonly JourneyRequest[]> {

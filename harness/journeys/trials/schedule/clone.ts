@@ -1,0 +1,147 @@
+/**
+ * A clone is an environment that plays the checkpoints of the first one, so that it need not record the test.
+ * Checkpoints hold no memory of the service. So a clone must first pass a control run for each kind of recorded request,
+ * and for each user. Otherwise a rival might be refused here, and its race would look right.
+ */
+
+import { bodyTextOf } from "../../../actions/request/exact-request.ts";
+import { messageOf } from "../../../core/fail.ts";
+import { grouped } from "../../../core/grouped.ts";
+import { until } from "../../../environment/until.ts";
+import { hasText } from "../../../model/run/row-search.ts";
+import type { StateChange } from "../../../model/run/state-changes.ts";
+import type { TrialTools } from "../../../runner/trials/trial.ts";
+import { sequenceTrial } from "../../plans/route-plans.ts";
+import { CleanPlays } from "../../play/clean/clean-plays.ts";
+import { POLL_MS_MAX, type RestorableTarget } from "../../play/service/restorable-target.ts";
+import { changedRows, tablesIn } from "../../play/state/checkpoint.ts";
+import { isCredentialOf } from "../../record/credential-headers.ts";
+import { latestWorkMs } from "../../record/find-writers.ts";
+import type { JourneyRequest } from "../../record/journey-requests.ts";
+import { PAUSES_MS } from "../../record/record-test.ts";
+
+/** A clone compares all rows at each restore, because it shares none with the checkpoint. More would slow down each play. */
+const ROWS_MAX = 5_000;
+/** The extra time that a control run gets to finish its work on a busy machine. */
+const LATE_MS = 500;
+const LOOK_EVERY_MS = 15;
+
+type Changes = readonly StateChange[];
+
+export interface Copy {
+  readonly tools: TrialTools;
+  readonly target: RestorableTarget;
+}
+
+export class Clone {
+  /** Whether the service has accepted a request, and so may remember rows of the first environment. */
+  isUsed = false;
+  readonly #own: Copy;
+  readonly #first: Copy;
+  readonly #controls = new Map<JourneyRequest, Changes>();
+
+  constructor(own: Copy, first: Copy) {
+    this.#own = own;
+    this.#first = first;
+  }
+
+  /** Takes over the recording, or resolves to the reason why it cannot. The stores are then in an undefined state. */
+  async open(all: readonly JourneyRequest[]): Promise<string | undefined> {
+    const { tools, target } = this.#own;
+    const obstacle = obstacleOf(this.#first, all);
+    if (obstacle !== undefined) return obstacle;
+    const { origin } = target;
+    target.origin = this.#first.target.origin;
+    for (const one of all) target.aliases.learn(one);
+    // A store may refuse the rows, as when a request has created their database.
+    const problem = await this.#problemWith(all).catch(messageOf);
+    tools.stage.signal.throwIfAborted();
+    if (problem === undefined) await target.settle(latestWorkMs(target, all));
+    else target.origin = origin;
+    return problem;
+  }
+
+  /** Takes over the baselines of a route, if a control run here ends exactly as its first baseline did. */
+  async adopt(request: JourneyRequest, theirs: CleanPlays): Promise<CleanPlays | undefined> {
+    const { tools, target } = this.#own;
+    target.polls.heartbeats.noteWork(theirs.target.polls.heartbeats.work);
+    target.aliases.noteHelp(theirs.target.aliases.needed);
+    const plays = theirs.clonedTo(tools, target);
+    const { changes } = (await plays.of([request.name])).trial.end;
+    const isEqual = (actual: Changes | undefined): boolean => actual !== undefined && plays.isEqual(actual, changes);
+    if (isEqual(this.#controls.get(request))) return plays;
+    const play = await controlRun(plays, request, isEqual);
+    return play.open.length === 0 && isEqual(play.end.changes) ? plays : undefined;
+  }
+
+  async #problemWith(all: readonly JourneyRequest[]): Promise<string | undefined> {
+    for (const request of samplesOf(all))
+      if (!(await this.#repeats(request, false)) && !(await this.#repeats(request, true)))
+        return `${request.name} differs on a clone`;
+    return undefined;
+  }
+
+  /** Whether the request gets its recorded status, and makes its calls and its own writes. Values are compared later. */
+  async #repeats(request: JourneyRequest, keepsTimes: boolean): Promise<boolean> {
+    const { tools, target } = this.#own;
+    const plays = new CleanPlays(tools, target, request, request.before);
+    plays.restoring = { keepsTimes };
+    const lasting = request.changes.filter(({ expires }) => !expires);
+    const play = await controlRun(plays, request, (actual) => hasPlaces(actual, lasting));
+    const early = target.changes(request.before, request.responded);
+    const needed = lasting.filter((one) => one.kind === "call" || hasPlaces(early, [one]));
+    this.isUsed ||= play.open.length === 0;
+    if (play.open.length === 0) this.#controls.set(request, play.end.changes);
+    const [response] = play.end.responses;
+    return response?.status === play.recordedResponseOf(request.name).status && hasPlaces(play.end.changes, needed);
+  }
+}
+
+/** With an address of the first environment, a clone could call its mocks, or write to its stores. */
+function obstacleOf({ tools: { stage } }: Copy, all: readonly JourneyRequest[]): string | undefined {
+  const { addresses = [] } = stage.running.folder ?? {};
+  const checkpoints = new Set(all.flatMap(({ before, responded, settled }) => [before, responded, settled]));
+  const states = [...checkpoints].map((one) => [...tablesIn(one).values()].map(({ rows }) => rows));
+  if (states.some((tables) => tables.reduce((sum, { size }) => sum + size, 0) > ROWS_MAX))
+    return `the stores have over ${ROWS_MAX} rows`;
+  if (Object.values(stage.target.file.dependencies ?? {}).some(({ forward }) => forward !== undefined))
+    return "a mock of yours cannot be cloned";
+  const texts = all.map(({ request }) => `${request.path} ${bodyTextOf(request)}`);
+  const tables = [...new Set(states.flat())];
+  const isUsed = (one: string) => texts.some((text) => text.includes(one)) || tables.some((rows) => hasText(rows, one));
+  return addresses.some(isUsed) ? "a row or a request names a port or a folder of the first one" : undefined;
+}
+
+/** The first request of each user and of each kind. Users go first, because their sessions are the likeliest obstacle. */
+function samplesOf(all: readonly JourneyRequest[]): readonly JourneyRequest[] {
+  const played = all.filter(({ answer, outcome }) => answer !== "untested" && outcome?.kind === "responded");
+  const userOf = (one: JourneyRequest): string =>
+    String(Object.entries(one.request.headers).filter(([name]) => isCredentialOf(one, name)));
+  const firsts = (some: readonly JourneyRequest[], keyOf: (one: JourneyRequest) => string) =>
+    [...grouped(some, keyOf).values()].map(([first]) => first);
+  const ofUsers = played.filter((one) => userOf(one) !== "" && one.changes.length > 0);
+  return [...new Set([...firsts(ofUsers, userOf), ...firsts(played, ({ shape }) => shape)])];
+}
+
+/** Unlike the control runs between trials, this one ignores no further difference. It also shows how jobs end here. */
+async function controlRun(plays: CleanPlays, request: JourneyRequest, isRight: (actual: Changes) => boolean) {
+  const { target, quietMs } = plays;
+  const { name, steps, responded, settled } = request;
+  const play = await plays.begin(sequenceTrial("clean", [name]));
+  await play.send([name], 0);
+  await target.drain(quietMs);
+  if (steps.some(({ at }) => at.isLate) || changedRows(responded, settled).length > 0) {
+    await target.settle(PAUSES_MS.short, POLL_MS_MAX);
+    target.gate.job.noteEnd();
+  }
+  const isOver = async (): Promise<boolean> => {
+    const isSettled = target.isSettled(quietMs + LATE_MS, POLL_MS_MAX);
+    return isRight(await play.look()) || isSettled;
+  };
+  await until(isOver, 3 * (quietMs + POLL_MS_MAX), LOOK_EVERY_MS);
+  return play;
+}
+
+function hasPlaces(actual: Changes, expected: Changes): boolean {
+  return expected.every(({ kind, place }) => actual.some((one) => one.kind === kind && one.place === place));
+}
