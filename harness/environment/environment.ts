@@ -198,7 +198,7 @@ async function startTarget(
   const migrating = { ...shared, start, file, triedVariables: options.triedVariables };
   await options.preparation.apply(reaper, migrating, beforeData);
   await options.beforeReplicas?.();
-  const afterStart = await options.preparation.ofStart.apply(reaper, migrating);
+  const { afterStart, isRestored } = await options.preparation.ofStart.apply(reaper, migrating);
   options.signal.throwIfAborted();
   const startedAt = performance.now();
   options.onStep(`starting the replicas of ${file.name}`);
@@ -216,10 +216,12 @@ async function startTarget(
     ...(lineHook && { withRetry: lineHook.orWithout }),
   };
   const beside = await startBeside(reaper, starting, routed, watch);
-  const replicas = await startReplicas(reaper, starting, async (replica) => {
+  const isPrepared = (start.migrate ?? start.prepare) !== undefined || isRestored;
+  const onFirstReplica = async (replica: Replica): Promise<void> => {
     await afterStart?.({ replica, workers: beside, hasCalled: Boolean(servers.dependencies?.log.calls.length) });
     options.onFirstReplica?.();
-  });
+  };
+  const replicas = await startReplicas(reaper, starting, { hasSchema: isPrepared && stack === null, onFirstReplica });
   await stack?.startAfterReplicas();
   const workers = new Workers(storeProxies, [...beside, ...(stack?.workersAmong(services) ?? [])]);
   await beforeData(replicas.map(({ url }) => url));

@@ -28,7 +28,7 @@ export interface FirstStart {
 }
 
 /** Call this function when the environment's first replica is ready. The replica is ready again when it resolves. */
-export type AfterStart = (first: FirstStart) => Promise<void>;
+type AfterStart = (first: FirstStart) => Promise<void>;
 
 export class StartMigration {
   /** Resolves to the folder with the state of an earlier run, or to null. */
@@ -36,18 +36,19 @@ export class StartMigration {
   #saved: string | null = null;
 
   /**
-   * Call this method before any process of the service starts. It returns an `AfterStart` only for the first
-   * environment.
+   * Call this method before any process of the service starts. Only the first environment gets `afterStart`.
+   * `isRestored` says whether the stores now hold the result of an earlier start.
    */
-  async apply(reaper: Reaper, options: MigrationOptions): Promise<AfterStart | undefined> {
-    if (!mayBeCloned(options)) return undefined;
+  async apply(reaper: Reaper, options: MigrationOptions): Promise<{ afterStart?: AfterStart; isRestored: boolean }> {
+    if (!mayBeCloned(options)) return { isRestored: false };
     const cache = this.#cached ? undefined : new MigrationCache(reaper, options, options.start.command ?? "");
     this.#cached ??= cache?.find();
     const saved = (await this.#cached) ?? this.#saved;
     if (saved !== null) await restoreState(reaper, options, saved);
-    if (saved !== null || cache === undefined) return undefined;
+    if (saved !== null || cache === undefined) return { isRestored: saved !== null };
     const from = performance.now();
-    return (first) => this.#save(reaper, options, cache, first, performance.now() - from);
+    const afterStart: AfterStart = (first) => this.#save(reaper, options, cache, first, performance.now() - from);
+    return { afterStart, isRestored: false };
   }
 
   async #save(reaper: Reaper, given: MigrationOptions, cache: MigrationCache, first: FirstStart, firstMs: number) {

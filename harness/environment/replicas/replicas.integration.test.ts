@@ -123,6 +123,24 @@ describe.concurrent("a lab", () => {
     expect((await fetch(new URL("/health", lab.target.urls[0]))).status).toBe(200);
   });
 
+  test("starts slow replicas together only after a migration, and starts one again that a conflict has ended", async () => {
+    const slow = "echo begin >> ${scratch}/order; sleep 5; echo end >> ${scratch}/order";
+    const endsOnce = (replica: number) => `if [ \${replica} = ${replica} ] && mkdir \${scratch}/once; then exit 1; fi`;
+    const orderOf = async (first: string, migrate?: string) => {
+      const { lab } = await open({ start: { command: `${first}; ${misbehaving("none")}`, migrate, replicas: 2 } });
+      await using _ = lab;
+      for (const url of lab.target.urls) expect((await fetch(new URL("/health", url))).status).toBe(200);
+      return (await readFile(join(lab.target.names["scratch"] ?? "", "order"), "utf8")).trim().replaceAll("\n", " ");
+    };
+    const retried = [0, 1].map((replica) => orderOf(`${slow}; ${endsOnce(replica)}`, "true"));
+    expect(await Promise.all([orderOf(slow), orderOf(slow, "true"), ...retried])).toEqual([
+      "begin end begin end",
+      "begin begin end end",
+      "begin begin end end begin end",
+      "begin begin end end begin end",
+    ]);
+  }, 60_000);
+
   test("gives up when every port is taken, and shows what the service wrote", async () => {
     const words = await failureOf({ start: { command: "echo EADDRINUSE ${port}; exit 1" } });
     expect(words).toMatch(
