@@ -120,6 +120,7 @@ async function runWaiting(
       const trialWatch: TrialWatch | undefined = ofGroups && {
         ...ofGroups,
         bails: watch?.bail !== undefined,
+        endsAt: size.scenariosUntil,
         ...teller,
         endEarly: () => {
           hasEndedEarly = true;

@@ -69,6 +69,8 @@ export interface Stage extends StageParts {
 export interface TrialWatch {
   /** True with `--bail`, where the first failure ends the run. */
   readonly bails: boolean;
+  /** The end of `--budget`, by the clock of `performance.now`. */
+  readonly endsAt?: number | undefined;
   /** Reports progress. If `phase` is given, the time from now on is attributed to it. */
   tell(progress: string, phase?: string): void;
   /** Sets the source of the cell count that later progress lines show. */

@@ -1,6 +1,6 @@
 /**
- * Starts more copies of the service and its stores, because parallel trials cannot share a database. Each copy records
- * the test itself, and takes work from a shared agenda. The first environment does whatever is left, so the copies
+ * Starts more copies of the service and its stores, because parallel trials cannot share a database. Each copy clones
+ * or repeats the recording, and takes work from a shared agenda. The first environment does whatever is left, so the copies
  * affect only the speed.
  */
 
@@ -18,6 +18,7 @@ import { BEFORE_KILLS, PHASES } from "../phases.ts";
 import { orBareRecord } from "./bare-record.ts";
 import { cellCountOf } from "./cell-count.ts";
 import { JourneyRun } from "./journey-run.ts";
+import { paysOff } from "./pay-off.ts";
 import { PhaseRunner } from "./phase-runner.ts";
 import { furtherRecordOf } from "./route-record.ts";
 import type { SpareCapacity } from "./spare-capacity.ts";
@@ -26,12 +27,12 @@ import type { SpareCapacity } from "./spare-capacity.ts";
 const ENVIRONMENTS_MAX = { all: 8, ofEachCore: 3 };
 /** With this many routes, a second environment pays off, so it starts before any trial has been timed. */
 const MANY_ROUTES = 5;
-/** The idle cores that a second environment needs, and that each further one needs. */
-const IDLE_CORES_MIN = { second: 0.4, further: 0.9 };
+/** A start that needs more CPU time waits until the running environments have shown that they leave a core idle. */
+const CHEAP_START_CPU_MS_MAX = 6_000;
+/** The time to start the stores of an environment, and to watch its idle service. */
+const SETUP_MS = 3_000;
 /** The cores are judged over this time, which is longer than a single wait for late writes. */
 const WINDOW_MS = 4_000;
-/** The CPU time for each spare core that starting more environments may use. More would slow down the running trials. */
-const START_CPU_MS_MAX = 40_000;
 const LOOK_EVERY_MS = 100;
 
 export class FurtherEnvironments {
@@ -46,6 +47,10 @@ export class FurtherEnvironments {
 
   readonly #capacity: SpareCapacity;
   readonly #beganAt = performance.now();
+  /** The time that the first environment took to record the test. A clone needs less. */
+  #recordingMs = 0;
+  /** The time that the latest further environment took to get ready. */
+  #measuredMs: number | undefined;
   /** How many additional environments have taken each route. */
   readonly #takers = new Map<string, number>();
   #timer: NodeJS.Timeout | undefined;
@@ -62,26 +67,42 @@ export class FurtherEnvironments {
 
   /** Starts the environments that the target file asks for, or a second one for many routes. */
   growFor(routes: number): void {
-    const isUseful = routes >= MANY_ROUTES && this.#isAffordable && this.#capacity.idleCores() >= IDLE_CORES_MIN.second;
-    this.#growTo(this.#first.file.environments ?? (isUseful ? 2 : 1));
+    const isEarly = routes >= MANY_ROUTES && this.#isCheap && this.#runs.length === 0;
+    this.#growTo(this.#first.file.environments ?? (isEarly && this.#paysOff(Infinity) ? 2 : 1));
   }
 
-  /** Call this after the recording. From then on, it adds an environment whenever cores are idle and enough work is left. */
+  /** Call this after the recording. From then on, it adds an environment whenever that pays off. */
   keepGrowing(routes: number): void {
+    this.#recordingMs = performance.now() - this.#beganAt;
     this.growFor(routes);
-    if (this.#first.file.environments !== undefined || !this.#isAffordable) return;
-    const startMs = performance.now() - this.#beganAt + this.#startCpuMs + WINDOW_MS;
+    if (this.#first.file.environments !== undefined) return;
     const most = Math.min(routes, ENVIRONMENTS_MAX.all, ENVIRONMENTS_MAX.ofEachCore * availableParallelism());
+    // Begin a new window, because the recording mostly waits.
+    this.#capacity.idleCores();
     this.#timer = setInterval(() => {
-      const { leftMs = 0 } = cellCountOf(this.#first);
-      const paysOff = leftMs > (2 + this.#starting.size) * startMs;
-      if (this.#capacity.idleCores() >= IDLE_CORES_MIN.further && paysOff)
+      const isWorthIt = this.#paysOff(cellCountOf(this.#first).leftMs ?? 0);
+      if (isWorthIt && (this.#isCheap || this.#starting.size === 0))
         this.#growTo(Math.min(most, this.#runs.length + 2));
     }, WINDOW_MS).unref();
   }
 
-  get #isAffordable(): boolean {
-    return this.#startCpuMs <= (availableParallelism() - 1) * START_CPU_MS_MAX;
+  get #isCheap(): boolean {
+    return this.#startCpuMs <= CHEAP_START_CPU_MS_MAX;
+  }
+
+  #paysOff(workMs: number): boolean {
+    const { trialWatch, running } = this.#first.tools.stage;
+    const cores = availableParallelism();
+    // The running trials need a core, even if they have only waited lately.
+    const idleCores = Math.min(this.#capacity.idleCores(), cores - 1);
+    return paysOff({
+      environments: this.#runs.length + 1,
+      cores,
+      idleCores,
+      leftMs: Math.min(workMs, (trialWatch?.endsAt ?? Infinity) - performance.now()),
+      startMs: this.#measuredMs ?? SETUP_MS + (running.folder?.startMs ?? 0) + this.#recordingMs,
+      startCpuMs: this.#startCpuMs,
+    });
   }
 
   #growTo(count: number): void {
@@ -92,7 +113,13 @@ export class FurtherEnvironments {
       const start = new AbortController();
       this.#starting.add(start);
       const signal = AbortSignal.any([tools.stage.signal, start.signal, this.#all.signal]);
-      const run = tools.inAnotherEnvironment?.(signal, (own) => this.#help(own, () => this.#starting.delete(start)));
+      const from = performance.now();
+      const onReady = (): void => {
+        this.#starting.delete(start);
+        // An environment that began before the recording had ended has also waited for that.
+        if (from > this.#beganAt + this.#recordingMs) this.#measuredMs = performance.now() - from;
+      };
+      const run = tools.inAnotherEnvironment?.(signal, (own) => this.#help(own, onReady));
       // If an additional environment fails, only mention it.
       // The first one takes over its work, and reports any real problem of the service.
       const tell = (error: unknown) =>
@@ -100,7 +127,7 @@ export class FurtherEnvironments {
         tools.stage.trialWatch?.tell(
           `going on with one environment less: ${redacted(messageOf(error), tools.stage.secrets)}`,
         );
-      this.#runs.push(run?.catch(tell));
+      this.#runs.push(run?.catch(tell).finally(() => this.#starting.delete(start)));
     }
   }
 
