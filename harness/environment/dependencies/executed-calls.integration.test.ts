@@ -70,3 +70,18 @@ test("Stripe's objects and keys come back, backwards and forwards", async () => 
   expect(await bank.call("GET /v1/charges")).toEqual(charges);
   expect(await bank.call(`POST /v1/refunds payment_intent=${id}`)).toMatchObject({ id: refund["id"], amount: 500 });
 });
+
+test("a mock takes the state of the same mock in another environment, and leaves that one alone", async () => {
+  await using first = await provider({ preset: "stripe" });
+  await using clone = await provider({ preset: "stripe" });
+  const pay = "POST /v1/payment_intents amount=500&currency=usd&confirm=true&payment_method=pm_card_visa";
+  const { id } = await first.call(pay, "k");
+  const [paid, charges] = [await first.store.read(), await first.call("GET /v1/charges")];
+  for (const _ of ["control", "trial"]) {
+    await clone.store.write(paid);
+    expect(await clone.call("GET /v1/charges")).toEqual(charges);
+    expect(await clone.call(pay, "k")).toMatchObject({ id });
+    expect(await clone.call(`POST /v1/refunds payment_intent=${id}`)).toMatchObject({ amount: 500 });
+    expect(await first.call("GET /v1/charges")).toEqual(charges);
+  }
+});

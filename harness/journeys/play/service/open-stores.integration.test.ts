@@ -49,7 +49,9 @@ test("a database that appears later is restored, and its tables get names of the
 test("a file in the user's folder is named and left alone", async () => {
   await using reaper = new Reaper();
   const path = await reaper.makeDirectory("idemproof-test-");
-  await using stores = await storesOf({ folder: { path, logs: join(path, "report/logs"), readyMs: 0, startMs: 0, addresses: [] } });
+  await using stores = await storesOf({
+    folder: { path, logs: join(path, "report/logs"), readyMs: 0, startMs: 0, addresses: [] },
+  });
   const { restore } = await stores.checkpoint();
   expect(stores.unrestored()).toEqual([]);
   for (const name of ["order-1.txt", "order-2.txt", "access.log"]) writeFileSync(join(path, name), "a");
