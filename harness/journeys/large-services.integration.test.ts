@@ -78,15 +78,12 @@ async function run(paths: string, more: Record<string, string> = {}) {
   return { ...ran, output: ran.stdout + ran.stderr, routes, results };
 }
 
-test("a process id, an expiring key, and a short link cost no route, and races come before errors", async () => {
-  const { output, stderr, results, routes } = await run("/visits /rooms /confirm");
+test("a process id, an expiring key, and a short link cost no route", async () => {
+  const { output, results, routes } = await run("/visits /rooms /confirm");
   expect(results, output).toEqual({ "POST /visits": "pass", "POST /rooms": "pass", "POST /confirm": "pass" });
   expect(routes[0]?.notCompared).toEqual(["changes.process"]);
   expect(output).toMatch(/only some of several equal requests write these keys, which expire: \S*prices/);
   expect(output).not.toContain("only on the replica that was recorded");
-  expect(stderr.lastIndexOf("races on two objects: "), output).toBeLessThan(stderr.lastIndexOf("errors: "));
-  // Each route gets its most telling error early. Only the other errors wait for all races.
-  expect(stderr, output).toMatch(/errors: .*races on two objects: /s);
 }, 240_000);
 
 test("that noise hides no race", async () => {

@@ -12,6 +12,7 @@ import { RestorableTarget } from "./play/service/restorable-target.ts";
 import { type FirstRecording, observeIdleService } from "./record/idle-service.ts";
 import type { JourneyRequest } from "./record/journey-requests.ts";
 import { TestFailure } from "./record/record-test.ts";
+import { unchosenInWords } from "./trials/chosen-phases.ts";
 import { playRecipe } from "./trials/chosen-trials.ts";
 import { replaySequence } from "./trials/fuzz/replay-sequence.ts";
 import { withQuestionedLines } from "./trials/journey-lines.ts";
@@ -24,13 +25,12 @@ import { FurtherEnvironments } from "./trials/schedule/further-environments.ts";
 import { JourneyRun } from "./trials/schedule/journey-run.ts";
 import { Recheck } from "./trials/schedule/recheck.ts";
 import { recoverByRestarts } from "./trials/schedule/restart-recovery.ts";
+import { Rounds } from "./trials/schedule/rounds.ts";
 import { joinedRecords, recordOf } from "./trials/schedule/route-record.ts";
 import { compareWithSnapshot } from "./trials/schedule/saved-repeats.ts";
 import { SpareCapacity } from "./trials/schedule/spare-capacity.ts";
-import { Tiers } from "./trials/schedule/tiers.ts";
 import { scriptMemoryOf } from "./trials/script-service.ts";
 import { explore, noteStates } from "./trials/states/explore.ts";
-import { unchosenInWords } from "./trials/untested-phases.ts";
 
 /** `init` searches states for at most this long. A later run says which objects the snapshot lacks. */
 const SEARCH_MS_MAX = 120_000;
@@ -104,15 +104,15 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools, first?: 
         // The saved snapshot already gives the number of routes,
         // so parallel copies of the service can start before the recording.
         if (!chosen?.routes && !chosen?.shard) further.growFor(Object.keys(journey.file.saved ?? {}).length);
-        const tiers = new Tiers(journey, isQuick);
+        const rounds = new Rounds(journey, isQuick);
         stage.trialWatch?.countWith?.(() => cellCountOf(journey));
         await journey.begin(
           isWanted,
           (routes) => further.keepGrowing(routes),
-          (routes) => tiers.open(routes),
+          (routes) => rounds.open(routes),
         );
         if (chosen?.routes) journey.lostRoutes = [];
-        await tiers.playAll();
+        await rounds.playAll();
       }
       isDone = !chosen?.isSurvey;
     } finally {
@@ -140,9 +140,9 @@ async function survey(journey: JourneyRun): Promise<void> {
   compareWithSnapshot(routes, journey.file);
   const endsAt = performance.now() + SEARCH_MS_MAX;
   for (const route of routes.filter(({ run }) => !run.facts.notTested)) {
-    const slice = { title: "the states of objects", ms: endsAt - performance.now() };
+    const slice = { title: "the states of objects", isOver: () => performance.now() > endsAt };
     journey.tools.stage.trialWatch?.tell(`${slice.title}: ${route.run.name}`, slice.title);
-    if (slice.ms > 0) await route.run.turn.take(slice, async () => noteStates(route, await explore(route, routes)));
+    if (!slice.isOver()) await route.run.turn.take(slice, async () => noteStates(route, await explore(route, routes)));
   }
 }
 

@@ -27,6 +27,7 @@ const reportedCell = z.strictObject({
   state: z.enum(CELL_STATES).describe("`limit`: not tested, for a stated reason. `impossible`: it cannot occur"),
   reason: z.string().optional().describe("Why it has no tick, or what its tick leaves out"),
   partners: z.array(z.string()).optional().describe("In the column `races`: the routes with which it has raced"),
+  trialsLeft: z.int().optional().describe("If the run ended early: about how many trials its list still has"),
   trials: z.array(z.strictObject({ name: z.string(), result: z.enum(TRIAL_RESULTS), detail: z.string().optional() })),
 });
 

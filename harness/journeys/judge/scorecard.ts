@@ -50,7 +50,9 @@ export function cellsOf(group: RouteGroup): ScoreCell[] {
     const state = CELL_STATES.find((worst) => own.some((one) => one.state === worst)) ?? "undecided";
     const reasons = [...new Set(own.flatMap((one) => (one.state === state && one.reason) || []))];
     const reason = state === "pass" ? reasons.join("; ") : reasons[0];
-    const cell = { situation, state, ...(reason && { reason }), trials: own.flatMap(({ trial }) => trial ?? []) };
+    const { trialsLeft } = group.facts.gaps?.find((one) => one.situation === situation && one.trialsLeft) ?? {};
+    const trials = own.flatMap(({ trial }) => trial ?? []);
+    const cell = { situation, state, ...(reason && { reason }), ...(trialsLeft && { trialsLeft }), trials };
     if (state === "pass" && obstacle) return { ...cell, state: "undecided", reason: obstacle };
     return state === "pass" && missesPlantedDefects ? { ...cell, state: "limit", reason: NOT_PROVED } : cell;
   });

@@ -42,6 +42,8 @@ interface KillFacts {
   readonly stops: ReadonlySet<number>;
   /** The request's log and cache tables. A kill leaves the same business effects before and after a commit of only these. */
   readonly records: readonly string[];
+  /** Whether the request writes to a store. No proxy sees the commits of SQLite, so they may come before any call. */
+  readonly hasRows?: boolean;
 }
 
 export function burstTrials({ member, points }: Handler, other = member): readonly TrialPlan[] {
@@ -142,7 +144,7 @@ export function lostResponseTrial(member: string): TrialPlan {
 export function killTrials(
   { member, points }: Handler,
   isQuick: boolean,
-  { isOnce, stops, records }: KillFacts,
+  { isOnce, stops, records, hasRows = false }: KillFacts,
 ): readonly TrialPlan[] {
   const isOfRecords = ({ commits = [], at }: ObservedStep): boolean =>
     isQuick && !isOnce && !at.isLate && commits.length > 0 && commits.every((table) => records.includes(table));
@@ -152,7 +154,12 @@ export function killTrials(
   );
   const isTried = (effect: ObservedStep): boolean =>
     stops.has(points.filter(({ isDurable }) => isDurable).indexOf(effect));
-  const leavesNewState = (one: ObservedStep, index: number) => (index > 0 && !isTried(one)) || one.at.isLate;
+  const isCall = (one: ObservedStep | undefined): boolean => one?.at.kind === "call";
+  // Between a commit and a call no error stands for a kill, because the service may recover that work when it starts.
+  const isBesideCall = (one: ObservedStep, index: number): boolean =>
+    effects.every(isCall) ? hasRows : index > 0 && isCall(one) !== isCall(effects[index - 1]);
+  const leavesNewState = (one: ObservedStep, index: number) =>
+    (index > 0 && !isTried(one)) || one.at.isLate || isBesideCall(one, index);
   const before = isQuick ? effects.filter(leavesNewState) : effects;
   const needsOneKill = isOnce && before.length === 0;
   const after = effects.slice(-1).filter(({ at }) => !isQuick || at.kind === "call" || needsOneKill);
@@ -164,18 +171,6 @@ export function killTrials(
     ),
     ...after.map(({ at }) => faultTrial(member, { id: "kill", at, isAfter: true })),
   ];
-}
-
-/** Whether a commit and a call follow each other somewhere, in either order, and none of the plans kills between them. */
-export function lacksKillAtCall({ points }: Handler, plans: readonly TrialPlan[], hasRows: boolean): boolean {
-  const effects = points.flatMap(({ isDurable, at }) => (isDurable ? at : []));
-  const killed = plans.flatMap(({ steps: [step] }) =>
-    step?.do === "fail" && !step.fault.isAfter ? step.fault.at : [],
-  );
-  const isCall = (at: HandlerPoint | undefined): boolean => at?.kind === "call";
-  // No proxy sees the commits of SQLite, so they may come before any call.
-  if (hasRows && effects.every(isCall)) return effects.some((at) => !killed.includes(at));
-  return effects.some((at, index) => index > 0 && isCall(at) !== isCall(effects[index - 1]) && !killed.includes(at));
 }
 
 export function sequenceTrial(

@@ -17,7 +17,13 @@ test.each<[TrialFamily, string, boolean]>([
   "after a repeat has doubled orders, a trial of the family %s with %s follows from it: %s",
   (family, wrong, follows) => {
     const findings = new Findings();
-    findings.addFailure({ ...named("repeat"), wrong: ["orders: extra"], isSlow: false, stillFails: () => true });
+    findings.addFailure({
+      ...named("repeat"),
+      situation: "retry",
+      wrong: ["orders: extra"],
+      isSlow: false,
+      stillFails: () => true,
+    });
     const traits = { hasSurplus: true, hasOtherValue: false, isFinal: false, needsRepeat: false };
     const review: TrialReview = {
       level: "failure",

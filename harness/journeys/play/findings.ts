@@ -3,6 +3,7 @@
  * Each trial still runs once, unless it would hang, because it may reveal another defect.
  */
 import type { TrialReview } from "../../model/run/route-facts.ts";
+import type { SituationId } from "../../model/run/scorecard.ts";
 import type { TrialFamily, TrialIdentity } from "../../model/run/trial-identity.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import { membersIn } from "../../plan/trials/trial-steps.ts";
@@ -18,6 +19,7 @@ export interface NamedPlan {
 }
 
 interface FailedPlan extends NamedPlan {
+  readonly situation: SituationId;
   /** What the trial left wrong, such as `orders: extra`. */
   readonly wrong: readonly string[];
   /** Whether a request of the trial timed out. */
@@ -82,6 +84,19 @@ export class Findings {
 
   hasFailedAt(wrong: string): boolean {
     return this.#failures.some((one) => one.wrong.includes(wrong));
+  }
+
+  hasFailedIn(situation: SituationId): boolean {
+    return this.#failures.some((one) => one.situation === situation);
+  }
+
+  hasJobFailedIn(situation: SituationId): boolean {
+    return this.#failures.some((one) => one.situation === situation && isInJob(one.plan));
+  }
+
+  /** Whether a trial has failed that sends this request. */
+  hasFailedWith(member: string): boolean {
+    return this.#failures.some(({ plan }) => plan.steps.flatMap(membersIn).includes(member));
   }
 
   hasFailed(family: TrialFamily): boolean {

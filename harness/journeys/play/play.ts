@@ -147,6 +147,11 @@ export class Play {
     return [...this.#members.keys()].filter((name) => !isDone(name));
   }
 
+  /** Whether the request succeeded, and the stores changed. */
+  hasTakenEffect(name: string): boolean {
+    return this.end.changes.length > 0 && this.#successes.has(name);
+  }
+
   /** For how long the contract promises to keep a key. */
   get retentionMs(): number {
     const { retentionMs } = this.setting.tools.stage.target.contract;

@@ -49,6 +49,8 @@ export class RouteRun {
   readonly turn = new Turn<Played | null>();
   /** The number of the latest run in which the recorded request was seen to work. */
   #provenIn = 0;
+  /** The last play of the latest phase, unless that play or a control run has shown the request to work as recorded. */
+  #unproven: Play | undefined;
   readonly player = new TrialPlayer(this);
 
   constructor(plays: CleanPlays, facts: Facts, findings: Findings) {
@@ -123,17 +125,24 @@ export class RouteRun {
 
   /**
    * Runs trials, and checks that the recorded request still works after them. With an expired token, each trial would be
-   * refused and look right.
+   * refused and look right. A last play in which the request took effect shows that as well as a control run does.
+   * The route's last phase needs more, because its ticks are then final.
    */
-  async controlled(work: () => Promise<void>): Promise<void> {
-    const { tools, target, restoring } = this.plays;
+  async controlled(work: () => Promise<void>, { hasTrials = true, isLast = (): boolean => true } = {}): Promise<void> {
+    const { plays, name } = this;
+    const { tools, target, restoring } = plays;
     const { trialPlans } = tools.stage.state;
-    if (target.hasMemory && target.lastPlayed !== this.name && !restoring.restarts) await this.control();
-    this.#provenIn = trialPlans.size;
-    await this.tryCleanBreaches();
+    if (hasTrials && target.hasMemory && target.lastPlayed !== name && !restoring.restarts) await this.control();
+    const before = trialPlans.size;
+    if (hasTrials) await this.tryCleanBreaches();
     await work();
-    await this.tryCleanBreaches();
-    if (this.#provenIn < trialPlans.size) await this.control();
+    if (hasTrials) await this.tryCleanBreaches();
+    if (trialPlans.size === before && this.#unproven === undefined) return;
+    if (trialPlans.size > before) this.#unproven = this.#provenIn < trialPlans.size ? plays.latest : undefined;
+    const isShown = this.#unproven?.hasTakenEffect(name) && !target.hasMemory && !isLast();
+    if (this.#unproven === undefined || isShown) return;
+    await this.control();
+    this.#unproven = undefined;
   }
 
   /** Makes a trial of each clean sequence that has seemed to break one of the target file's `rules`. */
@@ -214,7 +223,14 @@ export class RouteRun {
     // Unfinished work that may still complete is not recorded as a failure, so later trials are still confirmed.
     if (second.review.level === "failure" && !second.play.end.storedIn) {
       const stillFails = (): boolean => this.player.review(second.play).level === "failure";
-      findings.addFailure({ ...trial, wrong: second.review.wrong, isSlow: second.play.isHanging, stillFails });
+      const situation = this.player.situationOf(plan);
+      findings.addFailure({
+        ...trial,
+        situation,
+        wrong: second.review.wrong,
+        isSlow: second.play.isHanging,
+        stillFails,
+      });
       this.plays.tools.stage.trialWatch?.fail(this.record());
     }
     return second;

@@ -1,34 +1,30 @@
-import { expect, onTestFinished, test, vi } from "vitest";
+import { expect, test } from "vitest";
 import { sequenceTrial } from "../plans/route-plans.ts";
 import { Turn } from "./turn.ts";
 
-test("a phase that was cut short goes on where it stopped, and the next phase plays everything", async () => {
-  vi.useFakeTimers({ toFake: ["performance"] });
-  onTestFinished(() => void vi.useRealTimers());
-  const turn = new Turn<string>();
-  const played: string[] = [];
-  const phase = async (): Promise<void> => {
-    for (const name of ["a", "b", "c"]) {
-      const play = async () => {
-        vi.advanceTimersByTime(name === "a" ? 400 : 0);
-        return String(played.push(name));
-      };
-      await turn.play(sequenceTrial("repeat", [name]), play);
-    }
+function phases() {
+  const [turn, played] = [new Turn<number>(), [] as string[]];
+  const take = (title: string, names: string, most = Infinity): Promise<boolean> => {
+    const { length } = played;
+    return turn.take({ title, isOver: () => played.length - length >= most }, async () => {
+      for (const name of names) await turn.play(sequenceTrial("repeat", [name]), async () => played.push(name));
+    });
   };
-  expect([await turn.take({ title: "errors", ms: 300 }, phase), played.join("")]).toEqual([false, "a"]);
-  expect([await turn.take({ title: "errors" }, phase), played.join("")]).toEqual([true, "abc"]);
-  expect([await turn.take({ title: "errors" }, phase), played.join("")]).toEqual([true, "abcabc"]);
+  return { take, played: () => played.join("") };
+}
+
+test("a phase that was cut short goes on where it stopped, and a finished one plays everything again", async () => {
+  const { take, played } = phases();
+  expect([await take("errors", "abc", 1), played()]).toEqual([false, "a"]);
+  expect([await take("errors", "abc"), played()]).toEqual([true, "abc"]);
+  expect([await take("errors", "abc"), played()]).toEqual([true, "abcabc"]);
 });
 
-test("the first trials of a phase are not played again, also after another phase", async () => {
-  const [turn, played] = [new Turn<number>(), [] as string[]];
-  const phase = (names: string) => async () => {
-    for (const name of names) await turn.play(sequenceTrial("repeat", [name]), async () => played.push(name));
-  };
-  expect(await turn.take({ title: "errors", isPart: true }, phase("b"))).toBe(false);
-  expect(await turn.take({ title: "bursts", trials: 1 }, phase("xxx"))).toBe(false);
-  await turn.take({ title: "errors" }, phase("abc"));
-  await turn.take({ title: "bursts" }, phase("xxx"));
-  expect(played.join("")).toBe("bxacxx");
+test("another phase may come between two turns, and equal plans each get their trial", async () => {
+  const { take, played } = phases();
+  await take("errors", "abc", 1);
+  await take("bursts", "xxx", 1);
+  await take("errors", "abc");
+  await take("bursts", "xxx");
+  expect(played()).toBe("axbcxx");
 });

@@ -1,7 +1,4 @@
-/**
- * Gives a route a slice of time or a number of trials, and then interrupts it between two trials.
- * On resuming, finished trials are not run again.
- */
+/** Lets a phase run until its turn is over, and interrupts it between two trials. It later goes on without playing those again. */
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
 
 class TurnOver extends Error {}
@@ -9,35 +6,24 @@ class TurnOver extends Error {}
 interface Slice {
   /** The phase that runs. Its next slice reuses the results of this one. */
   readonly title: string;
-  readonly ms?: number;
-  readonly trials?: number;
-  /** Whether the work is only a part of the phase, so that its results are kept even if it finishes. */
-  readonly isPart?: boolean;
+  isOver(): boolean;
+  onTrial?(): void;
 }
 
 export class Turn<Result> {
   /** For each unfinished phase: the results of its trials so far, by their plans. */
   readonly #kept = new Map<string, ReadonlyMap<string, Result>>();
-  #slice:
-    | {
-        readonly endsAt: number;
-        trialsLeft: number;
-        readonly earlier: Map<string, Result>;
-        readonly results: Map<string, Result>;
-      }
-    | undefined;
+  #slice: (Slice & { readonly earlier: Map<string, Result>; readonly results: Map<string, Result> }) | undefined;
 
-  /** Runs `work` within the limits of the slice. Returns false if the phase has trials left. */
-  async take(
-    { title, ms = Infinity, trials = Infinity, isPart = false }: Slice,
-    work: () => Promise<unknown>,
-  ): Promise<boolean> {
+  /** Runs `work` until the slice is over. Returns false if the phase has trials left. */
+  async take(slice: Slice, work: () => Promise<unknown>): Promise<boolean> {
+    const { title } = slice;
     const results = new Map(this.#kept.get(title));
-    this.#slice = { endsAt: performance.now() + ms, trialsLeft: trials, earlier: new Map(results), results };
+    this.#slice = { ...slice, earlier: new Map(results), results };
     this.#kept.set(title, results);
     try {
       await work();
-      return !isPart && this.#kept.delete(title);
+      return this.#kept.delete(title);
     } catch (error) {
       if (!(error instanceof TurnOver)) throw error;
       return false;
@@ -48,7 +34,7 @@ export class Turn<Result> {
 
   /** Ends the turn if its time is over. The caller must remember the work that it has done. */
   yieldIfLate(): void {
-    if (this.#slice && performance.now() > this.#slice.endsAt) throw new TurnOver();
+    if (this.#slice?.isOver()) throw new TurnOver();
   }
 
   async play(plan: TrialPlan, work: () => Promise<Result>): Promise<Result> {
@@ -56,9 +42,9 @@ export class Turn<Result> {
     if (slice === undefined) return work();
     // A result stands for one trial only, because the rounds of a burst have equal plans.
     if (slice.earlier.delete(id)) return slice.results.get(id) as Result;
-    if (performance.now() > slice.endsAt || slice.trialsLeft === 0) throw new TurnOver();
-    slice.trialsLeft -= 1;
+    if (slice.isOver()) throw new TurnOver();
     const result = await work();
+    slice.onTrial?.();
     slice.results.set(id, result);
     return result;
   }

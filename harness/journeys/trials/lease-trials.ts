@@ -8,7 +8,7 @@ import {
   leaseTrial,
   takeoverWrites,
 } from "../plans/lease-plans.ts";
-import type { ObservedStep } from "../plans/route-plans.ts";
+import type { Handler, ObservedStep } from "../plans/route-plans.ts";
 import { sequenceTrial } from "../plans/route-plans.ts";
 import { AGES_MS } from "../play/ending/ending.ts";
 import type { RouteRun } from "../play/route-run.ts";
@@ -20,6 +20,10 @@ import { handlerOf, tryAll } from "./own-trials.ts";
 
 const LEASE_IN_QUEUE =
   "no lease of a job expired while its worker was held, because a queue in Redis keeps those leases";
+
+export function countLeaseTrials(handler: Handler, isQuick: boolean): number {
+  return 2 * leasePoints(handler, false, isQuick).length + leasePoints(handler, true, isQuick).length;
+}
 
 export const tryExpiredLeases: Phase = async ({ run, contract }, { isQuick, triesJob }) => {
   const { name, plays, facts } = run;

@@ -1,17 +1,34 @@
-/** What the scheduler knows about one kind of trial. */
+/** What the agenda knows about one kind of trial. */
 
 import type { SituationId } from "../../model/run/scorecard.ts";
-import type { Phase } from "./journey-route.ts";
+import type { Handler } from "../plans/route-plans.ts";
+import type { JourneyRoute, Phase } from "./journey-route.ts";
+
+/** What the clean play of a route shows before any trial. */
+export interface CleanFacts {
+  readonly route: JourneyRoute;
+  readonly isQuick: boolean;
+  /** Its steps, without those of a job that another route tests. */
+  readonly handler: Handler;
+  readonly isOnce: boolean;
+  readonly hasKey: boolean;
+  readonly calls: number;
+}
 
 export interface ListedPhase {
   readonly title: string;
   /** The scorecard column of this phase. A phase that runs no trial must give the reason with `run.noteGap`. */
   readonly situation: SituationId;
   readonly play: Phase;
-  /** The phase's most telling trials, which come before the other trials of all cells. `true`: its first two. */
-  readonly telling?: Phase | true;
-  /** About how many plays the phase takes on a route, until the run has measured it. Default: a few with a key. */
-  readonly plays?: number;
+  /**
+   * About how many trials the phase has on a route. A fraction says that few such routes get one.
+   * With exactly 0 it only gives its reason, which it does before all trials.
+   */
+  readonly size: (clean: CleanFacts) => number;
+  /** How many plays one of its trials takes with its setups, baselines, and waits, until the run has measured that. */
+  readonly effort?: number;
+  /** The titles of phases in other cells whose results it needs. */
+  readonly after?: readonly string[];
   /** The scenario ids by which `--only` and `--except` select this phase. A phase without ids always runs. */
   readonly scenarios?: readonly string[];
   /**
@@ -26,10 +43,19 @@ export interface ListedPhase {
   readonly needsFirstEnvironment?: true;
   /** The phase shares its work among the routes, so it waits until all are known. */
   readonly needsAllRoutes?: true;
-  /** After all routes have finished this phase, the run waits for delayed writes that its trials may have caused. */
+  /** Before other work follows this phase, the run waits for delayed writes that its trials may have caused. */
   readonly awaitsLateWrites?: true;
-  /** The phase also injects its faults into the route's job, so its cell must say if `--quick` leaves those out. */
-  readonly hasFaultsInJob?: true;
-  /** The phase restarts the service. It must run last, because a restart ends in-memory sessions. */
+  /** The phase also tests the route's job. If `--quick` does that on another route, the cell waits for that one. */
+  readonly testsJob?: true;
+  /** The phase restarts the service. It runs last if a restart may end the sessions in the service's memory. */
   readonly restarts?: true;
+}
+
+/** The list of one column of the scorecard. */
+export interface CellList {
+  /** How likely its trials find a defect that is worth fixing, compared with the other columns. */
+  readonly worth: number;
+  /** The titles of simpler phases whose failure would explain its own. It waits until each has ended, or its cell has failed. */
+  readonly follows?: readonly string[];
+  readonly phases: readonly Omit<ListedPhase, "situation">[];
 }

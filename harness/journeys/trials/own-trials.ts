@@ -12,7 +12,6 @@ import { baseNameOf, isPattern } from "../../model/run/writes.ts";
 import type { RepeatEffect } from "../../model/target/journeys.ts";
 import { sameBody } from "../../model/target/operation.ts";
 import {
-  afterFirstEffect,
   burstTrials,
   earlySuccessTrials,
   errorTrials,
@@ -20,7 +19,6 @@ import {
   heldTrials,
   jobRaces,
   killTrials,
-  lacksKillAtCall,
   lostCommitTrials,
   lostResponseTrial,
   sequenceTrial,
@@ -41,8 +39,6 @@ export interface Extent {
   readonly isQuick: boolean;
   /** Whether to test the route's background job too. `--quick` tests each job on only one of the routes that start it. */
   readonly triesJob: boolean;
-  /** Whether to begin with the trial that most often finds a defect, because only a few will run for now. */
-  readonly isTelling?: true;
 }
 
 /** Sends the request twice, and records whether the second one is replayed, is refused, changes nothing, or executes again. */
@@ -84,22 +80,8 @@ export async function tryDuplicates(run: RouteRun, extent: Extent): Promise<void
   const handler = await handlerOf(run, run.name);
   // Test the job against itself first. Otherwise a race between two workers would be blamed on the duplicate request.
   const ofJob = run.plays.target.polls.size > 0 ? withoutTriedJobs(jobRaces(handler, extent.isQuick), extent) : [];
-  await tryAll(run, extent.isTelling ? ofJob.slice(0, 1) : ofJob);
-  const holds = withoutTriedJobs(heldTrials(handler, handler, extent.isQuick), extent);
-  // The first hold comes before the request has read anything, so it seldom shows a race.
-  await tryHolds(run, extent.isTelling ? holds.slice(1) : holds, handler, extent);
-}
-
-/** Injects errors after the request's first commit or call, where they leave half of the work. Without one, at its end. */
-export async function tryTellingErrors(run: RouteRun, extent: Extent): Promise<void> {
-  const handler = await handlerOf(run, run.name);
-  const halfDone = afterFirstEffect(handler.points).map(({ at }) => at);
-  const all = withoutTriedJobs(errorTrials(handler, extent.isQuick), extent);
-  const telling = all.filter(
-    ({ steps: [step] }) => step?.do === "fail" && (step.fault.id === "reply-lost" || halfDone.includes(step.fault.at)),
-  );
-  await tryAll(run, telling.length > 0 ? telling : all.slice(-1));
-  await tryUnobservedWrites(run, handler, extent);
+  await tryAll(run, ofJob);
+  await tryHolds(run, withoutTriedJobs(heldTrials(handler, handler, extent.isQuick), extent), handler, extent);
 }
 
 export async function tryBursts(run: RouteRun, { isQuick }: Extent): Promise<void> {
@@ -129,21 +111,14 @@ export async function tryKills(run: RouteRun, extent: Extent): Promise<void> {
   const handler = await handlerOf(run, run.name);
   const isOnce = run.plays.requestOf(run.name).onceBy !== undefined;
   const records = run.records.map(baseNameOf);
-  const facts = { isOnce, stops: run.findings.stops, records };
+  const hasRows = (await run.plays.of([run.name])).trial.end.changes.some(({ kind }) => kind !== "call");
+  const facts = { isOnce, stops: run.findings.stops, records, hasRows };
   const own = { ...handler, points: handler.points.filter(({ at }) => extent.triesJob || !at.isLate) };
   const plans = killTrials(own, extent.isQuick, facts);
   // An error trial stands for the kill at the same step, but it earns no tick for that kill if it went wrong.
   const stops = new Set([...facts.stops].filter((one) => !run.findings.wrongStops.has(one)));
   if (plans.length > 0 && !isDeepStrictEqual(plans, killTrials(own, extent.isQuick, { ...facts, stops })))
     run.noteGap("crash", "limit", "--quick leaves out the crash at a step where an error went wrong. Run without it");
-
-  const hasRows = (await run.plays.of([run.name])).trial.end.changes.some(({ kind }) => kind !== "call");
-  if (plans.length > 0 && lacksKillAtCall(handler, plans, hasRows))
-    run.noteGap(
-      "crash",
-      "partial",
-      `no kill came between a commit and a call${extent.isQuick ? ". Run without --quick" : ""}`,
-    );
   if (plans.length === 0) run.noteGap("crash", "limit", isObserved(handler) ? LEFT_BY_QUICK : UNOBSERVED);
   await tryAll(run, plans);
 }

@@ -21,6 +21,7 @@ export async function failsAgain(run: RouteRun, { plan, wrong }: SavedTrial): Pr
   if (!stillFails() || play.end.storedIn || play.end.slowPoll) return false;
   const [trial, review] = [player.named(plan), player.review(play)];
   findings.add(trial, review);
-  findings.addFailure({ ...trial, wrong: review.wrong, isSlow: play.isHanging, stillFails });
+  const situation = player.situationOf(plan);
+  findings.addFailure({ ...trial, situation, wrong: review.wrong, isSlow: play.isHanging, stillFails });
   return true;
 }

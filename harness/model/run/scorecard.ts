@@ -41,6 +41,8 @@ export interface ScoreCell {
   /** Why the cell did not pass, or what its pass leaves out. The text omits the route, so that equal reasons share a footnote. */
   readonly reason?: string | undefined;
   readonly trials: CellTrial[];
+  /** If the run ended early: about how many trials its list still has. */
+  readonly trialsLeft?: number | undefined;
   /** In the column `races`: the routes with which the route has raced. */
   readonly partners?: string[] | undefined;
 }
@@ -58,6 +60,8 @@ export interface CellGap {
   readonly reason: string;
   /** The description of the trial that never hit its breakpoint. */
   readonly trial?: string;
+  /** If the run ended early: about how many trials the cell's list still has. */
+  readonly trialsLeft?: number;
 }
 
 /** Merges the scorecard rows of one route. Each situation gets one cell, with the worst state among the rows. */
@@ -67,12 +71,14 @@ export function joinedCells(cells: readonly ScoreCell[]): ScoreCell[] {
     const state = CELL_STATES.find((worst) => same.some((one) => one.state === worst));
     const reason = same.find((one) => one.state === state && one.reason)?.reason;
     const partners = [...new Set(same.flatMap((one) => one.partners ?? []))];
+    const trialsLeft = same.reduce((sum, one) => sum + (one.trialsLeft ?? 0), 0);
     return state
       ? {
           situation,
           state,
           ...(reason && { reason }),
           ...(partners.length > 0 && { partners }),
+          ...(trialsLeft > 0 && { trialsLeft }),
           trials: same.flatMap(({ trials }) => trials),
         }
       : [];

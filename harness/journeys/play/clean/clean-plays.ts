@@ -85,6 +85,7 @@ export class CleanPlays implements PlaySetting {
   /** Keeps polls out of a baseline until its last response. A job that met a request by chance would put their race into it. */
   delaysPolls = false;
   lastControl: Play | undefined;
+  latest: Play | undefined;
   /** Set once an experiment has shown that the request is a batch. */
   itemWork: ItemWork | undefined;
   /** The longest polling interval to wait for by default. Slower polls found no work during the recording. */
@@ -212,6 +213,7 @@ export class CleanPlays implements PlaySetting {
     }
     this.target.lastPlayed = this.main.name;
     const play = new Play(this, plan, base, await this.#rulesFor(plan, base));
+    this.latest = play;
     if (plan.batch && this.itemWork)
       Object.assign(play.end, { batch: { ...this.itemWork, trial: plan.batch } } satisfies Partial<BatchEnd>);
     return play;

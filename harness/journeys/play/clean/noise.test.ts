@@ -34,6 +34,7 @@ test("a failure that turns out to be noise no longer saves trials", () => {
   findings.addFailure({
     plan: sequenceTrial("repeat", ["A", "A"]),
     identity: { family: "repeat", name: "a repeat" },
+    situation: "retry",
     wrong: [],
     isSlow: false,
     stillFails: () => fails,

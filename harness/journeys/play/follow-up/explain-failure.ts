@@ -5,6 +5,7 @@
 import type { TrialEnd, TrialReview } from "../../../model/run/route-facts.ts";
 import type { TrialPlan } from "../../../model/run/trial-plan.ts";
 import { baseNameOf } from "../../../model/run/writes.ts";
+import { placeOfWrong } from "../../../model/run/wrong-place.ts";
 import { redacted } from "../../../model/target/secrets.ts";
 import { shortName } from "../../../store-proxy/statement-watch.ts";
 import { jobsIn } from "../background/queue-jobs.ts";
@@ -53,8 +54,18 @@ export async function explainFailure(player: TrialPlayer, plan: TrialPlan, secon
   if (play.abandonedIn) play.end.hasAbandonedJob = true;
   if (healedBy) play.end.healedBy = healedBy;
   else if (storedIn) play.end.storedIn = storedIn;
-  else if (!plan.isOfRules && !findings.hasFailedLike(player.named(plan)))
+  else if (!plan.isOfRules && !findings.hasFailedLike(player.named(plan)) && isNewRace(plays, plan, review))
     Object.assign(play.end, await conditionsOf(plan, plays, (other) => fails(player, other)));
+}
+
+/** Many races of a route do the same harm, and one series of plain races serves them all. */
+function isNewRace({ main, target }: CleanPlays, { steps: [step] }: TrialPlan, { wrong }: TrialReview): boolean {
+  if (step?.do !== "overtake") return true;
+  const { racedPlainly } = target.noise;
+  const harms = wrong.map((one) => `${main.route} ${placeOfWrong(one)}`);
+  const isNew = harms.some((one) => !racedPlainly.has(one));
+  if (step.members.length > 1) for (const one of harms) racedPlainly.add(one);
+  return isNew;
 }
 
 /** Names a poll that could still repair the state, but runs too rarely to wait for. */

@@ -20,12 +20,16 @@ import { createsObjects, noteIdentity, probeFor } from "./route-identity.ts";
 
 export const tryDifferentOperations: Phase = async (route) => tryAll(route.run, await differentOperationPlans(route));
 
-export async function differentOperationPlans(route: JourneyRoute): Promise<readonly TrialPlan[]> {
+/** Whether a request without a key creates objects, and its repeat does not. */
+export function mayMergeOperations(route: JourneyRoute): boolean {
   const { request, run } = route;
   const mayMerge = run.facts.repeat?.effect === "changes-nothing" && request.request.method === "POST";
   const isOfClient = request.onceBy !== "event" && !request.isScheduled && !isSealed(request);
-  const isKeyless = request.key === undefined && isOfClient && mayMerge;
-  const probe = hasOwnKey(route) || (isKeyless && createsObjects(route)) ? await probeFor(route) : undefined;
+  return request.key === undefined && isOfClient && mayMerge && createsObjects(route);
+}
+
+export async function differentOperationPlans(route: JourneyRoute): Promise<readonly TrialPlan[]> {
+  const probe = hasOwnKey(route) || mayMergeOperations(route) ? await probeFor(route) : undefined;
   if (probe === undefined) return [];
   return hasOwnKey(route) ? withoutKeyPlans(route, probe) : keylessPlans(route, probe);
 }

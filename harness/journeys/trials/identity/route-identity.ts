@@ -38,12 +38,16 @@ export function noteIdentity({ run: { facts } }: JourneyRoute, seen: Partial<Rou
   facts.identity = { parts: [], unknown: [], ...facts.identity, ...seen };
 }
 
+export function isWorthMeasuring(route: JourneyRoute, isQuick: boolean): boolean {
+  const { request, run } = route;
+  if (run.facts.repeat?.effect === "runs-again" || isSealed(request)) return false;
+  // Without a key, the identity of an update is its row, and no trial depends on it.
+  return !isQuick || request.onceBy !== undefined || (request.request.method === "POST" && createsObjects(route));
+}
+
 export const measureIdentity: Phase = async (route, { isQuick }) => {
   const { request } = route;
-  // Without a key, the identity of an update is its row, and no trial depends on it.
-  const isWorthIt =
-    !isQuick || request.onceBy !== undefined || (request.request.method === "POST" && createsObjects(route));
-  const probe = isWorthIt && !isSealed(request) ? await probeFor(route) : undefined;
+  const probe = isWorthMeasuring(route, isQuick) ? await probeFor(route) : undefined;
   if (probe === undefined) return;
   const reactionTo = (changes: readonly Change[]): Promise<Reaction> =>
     probe.reactionTo(changes.reduce((copy, { apply }) => apply(copy), request.request));

@@ -87,16 +87,22 @@ export async function ofSum(
   );
   const raised = (to: number): Setup => ({ ...setup, amount: { field: use.slot.name, from, to } });
   let [accepted, refused] = [from, Infinity];
+  // Most pairs meet the bounds that the search has found for another pair.
+  const [{ amountBounds }, id] = [route.run.plays.target.noise, `${setup.action} ${use.slot.name}`];
+  const likely = amountBounds.get(id) ?? [];
   // Any amount will do that leaves less than the anchor needs.
   for (
     let left = SEARCH.plays;
     left > 0 && refused - accepted > Math.max(1, Number(ofAnchor?.recorded ?? from));
     left -= 1
   ) {
-    const to = Math.ceil(Math.min(8 * accepted, (accepted + refused) / 2));
+    const to =
+      likely.find((one) => one > accepted && one < refused) ??
+      Math.ceil(Math.min(8 * accepted, (accepted + refused) / 2));
     const built = to > SEARCH.amount ? undefined : await buildRival(route, raised(to));
     if (built === undefined || isMuchLarger(built.rival, rival)) return [];
     [accepted, refused] = built.problem ? [accepted, to] : [to, refused];
+    amountBounds.set(id, [accepted, refused]);
   }
   return accepted > from ? [raised(accepted)] : [];
 }

@@ -127,10 +127,9 @@ class Races {
     }
     for (const rivals of between) await this.#once(tryBetweenCommits, rivals);
     if (ready === undefined) return false;
-    const { failureCount } = findings;
     if (!(await this.#once(tryRace, ready.rivals))) return false;
     this.#raced.push(ready);
-    const last = findings.failureCount === failureCount && (await atLimit(this.#route, ready));
+    const last = !findings.hasFailedWith(ready.rivals.rival) && (await atLimit(this.#route, ready));
     if (last) await this.#once(tryRace, last);
     return true;
   }

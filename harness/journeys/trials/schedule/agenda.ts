@@ -1,24 +1,34 @@
-/** Tracks which kinds of trials have run on which route. All parallel environments of a recorded test share one agenda. */
+/**
+ * The lists of all routes of a recorded test, and the order of their cells. All parallel environments share one agenda.
+ *
+ * The cell with the most worth for the time of its next turn goes first. So a cheap kill comes before the twentieth race,
+ * and a slow one does not. Failed cells, page views, and sign-ups go last.
+ */
 
 import type { ScenarioChoice } from "../../../model/run/route-choice.ts";
-import type { SituationId } from "../../../model/run/scorecard.ts";
-import { Findings } from "../../play/findings.ts";
+import type { Findings } from "../../play/findings.ts";
+import { isPage } from "../../record/journey-requests.ts";
+import type { JourneyRoute } from "../journey-route.ts";
 import type { KeyChecks } from "../keys/key-checks.ts";
 import type { ListedPhase } from "../listed-phase.ts";
+import { CELLS, PHASES } from "../phases.ts";
 import { Costs } from "./costs.ts";
+import { RouteList } from "./route-list.ts";
+
+/** A phase that takes longer than this yields to the others. */
+export const TURN_MS = 15_000;
+/** Other environments can do the rest, so the first one prefers the work that only it can do. */
+const ONLY_FIRST_TIMES = 3;
+/** A further trial of a failed cell seldom finds another defect. */
+const FAILED_TIMES = 0.3;
+
+export interface Task {
+  readonly phase: ListedPhase;
+  readonly route: JourneyRoute;
+}
 
 export class Agenda {
-  /** The titles of the finished phases, by route name. */
-  readonly #done = new Map<string, Set<string>>();
-  readonly #findings = new Map<string, Findings>();
-  /**
-   * The routes that are being tested right now.
-   * Only one environment tests a route at a time, because a phase may depend on earlier ones.
-   */
-  readonly busy = new Set<string>();
-  readonly #told = new Map<string, Set<SituationId | ListedPhase>>();
-  /** Whether the most telling trials go first. A run of one route, or of chosen trials, gains nothing by that. */
-  putsTellingFirst = false;
+  readonly #lists = new Map<string, RouteList>();
   readonly costs = new Costs();
 
   readonly keyChecks: KeyChecks;
@@ -27,37 +37,44 @@ export class Agenda {
 
   /** Whether every route of the first recording has had its baseline runs. */
   isSurveyed = false;
+  /** Whether only kills are left, so that a restart may end the sessions. */
+  isLastRound = false;
+  /** How many further environments take work. */
+  helpers = 0;
 
   /** The routes whose recorded request still does not work after a service restart and a new recording. */
   readonly unrecoverable = new Set<string>();
-
-  /** The routes with slow trials or restarts. They are postponed so that the other routes get results first. */
-  readonly slow = new Set<string>();
 
   constructor(keyChecks: KeyChecks, choice: ScenarioChoice | undefined) {
     this.keyChecks = keyChecks;
     this.choice = choice;
   }
 
-  isPending(route: string): boolean {
-    return this.isSurveyed || !this.slow.has(route);
+  listOf(route: string): RouteList {
+    const list = this.#lists.get(route) ?? new RouteList();
+    this.#lists.set(route, list);
+    return list;
   }
 
   get doneCount(): number {
-    return [...this.#done.values()].reduce((sum, { size }) => sum + size, 0);
+    return [...this.#lists.values()].reduce((sum, { done }) => sum + done.size, 0);
   }
 
-  /** The cells of a route that have had their most telling trials, and the phases that had none to offer. */
-  toldOn(route: string): Set<SituationId | ListedPhase> {
-    const told = this.#told.get(route) ?? new Set();
-    this.#told.set(route, told);
-    return told;
+  /** How many environments play trials right now. */
+  get atWork(): number {
+    return [...this.#lists.values()].reduce((sum, { busy }) => sum + busy.size, 0);
   }
 
   doneOn(route: string): Set<string> {
-    const done = this.#done.get(route) ?? new Set();
-    this.#done.set(route, done);
-    return done;
+    return this.listOf(route).done;
+  }
+
+  findingsOf(route: string): Findings {
+    return this.listOf(route).findings;
+  }
+
+  release(environment: object): void {
+    for (const list of this.#lists.values()) list.release(environment);
   }
 
   /**
@@ -65,14 +82,53 @@ export class Agenda {
    * Returns whether any route was rescheduled.
    */
   reopen(): boolean {
-    const routes = [...this.#findings].filter(([, findings]) => findings.dropExplained());
-    for (const [route] of routes) this.doneOn(route).clear();
-    return routes.length > 0;
+    const lists = [...this.#lists.values()].filter(({ findings, busy }) => busy.size === 0 && findings.dropExplained());
+    for (const list of lists) list.reopen();
+    return lists.length > 0;
   }
 
-  findingsOf(route: string): Findings {
-    const findings = this.#findings.get(route) ?? new Findings();
-    this.#findings.set(route, findings);
-    return findings;
+  /** Sorts the tasks, the best first. `extraMs` is the time that an environment needs to get ready for one. */
+  ordered(tasks: readonly Task[], extraMs: (task: Task) => number = () => 0): readonly Task[] {
+    return tasks
+      .map((task) => ({ task, tier: this.#tierOf(task), score: this.#scoreOf(task, extraMs(task)) }))
+      .sort((one, other) => one.tier - other.tier || other.score - one.score)
+      .map(({ task }) => task);
+  }
+
+  /** The time that the route's open phases need in one environment. */
+  leftMsOf(route: string, phases = PHASES): number {
+    const list = this.listOf(route);
+    return phases.reduce((sum, one) => sum + (list.done.has(one.title) ? 0 : this.costs.leftMsOf(list, one)), 0);
+  }
+
+  get leftMs(): number {
+    return [...this.#lists.keys()].reduce((sum, route) => sum + this.leftMsOf(route), 0);
+  }
+
+  /** The time for a route whose clean plays have not run yet. Those with the most at stake have had theirs. */
+  get usualRouteMs(): number {
+    const known = [...this.#lists].filter(([, { sizes }]) => sizes.size > 0);
+    return known.reduce((sum, [route]) => sum + this.leftMsOf(route), 0) / (known.length + 1);
+  }
+
+  #tierOf({ phase, route: { run, request } }: Task): number {
+    const list = this.listOf(run.name);
+    if (list.sizes.get(phase) === 0) return 0;
+    if (phase === PHASES[0] && !isPage(request)) return 1;
+    return list.isLast || list.findings.hasFailedIn(phase.situation) ? 3 : 2;
+  }
+
+  #scoreOf({ phase, route: { run } }: Task, extraMs: number): number {
+    const list = this.listOf(run.name);
+    const { situation } = phase;
+    const worth =
+      CELLS[situation].worth *
+      list.weight *
+      (list.findings.hasFailedIn(situation) ? FAILED_TIMES : 1) *
+      (phase.needsFirstEnvironment && this.helpers > 0 ? ONLY_FIRST_TIMES : 1);
+    // A kill cannot be interrupted, so it costs its whole time.
+    const turnMs = Math.min(this.leftMsOf(run.name, list.openIn(situation)), phase.restarts ? Infinity : TURN_MS);
+    // Each list begins with the trials that most often find a defect.
+    return worth / (1 + list.workOn(phase).turns) / (1 + turnMs + extraMs);
   }
 }

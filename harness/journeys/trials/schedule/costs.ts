@@ -1,39 +1,63 @@
-/** Measures how long the phases take, and estimates the time that the rest of a run needs. */
+/**
+ * Measures how long the phases take, and estimates the time of those that are left.
+ * The first guess for a phase is its size, times its effort, times one play of the route. Each finished phase corrects
+ * the guess for its kind, and all of them together correct it for the kinds that have not run yet.
+ */
 import type { ListedPhase } from "../listed-phase.ts";
+import type { RouteList } from "./route-list.ts";
 
-/** The plays of a phase that states none. Most such phases apply only to a request that promises "once". */
-const USUAL_PLAYS = { once: 2.5, other: 0.3 };
+const USUAL_EFFORT = 1.3;
+/** A guess weighs as much as this many plays of measured work. */
+const GUESS_PLAYS = 5;
+/** The number of environments at work is an average over about this time. */
+const RECENT_MS = 30_000;
+/** A phase that has outrun its estimate still needs this share of the time that it has had. */
+const OVERRUN_SHARE = 0.4;
+
+interface Sums {
+  measuredMs: number;
+  guessedMs: number;
+}
 
 export class Costs {
   /** About how long a killed replica takes to start again. */
   restartMs = 0;
-  readonly #phases = new Map<string, { ms: number; count: number }>();
-  readonly #all = { ms: 0, plays: 0, sharedMs: 0 };
+  /** About how many environments have been at work at a time. */
+  parallel = 1;
+  readonly #phases = new Map<ListedPhase, Sums>();
+  readonly #all: Sums = { measuredMs: 0, guessedMs: 0 };
 
-  /** Records one slice of a phase. `isDone`: the route has finished the phase with it. `atWork`: the busy environments. */
-  note(
-    phase: ListedPhase,
-    isOnce: boolean,
-    { ms, plays, isDone, atWork }: { ms: number; plays: number; isDone: boolean; atWork: number },
-  ): void {
-    const id = `${isOnce} ${phase.title}`;
-    const sum = this.#phases.get(id) ?? { ms: 0, count: 0 };
-    if (isDone) this.#phases.set(id, { ms: sum.ms + ms, count: sum.count + 1 });
-    this.#all.ms += ms;
-    this.#all.sharedMs += ms * atWork;
-    this.#all.plays += plays;
+  get hasMeasured(): boolean {
+    return this.#all.measuredMs > 0;
   }
 
-  /** The time that one route still needs for these phases. 0 before the first trial. */
-  msOf(phases: readonly ListedPhase[], isOnce: boolean): number {
-    const playMs = this.#all.ms / Math.max(1, this.#all.plays);
-    const restartMs = isOnce && playMs > 0 ? this.restartMs : 0;
-    const each = phases.map(({ title, restarts, plays = USUAL_PLAYS[isOnce ? "once" : "other"] }) => {
-      // The guess counts as one measurement, so that one slow route does not stand for all.
-      const { ms, count } = this.#phases.get(`${isOnce} ${title}`) ?? { ms: 0, count: 0 };
-      return (ms + plays * playMs + (restarts ? restartMs : 0)) / (count + 1);
-    });
-    // Only one environment can work on a route, so count those that have had work, and not those that run.
-    return each.reduce((sum, ms) => sum + ms, 0) / Math.max(1, this.#all.sharedMs / Math.max(1, this.#all.ms));
+  noteTurn(ms: number, atWork: number): void {
+    this.parallel += (atWork - this.parallel) * (1 - Math.exp(-ms / RECENT_MS));
+  }
+
+  noteFinished(list: RouteList, phase: ListedPhase): void {
+    const own = this.#phases.get(phase) ?? { measuredMs: 0, guessedMs: 0 };
+    this.#phases.set(phase, own);
+    for (const sums of phase.restarts ? [own] : [own, this.#all]) {
+      sums.measuredMs += list.workOn(phase).ms;
+      sums.guessedMs += this.#guessMs(list, phase);
+    }
+  }
+
+  leftMsOf(list: RouteList, phase: ListedPhase): number {
+    const guessMs = this.#guessMs(list, phase);
+    if (guessMs === 0) return 0;
+    const priorMs = GUESS_PLAYS * list.playMs;
+    const corrected = ({ measuredMs, guessedMs }: Sums, usual: number): number =>
+      (measuredMs + usual * priorMs) / (guessedMs + priorMs);
+    const overall = phase.restarts ? 1 : corrected(this.#all, 1);
+    const { ms } = list.workOn(phase);
+    const times = corrected(this.#phases.get(phase) ?? { measuredMs: 0, guessedMs: 0 }, overall);
+    return Math.max(times * guessMs - ms, OVERRUN_SHARE * ms);
+  }
+
+  #guessMs({ sizes, playMs }: RouteList, phase: ListedPhase): number {
+    const trialMs = (phase.effort ?? USUAL_EFFORT) * playMs + (phase.restarts ? this.restartMs : 0);
+    return (sizes.get(phase) ?? 0) * trialMs;
   }
 }

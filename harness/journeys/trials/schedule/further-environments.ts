@@ -5,7 +5,6 @@
  */
 
 import { availableParallelism } from "node:os";
-import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../../../core/fail.ts";
 import type { RouteGroup } from "../../../model/run/route-group.ts";
 import { redacted } from "../../../model/target/secrets.ts";
@@ -13,15 +12,13 @@ import { TrialTraces } from "../../../runner/trace/trial-traces.ts";
 import type { TrialTools } from "../../../runner/trials/trial.ts";
 import { RestorableTarget } from "../../play/service/restorable-target.ts";
 import type { JourneyRoute } from "../journey-route.ts";
-import type { ListedPhase } from "../listed-phase.ts";
-import { BEFORE_KILLS, PHASES } from "../phases.ts";
 import { orBareRecord } from "./bare-record.ts";
 import { cellCountOf } from "./cell-count.ts";
 import { JourneyRun } from "./journey-run.ts";
 import { paysOff } from "./pay-off.ts";
-import { PhaseRunner } from "./phase-runner.ts";
 import { furtherRecordOf } from "./route-record.ts";
 import type { SpareCapacity } from "./spare-capacity.ts";
+import { takeWork } from "./take-work.ts";
 
 /** Limits the parallel environments, including the first, because each needs the memory of a whole service. */
 const ENVIRONMENTS_MAX = { all: 8, ofEachCore: 3 };
@@ -33,7 +30,6 @@ const CHEAP_START_CPU_MS_MAX = 6_000;
 const SETUP_MS = 3_000;
 /** The cores are judged over this time, which is longer than a single wait for late writes. */
 const WINDOW_MS = 4_000;
-const LOOK_EVERY_MS = 100;
 
 export class FurtherEnvironments {
   readonly #first: JourneyRun;
@@ -51,8 +47,7 @@ export class FurtherEnvironments {
   #recordingMs = 0;
   /** The time that the latest further environment took to get ready. */
   #measuredMs: number | undefined;
-  /** How many additional environments have taken each route. */
-  readonly #takers = new Map<string, number>();
+  #isOver = false;
   #timer: NodeJS.Timeout | undefined;
 
   constructor(first: JourneyRun, isQuick: boolean, capacity: SpareCapacity) {
@@ -142,6 +137,7 @@ export class FurtherEnvironments {
    */
   async end(isDone: boolean): Promise<void> {
     clearInterval(this.#timer);
+    this.#isOver = true;
     for (const one of isDone ? this.#starting : [this.#all]) one.abort();
     await Promise.all(this.#runs);
   }
@@ -164,62 +160,7 @@ export class FurtherEnvironments {
       );
     this.#records.set(journey, records);
     first.tools.stage.trialWatch?.tell(`${this.#records.size + 1} environments share the trials`);
-    const runner = new PhaseRunner(first, routes, this.#isQuick);
-    const tried = new Set<JourneyRoute>();
-    const [early = [], all = []] = [BEFORE_KILLS, PHASES].map((some) =>
-      some.filter((one) => !one.needsFirstEnvironment),
-    );
-    // Errors end with a wait for late writes, so take further routes first, and wait once for all of them.
-    const beforeErrors = early.slice(
-      0,
-      early.findIndex((one) => one.awaitsLateWrites),
-    );
-    const workUntilNewRoute = async (): Promise<JourneyRoute | undefined> => {
-      for (const onlyTelling of [true, false])
-        for (const phases of [beforeErrors, early]) {
-          await runner.run(phases, { onlyTelling, leavesBusy: true });
-          const next = this.#routeToTake(tried, phases, onlyTelling);
-          if (next !== undefined) return next;
-        }
-      return undefined;
-    };
-    for (let isOver = false; !isOver; ) {
-      tools.stage.signal.throwIfAborted();
-      const next = await workUntilNewRoute();
-      const route = next && (await take(next));
-      if (route) routes.push(route);
-      if (next === undefined) await sleep(LOOK_EVERY_MS);
-      isOver = next === undefined && first.agenda.isSurveyed && runner.tasks(early).length === 0;
-    }
-    await runner.run(all);
-  }
-
-  /**
-   * Chooses a route that has had its clean plays and its repeat in the first environment, and has work left.
-   * Taking it costs its baselines again, so a route that no other environment has taken goes first.
-   */
-  #routeToTake(
-    tried: Set<JourneyRoute>,
-    phases: readonly ListedPhase[],
-    onlyTelling: boolean,
-  ): JourneyRoute | undefined {
-    const { routes, agenda } = this.#first;
-    const takersOf = ({ run }: JourneyRoute): number => this.#takers.get(run.name) ?? 0;
-    const ready = [...routes.values()].filter(
-      (one) => !tried.has(one) && agenda.doneOn(one.run.name).size > 0 && !one.run.plays.restoring.restarts,
-    );
-    const open = new Set(
-      new PhaseRunner(this.#first, ready, this.#isQuick).tasks(phases, onlyTelling).map(({ route }) => route),
-    );
-    // The first environment works from the start of this order, so begin at its end.
-    const route = [...open]
-      .reverse()
-      .filter((one) => takersOf(one) === 0 || (!onlyTelling && !agenda.busy.has(one.run.name)))
-      .sort((one, other) => takersOf(one) - takersOf(other))
-      .find(({ run }) => !(this.#isQuick && run.writesOnlyRecords));
-    if (route === undefined) return undefined;
-    tried.add(route);
-    this.#takers.set(route.run.name, takersOf(route) + 1);
-    return route;
+    const work = { first, environment: target, routes, take, isQuick: this.#isQuick };
+    await takeWork(work, () => this.#isOver, tools.stage.signal);
   }
 }

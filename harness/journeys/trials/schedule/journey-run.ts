@@ -27,10 +27,10 @@ import { placeInWords } from "../keys/key-place.ts";
 import { askAboutTask, laterRepairsOf } from "../later-repairs.ts";
 import { learnRepeat } from "../own-trials.ts";
 import { noteUniqueRow } from "../unique-rows.ts";
-import { NOT_BEGUN } from "../untested-phases.ts";
 import type { Agenda } from "./agenda.ts";
 import { follow, type Take } from "./follow.ts";
 import { lostRoutesOf } from "./lost-routes.ts";
+import { NOT_BEGUN } from "./open-cells.ts";
 import { compareWithSnapshot } from "./saved-repeats.ts";
 import { Survey } from "./survey.ts";
 
@@ -215,7 +215,7 @@ export class JourneyRun {
       // since that saw more of its work.
       if (stretch.includes(request) && this.routes.get(request.name)?.request === request) continue;
       if (!stretch.includes(request)) {
-        this.agenda.doneOn(request.name).clear();
+        this.agenda.listOf(request.name).reopen();
         this.agenda.findingsOf(request.name).finishedPairs.clear();
       }
       routes.push(await this.routeOf(writer, all));

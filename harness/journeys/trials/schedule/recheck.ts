@@ -105,7 +105,10 @@ export class Recheck {
     for (const name of this.#requestsOf(trial))
       await this.#on(name, (route) => {
         // Hide the other routes. Otherwise a pair, or a shared job, could be left to one that does not get this phase.
-        return new PhaseRunner({ agenda, routes: new Map([[name, route]]) }, [route], this.#isQuick).run([phase]);
+        return new PhaseRunner({ agenda, routes: new Map([[name, route]]) }, [route], this.#isQuick).playWhole({
+          phase,
+          route,
+        });
       });
   }
 

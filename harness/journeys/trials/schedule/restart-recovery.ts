@@ -8,6 +8,16 @@ import type { JourneyRoute } from "../journey-route.ts";
 import type { JourneyRun } from "./journey-run.ts";
 
 /**
+ * Whether a restart leaves the sessions alone. The evidence is that each request also works on a replica that has
+ * not seen the test.
+ */
+export function survivesRestarts(routes: readonly JourneyRoute[]): boolean {
+  return routes.every(
+    ({ run: { facts, plays } }) => facts.notTested || (plays.replicas > 1 && !plays.target.hasMemory),
+  );
+}
+
+/**
  * Yields each route that works after a restart.
  * If the first restart does not help, routes with the same symptom are skipped.
  */

@@ -33,7 +33,8 @@ export function hasStake(request: JourneyRequest): boolean {
   return urgencyOf(request, []) > 0;
 }
 
-function urgencyOf(request: JourneyRequest, all: Stretch): number {
+/** Counts what is at stake. It is negative for a sign-in or an installer. */
+export function urgencyOf(request: JourneyRequest, all: Stretch): number {
   const { onceBy, changes, route, inSuite } = request;
   if (!onceBy && SIGN_IN.test(route)) return -2;
   const signs = [onceBy !== undefined, changes.some(hasAmount), changes.some(({ kind }) => kind === "call")];

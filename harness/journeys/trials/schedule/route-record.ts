@@ -14,9 +14,9 @@ import type { JourneyRequest } from "../../record/journey-requests.ts";
 import { listedCalls } from "../../record/suite/suite-gaps.ts";
 import type { JourneyRoute } from "../journey-route.ts";
 import { withScripts } from "../trial-scripts.ts";
-import { gapInWords, unfinishedCells } from "../untested-phases.ts";
 import { leftMsOf } from "./cell-count.ts";
 import type { JourneyRun } from "./journey-run.ts";
+import { failedJobCells, gapInWords, unfinishedCells } from "./open-cells.ts";
 
 const CACHED =
   "the service seems to cache sessions or objects in memory, so some routes got new tokens or ids for each play";
@@ -30,7 +30,7 @@ export function recordOf(journey: JourneyRun, route: JourneyRoute, isWhole = tru
   const { notTested: problem, answer } = group.facts;
   const isIncurable = problem !== undefined && journey.agenda.unrecoverable.has(run.name);
   const isOpen = isWhole && answer !== "untested" && !isIncurable;
-  const lack = isOpen ? gapInWords(journey.agenda.doneOn(run.name)) : undefined;
+  const lack = isOpen ? gapInWords(journey.agenda.listOf(run.name)) : undefined;
   const reasons = [lack, problem !== lack && problem].filter(Boolean).join(". More time may fix this: ");
   const notTested = reasons || undefined;
   const tables = [...tablesIn(all.at(-1)?.after ?? journey.target.first)];
@@ -101,10 +101,14 @@ function unplayedGaps(
   isWhole: boolean,
   problem: string | undefined,
 ): readonly CellGap[] {
-  return unfinishedCells(agenda.doneOn(run.name)).map((gap) => {
-    if (problem) return { ...gap, reason: problem };
-    return isWhole ? gap : { ...gap, kind: "partial", reason: "this command plays only some trials" };
+  const list = agenda.listOf(run.name);
+  const unfinished = unfinishedCells(list).map(({ situation, kind, ...rest }): CellGap => {
+    if (problem) return { situation, kind, reason: problem };
+    return isWhole
+      ? { situation, kind, ...rest }
+      : { situation, kind: "partial", reason: "this command plays only some trials" };
   });
+  return [...unfinished, ...failedJobCells(list)];
 }
 
 /** Adds what another environment has recorded about the same route. */

@@ -45,7 +45,7 @@ export const tryRetriesInStates: Phase = async (route, { isQuick }, routes) => {
 /** Races two steps that both take effect in a state, but not one after the other. */
 export const tryRacesInStates: Phase = async (route, extent, routes) => {
   const { run } = route;
-  if (run.findings.failureCount > 0 && extent.isQuick) return;
+  if (run.findings.hasFailedIn("races") && extent.isQuick) return;
   const races = (await explore(route, routes)).flatMap(({ walker, search, own }) =>
     search.states
       .filter(({ like }) => !like)

@@ -1,15 +1,18 @@
 /**
- * Runs the trials of a journey in two rounds: all but the kills, and then the kills. In each round, the routes that need
- * a restart or a new recording go last, because the other routes would have to wait for them.
+ * Runs the agenda of a journey in the first environment. The routes that need a restart or a new recording go last,
+ * because the other routes would have to wait for them. Kills that may end the sessions get a second round.
  */
 
+import { isPage } from "../../record/journey-requests.ts";
 import { TestFailure } from "../../record/record-test.ts";
 import type { JourneyRoute } from "../journey-route.ts";
-import { BEFORE_KILLS, OPENING, PHASES } from "../phases.ts";
+import { PHASES } from "../phases.ts";
+import type { Task } from "./agenda.ts";
+import { deriveList } from "./derive-list.ts";
 import type { JourneyRun } from "./journey-run.ts";
 import { PhaseRunner } from "./phase-runner.ts";
 import { recoveredByRestarts } from "./restart-recovery.ts";
-import { mostUrgentFirst } from "./route-order.ts";
+import { hasStake, mostUrgentFirst } from "./route-order.ts";
 
 /**
  * Limits how often the test is recorded again within one round.
@@ -17,30 +20,42 @@ import { mostUrgentFirst } from "./route-order.ts";
  */
 const RECORDINGS_MAX = 15;
 
-export class Tiers {
+export class Rounds {
   readonly #journey: JourneyRun;
   readonly #isQuick: boolean;
-  #phases = BEFORE_KILLS;
+  readonly #opened = new Set<JourneyRoute>();
 
   constructor(journey: JourneyRun, isQuick: boolean) {
     this.#journey = journey;
     this.#isQuick = isQuick;
   }
 
-  /** Runs the first retry and duplicate trials on those of the routes that have not had them. */
-  open(routes: readonly JourneyRoute[]): Promise<void> {
-    const { agenda, listed } = this.#journey;
-    agenda.putsTellingFirst = listed.length > 1 && !agenda.choice?.only;
-    return this.#play(routes, OPENING, true);
+  /**
+   * Call this after each clean play. It settles what cannot occur on the new routes, and plays their repeats.
+   * A route with a key, an amount, or a call also gets one turn of duplicates, which often find the first failure.
+   */
+  async open(routes: readonly JourneyRoute[]): Promise<void> {
+    const { agenda } = this.#journey;
+    const fresh = routes.filter((one) => !this.#opened.has(one));
+    for (const one of fresh) this.#opened.add(one);
+    const isFirstWork = ({ phase, route: { request, run } }: Task): boolean => {
+      const list = agenda.listOf(run.name);
+      if (list.sizes.get(phase) === 0) return true;
+      if (isPage(request) || (run.plays.restoring.restarts && run.plays.hasSlowRestarts)) return false;
+      if (phase === PHASES[0]) return true;
+      const isUntouched = list.workOn(phase).turns === 0 && !list.findings.hasFailedIn(phase.situation);
+      return phase.situation === "at-once" && hasStake(request) && isUntouched;
+    };
+    await (await this.#runnerFor(fresh)).runFree(isFirstWork);
   }
 
   async playAll(): Promise<void> {
-    for (const phases of [BEFORE_KILLS, PHASES]) {
-      this.#phases = phases;
+    for (const isLastRound of [false, true]) {
+      this.#journey.agenda.isLastRound = isLastRound;
       const all = this.#byUrgency;
       await this.#play(all.filter(({ run }) => !run.plays.restoring.restarts));
       await this.#play(all.filter(({ run }) => run.plays.restoring.restarts));
-      if (phases === BEFORE_KILLS) await this.#restartFor(all);
+      if (!isLastRound) await this.#restartFor(all);
       await this.#renew();
     }
   }
@@ -51,12 +66,15 @@ export class Tiers {
     return mostUrgentFirst(routes, ({ request }) => [request], requests);
   }
 
-  #play(routes: readonly JourneyRoute[], phases = this.#phases, onlyTelling = false): Promise<void> {
+  async #play(routes: readonly JourneyRoute[]): Promise<void> {
+    await (await this.#runnerFor(routes)).run();
+  }
+
+  async #runnerFor(routes: readonly JourneyRoute[]): Promise<PhaseRunner> {
     const journey = this.#journey;
     journey.compareRepeats();
-    for (const { run } of routes)
-      if (run.plays.restoring.restarts && run.plays.hasSlowRestarts) journey.agenda.slow.add(run.name);
-    return new PhaseRunner(journey, routes, this.#isQuick).run(phases, { onlyTelling, leavesBusy: onlyTelling });
+    for (const one of routes) if (!one.run.facts.notTested) await deriveList(journey, one, this.#isQuick);
+    return new PhaseRunner(journey, routes, this.#isQuick);
   }
 
   /**
@@ -98,9 +116,9 @@ export class Tiers {
   /** The names of the routes that have not finished the phases of the current round. */
   get #open(): readonly string[] {
     const { agenda, routes } = this.#journey;
-    const lacksTrials = (name: string) => this.#phases.some(({ title }) => !agenda.doneOn(name).has(title));
+    const phases = PHASES.filter(({ restarts }) => agenda.isLastRound || !restarts);
     const needsTrials = (name: string) =>
-      agenda.isPending(name) && lacksTrials(name) && !agenda.unrecoverable.has(name);
+      phases.some(({ title }) => !agenda.doneOn(name).has(title)) && !agenda.unrecoverable.has(name);
     return [...routes].flatMap(([name, { run }]) => (run.facts.answer !== "untested" && needsTrials(name) ? name : []));
   }
 }

@@ -1,0 +1,66 @@
+/** Derives the lists of a route's cells from its clean play. */
+
+import { POLL_MS_MAX } from "../../play/service/restorable-target.ts";
+import { isPage } from "../../record/journey-requests.ts";
+import { isPhaseChosen } from "../chosen-phases.ts";
+import { hasOwnKey, type JourneyRoute } from "../journey-route.ts";
+import type { CleanFacts, ListedPhase } from "../listed-phase.ts";
+import { handlerOf, jobOf } from "../own-trials.ts";
+import { PHASES } from "../phases.ts";
+import type { Agenda } from "./agenda.ts";
+import { urgencyOf } from "./route-order.ts";
+
+/** The time of a restore, and of the readings of the stores. */
+const AROUND_REQUEST_MS = 60;
+/** The size of a phase that waits for the other routes. */
+const UNKNOWN_SIZE = 4;
+
+export interface Listing {
+  readonly agenda: Agenda;
+  /** The routes of the first environment. */
+  readonly routes: ReadonlyMap<string, JourneyRoute>;
+}
+
+export async function deriveList({ agenda, routes }: Listing, route: JourneyRoute, isQuick: boolean): Promise<void> {
+  const { request, run, all } = route;
+  const list = agenda.listOf(run.name);
+  const { play, points } = await run.plays.of([run.name]);
+  const hasJob = points.some(({ at }) => at.isLate);
+  const jobMs = hasJob ? Math.min(run.plays.target.polls.jobPeriodMs, POLL_MS_MAX) / 2 : 0;
+  const restartMs = run.plays.restoring.restarts ? agenda.costs.restartMs : 0;
+  list.playMs = AROUND_REQUEST_MS + Math.min(request.tookMs, play.tookMs) + jobMs + restartMs;
+  const urgency = urgencyOf(request, all);
+  list.weight = Math.max(list.weight, 1 + urgency);
+  list.isLast = urgency < 0 || isPage(request) || run.writesOnlyRecords;
+  const owner = isQuick && hasJob ? await jobOwnerOf(route, [...routes.values()]) : undefined;
+  const own = points.filter(({ at }) => !owner || !at.isLate);
+  const clean: CleanFacts = {
+    route,
+    isQuick,
+    handler: { member: run.name, points: own },
+    isOnce: request.onceBy !== undefined || run.plays.requestOf(run.name).onceBy !== undefined,
+    hasKey: hasOwnKey(route),
+    calls: own.filter(({ at }) => at.kind === "call").length,
+  };
+  const sizeOf = (phase: ListedPhase): number => {
+    if (!isPhaseChosen(phase, agenda.choice) || !gets(route, phase, isQuick)) return 0;
+    return phase.needsAllRoutes && !agenda.isSurveyed ? UNKNOWN_SIZE : phase.size(clean);
+  };
+  for (const phase of PHASES) list.sizes.set(phase, sizeOf(phase));
+}
+
+/** Whether the route gets the phase at all. */
+export function gets({ run }: JourneyRoute, { isBasic }: Pick<ListedPhase, "isBasic">, isQuick: boolean): boolean {
+  return isBasic || !isQuick || !(run.writesOnlyRecords || run.plays.isCostly);
+}
+
+/** Finds the earlier route that starts the same job, and on which `--quick` tests it. */
+export async function jobOwnerOf(route: JourneyRoute, all: readonly JourneyRoute[]): Promise<JourneyRoute | undefined> {
+  if ((await handlerOf(route.run, route.run.name)).points.every(({ at }) => !at.isLate)) return undefined;
+  const job = await jobOf(route.run);
+  const place = all.findIndex(({ run }) => run.name === route.run.name);
+  // A failed repeat explains the later failures of its route, and so may hide those of the job.
+  const able = all.slice(0, place).filter(({ run }) => !run.facts.notTested && !run.hasFailed("repeat"));
+  for (const one of able) if ((await jobOf(one.run)) === job && gets(one, {}, true)) return one;
+  return undefined;
+}

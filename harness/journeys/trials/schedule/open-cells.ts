@@ -1,0 +1,45 @@
+/** Says how far the unfinished cells of a route have got. A later trial may fail where the first ones pass. */
+
+import { counted } from "../../../core/counted.ts";
+import { type CellGap, SITUATION_IDS, SITUATIONS, type SituationId } from "../../../model/run/scorecard.ts";
+import { PHASES } from "../phases.ts";
+import type { RouteList } from "./route-list.ts";
+
+export const NOT_BEGUN = "the run ended before its first trial";
+
+const TEST_JOBS = new Set(PHASES.flatMap(({ situation, testsJob }) => (testsJob ? situation : [])));
+
+/** Returns a gap for each cell whose list is not done. The list includes the trials of a job that another route tests. */
+export function unfinishedCells(list: RouteList): readonly CellGap[] {
+  return SITUATION_IDS.flatMap((situation): CellGap | [] => {
+    const open = [list, jobListOf(list, situation)].find((one) => one?.openIn(situation).length);
+    if (open === undefined) return [];
+    const reason = `the run ended ${list.progressOf(situation).played > 0 ? "during" : "before"} these trials`;
+    const { left } = open.progressOf(situation);
+    return { situation, kind: "undecided", reason, ...(open.sizes.size > 0 && { trialsLeft: left }) };
+  });
+}
+
+/** The trials of a job stand for another route only if they have passed. */
+export function failedJobCells(list: RouteList): readonly CellGap[] {
+  return SITUATION_IDS.filter((one) => jobListOf(list, one)?.findings.hasJobFailedIn(one)).map((situation) => ({
+    situation,
+    kind: "limit",
+    reason: `it starts the job that has failed with ${list.jobOwner?.name}`,
+  }));
+}
+
+/** Names the unfinished cells of a route with their progress. Undefined if it has finished all. */
+export function gapInWords(list: RouteList): string | undefined {
+  const cells = unfinishedCells(list).map(({ situation, trialsLeft }) => {
+    const { played } = list.progressOf(situation);
+    const left = trialsLeft === undefined ? "" : `, about ${trialsLeft} left`;
+    return `${SITUATIONS[situation].title} (${counted(played, "trial")}${left})`;
+  });
+  if (cells.length === 0) return undefined;
+  return list.done.has(PHASES[0]?.title ?? "") ? `not finished: ${cells.join(", ")}` : NOT_BEGUN;
+}
+
+function jobListOf({ jobOwner }: RouteList, situation: SituationId): RouteList | undefined {
+  return TEST_JOBS.has(situation) ? jobOwner?.list : undefined;
+}

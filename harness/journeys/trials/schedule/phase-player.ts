@@ -1,0 +1,156 @@
+/** Plays one turn of a phase on a route, and keeps its trials only if the recorded request still works. */
+
+import { ControlLost } from "../../play/clean/control.ts";
+import { expiredTokenIn } from "../../play/clean/expired-token.ts";
+import { isPhaseChosen } from "../chosen-phases.ts";
+import { LEFT_BY_QUICK } from "../common-gaps.ts";
+import type { JourneyRoute } from "../journey-route.ts";
+import { traceLateWrites } from "../late-writes.ts";
+import { PHASES } from "../phases.ts";
+import { type Agenda, type Task, TURN_MS } from "./agenda.ts";
+import { gets, jobOwnerOf, type Listing } from "./derive-list.ts";
+import { survivesRestarts } from "./restart-recovery.ts";
+
+/** The statuses that suggest an ended session: a refusal, or a redirect to the sign-in page. */
+const SIGNED_OUT = [302, 303, 401, 403, 419];
+/** A failure ends the turn only of a phase with more trials, because a resumed phase repeats its probes. */
+const SHORT_PHASE = 4;
+
+export class PhasePlayer {
+  readonly #agenda: Agenda;
+  readonly #shared: Listing;
+  readonly #routes: readonly JourneyRoute[];
+  readonly #isQuick: boolean;
+  #restarts: "none" | "harmless" | "end-sessions" = "none";
+
+  constructor(shared: Listing, routes: readonly JourneyRoute[], isQuick: boolean) {
+    this.#agenda = shared.agenda;
+    this.#shared = shared;
+    this.#routes = routes;
+    this.#isQuick = isQuick;
+  }
+
+  async play(task: Task): Promise<void> {
+    const { phase, route } = task;
+    const { run } = route;
+    if (this.#isQuick && !phase.isBasic && run.plays.isCostly) run.omitted.add(fewTrials(run.name));
+    const [{ choice }, list] = [this.#agenda, this.#agenda.listOf(run.name)];
+    let isDone = true;
+    if (!isPhaseChosen(phase, choice))
+      run.noteGap(phase.situation, "partial", `${choice?.only ? "--only" : "--except"} leaves trials out`);
+    else if (!gets(route, phase, this.#isQuick)) run.noteGap(phase.situation, "partial", LEFT_BY_QUICK);
+    else isDone = await this.#playTurn(task);
+    if (run.facts.notTested) list.release(run.plays.target);
+    else if (isDone) list.done.add(phase.title);
+  }
+
+  traceLateWrites(route: JourneyRoute): Promise<void> {
+    const runs = this.#routes.flatMap(({ run }) => (run.facts.notTested ? [] : run));
+    return unlessControlIsLost(route, "search for a late write", () => traceLateWrites(route.run, runs));
+  }
+
+  /** Returns whether the route has finished the phase. */
+  async #playTurn(task: Task): Promise<boolean> {
+    const { phase, route } = task;
+    const { run } = route;
+    const [{ costs }, list] = [this.#agenda, this.#agenda.listOf(run.name)];
+    const [begun, beganAt, hasTrials] = [list.workOn(phase), performance.now(), list.sizes.get(phase) !== 0];
+    if (hasTrials) run.plays.tools.stage.trialWatch?.tell(`${phase.title}: ${run.name}`, phase.title);
+    begun.by = run.plays.target;
+    const slice = { title: phase.title, isOver: this.#endOfTurn(task), onTrial: () => (begun.trials += 1) };
+    let isDone = true;
+    const play = async (): Promise<void> => {
+      const extent = { isQuick: this.#isQuick, triesJob: await this.#triesJob(task) };
+      const isLast = (): boolean =>
+        isDone && PHASES.every((one) => one === phase || list.done.has(one.title) || !list.sizes.get(one));
+      const work = async (): Promise<void> => {
+        isDone = await run.turn.take(slice, () => phase.play(route, extent, [...this.#shared.routes.values()]));
+      };
+      await unlessControlIsLost(route, phase.title, () => run.controlled(work, { hasTrials, isLast }));
+    };
+    await (phase.restarts && hasTrials ? this.#withRestarts(task, play) : play());
+    const ms = performance.now() - beganAt;
+    Object.assign(begun, { ms: begun.ms + ms, turns: begun.turns + 1, ...(isDone && { by: undefined }) });
+    costs.noteTurn(ms, this.#agenda.atWork);
+    if (isDone && hasTrials) costs.noteFinished(list, phase);
+    await this.traceLateWrites(route);
+    return isDone;
+  }
+
+  /** A turn ends after its time, or when its cell fails. That pays only if much other work waits. */
+  #endOfTurn({ phase, route: { run } }: Task): () => boolean {
+    const [agenda, endsAt] = [this.#agenda, performance.now() + TURN_MS];
+    const list = agenda.listOf(run.name);
+    // A route that needed a restart would need another one.
+    const mayYield = !phase.restarts && run.plays.restartCount === 0 && list.sizes.size > 0;
+    const hasMuchLeft = agenda.leftMs - agenda.leftMsOf(run.name, [phase]) > TURN_MS || !agenda.isSurveyed;
+    const mayFail = !list.findings.hasFailedIn(phase.situation) && (list.sizes.get(phase) ?? 0) > SHORT_PHASE;
+    return () =>
+      mayYield &&
+      hasMuchLeft &&
+      (performance.now() > endsAt || (mayFail && list.findings.hasFailedIn(phase.situation)));
+  }
+
+  async #triesJob({ phase, route }: Task): Promise<boolean> {
+    const owner = this.#isQuick ? await jobOwnerOf(route, [...this.#shared.routes.values()]) : undefined;
+    if (owner === undefined) return true;
+    const [list, theirs] = [this.#agenda.listOf(route.run.name), this.#agenda.listOf(owner.run.name)];
+    if (phase.testsJob) list.jobOwner = { name: owner.request.route, list: theirs };
+    // This route's ticks wait for the trials of its job.
+    theirs.weight = Math.max(theirs.weight, list.weight);
+    theirs.isLast &&= list.isLast;
+    return false;
+  }
+
+  async #withRestarts({ phase, route }: Task, play: () => Promise<void>): Promise<void> {
+    const { run } = route;
+    if (this.#restarts === "none") {
+      // Check all recorded requests before the first kill,
+      // so that an expired token is not mistaken for a session lost in the restart.
+      const waiting = this.#routes.filter(
+        (one) =>
+          !one.run.facts.notTested &&
+          !this.#agenda.doneOn(one.run.name).has(phase.title) &&
+          gets(one, phase, this.#isQuick),
+      );
+      for (const one of survivesRestarts(this.#routes) ? [] : waiting)
+        await unlessControlIsLost(one, "last clean play", () => one.run.control());
+      this.#restarts = "harmless";
+    }
+    if (run.facts.notTested) return;
+    if (this.#restarts === "harmless" || (await run.plays.control())) {
+      await play();
+      if (!run.facts.notTested || expiredTokenIn(route.request.request)) return;
+    }
+    // Restarts break this request, and would do so after a new recording too.
+    // Mark only this scorecard cell, and keep the route's other results.
+    delete run.facts.notTested;
+    this.#restarts = "end-sessions";
+    run.plays.target.hasMemory = true;
+    const [{ status } = { status: 0 }] = run.plays.lastControl?.end.responses ?? [];
+    const isSignedOut = SIGNED_OUT.includes(status);
+    const isPromised = route.request.onceBy !== undefined || status === 0 || status >= 500;
+    const reason = `after a restart, the service no longer accepts the recorded requests. Keep its sessions and other state in a store`;
+    run.noteGap(phase.situation, isPromised && !isSignedOut ? "undecided" : "limit", reason);
+  }
+}
+
+async function unlessControlIsLost({ run }: JourneyRoute, title: string, work: () => Promise<unknown>): Promise<void> {
+  const [{ length }, gapCount, { pairs = [] }] = [run.trials, run.gaps.length, run.facts];
+  try {
+    await work();
+  } catch (error) {
+    if (!(error instanceof ControlLost)) throw error;
+    // The recorded request no longer works, so discard the new trials.
+    // Keep the reruns that confirm a failure: the request was checked right before each.
+    run.trials = run.trials.filter(({ end }, at) => at < length || end.isSecondPlay);
+    run.gaps.length = gapCount;
+    run.facts.pairs = pairs;
+    run.findings.finishedPairs.clear();
+    run.facts.notTested = `during the ${title}, ${error.message}`;
+  }
+}
+
+function fewTrials(route: string): string {
+  return `${route} needs a slow restart for its plays, and seems to be an installer or a sign-in. So --quick gave it no errors and kills, and few races`;
+}

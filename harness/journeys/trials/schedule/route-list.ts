@@ -1,0 +1,89 @@
+/** The lists of one route's cells, and how far each has got. All environments share it. */
+
+import type { SituationId } from "../../../model/run/scorecard.ts";
+import { Findings } from "../../play/findings.ts";
+import type { ListedPhase } from "../listed-phase.ts";
+import { CELLS, PHASES } from "../phases.ts";
+
+const BY_TITLE = new Map(PHASES.map((one) => [one.title, one]));
+const [REPEATS] = PHASES;
+
+/** The work that a phase has had so far. */
+export interface Begun {
+  /** The environment that has its setups and results. No other one goes on with it. */
+  by: object | undefined;
+  trials: number;
+  turns: number;
+  ms: number;
+}
+
+export class RouteList {
+  /** The titles of the finished phases. */
+  readonly done = new Set<string>();
+  readonly findings = new Findings();
+  /** About how many trials each phase has. Absent until the route has had its clean plays. */
+  readonly sizes = new Map<ListedPhase, number>();
+  /** The cells on which an environment works right now. */
+  readonly busy = new Set<SituationId>();
+  /** About how long one play of the route takes on a fast machine. */
+  playMs = 0;
+  /** What is at stake, compared with other routes. */
+  weight = 1;
+  /** Whether all other routes go first, as for a page view or a sign-up. */
+  isLast = false;
+  /** The route on which `--quick` tests the job that this one starts too. */
+  jobOwner: { readonly name: string; readonly list: RouteList } | undefined;
+  readonly #begun = new Map<ListedPhase, Begun>();
+
+  workOn(phase: ListedPhase): Begun {
+    const begun = this.#begun.get(phase) ?? { by: undefined, trials: 0, turns: 0, ms: 0 };
+    this.#begun.set(phase, begun);
+    return begun;
+  }
+
+  /** Lets any environment begin the phases again that this one has left unfinished. */
+  release(environment: object): void {
+    for (const [phase, { by }] of this.#begun) if (by === environment) this.#begun.delete(phase);
+  }
+
+  /** Schedules all phases again. */
+  reopen(): void {
+    this.done.clear();
+    this.#begun.clear();
+  }
+
+  openIn(situation: SituationId): readonly ListedPhase[] {
+    return PHASES.filter((one) => one.situation === situation && !this.done.has(one.title));
+  }
+
+  /** The phases that may run now: the next one of each cell, and those that only give their reason. */
+  get ready(): readonly ListedPhase[] {
+    return PHASES.filter((phase) => {
+      const { title, situation, after = [] } = phase;
+      if (this.done.has(title) || this.busy.has(situation)) return false;
+      if (phase === REPEATS || this.sizes.get(phase) === 0) return true;
+      const needed = [REPEATS?.title ?? "", ...after];
+      return (
+        this.openIn(situation)[0] === phase &&
+        needed.every((one) => this.done.has(one)) &&
+        (CELLS[situation].follows ?? []).every((one) => this.done.has(one) || this.#isOfFailedCell(one))
+      );
+    });
+  }
+
+  /** Counts the trials that a cell has had, and estimates those that are left. */
+  progressOf(situation: SituationId): { readonly played: number; readonly left: number } {
+    const trialsOf = (phase: ListedPhase): number => this.#begun.get(phase)?.trials ?? 0;
+    const played = PHASES.reduce((sum, one) => sum + (one.situation === situation ? trialsOf(one) : 0), 0);
+    const left = this.openIn(situation).reduce(
+      (sum, one) => sum + Math.max(0, (this.sizes.get(one) ?? 0) - trialsOf(one)),
+      0,
+    );
+    return { played, left: Math.max(1, Math.round(left)) };
+  }
+
+  #isOfFailedCell(title: string): boolean {
+    const phase = BY_TITLE.get(title);
+    return phase !== undefined && this.findings.hasFailedIn(phase.situation);
+  }
+}
