@@ -38,7 +38,7 @@ export interface ListedPhase {
   readonly isBasic?: true;
   /**
    * Keeps the phase out of the parallel copies of the service.
-   * Only the first environment has Toxiproxy, and only its trials feed the self-check.
+   * Only the first environment has Toxiproxy, and only its facts and trials feed the self-check.
    */
   readonly needsFirstEnvironment?: true;
   /** The phase shares its work among the routes, so it waits until all are known. */

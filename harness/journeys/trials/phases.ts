@@ -81,6 +81,7 @@ const RETRY: CellList["phases"] = [
     size: rare,
     effort: 5,
     scenarios: ["same-key-other-route", "same-key-other-resource"],
+    needsFirstEnvironment: true,
     isBasic: true,
   },
   {
@@ -137,6 +138,7 @@ const AT_ONCE: CellList["phases"] = [
   },
 ];
 
+/** These share one search for other values, and add facts to the route. So one environment plays them all. */
 const PAYLOAD: CellList["phases"] = [
   {
     title: "other payloads",
@@ -144,6 +146,7 @@ const PAYLOAD: CellList["phases"] = [
     size: ifKey(2),
     effort: 5,
     scenarios: ["each-field-changed", "other-payload-after-completion"],
+    needsFirstEnvironment: true,
     isBasic: true,
   },
   {
@@ -152,9 +155,9 @@ const PAYLOAD: CellList["phases"] = [
     size: ifKey(1),
     effort: 4,
     scenarios: ["same-key-other-route", "same-key-other-resource"],
+    needsFirstEnvironment: true,
     isBasic: true,
   },
-  // The next two add facts to the route, and the history has only the facts of the first environment.
   {
     title: "the identity",
     play: measureIdentity,
@@ -182,6 +185,7 @@ const USER: CellList["phases"] = [
     size: ifKey(2),
     effort: 2.5,
     scenarios: ["same-key-other-caller"],
+    needsFirstEnvironment: true,
     isBasic: true,
   },
 ];
