@@ -12,6 +12,8 @@ export interface TimedStep {
   readonly afterMs: number;
   /** Whether a background worker sent the statement, and not a replica. */
   readonly isOfWorker?: boolean;
+  /** Set when a statement has ended: its text with its values, and a summary of its result. */
+  ended?: { readonly identity: string; readonly result: string };
   /** Set when the result shows that the statement was background activity, unrelated to the request. */
   isHousekeeping?: true;
 }

@@ -75,7 +75,7 @@ async function overtake(
     otherWaitsAt,
   }: StepOf<"overtake">,
 ): Promise<boolean> {
-  const [rival, nextRival] = [new Rival(play, other), new Rival(play, third)];
+  const [rival, nextRival] = [new Rival(play, other), new Rival(play, third, false)];
   const first = deferred();
   const onHit: Breakpoint["onHit"] = async (process) => {
     if (pauseMs !== undefined) {
@@ -268,8 +268,11 @@ class Rival {
   hasWaited = false;
   readonly #play: Play;
   readonly #member: string | undefined;
+  readonly #isFirst: boolean;
 
-  constructor(play: Play, member: string | undefined) {
+  /** `isFirst` is false if an earlier competitor may still run. */
+  constructor(play: Play, member: string | undefined, isFirst = true) {
+    this.#isFirst = isFirst;
     this.#play = play;
     this.#member = member;
   }
@@ -308,7 +311,7 @@ class Rival {
       this.ended.catch(() => undefined);
     }
     const tookMs = member === undefined ? 0 : play.setting.cleanMsOf(member);
-    const progress = new RivalProgress(play, replica, HOLD_MS.least + 2 * tookMs);
+    const progress = new RivalProgress(play, replica, HOLD_MS.least + 2 * tookMs, this.#isFirst ? member : undefined);
     let endsAt = Infinity;
     const isAtGoal = ({ at }: ObservedStep): boolean => at.statement?.name === goal?.statement?.name;
     const isOver = async (): Promise<boolean> => {

@@ -1,23 +1,35 @@
 /**
  * Tells a competing request that still works from one that waits for the paused request. A lock in memory, or a loop
  * that polls the key, shows in no table of lock waits. But such a request sends no new statement, and uses little CPU.
+ *
+ * A loop gets the whole wait once, because it may give up and go on without the lock. Later plays know it at its second turn.
  */
-import type { Play } from "../play.ts";
+import { onceFor } from "../../../core/once-for.ts";
+import type { TimedStep } from "../background/pauses.ts";
+import type { Play, PlaySetting } from "../play.ts";
 
 /** A process that uses this share of a core computes, as a cold JVM or a password hash does. */
 const COMPUTING_SHARE = 0.15;
+
+/** For each route: the loops that have gone on for a whole wait. */
+const endlessLoopsOf = onceFor((_: PlaySetting) => new Set<string>());
 
 export class RivalProgress {
   readonly #play: Play;
   readonly #replica: number;
   readonly #stillMs: number;
   readonly #from: number;
+  readonly #member: string | undefined;
   #steps = 0;
   #movedAt = performance.now();
   #cpu: { readonly at: number; readonly ms: number; readonly sent: number } | undefined;
 
-  /** `stillMs`: the time without progress after which the request counts as waiting. */
-  constructor(play: Play, replica: number, stillMs: number) {
+  /**
+   * `stillMs`: the time without progress after which the request counts as waiting.
+   * `member`: its name, if no other request runs, so that each new statement is its own.
+   */
+  constructor(play: Play, replica: number, stillMs: number, member?: string) {
+    this.#member = member;
     this.#play = play;
     this.#replica = replica % play.setting.replicas;
     this.#stillMs = stillMs;
@@ -27,6 +39,9 @@ export class RivalProgress {
   hasStopped(): boolean {
     const { target, tools } = this.#play.setting;
     const [now, sent] = [performance.now(), target.gate.timeline.slice(this.#from)];
+    const loops = endlessLoopsOf(this.#play.setting);
+    const loop = this.#member === undefined ? undefined : loopOf(this.#member, sent);
+    if (loop !== undefined && loops.has(loop) && !this.#play.end.isSecondPlay) return true;
     const steps = new Set(sent.map(({ name }) => name)).size;
     if (steps > this.#steps) [this.#steps, this.#movedAt, this.#cpu] = [steps, now, undefined];
     // Reading the CPU time is slow, so it begins only when the request has been still for a while.
@@ -37,6 +52,18 @@ export class RivalProgress {
     const isPolling = sent.length > this.#cpu.sent + 1;
     const isComputing = cpuMs() - this.#cpu.ms > COMPUTING_SHARE * (now - this.#cpu.at);
     this.#cpu = undefined;
+    if (isPolling && loop !== undefined) loops.add(loop);
     return isPolling || !isComputing;
   }
+}
+
+/**
+ * Names the loop of a request by all statements that have led to it, with their results.
+ * Undefined unless its latest statement has come before, with the same values and the same result.
+ */
+export function loopOf(member: string, sent: readonly TimedStep[]): string | undefined {
+  const steps = sent.flatMap(({ name, ended, isHousekeeping }) => (ended && !isHousekeeping ? { name, ...ended } : []));
+  const last = steps.pop();
+  if (!steps.some(({ identity, result }) => identity === last?.identity && result === last.result)) return undefined;
+  return JSON.stringify([member, ...new Set(steps.map(({ name, result }) => `${name} ${result}`))]);
 }
