@@ -1,10 +1,12 @@
 /** Sends one copy of a recorded request within a play, waits for its jobs, and reads what it has changed. */
+import type { StateChange } from "../../../model/run/state-changes.ts";
 import { baseNameOf } from "../../../model/run/writes.ts";
 import { describe } from "../../../model/target/operation.ts";
 import { asLogin } from "../../../model/target/tokens.ts";
 import { detailsOf } from "../../play/clean/play-difference.ts";
 import type { Play } from "../../play/play.ts";
 import { POLL_MS_MAX } from "../../play/service/restorable-target.ts";
+import type { Checkpoint } from "../../play/state/checkpoint.ts";
 import { isSealed, NO_SIGNER } from "../../record/identity/signers.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 import type { JourneyRoute } from "../journey-route.ts";
@@ -43,7 +45,8 @@ export async function sendAction(
         (table) => target.polls.reads(table) && recorded.changes.every(({ place }) => baseNameOf(place) !== table),
       ),
     );
-  if (feedsPoll || (hasJob && read?.reading === "success")) await target.settle(quietMs, POLL_MS_MAX);
+  if (feedsPoll || (hasJob && read?.reading === "success" && !(await endsAsRecorded(play, recorded, before))))
+    await target.settle(quietMs, POLL_MS_MAX);
   const settled = await target.checkpoint();
   const changes = target.changes(before, settled).filter((one) => !target.isEqual([one], []));
   const exchange = {
@@ -63,4 +66,20 @@ export async function sendAction(
   const [detail = ""] =
     response.status === recorded.response.status ? detailsOf(play, response, recorded.response) : [];
   return { exchange, problem: `${recorded.route} was refused with ${describe(response)}${detail}` };
+}
+
+/**
+ * Waits for the polls that are known to find jobs, and returns whether the request has then made the writes of its
+ * recording. Slower polls found no work after those writes, so they need no wait.
+ */
+async function endsAsRecorded({ setting }: Play, recorded: JourneyRequest, before: Checkpoint): Promise<boolean> {
+  const { target, quietMs } = setting;
+  const { jobPeriodMs } = target.polls;
+  if (jobPeriodMs === 0 || jobPeriodMs >= POLL_MS_MAX) return false;
+  await target.settle(quietMs, jobPeriodMs);
+  if (target.isSettled(quietMs, POLL_MS_MAX)) return true;
+  const writesOf = (changes: readonly StateChange[]): string =>
+    String(changes.map(({ kind, place, was = {} }) => `${kind} ${place} ${Object.keys(was)}`).sort());
+  const changes = target.changes(before, await target.checkpoint()).filter((one) => !target.isEqual([one], []));
+  return writesOf(changes) === writesOf(recorded.changes);
 }
