@@ -22,7 +22,7 @@ export function mountOf(files: ProjectFiles, { path, text }: SourceFile, level =
   if (/\bfastify\.post\b/.test(text) && files.find(/autoload/i)) return /routes(\/.*)\//.exec(path)?.[1] ?? "";
   if (!/Router\(|fastify|Hono\(|function \w*\((app|server)\b/i.test(text)) return "";
   const file = `["'][./\\w@-]*/${module.replace(/.*\//, "").replaceAll(/\W/g, ".")}(?:/index)?(?:\\.[cm]?[jt]s)?["']`;
-  const imported = files.find(new RegExp(`(\\w+)\\s*\\}?\\s*(?:from |=\\s*require\\()${file}`));
+  const imported = files.find(new RegExp(`\\b(\\w+)\\s*\\}?\\s*(?:from |=\\s*require\\()${file}`));
   const name = imported?.match[1] ?? `require\\(${file}`;
   const found = files.find(
     new RegExp(`\\.(?:use|route)\\(\\s*${PATH}.*\\b${name}|register\\(${name}.*prefix:\\s*${PATH}`),

@@ -71,9 +71,13 @@ export class Reaper implements AsyncDisposable {
       this.#process.once("error", () => resolve());
     }).then(() => this.#lost());
     // Send each new token to the reaper, so that it can redact the token from the logs that it writes.
-    const stop = listenForTokens((news) =>
-      this.#process.send({ do: "note-token", news } satisfies ToReaper, () => undefined),
-    );
+    const sent = new Set<string>();
+    const stop = listenForTokens((news) => {
+      // Most requests repeat a known token, and each message wakes the reaper.
+      if ("token" in news && sent.has(news.token)) return;
+      if ("token" in news) sent.add(news.token);
+      this.#process.send({ do: "note-token", news } satisfies ToReaper, () => undefined);
+    });
     void this.#gone.then(stop);
   }
 

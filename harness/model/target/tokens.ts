@@ -52,6 +52,7 @@ export function noteTokenNews(news: TokenNews): void {
 }
 
 function addToken(token: string): void {
+  if (tokens.has(token)) return;
   const beginning = beginningAt(token, 0);
   const lengths = new Set(lengthsByBeginning.get(beginning)).add(token.length);
   lengthsByBeginning.set(

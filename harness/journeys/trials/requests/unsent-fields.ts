@@ -42,8 +42,9 @@ export function unsentFieldsOf({ request: { request, before, settled }, run }: J
     if (isSecretOrCardField(column) || !DEFAULT.test(cell ?? "")) return [];
     const stem = column.replace(/^is_|e?d$|\W/g, "").replaceAll("_", "_?");
     const word = `(?:is_?)?${stem}e?d?`;
+    // Look for the word first. A lookbehind at each position of the code would take ten times as long.
     const read = new RegExp(
-      `(?<=["']|(?:body|params|input|payload|data|req\\w*)\\.)${word}\\b(?! \\w)|(?<=[{,]\\s*|^ +)${word}(?=\\??:| = |[\\w ,]*\\} =)`,
+      `(?=${word})(?:(?<=["']|(?:body|params|input|payload|data|req\\w*)\\.)${word}\\b(?! \\w)|(?<=[{,]\\s*|^ +)${word}(?=\\??:| = |[\\w ,]*\\} =))`,
       "im",
     );
     const name = texts.map(({ text }) => read.exec(text)?.[0]).find(Boolean);
