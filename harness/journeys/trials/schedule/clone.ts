@@ -11,8 +11,10 @@ import { until } from "../../../environment/until.ts";
 import { hasText } from "../../../model/run/row-search.ts";
 import type { StateChange } from "../../../model/run/state-changes.ts";
 import type { TrialTools } from "../../../runner/trials/trial.ts";
-import { sequenceTrial } from "../../plans/route-plans.ts";
+import { type ObservedStep, sequenceTrial } from "../../plans/route-plans.ts";
 import { CleanPlays } from "../../play/clean/clean-plays.ts";
+import { isSamePoint } from "../../play/gate/point-names.ts";
+import type { Play } from "../../play/play.ts";
 import { POLL_MS_MAX, type RestorableTarget } from "../../play/service/restorable-target.ts";
 import { changedRows, tablesIn } from "../../play/state/checkpoint.ts";
 import { isCredentialOf } from "../../record/credential-headers.ts";
@@ -28,6 +30,11 @@ const LOOK_EVERY_MS = 15;
 
 type Changes = readonly StateChange[];
 
+interface Control {
+  readonly play: Play;
+  readonly steps: readonly ObservedStep[];
+}
+
 export interface Copy {
   readonly tools: TrialTools;
   readonly target: RestorableTarget;
@@ -38,7 +45,7 @@ export class Clone {
   isUsed = false;
   readonly #own: Copy;
   readonly #first: Copy;
-  readonly #controls = new Map<JourneyRequest, Changes>();
+  readonly #controls = new Map<JourneyRequest, Control>();
 
   constructor(own: Copy, first: Copy) {
     this.#own = own;
@@ -67,11 +74,15 @@ export class Clone {
     target.polls.heartbeats.noteWork(theirs.target.polls.heartbeats.work);
     target.aliases.noteHelp(theirs.target.aliases.needed);
     const plays = theirs.clonedTo(tools, target);
-    const { changes } = (await plays.of([request.name])).trial.end;
-    const isEqual = (actual: Changes | undefined): boolean => actual !== undefined && plays.isEqual(actual, changes);
-    if (isEqual(this.#controls.get(request))) return plays;
-    const play = await controlRun(plays, request, isEqual);
-    return play.open.length === 0 && isEqual(play.end.changes) ? plays : undefined;
+    const { trial, points } = await plays.of([request.name]);
+    const isEqual = (actual: Changes): boolean => plays.isEqual(actual, trial.end.changes);
+    // Trials take their breakpoints from the baseline, so its statements must have the same names here.
+    const agrees = ({ play, steps }: Control): boolean =>
+      play.open.length === 0 &&
+      isEqual(play.end.changes) &&
+      points.every(({ at, isDurable }) => !isDurable || steps.some((one) => isSamePoint(one.at, at)));
+    const earlier = this.#controls.get(request);
+    return (earlier && agrees(earlier)) || agrees(await controlRun(plays, request, isEqual)) ? plays : undefined;
   }
 
   async #problemWith(all: readonly JourneyRequest[]): Promise<string | undefined> {
@@ -87,11 +98,12 @@ export class Clone {
     const plays = new CleanPlays(tools, target, request, request.before);
     plays.restoring = { keepsTimes };
     const lasting = request.changes.filter(({ expires }) => !expires);
-    const play = await controlRun(plays, request, (actual) => hasPlaces(actual, lasting));
+    const control = await controlRun(plays, request, (actual) => hasPlaces(actual, lasting));
+    const { play } = control;
     const early = target.changes(request.before, request.responded);
     const needed = lasting.filter((one) => one.kind === "call" || hasPlaces(early, [one]));
     this.isUsed ||= play.open.length === 0;
-    if (play.open.length === 0) this.#controls.set(request, play.end.changes);
+    this.#controls.set(request, control);
     const [response] = play.end.responses;
     return response?.status === play.recordedResponseOf(request.name).status && hasPlaces(play.end.changes, needed);
   }
@@ -124,7 +136,11 @@ function samplesOf(all: readonly JourneyRequest[]): readonly JourneyRequest[] {
 }
 
 /** Unlike the control runs between trials, this one ignores no further difference. It also shows how jobs end here. */
-async function controlRun(plays: CleanPlays, request: JourneyRequest, isRight: (actual: Changes) => boolean) {
+async function controlRun(
+  plays: CleanPlays,
+  request: JourneyRequest,
+  isRight: (actual: Changes) => boolean,
+): Promise<Control> {
   const { target, quietMs } = plays;
   const { name, steps, responded, settled } = request;
   const play = await plays.begin(sequenceTrial("clean", [name]));
@@ -139,7 +155,7 @@ async function controlRun(plays: CleanPlays, request: JourneyRequest, isRight: (
     return isRight(await play.look()) || isSettled;
   };
   await until(isOver, 3 * (quietMs + POLL_MS_MAX), LOOK_EVERY_MS);
-  return play;
+  return { play, steps: [...target.gate.observed] };
 }
 
 function hasPlaces(actual: Changes, expected: Changes): boolean {
