@@ -55,7 +55,8 @@ export class FoundDatabases implements RestorableStore {
     for (const { path, name } of await this.#search()) {
       if (!this.#stores.has(path)) this.#stores.set(path, this.#open(path, name));
       const store = await this.#stores.get(path);
-      if (store) present.set(path, store);
+      // The name is the same in every environment, and the path is not.
+      if (store) present.set(name, store);
     }
     return present;
   }

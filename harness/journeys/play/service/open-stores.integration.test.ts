@@ -17,11 +17,14 @@ async function storesOf(parts: Partial<RunningTarget>, env = {}) {
   const running = { ...alreadyRunning(file), ...parts };
   const all = await openStores({ running, target: { file } as Target, signal: new AbortController().signal });
   return {
+    stores: all.stores,
     unrestored: () => all.unrestored,
     async checkpoint() {
       const saved = await Promise.all(all.stores.map(async (store) => ({ store, state: await store.read() })));
       const restore = () => Promise.all(saved.map(({ store, state }) => store.write(state)));
-      return { names: saved.flatMap(({ state }) => [...state.tables.keys()]), restore };
+      const cloneTo = ({ stores }: { readonly stores: typeof all.stores }) =>
+        Promise.all(saved.map(({ state }, at) => stores[at]?.write(state)));
+      return { cloneTo, names: saved.flatMap(({ state }) => [...state.tables.keys()]), restore };
     },
     [Symbol.asyncDispose]: async () => void (await Promise.all(all.stores.map((one) => one[Symbol.asyncDispose]()))),
   };
@@ -44,6 +47,23 @@ test("a database that appears later is restored, and its tables get names of the
   expect(await orders()).toEqual([1]);
   await after.restore();
   expect(await orders()).toEqual([1, 2]);
+});
+
+test("the files and SQLite rows of another environment are restored in this one's own folder", async () => {
+  await using reaper = new Reaper();
+  const [theirs, own] = [await reaper.makeDirectory("idemproof-test-"), await reaper.makeDirectory("idemproof-test-")];
+  await using first = sqliteSession(join(theirs, "app.db"));
+  await using clone = sqliteSession(join(own, "app.db"));
+  await first.run("create table orders as select 1 as n");
+  await clone.run("create table orders as select 2 as n");
+  await using firstStores = await storesOf({ names: { scratch: theirs } });
+  await using ownStores = await storesOf({ names: { scratch: own } });
+  writeFileSync(join(theirs, "order.txt"), "saved");
+  const saved = await firstStores.checkpoint();
+  writeFileSync(join(theirs, "order.txt"), "later");
+  await saved.cloneTo(ownStores);
+  expect([await clone.run("", "select n from orders")].flat(3)).toEqual([1]);
+  expect([own, theirs].map((one) => readFileSync(join(one, "order.txt"), "utf8"))).toEqual(["saved", "later"]);
 });
 
 test("a file in the user's folder is named and left alone", async () => {
