@@ -4,9 +4,11 @@ import { onceFor } from "../../../core/once-for.ts";
 import { sequenceTrial } from "../../plans/route-plans.ts";
 import type { Play } from "../../play/play.ts";
 import type { RouteRun } from "../../play/route-run.ts";
+import { POLL_MS_MAX } from "../../play/service/restorable-target.ts";
 import { withCells } from "../../play/state/checkpoint.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 import type { JourneyRoute } from "../journey-route.ts";
+import { isJobApart } from "./apart-jobs.ts";
 import { recordingOf } from "./recording.ts";
 import { RivalClient } from "./rival-client.ts";
 import { type Sent, sendAction } from "./send-action.ts";
@@ -61,12 +63,17 @@ async function playSetup(route: JourneyRoute, play: Play, setup: Setup): Promise
       .map((source) => failed.get(source))
       .find(Boolean);
   // The rival may work without a step that fails, such as a coupon that is used up.
+  const { target, quietMs } = route.run.plays;
+  const isPolled = (table: string): boolean => target.polls.reads(table);
+  const leftJobs = steps.filter((step, at) => isJobApart(step, steps.slice(at + 1), isPolled));
   for (const step of steps) {
     const lack = problemOfSource(step);
-    const { exchange, problem }: Sent = lack ? { problem: lack } : await sendAnew(route, play, client, step);
+    const send = () => sendAction(route, play, step, client.copyOf(step), leftJobs.includes(step));
+    const { exchange, problem }: Sent = lack ? { problem: lack } : await sendAnew(client, step, send);
     if (problem) failed.set(step, problem);
     else if (exchange) sent.push(exchange);
   }
+  if (leftJobs.length > 0) await target.settle(quietMs, Math.min(target.polls.jobPeriodMs, POLL_MS_MAX));
   const lack = problemOfSource(action) ?? (await writeCell(route, setup));
   if (lack) return { ...built, problem: lack };
   client.renewAction();
@@ -85,12 +92,12 @@ async function writeCell(route: JourneyRoute, { anchor, cell }: Setup): Promise<
 }
 
 /** If the service refuses a copy, one of its plain texts may have to be unique. */
-async function sendAnew(route: JourneyRoute, play: Play, client: RivalClient, step: JourneyRequest): Promise<Sent> {
+async function sendAnew(client: RivalClient, step: JourneyRequest, send: () => Promise<Sent>): Promise<Sent> {
   client.renew(step, ["key", "id", "name"]);
-  let sent = await sendAction(route, play, step, client.copyOf(step));
+  let sent = await send();
   if (sent.problem && client.renew(step, ["text"])) {
     client.renew(step, ["key"]);
-    sent = await sendAction(route, play, step, client.copyOf(step));
+    sent = await send();
   }
   if (sent.exchange && !sent.problem) client.take(step, sent.exchange.response);
   return sent;

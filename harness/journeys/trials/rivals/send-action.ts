@@ -16,11 +16,13 @@ export interface Sent {
   readonly problem?: string;
 }
 
+/** `leavesJob`: the caller waits for the request's usual job later. */
 export async function sendAction(
   { run }: JourneyRoute,
   play: Play,
   recorded: JourneyRequest,
   copy: JourneyRequest,
+  leavesJob = false,
 ): Promise<Sent> {
   if (copy !== recorded && isSealed(recorded)) return { problem: NO_SIGNER };
   const { target, requests, quietMs } = run.plays;
@@ -45,7 +47,8 @@ export async function sendAction(
         (table) => target.polls.reads(table) && recorded.changes.every(({ place }) => baseNameOf(place) !== table),
       ),
     );
-  if (feedsPoll || (hasJob && read?.reading === "success" && !(await endsAsRecorded(play, recorded, before))))
+  const awaitsJob = hasJob && !leavesJob && read?.reading === "success";
+  if (feedsPoll || (awaitsJob && !(await endsAsRecorded(play, recorded, before))))
     await target.settle(quietMs, POLL_MS_MAX);
   const settled = await target.checkpoint();
   const changes = target.changes(before, settled).filter((one) => !target.isEqual([one], []));
