@@ -57,6 +57,7 @@ export async function playFirst(plays: CleanPlays, { ends, lateMs, steps }: Reco
   if (second.play.open.length > 0) return refused(second);
   plays.learnNoise(second.play.end.changes, changes);
   plays.learnCounters(changes, whole);
+  target.noise.leaveOutFilled(main, plays.differences(changes, whole), changes);
   plays.results.learn(first.play, second.play, main.volatile);
   if (first.play.end.beforeJobs && second.play.end.beforeJobs)
     plays.learnVarying(first.play.end.beforeJobs, second.play.end.beforeJobs);

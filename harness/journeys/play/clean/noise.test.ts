@@ -28,6 +28,23 @@ test("a place is left out if its owner ignores it or as a last resort, and never
   expect([...noise.unsteady]).toEqual(["hints"]);
 });
 
+test.each<[string, boolean, StateChange, readonly StateChange[], boolean]>([
+  ["a cached document", true, { ...row("thumbs"), cells: { "value/size": "200" } }, [row("views")], true],
+  ["an amount", true, { ...row("payments"), cells: { cents: "200" } }, [row("views")], false],
+  ["a call", true, row("POST /mails at mail", "call"), [row("views")], false],
+  ["its only write", true, row("thumbs"), [], false],
+  ["a second row", true, row("views"), [row("views"), row("sessions")], false],
+  ["a row of a request that is no page", false, row("thumbs"), [row("views")], false],
+])(
+  "a replay that lacks %s (page: %s) is taken for a warm cache only if that is safe",
+  (_, isPage, lacking, rest, isLeftOut) => {
+    const noise = new Noise([]);
+    const page = { route: "GET /", ...(isPage && { isPage }) };
+    noise.leaveOutFilled(page, differencesBetween(rest, [...rest, lacking], {}), rest);
+    expect(noise.ofRoute("GET /")).toEqual(isLeftOut ? { [lacking.place]: "write" } : {});
+  },
+);
+
 test("a failure that turns out to be noise no longer saves trials", () => {
   const findings = new Findings();
   let fails = true;

@@ -3,6 +3,7 @@
  * Comparisons ignore them and the report lists them, so the rest of a route can be tested.
  */
 
+import type { MemberFacts } from "../../../model/run/route-facts.ts";
 import type { StateChange, StateDifference, Varying } from "../../../model/run/state-changes.ts";
 import { differencesBetween, isNumeric } from "../../../model/run/state-changes.ts";
 import { isListed } from "../../../model/run/writes.ts";
@@ -14,6 +15,13 @@ type Growing = Record<string, Varying[string]>;
 /** Whether a difference is only another value in an inserted row, or concerns an expiring Redis key. */
 export function isSlight({ side, change }: StateDifference): boolean {
   return change.expires === true || (side === "other" && change.kind === "insert");
+}
+
+/** Whether a page may make this write only until its process has cached the result, as for a thumbnail. */
+export function mayFillCache({ isPage }: Pick<MemberFacts, "isPage">, { kind, cells }: StateChange): boolean {
+  // A cached JSON document may hold any numbers. A column with one may be an amount.
+  const hasNumber = Object.entries(cells).some(([name, value]) => !name.includes("/") && isNumeric(value));
+  return isPage === true && (kind === "insert" || kind === "update") && !hasNumber;
 }
 
 export class Noise {
@@ -39,6 +47,8 @@ export class Noise {
   /** For each route or pair of routes: the columns that differ between identical baseline runs. */
   readonly #ofRoutes = new Map<string, Growing>();
   readonly #expiring = new Map<string, Set<string>>();
+  /** For each page: the tables that it wrote in the recording, and in no replay. */
+  readonly filledOnce = new Map<string, readonly string[]>();
   readonly #ofRequests = new Set<string>();
   readonly #ignored: readonly string[];
 
@@ -68,6 +78,16 @@ export class Noise {
     if (places.size === 0 || !differences.every(isSlight) || !this.#hasRest(changes, places)) return;
     for (const place of places) this.ofRoute(route)[place] = "write";
     this.#expiring.set(route, new Set([...this.expiringIn(route), ...places]));
+  }
+
+  /** Ignores the tables that only the recorded view of a page has filled, provided that another change remains to compare. */
+  leaveOutFilled(page: MemberFacts, differences: readonly StateDifference[], changes: readonly StateChange[]): void {
+    const missing = differences.flatMap(({ side, change }) => (side === "missing" ? change : []));
+    const places = new Set(missing.map(({ place }) => place));
+    const isFill = (one: StateChange) => mayFillCache(page, one) && changes.every(({ place }) => place !== one.place);
+    if (places.size === 0 || !missing.every(isFill) || !this.#hasRest(changes, places)) return;
+    for (const place of places) this.ofRoute(page.route)[place] = "write";
+    this.filledOnce.set(page.route, [...places]);
   }
 
   variesInAnyRoute(site: string): boolean {

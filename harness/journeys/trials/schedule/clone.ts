@@ -13,6 +13,7 @@ import type { StateChange } from "../../../model/run/state-changes.ts";
 import type { TrialTools } from "../../../runner/trials/trial.ts";
 import { type ObservedStep, sequenceTrial } from "../../plans/route-plans.ts";
 import { CleanPlays } from "../../play/clean/clean-plays.ts";
+import { mayFillCache } from "../../play/clean/noise.ts";
 import { isSamePoint } from "../../play/gate/point-names.ts";
 import type { Play } from "../../play/play.ts";
 import { POLL_MS_MAX, type RestorableTarget } from "../../play/service/restorable-target.ts";
@@ -97,7 +98,7 @@ export class Clone {
     const { tools, target } = this.#own;
     const plays = new CleanPlays(tools, target, request, request.before);
     plays.restoring = { keepsTimes };
-    const lasting = request.changes.filter(({ expires }) => !expires);
+    const lasting = request.changes.filter((one) => !one.expires && !mayFillCache(request, one));
     const control = await controlRun(plays, request, (actual) => hasPlaces(actual, lasting));
     const { play } = control;
     const early = target.changes(request.before, request.responded);

@@ -51,6 +51,9 @@ export function recordOf(journey: JourneyRun, route: JourneyRoute, isWhole = tru
     timed.push(
       `not compared, because only some of several equal requests write these keys, which expire: ${expiring.join(", ")}`,
     );
+  const filled = journey.target.noise.filledOnce.get(run.facts.route);
+  if (filled)
+    timed.push(`not compared, because only the first view of ${run.facts.route} writes them: ${filled.join(", ")}`);
   const envelope = refusalNotes(journey.tools.stage);
   const [first] = journey.routes.keys();
   const sent = journey.gaps?.reached ?? all.map(({ request }) => `${request.method} ${request.path}`);
