@@ -77,8 +77,8 @@ class Trier implements AsyncDisposable {
     const leftMs = Math.floor(this.#endsAt - performance.now());
     if (leftMs <= 0 || this.#stage.signal.aborted) return NO_TIME;
     const signal = AbortSignal.any([this.#stage.signal, AbortSignal.timeout(Math.min(leftMs, TIME_MAX_MS.draft))]);
-    const flaw = await this.#try(draft, signal).catch(
-      (error: unknown) => `a script could not be tried: ${excerpt(messageOf(error))}`,
+    const flaw = await this.#try(draft, signal).catch((error: unknown) =>
+      messageOf(error) === NO_TIME ? NO_TIME : `a script could not be tried: ${excerpt(messageOf(error))}`,
     );
     return flaw && signal.aborted && leftMs < TIME_MAX_MS.draft ? NO_TIME : flaw;
   }
@@ -99,6 +99,8 @@ class Trier implements AsyncDisposable {
     const variables = Object.fromEntries(secrets.map((name) => [name, known?.[name] ?? ""]));
     const reset = async (restarts: boolean): Promise<void> => {
       signal.throwIfAborted();
+      // A restart cannot be interrupted.
+      if (restarts && performance.now() + (running.folder?.startMs ?? 0) > this.#endsAt) throw new Error(NO_TIME);
       await this.#service?.reset(restarts);
     };
     const setting = { urls: running.urls.map(String), variables, signal, reset: this.#service && reset };
