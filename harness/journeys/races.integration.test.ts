@@ -93,8 +93,8 @@ test("in one process, each step of a held race has its request", async () => {
     violations.map(({ advice, route }) => [advice?.id, route?.identity?.name]),
     output,
   ).toEqual([
-    ["guard-the-write", "a race for the last place"],
     ["guard-the-write", "a race with POST /settlements"],
+    ["guard-the-write", "a race for the last place"],
   ]);
   expect(output).not.toContain("A or B");
 }, 300_000);

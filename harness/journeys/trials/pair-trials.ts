@@ -23,6 +23,15 @@ import { recordingOf } from "./rivals/recording.ts";
 
 const NO_RIVAL = "the test has no rival for it. Add a second user, or another request on the same object";
 
+/** Counts the pairs that this route will probably play. The others are left to the route that the test sends first. */
+export function countPairs(route: JourneyRoute, isQuick: boolean): number {
+  const { all } = recordingOf(route);
+  const placeOf = (request: JourneyRequest): number => all.findIndex(({ shape }) => shape === request.shape);
+  return pairsOf(route, isQuick).filter(
+    ({ other, conflicts }) => conflicts.length > 0 && placeOf(other) >= placeOf(route.request),
+  ).length;
+}
+
 export const tryPairs: Phase = async (route, extent, routes) => {
   const { request, run } = route;
   const isTested = (one: JourneyRequest): boolean =>

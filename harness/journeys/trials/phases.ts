@@ -33,10 +33,9 @@ import { tryLastAllowed, tryLaterRace, tryOtherObjects } from "./limit-trials.ts
 import type { CellList, CleanFacts, ListedPhase } from "./listed-phase.ts";
 import { tryLookups } from "./lookup-trials.ts";
 import { tryBursts, tryDuplicates, tryErrors, tryKills, tryLostResponse, tryRepeat } from "./own-trials.ts";
-import { tryPairs } from "./pair-trials.ts";
+import { countPairs, tryPairs } from "./pair-trials.ts";
 import { tryRetryErrors } from "./retry-errors.ts";
 import { tryRetryRaces } from "./retry-races.ts";
-import { pairsOf } from "./rivals/pairs.ts";
 import { trySecondOperation } from "./second-operation.ts";
 import { tryRacesInStates, tryRetriesInStates } from "./states/from-states.ts";
 import { tryStates } from "./states/state-trials.ts";
@@ -197,8 +196,7 @@ const RACES: CellList["phases"] = [
     play: tryPairs,
     size: ({ route, isQuick, handler }) =>
       RARE +
-      pairsOf(route, isQuick).filter(({ conflicts }) => conflicts.length > 0).length *
-        Math.min(heldTrials(handler, handler, isQuick).length, isQuick ? 3 : Infinity),
+      countPairs(route, isQuick) * Math.min(heldTrials(handler, handler, isQuick).length, isQuick ? 3 : Infinity),
     effort: 4,
     needsAllRoutes: true,
     scenarios: ["race", "distinct-keys-at-once", "same-fact", "out-of-order"],

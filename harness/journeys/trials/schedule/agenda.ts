@@ -6,6 +6,7 @@
  */
 
 import type { ScenarioChoice } from "../../../model/run/route-choice.ts";
+import { SITUATION_IDS, type SituationId } from "../../../model/run/scorecard.ts";
 import type { Findings } from "../../play/findings.ts";
 import { isPage } from "../../record/journey-requests.ts";
 import type { JourneyRoute } from "../journey-route.ts";
@@ -17,8 +18,8 @@ import { RouteList } from "./route-list.ts";
 
 /** A phase that takes longer than this yields to the others. */
 export const TURN_MS = 15_000;
-/** Other environments can do the rest, so the first one prefers the work that only it can do. */
-const ONLY_FIRST_TIMES = 3;
+/** Other environments can do the rest, so the first one prefers the work that only it can do. This counts for each of them. */
+const ONLY_FIRST_TIMES = 5;
 /** A further trial of a failed cell seldom finds another defect. */
 const FAILED_TIMES = 0.3;
 
@@ -105,6 +106,17 @@ export class Agenda {
     return [...this.#lists.keys()].reduce((sum, route) => sum + this.leftMsOf(route), 0);
   }
 
+  /** The time of the route's longest chain of cells that wait for each other. More environments do not shorten it. */
+  chainMsOf(route: string): number {
+    const list = this.listOf(route);
+    const upTo = (situation: SituationId): number => {
+      const { follows = [] } = CELLS[situation];
+      const earlier = new Set(PHASES.flatMap((one) => (follows.includes(one.title) ? one.situation : [])));
+      return this.leftMsOf(route, list.openIn(situation)) + Math.max(0, ...[...earlier].map(upTo));
+    };
+    return Math.max(...SITUATION_IDS.map(upTo));
+  }
+
   /** The time for a route whose clean plays have not run yet. Those with the most at stake have had theirs. */
   get usualRouteMs(): number {
     const known = [...this.#lists].filter(([, { sizes }]) => sizes.size > 0);
@@ -125,7 +137,7 @@ export class Agenda {
       CELLS[situation].worth *
       list.weight *
       (list.findings.hasFailedIn(situation) ? FAILED_TIMES : 1) *
-      (phase.needsFirstEnvironment && this.helpers > 0 ? ONLY_FIRST_TIMES : 1);
+      (phase.needsFirstEnvironment ? 1 + ONLY_FIRST_TIMES * this.helpers : 1);
     // A kill cannot be interrupted, so it costs its whole time.
     const turnMs = Math.min(this.leftMsOf(run.name, list.openIn(situation)), phase.restarts ? Infinity : TURN_MS);
     // Each list begins with the trials that most often find a defect.

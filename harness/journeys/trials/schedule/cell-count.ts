@@ -14,7 +14,8 @@ export function cellCountOf({ listed, agenda }: JourneyRun): CellCount {
   const left = rows.flatMap((row) =>
     SITUATION_IDS.filter((situation) => row.some(({ run }) => agenda.listOf(run.name).openIn(situation).length > 0)),
   ).length;
-  const leftMs = tested.reduce((sum, route) => sum + leftMsOf(agenda, route), 0);
+  const sharedMs = tested.reduce((sum, route) => sum + leftMsOf(agenda, route), 0);
+  const leftMs = sharedMs && Math.max(sharedMs, ...tested.map(({ run }) => Math.round(agenda.chainMsOf(run.name))));
   return { done: rows.length * SITUATION_IDS.length - left, left, leftMs };
 }
 

@@ -10,7 +10,7 @@ const USUAL_EFFORT = 1.3;
 /** A guess weighs as much as this many plays of measured work. */
 const GUESS_PLAYS = 5;
 /** The number of environments at work is an average over about this time. */
-const RECENT_MS = 30_000;
+const RECENT_MS = 15_000;
 /** A phase that has outrun its estimate still needs this share of the time that it has had. */
 const OVERRUN_SHARE = 0.4;
 
@@ -51,9 +51,14 @@ export class Costs {
     const corrected = ({ measuredMs, guessedMs }: Sums, usual: number): number =>
       (measuredMs + usual * priorMs) / (guessedMs + priorMs);
     const overall = phase.restarts ? 1 : corrected(this.#all, 1);
-    const { ms } = list.workOn(phase);
+    const { ms: earlierMs, since, trials } = list.workOn(phase);
+    const ms = earlierMs + (since === undefined ? 0 : performance.now() - since);
     const times = corrected(this.#phases.get(phase) ?? { measuredMs: 0, guessedMs: 0 }, overall);
-    return Math.max(times * guessMs - ms, OVERRUN_SHARE * ms);
+    const [size, byGuessMs] = [list.sizes.get(phase) ?? 0, times * guessMs - ms];
+    // The route's own trials say more than the guess, once there are a few.
+    const byPaceMs = (ms * Math.max(0, size - trials)) / Math.max(1, trials);
+    const share = trials / (trials + GUESS_PLAYS);
+    return Math.max(share * byPaceMs + (1 - share) * byGuessMs, OVERRUN_SHARE * ms);
   }
 
   #guessMs({ sizes, playMs }: RouteList, phase: ListedPhase): number {

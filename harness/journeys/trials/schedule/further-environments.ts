@@ -13,7 +13,7 @@ import type { TrialTools } from "../../../runner/trials/trial.ts";
 import { RestorableTarget } from "../../play/service/restorable-target.ts";
 import type { JourneyRoute } from "../journey-route.ts";
 import { orBareRecord } from "./bare-record.ts";
-import { cellCountOf } from "./cell-count.ts";
+import { leftMsOf } from "./cell-count.ts";
 import { JourneyRun } from "./journey-run.ts";
 import { paysOff } from "./pay-off.ts";
 import { furtherRecordOf } from "./route-record.ts";
@@ -75,7 +75,8 @@ export class FurtherEnvironments {
     // Begin a new window, because the recording mostly waits.
     this.#capacity.idleCores();
     this.#timer = setInterval(() => {
-      const isWorthIt = this.#paysOff(cellCountOf(this.#first).leftMs ?? 0);
+      const { listed, agenda } = this.#first;
+      const isWorthIt = this.#paysOff(listed.reduce((sum, route) => sum + leftMsOf(agenda, route), 0));
       if (isWorthIt && (this.#isCheap || this.#starting.size === 0))
         this.#growTo(Math.min(most, this.#runs.length + 2));
     }, WINDOW_MS).unref();

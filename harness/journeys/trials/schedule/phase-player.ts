@@ -56,7 +56,7 @@ export class PhasePlayer {
     const [{ costs }, list] = [this.#agenda, this.#agenda.listOf(run.name)];
     const [begun, beganAt, hasTrials] = [list.workOn(phase), performance.now(), list.sizes.get(phase) !== 0];
     if (hasTrials) run.plays.tools.stage.trialWatch?.tell(`${phase.title}: ${run.name}`, phase.title);
-    begun.by = run.plays.target;
+    Object.assign(begun, { by: run.plays.target, since: beganAt });
     const slice = { title: phase.title, isOver: this.#endOfTurn(task), onTrial: () => (begun.trials += 1) };
     let isDone = true;
     const play = async (): Promise<void> => {
@@ -70,7 +70,12 @@ export class PhasePlayer {
     };
     await (phase.restarts && hasTrials ? this.#withRestarts(task, play) : play());
     const ms = performance.now() - beganAt;
-    Object.assign(begun, { ms: begun.ms + ms, turns: begun.turns + 1, ...(isDone && { by: undefined }) });
+    Object.assign(begun, {
+      ms: begun.ms + ms,
+      since: undefined,
+      turns: begun.turns + 1,
+      ...(isDone && { by: undefined }),
+    });
     costs.noteTurn(ms, this.#agenda.atWork);
     if (isDone && hasTrials) costs.noteFinished(list, phase);
     await this.traceLateWrites(route);

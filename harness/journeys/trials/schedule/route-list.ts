@@ -14,7 +14,10 @@ export interface Begun {
   by: object | undefined;
   trials: number;
   turns: number;
+  /** The time of its finished turns. */
   ms: number;
+  /** When its current turn began. */
+  since?: number | undefined;
 }
 
 export class RouteList {
