@@ -28,3 +28,9 @@ test("another phase may come between two turns, and equal plans each get their t
   await take("bursts", "xxx");
   expect(played()).toBe("axbcxx");
 });
+
+test("a phase ends although each turn is over before its first trial", async () => {
+  const { take, played } = phases();
+  const turns = [await take("bursts", "xxx", 0), await take("bursts", "xxx", 0), await take("bursts", "xxx", 0)];
+  expect([turns, played()]).toEqual([[false, false, true], "xxx"]);
+});

@@ -11,19 +11,18 @@ interface Slice {
 }
 
 export class Turn<Result> {
-  /** For each unfinished phase: the results of its trials so far, by their plans. */
-  readonly #kept = new Map<string, ReadonlyMap<string, Result>>();
-  #slice: (Slice & { readonly earlier: Map<string, Result>; readonly results: Map<string, Result> }) | undefined;
+  /** For each unfinished phase: the results of its trials so far, by their plans. The rounds of a burst have equal plans. */
+  readonly #kept = new Map<string, Map<string, readonly Result[]>>();
+  #slice: (Slice & { readonly earlier: Map<string, Result[]>; hasPlayed: boolean }) | undefined;
 
   /** Runs `work` until the slice is over. Returns false if the phase has trials left. */
   async take(slice: Slice, work: () => Promise<unknown>): Promise<boolean> {
-    const { title } = slice;
-    const results = new Map(this.#kept.get(title));
-    this.#slice = { ...slice, earlier: new Map(results), results };
-    this.#kept.set(title, results);
+    const results = this.#kept.get(slice.title) ?? new Map<string, readonly Result[]>();
+    this.#kept.set(slice.title, results);
+    this.#slice = { ...slice, earlier: new Map([...results].map(([id, all]) => [id, [...all]])), hasPlayed: false };
     try {
       await work();
-      return this.#kept.delete(title);
+      return this.#kept.delete(slice.title);
     } catch (error) {
       if (!(error instanceof TurnOver)) throw error;
       return false;
@@ -40,12 +39,15 @@ export class Turn<Result> {
   async play(plan: TrialPlan, work: () => Promise<Result>): Promise<Result> {
     const [id, slice] = [JSON.stringify(plan), this.#slice];
     if (slice === undefined) return work();
-    // A result stands for one trial only, because the rounds of a burst have equal plans.
-    if (slice.earlier.delete(id)) return slice.results.get(id) as Result;
-    if (slice.isOver()) throw new TurnOver();
+    const earlier = slice.earlier.get(id) ?? [];
+    if (earlier.length > 0) return earlier.shift() as Result;
+    // Each turn plays a trial, because the probes before it may take longer than a turn.
+    if (slice.hasPlayed && slice.isOver()) throw new TurnOver();
     const result = await work();
+    slice.hasPlayed = true;
     slice.onTrial?.();
-    slice.results.set(id, result);
+    const results = this.#kept.get(slice.title);
+    results?.set(id, [...(results.get(id) ?? []), result]);
     return result;
   }
 }

@@ -290,6 +290,7 @@ const LEASE: CellList["phases"] = [
     play: tryExpiredLeases,
     size: ({ handler, isQuick }) => countLeaseTrials(handler, isQuick),
     after: ["old keys"],
+    testsJob: true,
     scenarios: ["expired-lease", "zombie-wakes-after-takeover", "takeover-race", "work-paused"],
   },
   { title: "abandoned keys", play: tryLeaseLength, size: ifKey(1), after: ["old keys"], scenarios: ["expired-lease"] },

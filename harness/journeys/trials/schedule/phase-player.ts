@@ -6,6 +6,7 @@ import { isPhaseChosen } from "../chosen-phases.ts";
 import { LEFT_BY_QUICK } from "../common-gaps.ts";
 import type { JourneyRoute } from "../journey-route.ts";
 import { traceLateWrites } from "../late-writes.ts";
+import { noteLife } from "../life/key-life.ts";
 import { PHASES } from "../phases.ts";
 import { type Agenda, type Task, TURN_MS } from "./agenda.ts";
 import { gets, jobOwnerOf, type Listing } from "./derive-list.ts";
@@ -35,18 +36,18 @@ export class PhasePlayer {
     const { run } = route;
     if (this.#isQuick && !phase.isBasic && run.plays.isCostly) run.omitted.add(fewTrials(run.name));
     const [{ choice }, list] = [this.#agenda, this.#agenda.listOf(run.name)];
+    const { generation } = list;
     let isDone = true;
     if (!isPhaseChosen(phase, choice))
       run.noteGap(phase.situation, "partial", `${choice?.only ? "--only" : "--except"} leaves trials out`);
     else if (!gets(route, phase, this.#isQuick)) run.noteGap(phase.situation, "partial", LEFT_BY_QUICK);
     else isDone = await this.#playTurn(task);
-    if (run.facts.notTested) list.release(run.plays.target);
-    else if (isDone) list.done.add(phase.title);
+    if (isDone && !run.facts.notTested && list.generation === generation) list.done.add(phase.title);
   }
 
   traceLateWrites(route: JourneyRoute): Promise<void> {
     const runs = this.#routes.flatMap(({ run }) => (run.facts.notTested ? [] : run));
-    return unlessControlIsLost(route, "search for a late write", () => traceLateWrites(route.run, runs));
+    return this.#unlessControlIsLost(route, "search for a late write", () => traceLateWrites(route.run, runs));
   }
 
   /** Returns whether the route has finished the phase. */
@@ -58,6 +59,7 @@ export class PhasePlayer {
     if (hasTrials) run.plays.tools.stage.trialWatch?.tell(`${phase.title}: ${run.name}`, phase.title);
     Object.assign(begun, { by: run.plays.target, since: beganAt });
     const slice = { title: phase.title, isOver: this.#endOfTurn(task), onTrial: () => (begun.trials += 1) };
+    this.#shareFacts(route);
     let isDone = true;
     const play = async (): Promise<void> => {
       const extent = { isQuick: this.#isQuick, triesJob: await this.#triesJob(task) };
@@ -66,9 +68,10 @@ export class PhasePlayer {
       const work = async (): Promise<void> => {
         isDone = await run.turn.take(slice, () => phase.play(route, extent, [...this.#shared.routes.values()]));
       };
-      await unlessControlIsLost(route, phase.title, () => run.controlled(work, { hasTrials, isLast }));
+      await this.#unlessControlIsLost(route, phase.title, () => run.controlled(work, { hasTrials, isLast }));
     };
     await (phase.restarts && hasTrials ? this.#withRestarts(task, play) : play());
+    this.#shareFacts(route);
     const ms = performance.now() - beganAt;
     Object.assign(begun, {
       ms: begun.ms + ms,
@@ -82,10 +85,22 @@ export class PhasePlayer {
     return isDone;
   }
 
+  /** A phase needs what the earlier ones have learned about old timestamps, in whichever environment they ran. */
+  #shareFacts(route: JourneyRoute): void {
+    const { plays, name, facts } = route.run;
+    const { keptTimes } = this.#agenda.listOf(name);
+    for (const site of plays.keptTimes) keptTimes.add(site);
+    plays.keptTimes = new Set(keptTimes);
+    const { forgotten } = this.#shared.routes.get(name)?.run.facts.keyLife ?? {};
+    if (forgotten && !facts.keyLife?.forgotten) noteLife(route, { forgotten });
+  }
+
   /** A turn ends after its time, or when its cell fails. That pays only if much other work waits. */
   #endOfTurn({ phase, route: { run } }: Task): () => boolean {
-    const [agenda, endsAt] = [this.#agenda, performance.now() + TURN_MS];
+    const agenda = this.#agenda;
     const list = agenda.listOf(run.name);
+    // Each turn is longer than the one before, because it repeats the probes of its phase.
+    const endsAt = performance.now() + TURN_MS * (1 + list.workOn(phase).turns);
     // A route that needed a restart would need another one.
     const mayYield = !phase.restarts && run.plays.restartCount === 0 && list.sizes.size > 0;
     const hasMuchLeft = agenda.leftMs - agenda.leftMsOf(run.name, [phase]) > TURN_MS || !agenda.isSurveyed;
@@ -110,20 +125,19 @@ export class PhasePlayer {
   async #withRestarts({ phase, route }: Task, play: () => Promise<void>): Promise<void> {
     const { run } = route;
     if (this.#restarts === "none") {
-      // Check all recorded requests before the first kill,
-      // so that an expired token is not mistaken for a session lost in the restart.
-      const waiting = this.#routes.filter(
-        (one) =>
-          !one.run.facts.notTested &&
-          !this.#agenda.doneOn(one.run.name).has(phase.title) &&
-          gets(one, phase, this.#isQuick),
-      );
-      for (const one of survivesRestarts(this.#routes) ? [] : waiting)
-        await unlessControlIsLost(one, "last clean play", () => one.run.control());
-      this.#restarts = "harmless";
+      // Check the recorded requests first, so that an expired token is not mistaken for a session lost in the restart.
+      // If the first kill may end all sessions, this is the last chance for the other routes too.
+      const isFirstKill = !survivesRestarts(this.#routes);
+      const waits = (one: JourneyRoute): boolean =>
+        !one.run.facts.notTested &&
+        !this.#agenda.doneOn(one.run.name).has(phase.title) &&
+        gets(one, phase, this.#isQuick);
+      for (const one of isFirstKill ? this.#routes.filter(waits) : [route])
+        await this.#unlessControlIsLost(one, "last clean play", () => one.run.control());
+      if (isFirstKill) this.#restarts = "harmless";
     }
     if (run.facts.notTested) return;
-    if (this.#restarts === "harmless" || (await run.plays.control())) {
+    if (this.#restarts !== "end-sessions" || (await run.plays.control())) {
       await play();
       if (!run.facts.notTested || expiredTokenIn(route.request.request)) return;
     }
@@ -138,21 +152,22 @@ export class PhasePlayer {
     const reason = `after a restart, the service no longer accepts the recorded requests. Keep its sessions and other state in a store`;
     run.noteGap(phase.situation, isPromised && !isSignedOut ? "undecided" : "limit", reason);
   }
-}
 
-async function unlessControlIsLost({ run }: JourneyRoute, title: string, work: () => Promise<unknown>): Promise<void> {
-  const [{ length }, gapCount, { pairs = [] }] = [run.trials, run.gaps.length, run.facts];
-  try {
-    await work();
-  } catch (error) {
-    if (!(error instanceof ControlLost)) throw error;
-    // The recorded request no longer works, so discard the new trials.
-    // Keep the reruns that confirm a failure: the request was checked right before each.
-    run.trials = run.trials.filter(({ end }, at) => at < length || end.isSecondPlay);
-    run.gaps.length = gapCount;
-    run.facts.pairs = pairs;
-    run.findings.finishedPairs.clear();
-    run.facts.notTested = `during the ${title}, ${error.message}`;
+  async #unlessControlIsLost({ run }: JourneyRoute, title: string, work: () => Promise<unknown>): Promise<void> {
+    const [{ length }, gapCount, { pairs = [] }] = [run.trials, run.gaps.length, run.facts];
+    try {
+      await work();
+    } catch (error) {
+      if (!(error instanceof ControlLost)) throw error;
+      // The recorded request no longer works, so discard the new trials.
+      // Keep the reruns that confirm a failure: the request was checked right before each.
+      run.trials = run.trials.filter(({ end }, at) => at < length || end.isSecondPlay);
+      run.gaps.length = gapCount;
+      run.facts.pairs = pairs;
+      run.findings.finishedPairs.clear();
+      run.facts.notTested = `during the ${title}, ${error.message}`;
+      this.#agenda.listOf(run.name).release(run.plays.target);
+    }
   }
 }
 

@@ -98,7 +98,7 @@ export class Rounds {
     const { agenda, target, tools } = journey;
     for (let left = RECORDINGS_MAX; left > 0 && this.#open.length > 0; left -= 1) {
       const [doneBefore, open] = [agenda.doneCount, this.#open];
-      const neverClean = () => open.filter((name) => agenda.doneOn(name).size === 0);
+      const neverClean = () => open.filter((name) => !agenda.doneOn(name).has(PHASES[0]?.title ?? ""));
       if (neverClean().some((name) => !journey.routes.get(name)?.isRefused)) journey.slowDown();
       tools.stage.trialWatch?.tell(`recording ${journey.name} again, for ${open.join(", ")}`);
       target.isLastResort = true;
@@ -113,12 +113,13 @@ export class Rounds {
     for (const name of this.#open) agenda.unrecoverable.add(name);
   }
 
-  /** The names of the routes that have not finished the phases of the current round. */
+  /** The names of the routes that have stopped working, or have not finished the phases of the current round. */
   get #open(): readonly string[] {
     const { agenda, routes } = this.#journey;
     const phases = PHASES.filter(({ restarts }) => agenda.isLastRound || !restarts);
     const needsTrials = (name: string) =>
-      phases.some(({ title }) => !agenda.doneOn(name).has(title)) && !agenda.unrecoverable.has(name);
+      (routes.get(name)?.run.facts.notTested || phases.some(({ title }) => !agenda.doneOn(name).has(title))) &&
+      !agenda.unrecoverable.has(name);
     return [...routes].flatMap(([name, { run }]) => (run.facts.answer !== "untested" && needsTrials(name) ? name : []));
   }
 }

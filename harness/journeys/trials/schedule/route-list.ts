@@ -36,6 +36,10 @@ export class RouteList {
   isLast = false;
   /** The route on which `--quick` tests the job that this one starts too. */
   jobOwner: { readonly name: string; readonly list: RouteList } | undefined;
+  /** The timestamps that must not be moved. */
+  readonly keptTimes = new Set<string>();
+  /** How often the lists were scheduled again. Work on the baselines of an earlier generation does not count. */
+  generation = 0;
   readonly #begun = new Map<ListedPhase, Begun>();
 
   workOn(phase: ListedPhase): Begun {
@@ -51,6 +55,7 @@ export class RouteList {
 
   /** Schedules all phases again. */
   reopen(): void {
+    this.generation += 1;
     this.done.clear();
     this.#begun.clear();
   }

@@ -25,8 +25,13 @@ export async function takeWork(worker: Worker, isOver: () => boolean, signal: Ab
   const { agenda } = first;
   const runner = new PhaseRunner(first, routes, worker.isQuick);
   const tried = new Set<JourneyRoute>();
-  const isWanted = ({ phase, route }: Task): boolean =>
-    !isOver() && !phase.needsFirstEnvironment && agenda.listOf(route.run.name).sizes.get(phase) !== 0;
+  const generations = new Map<JourneyRoute, number>();
+  const isWanted = ({ phase, route }: Task): boolean => {
+    const list = agenda.listOf(route.run.name);
+    const isCurrent = (generations.get(route) ?? list.generation) === list.generation;
+    const hasTrials = list.sizes.get(phase) !== 0 || list.workOn(phase).by === environment;
+    return !isOver() && isCurrent && hasTrials && !phase.needsFirstEnvironment;
+  };
   const isNew = (one: JourneyRoute): boolean =>
     !tried.has(one) && !one.run.plays.restoring.restarts && routes.every(({ run }) => run.name !== one.run.name);
   const takeMsOf = ({ route }: Task): number =>
@@ -46,8 +51,11 @@ export async function takeWork(worker: Worker, isOver: () => boolean, signal: Ab
       if (best === undefined) await sleep(LOOK_EVERY_MS, undefined, { signal });
       else {
         tried.add(best.route);
+        const { generation } = agenda.listOf(best.route.run.name);
         const route = await worker.take(best.route);
-        if (route) routes.push(route);
+        if (route === undefined) continue;
+        routes.push(route);
+        generations.set(route, generation);
       }
     }
   } finally {
