@@ -25,6 +25,7 @@ test.for([
   ["job", "condition-93c2", "was refused as if its key were used"],
   ["keys-go", "key-51cf", "was refused as if its key were used"],
   ["wallet", "key-0469", "two different calls with one key"],
+  ["stripe", "key-5288", "only for the first of two users"],
 ] as const)("the mutant %s/%s fails", { tags: ["go", "python"], timeout: 400_000 }, async ([service, id, words]) => {
   const judgement = await runAsUser(mutantOf(readService(service), id), { root, main: MAIN, seed: 1 });
   expect(judgement).toEqual({ verdict: "fail", line: expect.stringContaining(words) });

@@ -88,8 +88,10 @@ function wordsOf(route: JourneyRoute, { setup, sent: steps }: BuiltRival, { key 
     amount && `with the ${amount.field} ${amount.to}`,
     cell && `with ${cell.place}.${cell.column} set to ${cell.value}`,
   ].filter(Boolean);
-  if (words.length > 0) return words.join(" ");
   const hasNewKey = key !== recordingOf(route).named(setup.action).key;
+  // The trials of `user` send a request of this name with the recorded key, and a name stands for one request only.
+  if (isBorrowed && words.length === 1 && key !== undefined) words.push("with its own key");
+  if (words.length > 0) return words.join(" ");
   return steps.length > 0 ? "after its own setup" : hasNewKey ? "with its own key" : "with new ids";
 }
 
