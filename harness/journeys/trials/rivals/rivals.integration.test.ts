@@ -56,10 +56,12 @@ test.for(["/topups", "/payments"])("a top-up races the payment that needs it, wi
 });
 
 test("an edit races the job of an earlier edit, and that of the request which has created its random id", async () => {
-  const { code, output } = await run("job", SEND, ...PAIRS);
-  expect(output).toContain("failed: POST /redirects with a race with another request of its route");
+  const { code, output, racesOf } = await run("job", SEND, ...PAIRS);
+  const failedOn = (path: string) =>
+    String(racesOf(path)?.trials.flatMap(({ name, result }) => (result === "failed" ? name : [])));
   expect(code, output).toBe(1);
-  expect(output).toContain("failed: POST /parcels with a race with POST /redirects");
+  expect(failedOn("/redirects"), output).toContain("POST /redirects with POST /redirects with other values");
+  expect(failedOn("/parcels"), output).toContain("POST /parcels with POST /redirects");
 });
 
 test("rivals race at a limit that is a count or a sum of rows", async () => {

@@ -28,7 +28,7 @@ export async function deriveList({ agenda, routes }: Listing, route: JourneyRout
   const hasJob = points.some(({ at }) => at.isLate);
   const jobMs = hasJob ? Math.min(run.plays.target.polls.jobPeriodMs, POLL_MS_MAX) / 2 : 0;
   const restartMs = run.plays.restoring.restarts ? agenda.costs.restartMs : 0;
-  list.playMs = AROUND_REQUEST_MS + Math.min(request.tookMs, play.tookMs) + jobMs + restartMs;
+  list.playMs = AROUND_REQUEST_MS + run.plays.quietMs + Math.min(request.tookMs, play.tookMs) + jobMs + restartMs;
   const urgency = urgencyOf(request, all);
   list.weight = Math.max(list.weight, 1 + urgency);
   list.isLast = urgency < 0 || isPage(request) || run.writesOnlyRecords;
