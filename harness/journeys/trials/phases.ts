@@ -52,9 +52,12 @@ const scaled = (size: number) => (clean: CleanFacts) => (clean.isQuick ? size : 
 /** The routes of an object share one search, whose checkpoints belong to one environment. */
 const OF_STATES = { needsAllRoutes: true, needsFirstEnvironment: true } as const;
 
+/** The title of the plain repeat, which goes first because its failure explains most others. */
+export const REPEATS = "repeats";
+
 const RETRY: CellList["phases"] = [
   {
-    title: "repeats",
+    title: REPEATS,
     play: ({ run }) => noteRepeatLines(run).then(() => tryRepeat(run)),
     size: () => 1,
     isBasic: true,
@@ -326,7 +329,7 @@ export const CELLS: Readonly<Record<SituationId, CellList>> = {
   crash: { worth: 2, follows: ["errors"], phases: CRASH },
 };
 
-/** All phases, cell by cell. The first is the plain repeat, whose failure explains most others. */
+/** All phases, cell by cell. */
 export const PHASES: readonly ListedPhase[] = Object.entries(CELLS).flatMap(([situation, { phases }]) =>
   phases.map((one) => ({ ...one, situation: situation as SituationId })),
 );

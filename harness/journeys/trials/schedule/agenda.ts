@@ -12,7 +12,7 @@ import { isPage } from "../../record/journey-requests.ts";
 import type { JourneyRoute } from "../journey-route.ts";
 import type { KeyChecks } from "../keys/key-checks.ts";
 import type { ListedPhase } from "../listed-phase.ts";
-import { CELLS, PHASES } from "../phases.ts";
+import { CELLS, PHASES, REPEATS } from "../phases.ts";
 import { Costs } from "./costs.ts";
 import { RouteList } from "./route-list.ts";
 
@@ -126,7 +126,7 @@ export class Agenda {
   #tierOf({ phase, route: { run, request } }: Task): number {
     const list = this.listOf(run.name);
     if (list.sizes.get(phase) === 0) return 0;
-    if (phase === PHASES[0] && !isPage(request)) return 1;
+    if (phase.title === REPEATS && !isPage(request)) return 1;
     return list.isLast || list.findings.hasFailedIn(phase.situation) ? 3 : 2;
   }
 

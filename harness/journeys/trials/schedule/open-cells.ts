@@ -2,7 +2,7 @@
 
 import { counted } from "../../../core/counted.ts";
 import { type CellGap, SITUATION_IDS, SITUATIONS, type SituationId } from "../../../model/run/scorecard.ts";
-import { PHASES } from "../phases.ts";
+import { PHASES, REPEATS } from "../phases.ts";
 import type { RouteList } from "./route-list.ts";
 
 export const NOT_BEGUN = "the run ended before its first trial";
@@ -37,7 +37,7 @@ export function gapInWords(list: RouteList): string | undefined {
     return `${SITUATIONS[situation].title} (${counted(played, "trial")}${left})`;
   });
   if (cells.length === 0) return undefined;
-  return list.done.has(PHASES[0]?.title ?? "") ? `not finished: ${cells.join(", ")}` : NOT_BEGUN;
+  return list.done.has(REPEATS) ? `not finished: ${cells.join(", ")}` : NOT_BEGUN;
 }
 
 function jobListOf({ jobOwner }: RouteList, situation: SituationId): RouteList | undefined {

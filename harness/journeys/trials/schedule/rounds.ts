@@ -6,7 +6,7 @@
 import { isPage } from "../../record/journey-requests.ts";
 import { TestFailure } from "../../record/record-test.ts";
 import type { JourneyRoute } from "../journey-route.ts";
-import { PHASES } from "../phases.ts";
+import { PHASES, REPEATS } from "../phases.ts";
 import type { Task } from "./agenda.ts";
 import { deriveList } from "./derive-list.ts";
 import type { JourneyRun } from "./journey-run.ts";
@@ -42,7 +42,7 @@ export class Rounds {
       const list = agenda.listOf(run.name);
       if (list.sizes.get(phase) === 0) return true;
       if (isPage(request) || (run.plays.restoring.restarts && run.plays.hasSlowRestarts)) return false;
-      if (phase === PHASES[0]) return true;
+      if (phase.title === REPEATS) return true;
       const isUntouched = list.workOn(phase).turns === 0 && !list.findings.hasFailedIn(phase.situation);
       return phase.situation === "at-once" && hasStake(request) && isUntouched;
     };
@@ -98,7 +98,7 @@ export class Rounds {
     const { agenda, target, tools } = journey;
     for (let left = RECORDINGS_MAX; left > 0 && this.#open.length > 0; left -= 1) {
       const [doneBefore, open] = [agenda.doneCount, this.#open];
-      const neverClean = () => open.filter((name) => !agenda.doneOn(name).has(PHASES[0]?.title ?? ""));
+      const neverClean = () => open.filter((name) => !agenda.doneOn(name).has(REPEATS));
       if (neverClean().some((name) => !journey.routes.get(name)?.isRefused)) journey.slowDown();
       tools.stage.trialWatch?.tell(`recording ${journey.name} again, for ${open.join(", ")}`);
       target.isLastResort = true;

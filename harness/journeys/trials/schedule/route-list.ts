@@ -3,10 +3,9 @@
 import type { SituationId } from "../../../model/run/scorecard.ts";
 import { Findings } from "../../play/findings.ts";
 import type { ListedPhase } from "../listed-phase.ts";
-import { CELLS, PHASES } from "../phases.ts";
+import { CELLS, PHASES, REPEATS } from "../phases.ts";
 
 const BY_TITLE = new Map(PHASES.map((one) => [one.title, one]));
-const [REPEATS] = PHASES;
 
 /** The work that a phase has had so far. */
 export interface Begun {
@@ -69,8 +68,8 @@ export class RouteList {
     return PHASES.filter((phase) => {
       const { title, situation, after = [] } = phase;
       if (this.done.has(title) || this.busy.has(situation)) return false;
-      if (phase === REPEATS || this.sizes.get(phase) === 0) return true;
-      const needed = [REPEATS?.title ?? "", ...after];
+      if (title === REPEATS || this.sizes.get(phase) === 0) return true;
+      const needed = [REPEATS, ...after];
       return (
         this.openIn(situation)[0] === phase &&
         needed.every((one) => this.done.has(one)) &&
