@@ -14,6 +14,7 @@ import { toldCauses } from "../../report/reporters/failures/told-causes.ts";
 import { DATABASE } from "../../report/scripts/database-client.ts";
 import { idOf, type ScriptDraft } from "../../report/scripts/draft.ts";
 import { WIND_DOWN_MS } from "../../runner/budget.ts";
+import type { RunSize } from "../../runner/plan-context.ts";
 import type { Progress } from "../../runner/progress.ts";
 import type { Stages } from "../../runner/running-order.ts";
 import type { Stage } from "../../runner/stage.ts";
@@ -22,13 +23,15 @@ import { draftsOf } from "../reports/with-scripts.ts";
 import { flawOf } from "./script-try.ts";
 
 /** A usual try takes a second or two. These limits are for slow services, and for requests that hang. */
-const TIME_MAX_MS = { draft: 40_000, all: 120_000 };
+const TIME_MAX_MS = { draft: 40_000, all: 120_000, inVain: 30_000 };
 const DRAFTS_MAX = 5;
 const NO_TIME = "the run had no time left to try one";
+const GAVE_UP = `--quick tries no further script after ${TIME_MAX_MS.inVain / 1000} s of failed tries. Run without it`;
 
 interface Setting {
   readonly stages: Stages;
   readonly progress: Progress;
+  readonly size: Pick<RunSize, "takesTurns">;
   /** The end of `--budget`, by the clock of `performance.now`. */
   readonly until: number | undefined;
   readonly scriptsFor?: (judgement: Judgement) => Report;
@@ -45,19 +48,25 @@ export async function withTriedScripts(judgement: Judgement, setting: Setting): 
   // Each failure of a journey has the same scenario. The script of an operation needs no environment for faults.
   const stage =
     (causes[0]?.lead.route && stages.find(({ state }) => state.plans.has(causes[0]?.lead.scenario ?? ""))) || stages[0];
-  await using trier = new Trier(stage, endsAt);
-  for (const [at, { lead }] of causes.entries()) {
-    const drafts = [...draftsOf(lead, report, judgement)].flatMap((one) => ("plan" in one ? one : []));
-    for (const draft of drafts.filter(({ plan }) => plan.urls <= stage.running.urls.length).slice(0, DRAFTS_MAX)) {
+  await using trier = new Trier(stage, endsAt, setting.size.takesTurns ? TIME_MAX_MS.inVain : Infinity);
+  const open = new Map(
+    causes.map(({ lead }, at) => {
+      const drafts = [...draftsOf(lead, report, judgement)].flatMap((one) => ("plan" in one ? one : []));
+      return [at, drafts.filter(({ plan }) => plan.urls <= stage.running.urls.length)];
+    }),
+  );
+  // Each failure gets its best draft before any gets its second one.
+  for (let round = 0; round < DRAFTS_MAX; round += 1)
+    for (const [at, { [round]: draft }] of open) {
+      if (draft === undefined) continue;
       progress.phase?.("scripts");
       progress.step(`trying a script for failure ${at + 1}`);
       const whyNot = await trier.flawOf(draft);
       const tried = { id: idOf(draft), ...(whyNot && { whyNot: redacted(whyNot, stage.secrets) }) };
       stage.journal.record({ type: "script", at: stage.now(), tried });
       scripts.push(tried);
-      if (whyNot === undefined || whyNot === NO_TIME) break;
+      if (whyNot === undefined || whyNot === NO_TIME || whyNot === GAVE_UP) open.delete(at);
     }
-  }
   progress.phase?.("judging and reports");
   return scripts.length > 0 ? { ...judgement, history: { ...history, scripts } } : judgement;
 }
@@ -66,9 +75,12 @@ export async function withTriedScripts(judgement: Judgement, setting: Setting): 
 class Trier implements AsyncDisposable {
   readonly #stage: Stage;
   readonly #endsAt: number;
+  /** The time that is left for tries that fail. */
+  #patienceMs: number;
   #service: ScriptService | undefined;
 
-  constructor(stage: Stage, endsAt: number) {
+  constructor(stage: Stage, endsAt: number, patienceMs: number) {
+    this.#patienceMs = patienceMs;
     this.#stage = stage;
     this.#endsAt = endsAt;
   }
@@ -76,10 +88,13 @@ class Trier implements AsyncDisposable {
   async flawOf(draft: ScriptDraft): Promise<string | undefined> {
     const leftMs = Math.floor(this.#endsAt - performance.now());
     if (leftMs <= 0 || this.#stage.signal.aborted) return NO_TIME;
+    if (this.#patienceMs <= 0) return GAVE_UP;
+    const from = performance.now();
     const signal = AbortSignal.any([this.#stage.signal, AbortSignal.timeout(Math.min(leftMs, TIME_MAX_MS.draft))]);
     const flaw = await this.#try(draft, signal).catch((error: unknown) =>
       messageOf(error) === NO_TIME ? NO_TIME : `a script could not be tried: ${excerpt(messageOf(error))}`,
     );
+    if (flaw) this.#patienceMs -= performance.now() - from;
     return flaw && signal.aborted && leftMs < TIME_MAX_MS.draft ? NO_TIME : flaw;
   }
 
