@@ -53,7 +53,7 @@ export async function playFirst(plays: CleanPlays, { ends, lateMs, steps }: Reco
   const unasked = isOwn || changes.length === 0 ? [] : (await playUntil(plays, [], changes, lateMs)).play.end.changes;
   if (isAlike(plays, changes, unasked))
     return { result: "writes-nothing", reason: "a clean play of it changes nothing" };
-  const second = await playUntil(plays, [main.name], changes, lateMs, true);
+  const second = await playUntil(plays, [main.name], changes, lateMs, { skipsIds: true });
   if (second.play.open.length > 0) return refused(second);
   plays.learnNoise(second.play.end.changes, changes);
   plays.learnCounters(changes, whole);
@@ -77,12 +77,12 @@ export async function playFirst(plays: CleanPlays, { ends, lateMs, steps }: Reco
   if (!isWhole && !isPart) return differs("the recording", first, whole);
   if (!plays.isEqual(second.play.end.changes, changes)) return differs("another one", second, changes);
   target.noise.noteSteady(changes.filter(({ place }) => second.play.end.changes.some((one) => one.place === place)));
-  const pauseMs = Math.max(pauseMsOf(first, second), pauseMsOf(second, first));
+  const pauseMs = await usualPauseMs(plays, first, second);
   const lastLateStep = lastLateStepOf(first.timeline, second.timeline);
   if (lastLateStep !== undefined) target.origin.lastLateSteps.set(main.name, lastLateStep);
   const firstNames = new Set(first.timeline.map(({ name }) => name));
   target.polls.heartbeats.noteWork(second.timeline.flatMap(({ name }) => (firstNames.has(name) ? name : [])));
-  plays.quietMs = pauseMs === 0 ? QUIET_MS : MARGIN.times * pauseMs + MARGIN.ms;
+  plays.quietMs = pauseMs === 0 ? QUIET_MS : withMargin(pauseMs);
   const beforeJobs = first.play.end.beforeJobs ?? second.play.end.beforeJobs;
   if (beforeJobs && first.isPolled) first.play.end.beforeJobs = beforeJobs;
   else delete first.play.end.beforeJobs;
@@ -105,7 +105,7 @@ async function playUntil(
   sequence: readonly string[],
   expected: Changes,
   lateMs: number,
-  skipsIds = false,
+  { skipsIds = false, quietMs = 0 } = {},
 ) {
   const { target } = plays;
   const { gate } = target;
@@ -114,6 +114,7 @@ async function playUntil(
   await plays.lookBeforeJobs(play);
   const [atOnce, earlySteps] = [play.end.changes, gate.timeline.length];
   let [seen, observedCount, unobservedMs] = [atOnce, gate.observed.length, 0];
+  if (quietMs > 0) await target.settle(quietMs);
   const isOver = async (): Promise<boolean> => {
     const isSettled = target.isSettled(QUIET_MS);
     const actual = await play.look();
@@ -134,6 +135,24 @@ async function playUntil(
 }
 
 type FirstPlay = Awaited<ReturnType<typeof playUntil>>;
+
+/**
+ * Each trial waits for this pause, so one that a rare poll has caused would slow down the whole route.
+ * If only one of two plays has a long pause, a third play waits for it, and decides.
+ */
+async function usualPauseMs(plays: CleanPlays, first: FirstPlay, second: FirstPlay): Promise<number> {
+  const both = [pauseMsOf(first, second), pauseMsOf(second, first)];
+  const [shortMs, longMs] = [Math.min(...both), Math.max(...both)];
+  if (longMs < SHORT_PAUSE_MS || shortMs > 0) return longMs;
+  const third = await playUntil(plays, [plays.main.name], first.play.end.changes, 0, { quietMs: withMargin(longMs) });
+  const isWhole = third.play.open.length === 0 && isAlike(plays, third.play.end.changes, first.play.end.changes);
+  const hasNone = isWhole && [first, second].every((other) => pauseMsOf(third, other) === 0);
+  return hasNone ? 0 : longMs;
+}
+
+function withMargin(pauseMs: number): number {
+  return MARGIN.times * pauseMs + MARGIN.ms;
+}
 
 function pauseMsOf({ timeline, isPolled, unobservedMs }: FirstPlay, other: FirstPlay): number {
   const observedMs = longestPauseMs(timeline, other.timeline);
