@@ -1,5 +1,6 @@
 /** A recorded request that changes state, with the context that its trials need. */
 
+import { isDeepStrictEqual } from "node:util";
 import type { Contract } from "../../model/target/contract.ts";
 import { isSecretHeader } from "../../model/target/secret-names.ts";
 import type { Start } from "../play/clean/clean-plays.ts";
@@ -40,11 +41,29 @@ export function startAfterRequest({ run }: JourneyRoute, { name, after }: Journe
   return { story, start: { after: name } };
 }
 
-/** Registers a request so that the route's trials can send it, and returns its name. */
+/**
+ * Registers a request so that the route's trials can send it, and returns its name.
+ * If another request has that name, this one gets a number. Otherwise its trials would send the other one.
+ */
 export function join({ run, all }: JourneyRoute, request: FixedRequest): string {
-  for (const one of [request, ...all.filter(({ name }) => name === request.keyOwner)])
-    if (!run.plays.requests.has(one.name)) run.plays.requests.set(one.name, one);
-  return request.name;
+  const { requests } = run.plays;
+  const name = firstName(request.name, (known) => isDeepStrictEqual(known.request, request.request), requests);
+  const named = name === request.name ? request : { ...request, name };
+  for (const one of [named, ...all.filter((other) => other.name === request.keyOwner)])
+    if (!requests.has(one.name)) requests.set(one.name, one);
+  return name;
+}
+
+export function unusedName({ run }: JourneyRoute, wanted: string): string {
+  return firstName(wanted, () => false, run.plays.requests);
+}
+
+function firstName(wanted: string, fits: (known: FixedRequest) => boolean, used: ReadonlyMap<string, FixedRequest>) {
+  for (let number = 1; ; number += 1) {
+    const name = number === 1 ? wanted : `${wanted} (${number})`;
+    const known = used.get(name);
+    if (known === undefined || fits(known)) return name;
+  }
 }
 
 /**

@@ -5,7 +5,7 @@ import type { TrialPlan } from "../../../model/run/trial-plan.ts";
 import type { Responded } from "../../../model/target/operation.ts";
 import type { FixedRequest } from "../../play/play.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
-import { type JourneyRoute, join } from "../journey-route.ts";
+import { type JourneyRoute, join, unusedName } from "../journey-route.ts";
 import { type BuiltRival, buildRival, startBefore } from "./build-rival.ts";
 import { recordingOf } from "./recording.ts";
 import { requestsUpToRival } from "./setup-requests.ts";
@@ -93,11 +93,4 @@ function wordsOf(route: JourneyRoute, { setup, sent: steps }: BuiltRival, { key 
   if (isBorrowed && words.length === 1 && key !== undefined) words.push("with its own key");
   if (words.length > 0) return words.join(" ");
   return steps.length > 0 ? "after its own setup" : hasNewKey ? "with its own key" : "with new ids";
-}
-
-function unusedName({ run }: JourneyRoute, wanted: string): string {
-  for (let number = 1; ; number += 1) {
-    const name = number === 1 ? wanted : `${wanted} (${number})`;
-    if (!run.plays.requests.has(name)) return name;
-  }
 }
