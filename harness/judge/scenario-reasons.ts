@@ -3,6 +3,7 @@
 import { counted } from "../core/counted.ts";
 import type { History, Recorded } from "../model/run/history.ts";
 import type { Reason } from "../model/run/repeat.ts";
+import { hasRoutes } from "../model/run/route-group.ts";
 import { UNANSWERED_SHARE_MAX } from "../model/run/tolerances.ts";
 import { describe } from "../model/target/operation.ts";
 import { unfollowedReasons } from "./evidence/effects/jobs.ts";
@@ -29,7 +30,8 @@ function lastingReasons(history: History): readonly string[] {
   if (!scenario.finished) reasons.push("the scenario did not run to its end");
   if (attempts.length === 0) reasons.push("no request was sent");
   for (const { endpoint, belowFloor } of history.explored) if (belowFloor) reasons.push(`${endpoint}: ${belowFloor}`);
-  const lost = credentialsLostAt(history);
+  // The control runs of a journey check its credentials, and its last kill may rightly end all sessions.
+  const lost = hasRoutes(history) ? null : credentialsLostAt(history);
   if (lost !== null) {
     reasons.push(
       `the credentials of ${lost.caller} stopped working at ${(lost.at / 1_000_000).toFixed(1)} s: every later request got 401. Give the user credentials that outlive the run`,
