@@ -88,7 +88,8 @@ export async function ofSum(
   const raised = (to: number): Setup => ({ ...setup, amount: { field: use.slot.name, from, to } });
   let [accepted, refused] = [from, Infinity];
   // Most pairs meet the bounds that the search has found for another pair.
-  const [{ amountBounds }, id] = [route.run.plays.target.noise, `${setup.action} ${use.slot.name}`];
+  const { amountBounds } = route.run.plays.target.noise;
+  const id = `${recordingOf(route).named(setup.action).route} ${use.slot.name}`;
   const likely = amountBounds.get(id) ?? [];
   // Any amount will do that leaves less than the anchor needs.
   for (
