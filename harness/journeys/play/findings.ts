@@ -35,8 +35,6 @@ export class Findings {
   readonly stops = new Set<number>();
   /** The entries of `stops` whose trial ended in a wrong state. */
   readonly wrongStops = new Set<number>();
-  /** The requests with which the route has had all races. Another environment goes on after them. */
-  readonly finishedPairs = new Set<string>();
   readonly #seen: { readonly family: string; readonly review: TrialReview }[] = [];
   #failures: FailedPlan[] = [];
 
@@ -74,7 +72,6 @@ export class Findings {
     this.#failures = this.#failures.filter((one) => one.stillFails());
     if (this.#failures.length === length) return false;
     this.#seen.length = 0;
-    this.finishedPairs.clear();
     return true;
   }
 

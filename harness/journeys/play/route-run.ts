@@ -36,6 +36,12 @@ import { type Facts, groupOf, trialsApart } from "./recorded-group.ts";
 import { type Played, TrialPlayer } from "./trial-player.ts";
 import { Turn } from "./turn.ts";
 
+interface Controlling {
+  readonly hasTrials?: boolean;
+  isLast?(): boolean;
+  mayWait?(): boolean;
+}
+
 export class RouteRun {
   readonly plays: CleanPlays;
   readonly facts: Facts;
@@ -47,6 +53,8 @@ export class RouteRun {
   later: readonly Healer[] = [];
   readonly findings: Findings;
   readonly turn = new Turn<Played | null>();
+  /** Whether nothing has shown that the request still worked at the end of the latest trials. */
+  needsControl = false;
   /** The number of the latest run in which the recorded request was seen to work. */
   #provenIn = 0;
   /** The last play of the latest phase, unless that play or a control run has shown the request to work as recorded. */
@@ -119,16 +127,18 @@ export class RouteRun {
   }
 
   /** Checks that the request still behaves as recorded without a fault. Throws `ControlLost` otherwise. */
-  control(): Promise<void> {
-    return this.player.control();
+  async control(): Promise<void> {
+    await this.player.control();
+    [this.#unproven, this.needsControl] = [undefined, false];
   }
 
   /**
    * Runs trials, and checks that the recorded request still works after them. With an expired token, each trial would be
    * refused and look right. A last play in which the request took effect shows that as well as a control run does.
    * The route's last phase needs more, because its ticks are then final.
+   * If `mayWait` says so, the check is left to the caller, who reads `needsControl`.
    */
-  async controlled(work: () => Promise<void>, { hasTrials = true, isLast = (): boolean => true } = {}): Promise<void> {
+  async controlled(work: () => Promise<void>, { hasTrials = true, isLast, mayWait }: Controlling = {}): Promise<void> {
     const { plays, name } = this;
     const { tools, target, restoring } = plays;
     const { trialPlans } = tools.stage.state;
@@ -139,10 +149,9 @@ export class RouteRun {
     if (hasTrials) await this.tryCleanBreaches();
     if (trialPlans.size === before && this.#unproven === undefined) return;
     if (trialPlans.size > before) this.#unproven = this.#provenIn < trialPlans.size ? plays.latest : undefined;
-    const isShown = this.#unproven?.hasTakenEffect(name) && !target.hasMemory && !isLast();
-    if (this.#unproven === undefined || isShown) return;
-    await this.control();
-    this.#unproven = undefined;
+    const isShown = this.#unproven?.hasTakenEffect(name) && !target.hasMemory && isLast?.() === false;
+    this.needsControl = this.#unproven !== undefined && !isShown;
+    if (this.needsControl && (target.hasMemory || !mayWait?.())) await this.control();
   }
 
   /** Makes a trial of each clean sequence that has seemed to break one of the target file's `rules`. */
@@ -174,11 +183,30 @@ export class RouteRun {
   }
 
   async #try(plan: TrialPlan, isGuess = false): Promise<Played | null> {
-    const { findings } = this;
     for (const sequence of plan.expects ?? []) await this.plays.of(sequence, plan);
     const first = await reachedPlay(this.player, plan, isGuess);
     if (first === "missed") this.noteMissed(plan);
-    if (typeof first === "string") return null;
+    return typeof first === "string" ? null : this.#conclude(plan, first);
+  }
+
+  /**
+   * Runs a trial for another environment. Returns false, and records nothing, if it misses its breakpoint or is wrong
+   * twice. That environment then plays it in its order, so the same trial shows a defect in each run.
+   */
+  async tryUnlessWrong(plan: TrialPlan): Promise<boolean> {
+    const { player } = this;
+    const first = this.findings.wouldHang(player.named(plan)) ? null : await player.play(plan, false);
+    if (first === null) return false;
+    if (isWrong(await player.reviewInFull(first))) {
+      const again = await player.play(plan, false);
+      if (again === null || isWrong(await player.reviewInFull(again))) return false;
+    }
+    await this.turn.play(plan, () => this.#conclude(plan, first));
+    return true;
+  }
+
+  async #conclude(plan: TrialPlan, first: Played): Promise<Played | null> {
+    const { findings } = this;
     const { stage } = this.plays.tools;
     const hasWorked = first.review.level === "right" && first.play.open.length === 0 && plan.story === undefined;
     if (hasWorked && first.review.nearest.includes(this.name)) this.#provenIn = stage.state.trialPlans.size;

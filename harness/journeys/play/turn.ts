@@ -36,6 +36,11 @@ export class Turn<Result> {
     if (this.#slice?.isOver()) throw new TurnOver();
   }
 
+  /** Ends the turn now. The caller must remember the work that it has done. */
+  yield(): never {
+    throw new TurnOver();
+  }
+
   async play(plan: TrialPlan, work: () => Promise<Result>): Promise<Result> {
     const [id, slice] = [JSON.stringify(plan), this.#slice];
     if (slice === undefined) return work();

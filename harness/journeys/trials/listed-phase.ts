@@ -41,6 +41,8 @@ export interface ListedPhase {
    * Only the first environment has Toxiproxy, and only its facts and trials feed the self-check.
    */
   readonly needsFirstEnvironment?: true;
+  /** The phase passes its parts to `extent.share`, so several environments can work on it. */
+  readonly hasParts?: true;
   /** The phase shares its work among the routes, so it waits until all are known. */
   readonly needsAllRoutes?: true;
   /** Before other work follows this phase, the run waits for delayed writes that its trials may have caused. */

@@ -29,6 +29,7 @@ import { isInJob } from "../play/findings.ts";
 import type { RouteRun } from "../play/route-run.ts";
 import { POLL_MS_MAX } from "../play/service/restorable-target.ts";
 import { isObserved, LEFT_BY_QUICK, UNOBSERVED } from "./common-gaps.ts";
+import type { Part } from "./shared-parts.ts";
 import { tryThirdCopy } from "./third-copy.ts";
 
 /** The rounds of concurrent duplicates under `--quick`, for a route that needs a service restart before each round. */
@@ -39,6 +40,8 @@ export interface Extent {
   readonly isQuick: boolean;
   /** Whether to test the route's background job too. `--quick` tests each job on only one of the routes that start it. */
   readonly triesJob: boolean;
+  /** Plays the parts of a phase with the help of idle environments. A phase may call it once. */
+  share(parts: readonly Part[]): Promise<void>;
 }
 
 /** Sends the request twice, and records whether the second one is replayed, is refused, changes nothing, or executes again. */
@@ -84,7 +87,7 @@ export async function tryDuplicates(run: RouteRun, extent: Extent): Promise<void
   await tryHolds(run, withoutTriedJobs(heldTrials(handler, handler, extent.isQuick), extent), handler, extent);
 }
 
-export async function tryBursts(run: RouteRun, { isQuick }: Extent): Promise<void> {
+export async function tryBursts(run: RouteRun, { isQuick }: Pick<Extent, "isQuick">): Promise<void> {
   if (run.hasFailed("duplicate-race")) return;
   const bursts = burstTrials(await handlerOf(run, run.name));
   const { isCostly, restoring } = run.plays;
@@ -95,11 +98,20 @@ export async function tryErrors(run: RouteRun, extent: Extent): Promise<void> {
   const handler = await handlerOf(run, run.name);
   await tryUnobservedWrites(run, handler, extent);
   await noteUntriedWrites(run, handler);
-  await tryAll(run, withoutTriedJobs(errorTrials(handler, extent.isQuick), extent));
-  if (run.facts.repeat?.effect !== "runs-again" && !run.facts.isScheduled)
-    await tryAll(run, earlySuccessTrials(handler, extent.isQuick));
-  // Lost commit replies come last, so that a defect which a plain error also shows keeps its name in known-failures files.
-  if (extent.isQuick && run.plays.main.onceBy) await tryAll(run, withoutTriedJobs(lostCommitTrials(handler), extent));
+  const mayBeEarly = run.facts.repeat?.effect !== "runs-again" && !run.facts.isScheduled;
+  const plans = [
+    ...errorTrials(handler, extent.isQuick),
+    ...(mayBeEarly ? earlySuccessTrials(handler, extent.isQuick) : []),
+    // Lost commit replies come last, so that a defect which a plain error also shows keeps its name in known-failures files.
+    ...(extent.isQuick && run.plays.main.onceBy ? lostCommitTrials(handler) : []),
+  ];
+  await extent.share(
+    withoutTriedJobs(plans, extent).map((plan) => ({
+      id: JSON.stringify(plan),
+      play: () => run.try(plan),
+      help: (helper) => helper.run.tryUnlessWrong(plan),
+    })),
+  );
 }
 
 export async function tryLostResponse(run: RouteRun): Promise<void> {

@@ -16,10 +16,12 @@ import type { JourneyRequest } from "../record/journey-requests.ts";
 import { LEFT_BY_QUICK } from "./common-gaps.ts";
 import { triggersWebhook, tryOtherOrders } from "./event-trials.ts";
 import type { JourneyRoute, Phase } from "./journey-route.ts";
+import type { Extent } from "./own-trials.ts";
 import { type Outcome, tryPair } from "./rivals/pair-race.ts";
 import { PARTNERS_MAX, type Pair, pairsOf } from "./rivals/pairs.ts";
 import { UnsteadyRival } from "./rivals/probe.ts";
 import { recordingOf } from "./rivals/recording.ts";
+import type { Part } from "./shared-parts.ts";
 
 const NO_RIVAL = "the test has no rival for it. Add a second user, or another request on the same object";
 
@@ -47,39 +49,58 @@ export const tryPairs: Phase = async (route, extent, routes) => {
   const isEarlyEvent = ({ other }: Pair): boolean =>
     triggersWebhook(request, other) ||
     (triggersWebhook(other, request) && routes.some((one) => one.request.shape === other.shape));
-  const pairs = pairsOf(route, extent.isQuick).filter(
-    (pair) => !run.findings.finishedPairs.has(pair.other.name) && !isEarlyEvent(pair),
-  );
-  const note = ({ other, isNeeded }: Pair, { result, reason }: Outcome): void => {
-    const id = [request, other]
-      .map(({ shape }) => recordingOf(route).all.find((one) => one.shape === shape)?.name)
-      .sort()
-      .join(" with ");
-    const entry = {
-      id,
-      route: other.route,
-      result,
-      ...(reason && { reason: redacted(reason, run.plays.tools.stage.secrets) }),
-    };
-    if (isNeeded) run.facts.pairs = [...(run.facts.pairs ?? []).filter((one) => one.id !== id), entry];
-  };
-  for (const pair of pairs) note(pair, { result: "open" });
+  const pairs = pairsOf(route, extent.isQuick).filter((pair) => !isEarlyEvent(pair));
+  const parts = pairs.flatMap((pair) => {
+    const reason = obstacleOf(route, pair, isTested(pair.other), extent.isQuick);
+    // An earlier turn of this phase may have finished the pair.
+    if (!run.facts.pairs?.some(({ id, result }) => id === idOf(route, pair) && result !== "open"))
+      note(route, pair, { result: "open", ...(reason && { reason }) });
+    return reason || isLeftToEarlier(route, pair, routes, extent.isQuick) ? [] : partOf(route, pair, extent);
+  });
   const unsteady = await withFreshCustomers(route, () => tryOtherOrders(route, extent, isTested));
   if (unsteady) run.noteGap("races", "limit", unsteady.reason);
-  for (const pair of pairs) {
-    const reason = obstacleOf(route, pair, isTested(pair.other), extent.isQuick);
-    if (reason) note(pair, { result: "open", reason });
-    else if (!isLeftToEarlier(route, pair, routes, extent.isQuick)) {
-      run.plays.delaysPolls = pair.conflicts.some(({ kind }) => kind === "job");
-      try {
-        note(pair, await withFreshCustomers(route, () => tryPair(route, pair, extent)));
-      } finally {
-        run.plays.delaysPolls = false;
-      }
-      run.findings.finishedPairs.add(pair.other.name);
-    }
-  }
+  await extent.share(parts);
 };
+
+/** A failure in one pair changes no trial of another pair, so a helper also confirms it. */
+function partOf(route: JourneyRoute, pair: Pair, extent: Extent): Part {
+  const { name } = pair.other;
+  const help = async (helper: JourneyRoute): Promise<boolean> => {
+    const own = pairsOf(helper, extent.isQuick).find(({ other }) => other.name === name);
+    const isSame = own?.isNeeded === pair.isNeeded && own.conflicts.length === pair.conflicts.length;
+    if (isSame) await playPair(helper, own, extent);
+    return isSame;
+  };
+  return { id: name, play: () => playPair(route, pair, extent), help };
+}
+
+async function playPair(route: JourneyRoute, pair: Pair, extent: Extent): Promise<void> {
+  const { plays } = route.run;
+  plays.delaysPolls = pair.conflicts.some(({ kind }) => kind === "job");
+  try {
+    note(route, pair, await withFreshCustomers(route, () => tryPair(route, pair, extent)));
+  } finally {
+    plays.delaysPolls = false;
+  }
+}
+
+function note(route: JourneyRoute, pair: Pair, { result, reason }: Outcome): void {
+  const [{ facts, plays }, id] = [route.run, idOf(route, pair)];
+  const entry = {
+    id,
+    route: pair.other.route,
+    result,
+    ...(reason && { reason: redacted(reason, plays.tools.stage.secrets) }),
+  };
+  if (pair.isNeeded) facts.pairs = [...(facts.pairs ?? []).filter((one) => one.id !== id), entry];
+}
+
+function idOf(route: JourneyRoute, { other }: Pair): string {
+  return [route.request, other]
+    .map(({ shape }) => recordingOf(route).all.find((one) => one.shape === shape)?.name)
+    .sort()
+    .join(" with ");
+}
 
 function obstacleOf({ request }: JourneyRoute, { other, isBeyondLimit }: Pair, isTested: boolean, isQuick: boolean) {
   if (isBeyondLimit) return limitInWords(isQuick);

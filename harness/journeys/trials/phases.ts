@@ -99,7 +99,7 @@ const RETRY: CellList["phases"] = [
     title: "the states of objects",
     play: tryStates,
     size: () => 1,
-    effort: 12,
+    effort: 5,
     scenarios: ["same-fact"],
     ...OF_STATES,
   },
@@ -201,6 +201,7 @@ const RACES: CellList["phases"] = [
       RARE +
       countPairs(route, isQuick) * Math.min(heldTrials(handler, handler, isQuick).length, isQuick ? 3 : Infinity),
     effort: 4,
+    hasParts: true,
     needsAllRoutes: true,
     scenarios: ["race", "distinct-keys-at-once", "same-fact", "out-of-order"],
   },
@@ -216,6 +217,7 @@ const ERRORS: CellList["phases"] = [
     title: "errors",
     play: ({ run }, extent) => tryErrors(run, extent),
     size: ({ handler, isQuick, isOnce }) => 1 + errorTrials(handler, isQuick).length + 2 * Number(isOnce),
+    hasParts: true,
     awaitsLateWrites: true,
     testsJob: true,
     scenarios: [
@@ -255,7 +257,7 @@ const ERRORS: CellList["phases"] = [
     title: "slow providers",
     play: tryTimeouts,
     size: ({ calls }) => calls + RARE,
-    effort: 15,
+    effort: 8,
     scenarios: ["processor-faults"],
   },
   {

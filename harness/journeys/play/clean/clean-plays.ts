@@ -58,6 +58,8 @@ interface Learning {
 }
 
 export interface CleanPlay {
+  /** The time from the restore to the end of all waits. */
+  readonly tookMs: number;
   readonly play: Play;
   readonly trial: RouteTrial;
   readonly points: readonly ObservedStep[];
@@ -313,7 +315,7 @@ export class CleanPlays implements PlaySetting {
 
   keep(play: Play, points: readonly ObservedStep[], id = idOf([this.main.name])): CleanPlay {
     if (play.end.beforeJobs && this.isEqual(play.end.beforeJobs, play.end.changes)) delete play.end.beforeJobs;
-    const clean = { play, trial: play.record(), points: [...points] };
+    const clean = { play, trial: play.record(), points: [...points], tookMs: Date.now() - play.base.atMs };
     this.#played.set(id, clean);
     this.#noteBreaches(play);
     return clean;

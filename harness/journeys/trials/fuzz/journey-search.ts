@@ -111,7 +111,7 @@ export class JourneySearch {
   async #prepare(route: JourneyRoute): Promise<Composer> {
     const { run } = route;
     await tryRepeat(run);
-    await tryBursts(run, { isQuick: true, triesJob: false });
+    await tryBursts(run, { isQuick: true });
     await tryLostReplies(run);
     const composer = new Composer(run, await ingredientsOf(route), this.#mayKill);
     this.#composers.set(run, composer);

@@ -17,7 +17,7 @@ function agendaOf(names: readonly string[], sizes: Record<string, number> = SIZE
   const agenda = new Agenda({} as KeyChecks, undefined);
   const routes = names.map((name) => {
     const list = agenda.listOf(name);
-    list.playMs = 100;
+    list.cleanMs = 100;
     for (const one of PHASES) list.sizes.set(one, sizes[one.title] ?? 0);
     for (const { title } of PHASES) if (!(title in sizes)) list.done.add(title);
     return { run: { name }, request: { request: { method: "POST" } } } as JourneyRoute;
@@ -79,14 +79,45 @@ test("a failed cell and a sign-up go last, and the failed cell keeps no other on
   expect(next()).toEqual(["errors: A", "held duplicates: sign-up", "held duplicates: A"]);
 });
 
-test("the time of a finished phase corrects the estimate for the other routes", () => {
-  const { agenda } = agendaOf(["A", "B"]);
-  const [list, errors] = [agenda.listOf("A"), phase("errors")];
-  const guessMs = agenda.leftMsOf("B", [errors]);
-  list.workOn(errors).ms = 5 * guessMs;
-  agenda.costs.noteFinished(list, errors);
-  expect(agenda.leftMsOf("B", [errors]) / guessMs).toBeCloseTo(4.7, 0);
-  expect(agenda.leftMsOf("B", [phase("held duplicates")])).toBeGreaterThan(3 * 4 * 100);
+test("finished phases correct the estimate for the other routes, and one slow route only a little", () => {
+  const names = ["A", "B", "C", "D", "E", "F", "last"];
+  const { agenda } = agendaOf(names);
+  const held = phase("held duplicates");
+  const guessMs = agenda.leftMsOf("last", [held]);
+  const timesAfter = (some: readonly string[], times: number): number => {
+    for (const list of some.map((name) => agenda.listOf(name))) {
+      list.workOn(held).ms = times * guessMs;
+      agenda.costs.noteFinished(list, held);
+    }
+    return agenda.leftMsOf("last", [held]) / guessMs;
+  };
+  expect(timesAfter(["A"], 50)).toBeCloseTo(1.4, 1);
+  expect(timesAfter(names.slice(1, -1), 3)).toBeCloseTo(2.2, 1);
+  expect(agenda.leftMsOf("last", [phase("errors")])).toBe(10 * 1.3 * 100);
+});
+
+test("a route's measured plays replace the time of its clean play, and the waits of a failure do not", () => {
+  const { agenda } = agendaOf(["slow", "failed"]);
+  agenda.listOf("slow").notePlays(90, 90 * 250);
+  agenda.listOf("failed").notePlays(2, 20_000);
+  expect(["slow", "failed"].map((name) => Math.round(agenda.listOf(name).playMs))).toEqual([235, 133]);
+});
+
+test("slow errors raise the estimate for the kills of their route, and not for its races", () => {
+  const { agenda } = agendaOf(["A"]);
+  const msOf = (title: string) => Math.round(agenda.leftMsOf("A", [phase(title)]));
+  const racesMs = msOf("races with other requests");
+  Object.assign(agenda.listOf("A").workOn(phase("errors")), { trials: 8, ms: 29_800 });
+  expect([msOf("kills"), msOf("races with other requests")]).toEqual([2 * 1.3 * 3_000, racesMs]);
+});
+
+test("the first environment ends a phase that only it can end, before it begins one that only it can begin", () => {
+  const { agenda, next } = agendaOf(["A"], { repeats: 1, "held duplicates": 10, "other payloads": 2 });
+  finish(agenda.listOf("A"), "repeats");
+  Object.assign(agenda, { helpers: 5, first: {} });
+  expect(next()[0]).toBe("other payloads: A");
+  Object.assign(agenda.listOf("A").workOn(phase("held duplicates")), { by: agenda.first, turns: 1 });
+  expect(next()[0]).toBe("held duplicates: A");
 });
 
 test("a cell is undecided until its list is done, and says how far it got", () => {
@@ -116,4 +147,27 @@ test("a cell waits for the route that tests its job, and gets no tick if that jo
   expect(failedJobCells(list)).toEqual([
     { situation: "errors", kind: "limit", reason: "it starts the job that has failed with POST /a" },
   ]);
+});
+
+test("a phase whose trials were discarded plays all of its parts again", async () => {
+  const list = agendaOf(["A"]).agenda.listOf("A");
+  const [races, played] = [phase("races with other requests"), [] as string[]];
+  const parts = [{ id: "B", play: async () => played.push("B"), help: async () => true }];
+  await list.workOn(races).parts.play(parts);
+  finish(list, races.title);
+  list.undo([races.title]);
+  await list.workOn(races).parts.play(parts);
+  expect([played, list.openIn("races")]).toEqual([["B", "B"], [races]]);
+});
+
+test("errors that have begun go on before further races if kills wait for them", () => {
+  const orders = [SIZES, { repeats: 1, "held duplicates": 4, "races with other requests": 100 }].map((sizes) => {
+    const { agenda, next } = agendaOf(["A"], { ...sizes, errors: 200 });
+    const list = agenda.listOf("A");
+    finish(list, "repeats", "held duplicates");
+    list.workOn(phase("errors")).turns = 1;
+    list.workOn(phase("races with other requests")).turns = 3;
+    return next()[0];
+  });
+  expect(orders).toEqual(["errors: A", "races with other requests: A"]);
 });

@@ -2,7 +2,8 @@
  * The lists of all routes of a recorded test, and the order of their cells. All parallel environments share one agenda.
  *
  * The cell with the most worth for the time of its next turn goes first. So a cheap kill comes before the twentieth race,
- * and a slow one does not. Failed cells, page views, and sign-ups go last.
+ * and a slow one does not. Failed cells, page views, and sign-ups go last. An environment that finds no cell helps
+ * another one.
  */
 
 import type { ScenarioChoice } from "../../../model/run/route-choice.ts";
@@ -26,6 +27,8 @@ const FAILED_TIMES = 0.3;
 export interface Task {
   readonly phase: ListedPhase;
   readonly route: JourneyRoute;
+  /** Only one part of a phase that another environment has begun. */
+  readonly isHelp?: true;
 }
 
 export class Agenda {
@@ -40,6 +43,8 @@ export class Agenda {
   isSurveyed = false;
   /** Whether only kills are left, so that a restart may end the sessions. */
   isLastRound = false;
+  /** The first environment. Only it goes on with the phases that it has begun. */
+  first: object | undefined;
   /** How many further environments take work. */
   helpers = 0;
 
@@ -63,7 +68,7 @@ export class Agenda {
 
   /** How many environments play trials right now. */
   get atWork(): number {
-    return [...this.#lists.values()].reduce((sum, { busy }) => sum + busy.size, 0);
+    return [...this.#lists.values()].reduce((sum, { busy, helpers }) => sum + busy.size + helpers, 0);
   }
 
   doneOn(route: string): Set<string> {
@@ -83,7 +88,9 @@ export class Agenda {
    * Returns whether any route was rescheduled.
    */
   reopen(): boolean {
-    const lists = [...this.#lists.values()].filter(({ findings, busy }) => busy.size === 0 && findings.dropExplained());
+    const lists = [...this.#lists.values()].filter(
+      ({ findings, busy, helpers }) => busy.size + helpers === 0 && findings.dropExplained(),
+    );
     for (const list of lists) list.reopen();
     return lists.length > 0;
   }
@@ -106,13 +113,16 @@ export class Agenda {
     return [...this.#lists.keys()].reduce((sum, route) => sum + this.leftMsOf(route), 0);
   }
 
-  /** The time of the route's longest chain of cells that wait for each other. More environments do not shorten it. */
+  /** The time of the route's longest chain of cells that wait for each other. Helpers shorten only phases with parts. */
   chainMsOf(route: string): number {
     const list = this.listOf(route);
     const upTo = (situation: SituationId): number => {
       const { follows = [] } = CELLS[situation];
       const earlier = new Set(PHASES.flatMap((one) => (follows.includes(one.title) ? one.situation : [])));
-      return this.leftMsOf(route, list.openIn(situation)) + Math.max(0, ...[...earlier].map(upTo));
+      const msOf = (phase: ListedPhase): number =>
+        this.leftMsOf(route, [phase]) / (phase.hasParts ? this.costs.parallel : 1);
+      const ownMs = list.openIn(situation).reduce((sum, phase) => sum + msOf(phase), 0);
+      return ownMs + Math.max(0, ...[...earlier].map(upTo));
     };
     return Math.max(...SITUATION_IDS.map(upTo));
   }
@@ -123,8 +133,9 @@ export class Agenda {
     return known.reduce((sum, [route]) => sum + this.leftMsOf(route), 0) / (known.length + 1);
   }
 
-  #tierOf({ phase, route: { run, request } }: Task): number {
+  #tierOf({ phase, route: { run, request }, isHelp }: Task): number {
     const list = this.listOf(run.name);
+    if (isHelp) return 4;
     if (list.sizes.get(phase) === 0) return 0;
     if (phase.title === REPEATS && !isPage(request)) return 1;
     return list.isLast || list.findings.hasFailedIn(phase.situation) ? 3 : 2;
@@ -133,14 +144,21 @@ export class Agenda {
   #scoreOf({ phase, route: { run } }: Task, extraMs: number): number {
     const list = this.listOf(run.name);
     const { situation } = phase;
+    const isOnlyForFirst = phase.needsFirstEnvironment || (this.first && list.workOn(phase).by === this.first);
     const worth =
-      CELLS[situation].worth *
+      (CELLS[situation].worth + (list.workOn(phase).turns > 0 ? worthAfter(list, phase) : 0)) *
       list.weight *
       (list.findings.hasFailedIn(situation) ? FAILED_TIMES : 1) *
-      (phase.needsFirstEnvironment ? 1 + ONLY_FIRST_TIMES * this.helpers : 1);
+      (isOnlyForFirst ? 1 + ONLY_FIRST_TIMES * this.helpers : 1);
     // A kill cannot be interrupted, so it costs its whole time.
     const turnMs = Math.min(this.leftMsOf(run.name, list.openIn(situation)), phase.restarts ? Infinity : TURN_MS);
     // Each list begins with the trials that most often find a defect.
     return worth / (1 + list.workOn(phase).turns) / (1 + turnMs + extraMs);
   }
+}
+
+/** The worth of the open cells that wait for this phase. Without it, they would all begin at the end of the run. */
+function worthAfter(list: RouteList, { title }: ListedPhase): number {
+  const waiting = SITUATION_IDS.filter((one) => CELLS[one].follows?.includes(title) && list.openIn(one).length > 0);
+  return waiting.reduce((sum, one) => sum + CELLS[one].worth, 0);
 }

@@ -7,6 +7,9 @@ import type { JourneyRoute } from "../journey-route.ts";
 import type { Agenda } from "./agenda.ts";
 import type { JourneyRun } from "./journey-run.ts";
 
+/** Environments also spend time between their turns: they take routes, wait for late writes, and wait for each other. */
+const WITH_WAITS = 1.25;
+
 /** Counts the scorecard cells. A cell is done when every request of its route has finished the list of that column. */
 export function cellCountOf({ listed, agenda }: JourneyRun): CellCount {
   const tested = listed.filter(({ run }) => run.facts.answer !== "untested" && !agenda.unrecoverable.has(run.name));
@@ -23,5 +26,6 @@ export function cellCountOf({ listed, agenda }: JourneyRun): CellCount {
 export function leftMsOf(agenda: Agenda, { run }: JourneyRoute): number {
   const { hasMeasured, parallel } = agenda.costs;
   const isListed = agenda.listOf(run.name).sizes.size > 0;
-  return hasMeasured ? Math.round((isListed ? agenda.leftMsOf(run.name) : agenda.usualRouteMs) / parallel) : 0;
+  const workMs = isListed ? agenda.leftMsOf(run.name) : agenda.usualRouteMs;
+  return hasMeasured ? Math.round((WITH_WAITS * workMs) / parallel) : 0;
 }

@@ -1,22 +1,34 @@
 /**
  * Measures how long the phases take, and estimates the time of those that are left.
  * The first guess for a phase is its size, times its effort, times one play of the route. Each finished phase corrects
- * the guess for its kind, and all of them together correct it for the kinds that have not run yet.
+ * the guess for its kind. One route can correct it only a little, because its failure or its search may be the only one.
  */
 import type { ListedPhase } from "../listed-phase.ts";
-import type { RouteList } from "./route-list.ts";
+import { CELLS, PHASES } from "../phases.ts";
+import { type Begun, type RouteList, SLOWER_MAX } from "./route-list.ts";
 
 const USUAL_EFFORT = 1.3;
 /** A guess weighs as much as this many plays of measured work. */
-const GUESS_PLAYS = 5;
+const GUESS_PLAYS = 20;
+/** Within a phase, it weighs as much as this many finished parts. */
+const GUESS_PARTS = 2;
 /** The number of environments at work is an average over about this time. */
 const RECENT_MS = 15_000;
 /** A phase that has outrun its estimate still needs this share of the time that it has had. */
 const OVERRUN_SHARE = 0.4;
 
+const ERRORS = PHASES.find(({ situation }) => situation === "errors") as ListedPhase;
+/** The phases that go at the pace of a route's first errors. */
+const AFTER_ERRORS = new Set(
+  PHASES.filter(
+    (one) => one !== ERRORS && (one.situation === "errors" || CELLS[one.situation].follows?.includes(ERRORS.title)),
+  ),
+);
+
+/** Both count plays, so that fast and slow routes can be compared. */
 interface Sums {
-  measuredMs: number;
-  guessedMs: number;
+  readonly measured: number;
+  readonly guessed: number;
 }
 
 export class Costs {
@@ -25,10 +37,9 @@ export class Costs {
   /** About how many environments have been at work at a time. */
   parallel = 1;
   readonly #phases = new Map<ListedPhase, Sums>();
-  readonly #all: Sums = { measuredMs: 0, guessedMs: 0 };
 
   get hasMeasured(): boolean {
-    return this.#all.measuredMs > 0;
+    return this.#phases.size > 0;
   }
 
   noteTurn(ms: number, atWork: number): void {
@@ -36,33 +47,39 @@ export class Costs {
   }
 
   noteFinished(list: RouteList, phase: ListedPhase): void {
-    const own = this.#phases.get(phase) ?? { measuredMs: 0, guessedMs: 0 };
-    this.#phases.set(phase, own);
-    for (const sums of phase.restarts ? [own] : [own, this.#all]) {
-      sums.measuredMs += list.workOn(phase).ms;
-      sums.guessedMs += this.#guessMs(list, phase);
-    }
+    if (list.playMs === 0) return;
+    const { measured = 0, guessed = 0 } = this.#phases.get(phase) ?? {};
+    const [ms, guessMs] = [list.workOn(phase).ms, this.#guessMs(list, phase)];
+    this.#phases.set(phase, {
+      measured: measured + Math.min(ms, SLOWER_MAX * guessMs) / list.playMs,
+      guessed: guessed + guessMs / list.playMs,
+    });
   }
 
   leftMsOf(list: RouteList, phase: ListedPhase): number {
     const guessMs = this.#guessMs(list, phase);
     if (guessMs === 0) return 0;
-    const priorMs = GUESS_PLAYS * list.playMs;
-    const corrected = ({ measuredMs, guessedMs }: Sums, usual: number): number =>
-      (measuredMs + usual * priorMs) / (guessedMs + priorMs);
-    const overall = phase.restarts ? 1 : corrected(this.#all, 1);
-    const { ms: earlierMs, since, trials } = list.workOn(phase);
-    const ms = earlierMs + (since === undefined ? 0 : performance.now() - since);
-    const times = corrected(this.#phases.get(phase) ?? { measuredMs: 0, guessedMs: 0 }, overall);
-    const [size, byGuessMs] = [list.sizes.get(phase) ?? 0, times * guessMs - ms];
-    // The route's own trials say more than the guess, once there are a few.
-    const byPaceMs = (ms * Math.max(0, size - trials)) / Math.max(1, trials);
-    const share = trials / (trials + GUESS_PLAYS);
-    return Math.max(share * byPaceMs + (1 - share) * byGuessMs, OVERRUN_SHARE * ms);
+    const { measured = 0, guessed = 0 } = this.#phases.get(phase) ?? {};
+    const work = list.workOn(phase);
+    const [ms, { done, all }] = [spentMsOf(work), work.parts.counts];
+    const wholeMs = (guessMs * (measured + GUESS_PLAYS)) / (guessed + GUESS_PLAYS);
+    if (done === 0) return Math.max(wholeMs - ms, OVERRUN_SHARE * ms);
+    return ((all - done) * (ms + (GUESS_PARTS * wholeMs) / all)) / (done + GUESS_PARTS);
   }
 
-  #guessMs({ sizes, playMs }: RouteList, phase: ListedPhase): number {
+  #guessMs(list: RouteList, phase: ListedPhase): number {
+    const playMs = AFTER_ERRORS.has(phase) ? faultMsOf(list) : list.playMs;
     const trialMs = (phase.effort ?? USUAL_EFFORT) * playMs + (phase.restarts ? this.restartMs : 0);
-    return (sizes.get(phase) ?? 0) * trialMs;
+    return (list.sizes.get(phase) ?? 0) * trialMs;
   }
+}
+
+/** About how long one play with a fault takes. A service may then wait for a lock, or be slow to recover. */
+function faultMsOf(list: RouteList): number {
+  const work = list.workOn(ERRORS);
+  return Math.max(list.playMs, (spentMsOf(work) + GUESS_PARTS * list.playMs) / (work.trials + GUESS_PARTS));
+}
+
+function spentMsOf({ ms, since }: Begun): number {
+  return ms + (since === undefined ? 0 : performance.now() - since);
 }

@@ -1,6 +1,5 @@
 /** Derives the lists of a route's cells from its clean play. */
 
-import { POLL_MS_MAX } from "../../play/service/restorable-target.ts";
 import { isPage } from "../../record/journey-requests.ts";
 import { isPhaseChosen } from "../chosen-phases.ts";
 import { hasOwnKey, type JourneyRoute } from "../journey-route.ts";
@@ -24,11 +23,10 @@ export interface Listing {
 export async function deriveList({ agenda, routes }: Listing, route: JourneyRoute, isQuick: boolean): Promise<void> {
   const { request, run, all } = route;
   const list = agenda.listOf(run.name);
-  const { play, points } = await run.plays.of([run.name]);
+  const { points } = await run.plays.of([run.name]);
   const hasJob = points.some(({ at }) => at.isLate);
-  const jobMs = hasJob ? Math.min(run.plays.target.polls.jobPeriodMs, POLL_MS_MAX) / 2 : 0;
   const restartMs = run.plays.restoring.restarts ? agenda.costs.restartMs : 0;
-  list.playMs = AROUND_REQUEST_MS + run.plays.quietMs + Math.min(request.tookMs, play.tookMs) + jobMs + restartMs;
+  list.cleanMs = AROUND_REQUEST_MS + (await run.plays.of([run.name, run.name])).tookMs / 2 + restartMs;
   const urgency = urgencyOf(request, all);
   list.weight = Math.max(list.weight, 1 + urgency);
   list.isLast = urgency < 0 || isPage(request) || run.writesOnlyRecords;

@@ -59,6 +59,8 @@ export async function follow(own: Follower, first: Copy, recorded: Requests): Pr
     if (route === undefined || run.facts.notTested) return undefined;
     // Copy the route's facts from the first environment, because the judge will evaluate these trials against them.
     Object.assign(route.run.facts, run.facts);
+    // The first environment may still discard the trials of its pairs.
+    delete route.run.facts.pairs;
     return route;
   };
 }

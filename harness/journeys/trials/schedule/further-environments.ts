@@ -57,6 +57,7 @@ export class FurtherEnvironments {
     const { cpuMs, urls } = first.tools.stage.running;
     const ofReplicaMs = cpuMs?.() ?? 0;
     first.agenda.costs.restartMs = ofReplicaMs;
+    first.agenda.first = first.target;
     this.#startCpuMs = Math.max(1, ofReplicaMs * urls.length);
   }
 
@@ -155,7 +156,7 @@ export class FurtherEnvironments {
     onReady();
     const records = () =>
       routes.flatMap((one) =>
-        one.run.trials.length + one.run.omitted.size + one.run.gaps.length > 0
+        one.run.trials.length + one.run.omitted.size + one.run.gaps.length > 0 || one.run.facts.pairs
           ? orBareRecord(one.run, () => traces.addedTo(furtherRecordOf(journey, one)))
           : [],
       );

@@ -214,10 +214,7 @@ export class JourneyRun {
       // Keep the existing route if this request was already analysed while tracing a delayed write,
       // since that saw more of its work.
       if (stretch.includes(request) && this.routes.get(request.name)?.request === request) continue;
-      if (!stretch.includes(request)) {
-        this.agenda.listOf(request.name).reopen();
-        this.agenda.findingsOf(request.name).finishedPairs.clear();
-      }
+      if (!stretch.includes(request)) this.agenda.listOf(request.name).reopen();
       routes.push(await this.routeOf(writer, all));
     }
     return routes;

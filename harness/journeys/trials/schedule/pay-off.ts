@@ -1,7 +1,7 @@
 /** Decides whether one more environment saves more time than it costs. */
 
 /** The idle cores that a second environment needs, and that each further one needs. */
-const IDLE_CORES_MIN = { second: 0.4, further: 0.9 };
+const IDLE_CORES_MIN = { second: 0.4, further: 0.7 };
 
 export interface Prospect {
   /** The environments that run or are starting. */

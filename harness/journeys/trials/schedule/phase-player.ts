@@ -8,6 +8,7 @@ import type { JourneyRoute } from "../journey-route.ts";
 import { traceLateWrites } from "../late-writes.ts";
 import { noteLife } from "../life/key-life.ts";
 import { PHASES } from "../phases.ts";
+import type { Part } from "../shared-parts.ts";
 import { type Agenda, type Task, TURN_MS } from "./agenda.ts";
 import { gets, jobOwnerOf, type Listing } from "./derive-list.ts";
 import { survivesRestarts } from "./restart-recovery.ts";
@@ -17,11 +18,15 @@ const SIGNED_OUT = [302, 303, 401, 403, 419];
 /** A failure ends the turn only of a phase with more trials, because a resumed phase repeats its probes. */
 const SHORT_PHASE = 4;
 
+type Mark = ReturnType<typeof markOf>;
+
 export class PhasePlayer {
   readonly #agenda: Agenda;
   readonly #shared: Listing;
   readonly #routes: readonly JourneyRoute[];
   readonly #isQuick: boolean;
+  /** For each route: the finished phases that still need a control run, and its state before them. */
+  readonly #unchecked = new Map<JourneyRoute, { readonly titles: readonly string[]; readonly before: Mark }>();
   #restarts: "none" | "harmless" | "end-sessions" = "none";
 
   constructor(shared: Listing, routes: readonly JourneyRoute[], isQuick: boolean) {
@@ -36,13 +41,45 @@ export class PhasePlayer {
     const { run } = route;
     if (this.#isQuick && !phase.isBasic && run.plays.isCostly) run.omitted.add(fewTrials(run.name));
     const [{ choice }, list] = [this.#agenda, this.#agenda.listOf(run.name)];
-    const { generation } = list;
+    const [{ generation }, before] = [list, markOf(route)];
     let isDone = true;
     if (!isPhaseChosen(phase, choice))
       run.noteGap(phase.situation, "partial", `${choice?.only ? "--only" : "--except"} leaves trials out`);
     else if (!gets(route, phase, this.#isQuick)) run.noteGap(phase.situation, "partial", LEFT_BY_QUICK);
     else isDone = await this.#playTurn(task);
     if (isDone && !run.facts.notTested && list.generation === generation) list.done.add(phase.title);
+    const { titles = [], before: first = before } = this.#unchecked.get(route) ?? {};
+    if (run.needsControl && !run.facts.notTested)
+      this.#unchecked.set(route, { titles: [...titles, phase.title], before: first });
+    else this.#unchecked.delete(route);
+  }
+
+  /** Runs the control that the latest phases have left to a later one. Call this before other work begins. */
+  async control(route: JourneyRoute): Promise<void> {
+    const title = this.#unchecked.get(route)?.titles.at(-1);
+    if (title === undefined) return;
+    await this.#unlessControlIsLost(route, title, () => route.run.control());
+    this.#unchecked.delete(route);
+    await this.traceLateWrites(route);
+  }
+
+  /** Plays one part of a phase that another environment has begun. It counts only if the request still works after it. */
+  async help(task: Task): Promise<void> {
+    const { phase, route } = task;
+    const { run } = route;
+    const [begun, stopClock] = [this.#agenda.listOf(run.name).workOn(phase), this.#startClock(task)];
+    run.plays.tools.stage.trialWatch?.tell(`${phase.title}: ${run.name}`, phase.title);
+    const slice = { title: `a part of ${phase.title}`, isOver: () => false, onTrial: () => (begun.trials += 1) };
+    this.#shareFacts(route);
+    await begun.parts.lend(async (part) => {
+      let isDone = false;
+      const work = async () => void (await run.turn.take(slice, async () => (isDone = await part.help(route))));
+      await this.#unlessControlIsLost(route, phase.title, () => run.controlled(work, { isLast: () => false }));
+      this.#shareFacts(route);
+      return isDone && !run.facts.notTested;
+    });
+    stopClock();
+    await this.traceLateWrites(route);
   }
 
   traceLateWrites(route: JourneyRoute): Promise<void> {
@@ -55,34 +92,45 @@ export class PhasePlayer {
     const { phase, route } = task;
     const { run } = route;
     const [{ costs }, list] = [this.#agenda, this.#agenda.listOf(run.name)];
-    const [begun, beganAt, hasTrials] = [list.workOn(phase), performance.now(), list.sizes.get(phase) !== 0];
+    const [begun, stopClock, hasTrials] = [list.workOn(phase), this.#startClock(task), list.sizes.get(phase) !== 0];
     if (hasTrials) run.plays.tools.stage.trialWatch?.tell(`${phase.title}: ${run.name}`, phase.title);
-    Object.assign(begun, { by: run.plays.target, since: beganAt });
+    Object.assign(begun, { by: run.plays.target, since: performance.now() });
     const slice = { title: phase.title, isOver: this.#endOfTurn(task), onTrial: () => (begun.trials += 1) };
     this.#shareFacts(route);
     let isDone = true;
     const play = async (): Promise<void> => {
-      const extent = { isQuick: this.#isQuick, triesJob: await this.#triesJob(task) };
+      const share = async (parts: readonly Part[]) => void ((await begun.parts.play(parts)) || run.turn.yield());
+      const extent = { isQuick: this.#isQuick, triesJob: await this.#triesJob(task), share };
       const isLast = (): boolean =>
         isDone && PHASES.every((one) => one === phase || list.done.has(one.title) || !list.sizes.get(one));
+      // The cell gets no tick before its next phase has ended. Only a control right after a kill can blame the restart.
+      const mayWait = (): boolean =>
+        isDone && !phase.restarts && list.openIn(phase.situation).some((one) => one !== phase && list.sizes.get(one));
       const work = async (): Promise<void> => {
         isDone = await run.turn.take(slice, () => phase.play(route, extent, [...this.#shared.routes.values()]));
       };
-      await this.#unlessControlIsLost(route, phase.title, () => run.controlled(work, { hasTrials, isLast }));
+      await this.#unlessControlIsLost(route, phase.title, () => run.controlled(work, { hasTrials, isLast, mayWait }));
     };
     await (phase.restarts && hasTrials ? this.#withRestarts(task, play) : play());
     this.#shareFacts(route);
-    const ms = performance.now() - beganAt;
-    Object.assign(begun, {
-      ms: begun.ms + ms,
-      since: undefined,
-      turns: begun.turns + 1,
-      ...(isDone && { by: undefined }),
-    });
-    costs.noteTurn(ms, this.#agenda.atWork);
+    stopClock();
+    Object.assign(begun, { since: undefined, turns: begun.turns + 1, ...(isDone && { by: undefined }) });
     if (isDone && hasTrials) costs.noteFinished(list, phase);
     await this.traceLateWrites(route);
     return isDone;
+  }
+
+  /** Returns the function that adds the time since now to the phase, and to the costs. */
+  #startClock({ phase, route: { run } }: Task): () => void {
+    const [agenda, list] = [this.#agenda, this.#agenda.listOf(run.name)];
+    const { trialPlans } = run.plays.tools.stage.state;
+    const [begun, from, { size }] = [list.workOn(phase), performance.now(), trialPlans];
+    return () => {
+      const ms = performance.now() - from;
+      begun.ms += ms;
+      if (!phase.restarts) list.notePlays(trialPlans.size - size, ms);
+      agenda.costs.noteTurn(ms, agenda.atWork);
+    };
   }
 
   /** A phase needs what the earlier ones have learned about old timestamps, in whichever environment they ran. */
@@ -153,22 +201,30 @@ export class PhasePlayer {
     run.noteGap(phase.situation, isPromised && !isSignedOut ? "undecided" : "limit", reason);
   }
 
-  async #unlessControlIsLost({ run }: JourneyRoute, title: string, work: () => Promise<unknown>): Promise<void> {
-    const [{ length }, gapCount, { pairs = [] }] = [run.trials, run.gaps.length, run.facts];
+  async #unlessControlIsLost(route: JourneyRoute, title: string, work: () => Promise<unknown>): Promise<void> {
+    const { run } = route;
+    const { titles = [], before: { trialCount, gapCount, pairs } = markOf(route) } = this.#unchecked.get(route) ?? {};
     try {
       await work();
     } catch (error) {
       if (!(error instanceof ControlLost)) throw error;
       // The recorded request no longer works, so discard the new trials.
       // Keep the reruns that confirm a failure: the request was checked right before each.
-      run.trials = run.trials.filter(({ end }, at) => at < length || end.isSecondPlay);
+      run.trials = run.trials.filter(({ end }, at) => at < trialCount || end.isSecondPlay);
       run.gaps.length = gapCount;
       run.facts.pairs = pairs;
-      run.findings.finishedPairs.clear();
       run.facts.notTested = `during the ${title}, ${error.message}`;
-      this.#agenda.listOf(run.name).release(run.plays.target);
+      const list = this.#agenda.listOf(run.name);
+      list.undo(titles);
+      this.#unchecked.delete(route);
+      run.needsControl = false;
+      list.release(run.plays.target);
     }
   }
+}
+
+function markOf({ run: { trials, gaps, facts } }: JourneyRoute) {
+  return { trialCount: trials.length, gapCount: gaps.length, pairs: facts.pairs ?? [] };
 }
 
 function fewTrials(route: string): string {

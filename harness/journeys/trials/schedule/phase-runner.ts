@@ -12,6 +12,8 @@ import { PhasePlayer } from "./phase-player.ts";
 import { survivesRestarts } from "./restart-recovery.ts";
 
 const LOOK_EVERY_MS = 20;
+/** A shorter phase gains nothing from a helper, who needs control runs, and may wait for late writes. */
+const HELP_MS_MIN = 2 * LATE_WRITE_MS;
 
 type Wish = (task: Task) => boolean;
 
@@ -39,7 +41,8 @@ export class PhaseRunner {
       PHASES.some((phase) => !this.#agenda.doneOn(route.run.name).has(phase.title) && this.#mayRun(phase, route));
     for (;;) {
       await this.runFree(() => true);
-      if (!this.#routes.some(isOpen) && !this.#agenda.reopen()) return;
+      const isHelped = this.#routes.some(({ run }) => this.#agenda.listOf(run.name).helpers > 0);
+      if (!isHelped && !this.#routes.some(isOpen) && !this.#agenda.reopen()) return;
       await sleep(LOOK_EVERY_MS, undefined, { signal: this.#routes[0]?.run.plays.tools.stage.signal });
     }
   }
@@ -54,14 +57,13 @@ export class PhaseRunner {
     const agenda = this.#agenda;
     return routes.flatMap((route) => {
       const { name, facts, plays } = route.run;
-      const list = agenda.listOf(name);
-      const isFree = (phase: ListedPhase): boolean =>
-        this.#mayRun(phase, route) &&
-        (agenda.isSurveyed || !phase.needsAllRoutes || list.sizes.get(phase) === 0) &&
-        [undefined, environment ?? plays.target].includes(list.workOn(phase).by);
-      return facts.notTested || list.sizes.size === 0
-        ? []
-        : list.ready.filter(isFree).map((phase) => ({ phase, route }));
+      const [list, own] = [agenda.listOf(name), environment ?? plays.target];
+      const mayHelp = !facts.notTested && !plays.restoring.restarts;
+      const long = list.sharedWith(own).filter((phase) => mayHelp && agenda.leftMsOf(name, [phase]) > HELP_MS_MIN);
+      return [
+        ...list.ready.map((phase) => ({ phase, route })).filter((task) => this.#isFree(task, own)),
+        ...long.map((phase) => ({ phase, route, isHelp: true as const })),
+      ];
     });
   }
 
@@ -70,7 +72,7 @@ export class PhaseRunner {
     const task = this.#followUp(best, isWanted) ?? best;
     const playsTrials = task && this.#agenda.listOf(task.route.run.name).sizes.get(task.phase) !== 0;
     if (this.#unawaited && (!task || (playsTrials && !task.phase.awaitsLateWrites))) await this.#awaitLateWrites();
-    else if (task) await this.#take(task);
+    else if (task) await (task.isHelp ? this.#help(task) : this.#take(task, isWanted));
     else return false;
     return true;
   }
@@ -78,7 +80,8 @@ export class PhaseRunner {
   /** Plays a whole phase, whatever its place in the agenda. */
   async playWhole(task: Task): Promise<void> {
     const { run } = task.route;
-    while (!run.facts.notTested && !this.#agenda.doneOn(run.name).has(task.phase.title)) await this.#take(task);
+    while (!run.facts.notTested && !this.#agenda.doneOn(run.name).has(task.phase.title))
+      await this.#take(task, () => false);
     await this.#awaitLateWrites();
   }
 
@@ -89,13 +92,51 @@ export class PhaseRunner {
     return agenda.isSurveyed && survivesRestarts([...this.#shared.routes.values(), ...this.#routes]);
   }
 
-  async #take(task: Task): Promise<void> {
+  #isFree({ phase, route }: Task, environment: object = route.run.plays.target): boolean {
+    const list = this.#agenda.listOf(route.run.name);
+    const { by, parts } = list.workOn(phase);
+    return (
+      !route.run.facts.notTested &&
+      list.sizes.size > 0 &&
+      this.#mayRun(phase, route) &&
+      (this.#agenda.isSurveyed || !phase.needsAllRoutes || list.sizes.get(phase) === 0) &&
+      (by === undefined || (by === environment && !parts.isBlocked))
+    );
+  }
+
+  /** While a control run is due, the next phases of the cell follow at once, so that all of them share one. */
+  async #take(first: Task, isWanted: Wish): Promise<void> {
+    const [{ route }, { situation }] = [first, first.phase];
+    const list = this.#agenda.listOf(route.run.name);
+    const next = (): Task | undefined => {
+      if (!route.run.needsControl || this.#unawaited || list.findings.hasFailedIn(situation)) return undefined;
+      return list
+        .openIn(situation)
+        .map((phase) => ({ phase, route }))
+        .find((task) => list.isDue(task.phase) && this.#isFree(task) && isWanted(task));
+    };
+    list.busy.add(situation);
+    try {
+      for (let task: Task | undefined = first; task; task = next()) await this.#playTurn(task);
+      await this.#player.control(route);
+    } finally {
+      list.busy.delete(situation);
+    }
+  }
+
+  async #help(task: Task): Promise<void> {
+    const list = this.#agenda.listOf(task.route.run.name);
+    list.helpers += 1;
+    await this.#playTurn(task).finally(() => (list.helpers -= 1));
+  }
+
+  async #playTurn(task: Task): Promise<void> {
     const { plays, name } = task.route.run;
     const [{ restartCount }, list] = [plays, this.#agenda.listOf(name)];
     const { trials } = list.workOn(task.phase);
-    list.busy.add(task.phase.situation);
-    await this.#player.play(task).finally(() => list.busy.delete(task.phase.situation));
-    if (task.phase.awaitsLateWrites && list.workOn(task.phase).trials > trials) this.#unawaited = task.route;
+    await (task.isHelp ? this.#player.help(task) : this.#player.play(task));
+    const hasPlayed = task.isHelp || list.workOn(task.phase).trials > trials;
+    if (task.phase.awaitsLateWrites && hasPlayed) this.#unawaited = task.route;
     if (plays.restartCount > restartCount && !plays.restoring.restarts) this.#restarted = task.route;
   }
 

@@ -4,16 +4,23 @@ import type { SituationId } from "../../../model/run/scorecard.ts";
 import { Findings } from "../../play/findings.ts";
 import type { ListedPhase } from "../listed-phase.ts";
 import { CELLS, PHASES, REPEATS } from "../phases.ts";
+import { SharedParts } from "../shared-parts.ts";
 
 const BY_TITLE = new Map(PHASES.map((one) => [one.title, one]));
 
+/** The time of the clean play weighs as much as this many measured plays. */
+const CLEAN_PLAYS = 10;
+/** One measurement counts as at most this many times what was expected. */
+export const SLOWER_MAX = 3;
+
 /** The work that a phase has had so far. */
 export interface Begun {
-  /** The environment that has its setups and results. No other one goes on with it. */
+  /** The environment that has its setups and results. Others can only help with its parts. */
   by: object | undefined;
+  readonly parts: SharedParts;
   trials: number;
   turns: number;
-  /** The time of its finished turns. */
+  /** The time of its finished turns, and of the parts that helpers have played. */
   ms: number;
   /** When its current turn began. */
   since?: number | undefined;
@@ -27,8 +34,10 @@ export class RouteList {
   readonly sizes = new Map<ListedPhase, number>();
   /** The cells on which an environment works right now. */
   readonly busy = new Set<SituationId>();
-  /** About how long one play of the route takes on a fast machine. */
-  playMs = 0;
+  /** How many environments help with a part right now. */
+  helpers = 0;
+  /** About how long a clean play of the route has taken. */
+  cleanMs = 0;
   /** What is at stake, compared with other routes. */
   weight = 1;
   /** Whether all other routes go first, as for a page view or a sign-up. */
@@ -40,9 +49,21 @@ export class RouteList {
   /** How often the lists were scheduled again. Work on the baselines of an earlier generation does not count. */
   generation = 0;
   readonly #begun = new Map<ListedPhase, Begun>();
+  readonly #played = { count: 0, ms: 0 };
+
+  /** About how long one play of the route takes. */
+  get playMs(): number {
+    return (this.#played.ms + CLEAN_PLAYS * this.cleanMs) / (this.#played.count + CLEAN_PLAYS);
+  }
+
+  /** Takes the time of a turn. The waits of one failure must not pass for the pace of all trials. */
+  notePlays(count: number, ms: number): void {
+    this.#played.ms += Math.min(ms, SLOWER_MAX * count * this.playMs);
+    this.#played.count += count;
+  }
 
   workOn(phase: ListedPhase): Begun {
-    const begun = this.#begun.get(phase) ?? { by: undefined, trials: 0, turns: 0, ms: 0 };
+    const begun = this.#begun.get(phase) ?? { by: undefined, parts: new SharedParts(), trials: 0, turns: 0, ms: 0 };
     this.#begun.set(phase, begun);
     return begun;
   }
@@ -50,6 +71,14 @@ export class RouteList {
   /** Lets any environment begin the phases again that this one has left unfinished. */
   release(environment: object): void {
     for (const [phase, { by }] of this.#begun) if (by === environment) this.#begun.delete(phase);
+  }
+
+  /** Schedules finished phases again, with all of their parts. */
+  undo(titles: readonly string[]): void {
+    for (const phase of PHASES.filter(({ title }) => titles.includes(title))) {
+      this.done.delete(phase.title);
+      this.#begun.delete(phase);
+    }
   }
 
   /** Schedules all phases again. */
@@ -65,17 +94,26 @@ export class RouteList {
 
   /** The phases that may run now: the next one of each cell, and those that only give their reason. */
   get ready(): readonly ListedPhase[] {
-    return PHASES.filter((phase) => {
-      const { title, situation, after = [] } = phase;
-      if (this.done.has(title) || this.busy.has(situation)) return false;
-      if (title === REPEATS || this.sizes.get(phase) === 0) return true;
-      const needed = [REPEATS, ...after];
-      return (
-        this.openIn(situation)[0] === phase &&
-        needed.every((one) => this.done.has(one)) &&
-        (CELLS[situation].follows ?? []).every((one) => this.done.has(one) || this.#isOfFailedCell(one))
-      );
-    });
+    return PHASES.filter((phase) => !this.busy.has(phase.situation) && this.isDue(phase));
+  }
+
+  /** Whether the phase is open, and waits for no other one. */
+  isDue(phase: ListedPhase): boolean {
+    const { title, situation, after = [] } = phase;
+    if (this.done.has(title)) return false;
+    if (title === REPEATS || this.sizes.get(phase) === 0) return true;
+    return (
+      this.openIn(situation)[0] === phase &&
+      [REPEATS, ...after].every((one) => this.done.has(one)) &&
+      (CELLS[situation].follows ?? []).every((one) => this.done.has(one) || this.#isOfFailedCell(one))
+    );
+  }
+
+  /** The phases that have begun in another environment than this one, and have a free part. */
+  sharedWith(environment: object): readonly ListedPhase[] {
+    return [...this.#begun].flatMap(([phase, { by, parts }]) =>
+      by && by !== environment && parts.hasFree ? phase : [],
+    );
   }
 
   /** Counts the trials that a cell has had, and estimates those that are left. */
