@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
-import { commute } from "./conflicts.ts";
+import { type ConflictFacts, commute, conflictsBetween } from "./conflicts.ts";
 
 const ADD = "update wallets set balance = balance + $2 where id = $1";
 
@@ -28,4 +28,25 @@ test.for([
   ["has no observed statements", requestWith([])],
 ] as const)("an increment does not commute with a request that %s", ([, other]) => {
   expect([commute(requestWith([ADD]), other), commute(other, requestWith([ADD]))]).toEqual([false, false]);
+});
+
+test.for([
+  ["on conflict (name) do update set name = excluded.name returning id, balance", "row"],
+  ["on conflict (name) do update set balance = wallets.balance + $2", "column"],
+  ["on conflict (name) do update set (name, balance) = ($1, $2)", "column"],
+  ["on duplicate key update balance = $2", "column"],
+  ["on conflict do nothing", "row"],
+] as const)("an insert with `%s` meets an update of the balance on its %s", ([clause, kind]) => {
+  const cells = { name: "ann", balance: "0" };
+  const insert = requestWith([`insert into wallets (name) values ($1) ${clause}`]);
+  const update = { ...requestWith([ADD]), changes: [{ place: "wallets", was: { balance: "0" } }] };
+  const rowsOf = (request: unknown) => [
+    {
+      place: "wallets",
+      id: "1",
+      ...(request === insert ? { after: cells } : { before: cells, after: { ...cells, balance: "5" } }),
+    },
+  ];
+  const facts = { recording: { rowsOf }, isEffect: () => true, isPolled: () => false } as unknown as ConflictFacts;
+  expect(conflictsBetween(insert, update as unknown as JourneyRequest, facts)[0]?.kind).toBe(kind);
 });

@@ -67,10 +67,16 @@ export function conflictsBetween(
     const [ours, theirs] = [columnsOf(one, pair[0], facts), columnsOf(other, pair[1], facts)];
     if (ours.length === 0 || theirs.length === 0) continue;
     const { place } = pair[0];
+    // On a row that exists, an insert writes only what its `do update` names.
+    const [own, their] = [
+      ours.filter((column) => pair[0].before || upserts(one, place, column)),
+      theirs.filter((column) => pair[1].before || upserts(other, place, column)),
+    ];
     const isShared =
-      [one, other].every((request, at) => pair[at]?.before || upserts(request, place)) &&
-      (ours.some((column) => theirs.includes(column) || sets(other, place, column)) ||
-        theirs.some((column) => sets(one, place, column)));
+      own.length > 0 &&
+      their.length > 0 &&
+      (own.some((column) => their.includes(column) || sets(other, place, column)) ||
+        their.some((column) => sets(one, place, column)));
     // The two rows of a transfer have different guards, but the three items of a cart do not.
     const ways = [wayOf(pair[0], ours), wayOf(pair[1], theirs)];
     const id = `${place} ${one === other ? ways.sort() : ways}`;
@@ -140,11 +146,13 @@ function sets({ steps }: JourneyRequest, place: string, column: string): boolean
   });
 }
 
-export function upserts({ steps }: JourneyRequest, place: string): boolean {
-  return steps.some(
-    ({ at, tables }) =>
-      tables.includes(baseNameOf(place)) && /\b(do|duplicate key) update\b/.test(at.statement?.name ?? ""),
-  );
+/** Whether an insert of the request updates the row if it exists. With `column`, that update must name it. */
+export function upserts({ steps }: JourneyRequest, place: string, column?: string): boolean {
+  return steps.some(({ at, tables }) => {
+    const [, list] = /\b(?:do|duplicate key) update\b(.*?)(?: returning |$)/s.exec(at.statement?.name ?? "") ?? [];
+    const namesColumn = column === undefined || list?.includes(column.toLowerCase());
+    return tables.includes(baseNameOf(place)) && list !== undefined && namesColumn;
+  });
 }
 
 function wayOf({ before, after }: UsedRow, columns: readonly string[]): string {
