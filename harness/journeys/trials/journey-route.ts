@@ -8,7 +8,6 @@ import type { FixedRequest } from "../play/play.ts";
 import type { RouteRun } from "../play/route-run.ts";
 import { isSealed } from "../record/identity/signers.ts";
 import type { JourneyRequest } from "../record/journey-requests.ts";
-import type { Extent } from "./own-trials.ts";
 
 export interface JourneyRoute {
   readonly request: JourneyRequest;
@@ -25,6 +24,22 @@ export interface JourneyRoute {
   /** The idempotency contract that the service promises. Absent if the target file names none. */
   readonly contract?: Contract | undefined;
   readonly keyChecks: { play(route: JourneyRoute, which: { readonly withFaults: boolean }): Promise<void> };
+}
+
+/** A part of a phase that needs no result of the other parts, such as one error, or the races with one other request. */
+export interface Part {
+  readonly id: string;
+  play(): Promise<unknown>;
+  /** Plays it on a helper's copy of the route. Resolves to false if the owner must play it. */
+  help(route: JourneyRoute): Promise<boolean>;
+}
+
+export interface Extent {
+  readonly isQuick: boolean;
+  /** Whether to test the route's background job too. `--quick` tests each job on only one of the routes that start it. */
+  readonly triesJob: boolean;
+  /** Plays the parts of a phase with the help of idle environments. A phase may call it once. */
+  share(parts: readonly Part[]): Promise<void>;
 }
 
 /** Runs one kind of trial on a route. `routes` lists all routes under test. */

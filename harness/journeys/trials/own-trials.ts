@@ -29,20 +29,12 @@ import { isInJob } from "../play/findings.ts";
 import type { RouteRun } from "../play/route-run.ts";
 import { POLL_MS_MAX } from "../play/service/restorable-target.ts";
 import { isObserved, LEFT_BY_QUICK, UNOBSERVED } from "./common-gaps.ts";
-import type { Part } from "./shared-parts.ts";
+import type { Extent } from "./journey-route.ts";
 import { tryThirdCopy } from "./third-copy.ts";
 
 /** The rounds of concurrent duplicates under `--quick`, for a route that needs a service restart before each round. */
 const BURSTS_WITH_RESTARTS = 2;
 const REPEATS_AFTER_SURPLUS = 6;
-
-export interface Extent {
-  readonly isQuick: boolean;
-  /** Whether to test the route's background job too. `--quick` tests each job on only one of the routes that start it. */
-  readonly triesJob: boolean;
-  /** Plays the parts of a phase with the help of idle environments. A phase may call it once. */
-  share(parts: readonly Part[]): Promise<void>;
-}
 
 /** Sends the request twice, and records whether the second one is replayed, is refused, changes nothing, or executes again. */
 export async function learnRepeat(run: RouteRun): Promise<void> {

@@ -15,13 +15,11 @@ import { isSealed, NO_SIGNER } from "../record/identity/signers.ts";
 import type { JourneyRequest } from "../record/journey-requests.ts";
 import { LEFT_BY_QUICK } from "./common-gaps.ts";
 import { triggersWebhook, tryOtherOrders } from "./event-trials.ts";
-import type { JourneyRoute, Phase } from "./journey-route.ts";
-import type { Extent } from "./own-trials.ts";
+import type { Extent, JourneyRoute, Part, Phase } from "./journey-route.ts";
 import { type Outcome, tryPair } from "./rivals/pair-race.ts";
 import { PARTNERS_MAX, type Pair, pairsOf } from "./rivals/pairs.ts";
 import { UnsteadyRival } from "./rivals/probe.ts";
 import { recordingOf } from "./rivals/recording.ts";
-import type { Part } from "./shared-parts.ts";
 
 const NO_RIVAL = "the test has no rival for it. Add a second user, or another request on the same object";
 

@@ -5,15 +5,7 @@
  * back. A helper may give a part back, and the owner then plays it in its turn.
  */
 
-import type { JourneyRoute } from "./journey-route.ts";
-
-/** A part of a phase that needs no result of the other parts, such as one error, or the races with one other request. */
-export interface Part {
-  readonly id: string;
-  play(): Promise<unknown>;
-  /** Plays it on a helper's copy of the route. Resolves to false if the owner must play it. */
-  help(route: JourneyRoute): Promise<boolean>;
-}
+import type { Part } from "./journey-route.ts";
 
 export class SharedParts {
   #parts: readonly Part[] = [];

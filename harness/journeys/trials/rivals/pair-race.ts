@@ -2,8 +2,8 @@
 
 import type { PairResult } from "../../../model/run/rivals.ts";
 import { writtenRows } from "../../record/journey-actions.ts";
+import type { Extent } from "../journey-route.ts";
 import { type JourneyRoute, join } from "../journey-route.ts";
-import type { Extent } from "../own-trials.ts";
 import { secondOperationsOf } from "../requests/siblings.ts";
 import { usesNaming } from "./aim.ts";
 import { atLimit } from "./at-limit.ts";
