@@ -14,7 +14,7 @@ import { messageOf } from "../core/fail.ts";
 import { shellWord } from "../core/shell-word.ts";
 import { removedAtEnd } from "../history/removed-at-end.ts";
 import { TestFailure } from "../journeys/record/record-test.ts";
-import type { KeptStage } from "../journeys/trials/chosen-trials.ts";
+import type { KeptStage } from "../journeys/trials/replay/chosen-trials.ts";
 import { invariants } from "../judge/invariants/list.ts";
 import { keylessKindOf } from "../model/run/related.ts";
 import { redacted } from "../model/target/secrets.ts";

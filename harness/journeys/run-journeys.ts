@@ -12,14 +12,16 @@ import { RestorableTarget } from "./play/service/restorable-target.ts";
 import { type FirstRecording, observeIdleService } from "./record/idle-service.ts";
 import type { JourneyRequest } from "./record/journey-requests.ts";
 import { TestFailure } from "./record/record-test.ts";
-import { unchosenInWords } from "./trials/chosen-phases.ts";
-import { playRecipe } from "./trials/chosen-trials.ts";
+import { withQuestionedLines } from "./trials/columns/retry/journey-lines.ts";
+import { explore, noteStates } from "./trials/experiments/states/explore.ts";
 import { replaySequence } from "./trials/fuzz/replay-sequence.ts";
-import { withQuestionedLines } from "./trials/journey-lines.ts";
 import { KeyChecks } from "./trials/keys/key-checks.ts";
+import { playRecipe } from "./trials/replay/chosen-trials.ts";
+import { scriptMemoryOf } from "./trials/replay/script-service.ts";
 import { Agenda } from "./trials/schedule/agenda.ts";
 import { orBareRecord } from "./trials/schedule/bare-record.ts";
 import { cellCountOf } from "./trials/schedule/cell-count.ts";
+import { unchosenInWords } from "./trials/schedule/chosen-phases.ts";
 import { ChosenRoutes } from "./trials/schedule/chosen-routes.ts";
 import { FurtherEnvironments } from "./trials/schedule/further-environments.ts";
 import { JourneyRun } from "./trials/schedule/journey-run.ts";
@@ -29,8 +31,6 @@ import { Rounds } from "./trials/schedule/rounds.ts";
 import { joinedRecords, recordOf } from "./trials/schedule/route-record.ts";
 import { compareWithSnapshot } from "./trials/schedule/saved-repeats.ts";
 import { SpareCapacity } from "./trials/schedule/spare-capacity.ts";
-import { scriptMemoryOf } from "./trials/script-service.ts";
-import { explore, noteStates } from "./trials/states/explore.ts";
 
 /** `init` searches states for at most this long. A later run says which objects the snapshot lacks. */
 const SEARCH_MS_MAX = 120_000;

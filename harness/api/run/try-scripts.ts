@@ -3,7 +3,7 @@
  * The report offers only those that have worked. Nothing here can change the verdict.
  */
 import { messageOf } from "../../core/fail.ts";
-import { openScriptService, type ScriptService, scriptMemoryOf } from "../../journeys/trials/script-service.ts";
+import { openScriptService, type ScriptService, scriptMemoryOf } from "../../journeys/trials/replay/script-service.ts";
 import type { Judgement } from "../../judge/judge.ts";
 import type { ScriptTry } from "../../model/run/script-plan.ts";
 import { excerpt } from "../../model/target/operation.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { isPhaseChosen } from "../../journeys/trials/chosen-phases.ts";
-import { PHASES } from "../../journeys/trials/phases.ts";
+import { PHASES } from "../../journeys/trials/columns/list.ts";
+import { isPhaseChosen } from "../../journeys/trials/schedule/chosen-phases.ts";
 import { KEY_SITUATIONS } from "../../model/run/key-checks.ts";
 import { loadScenarios } from "../scenarios.ts";
 import { chosenScenarios } from "./journey-scenario.ts";

@@ -1,6 +1,6 @@
 /** For a journey, a scenario id selects the trials and checks that test the same situation. */
 
-import { PHASES } from "../../journeys/trials/phases.ts";
+import { PHASES } from "../../journeys/trials/columns/list.ts";
 import { isKeySituation, KEY_SITUATIONS } from "../../model/run/key-checks.ts";
 import { isChosen, type RouteChoice } from "../../model/run/route-choice.ts";
 import type { Scenario } from "../../model/run/scenario.ts";

@@ -15,7 +15,7 @@ const FEATURE_FILES = [
   "journeys/run-journeys.ts",
   "journeys/judge/policy.ts",
   "journeys/report/route-table.ts",
-  "journeys/trials/phases.ts",
+  "journeys/trials/journey-route.ts",
   "client/judge/judge-client.ts",
 ];
 
@@ -47,10 +47,10 @@ const FORBIDDEN = [
   ["harness/history", "./attempts/attempt-row.ts"],
   ["harness/report/reporters/html", "../../../judge/judge.ts"],
   ["harness/journeys/play", "../judge/policy.ts"],
-  ["harness/journeys/play", "../trials/phases.ts"],
-  ["harness/journeys/play/gate", "../../trials/phases.ts"],
+  ["harness/journeys/play", "../trials/journey-route.ts"],
+  ["harness/journeys/play/gate", "../../trials/journey-route.ts"],
   ["harness/journeys/play", "../record/recorder.ts"],
-  ["harness/journeys/record", "../trials/phases.ts"],
+  ["harness/journeys/record", "../trials/journey-route.ts"],
   ["harness/journeys/plans", "../play/play.ts"],
   ["harness/load/command", "../../cli/options/options.ts"],
   ["harness/journeys/trials", "../../judge/judge.ts"],

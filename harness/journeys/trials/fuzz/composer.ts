@@ -15,8 +15,8 @@ import { leasePoints } from "../../plans/lease-plans.ts";
 import { errorTrials, type Handler, killTrials, type ObservedStep } from "../../plans/route-plans.ts";
 import type { RouteRun } from "../../play/route-run.ts";
 import { takeGeneratedSteps } from "../../play/steps/generated-steps.ts";
-import { handlerOf } from "../own-trials.ts";
-import type { Rivals } from "../rivals/join-rival.ts";
+import { handlerOf } from "../columns/try-plans.ts";
+import type { Rivals } from "../experiments/rivals/join-rival.ts";
 import { AGEINGS_MAX, type Ingredients } from "./ingredients.ts";
 import { chosen, type Move } from "./moves.ts";
 

@@ -10,15 +10,15 @@ import { errorTrials, sequenceTrial } from "../../plans/route-plans.ts";
 import { AGES_MS } from "../../play/ending/ending.ts";
 import type { RouteRun } from "../../play/route-run.ts";
 import { POLL_MS_MAX } from "../../play/service/restorable-target.ts";
+import { payloadPlans } from "../columns/payload/payload-plans.ts";
+import { pairsOf } from "../columns/races/pairs.ts";
+import { handlerOf, tryAll } from "../columns/try-plans.ts";
+import { siblingsOf } from "../experiments/requests/siblings.ts";
+import type { Conflict } from "../experiments/rivals/conflicts.ts";
+import type { Rivals } from "../experiments/rivals/join-rival.ts";
+import { meetingOn } from "../experiments/rivals/meeting.ts";
+import { UnsteadyRival } from "../experiments/rivals/probe.ts";
 import { hasOwnKey, type JourneyRoute, join } from "../journey-route.ts";
-import { payloadPlans } from "../keys/payload-plans.ts";
-import { handlerOf, tryAll } from "../own-trials.ts";
-import { siblingsOf } from "../requests/siblings.ts";
-import type { Conflict } from "../rivals/conflicts.ts";
-import type { Rivals } from "../rivals/join-rival.ts";
-import { meetingOn } from "../rivals/meeting.ts";
-import { pairsOf } from "../rivals/pairs.ts";
-import { UnsteadyRival } from "../rivals/probe.ts";
 
 /** How often one fuzzed sequence may skip time forward. The idempotency key must outlive all skips together. */
 export const AGEINGS_MAX = 2;

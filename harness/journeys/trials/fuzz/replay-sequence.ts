@@ -3,10 +3,10 @@
 import { Failure } from "../../../core/fail.ts";
 import type { GeneratedPlan } from "../../../model/run/generated-plan.ts";
 import { membersIn } from "../../../plan/trials/trial-steps.ts";
-import type { KeptStage } from "../chosen-trials.ts";
+import { tryAll } from "../columns/try-plans.ts";
+import { prepareRival } from "../experiments/rivals/join-rival.ts";
 import { join } from "../journey-route.ts";
-import { tryAll } from "../own-trials.ts";
-import { prepareRival } from "../rivals/join-rival.ts";
+import type { KeptStage } from "../replay/chosen-trials.ts";
 import type { JourneyRun } from "../schedule/journey-run.ts";
 import { recoverByRestarts } from "../schedule/restart-recovery.ts";
 import { ingredientsOf, tryLostReplies } from "./ingredients.ts";

@@ -13,10 +13,10 @@ import { INVALID_STATUSES } from "../../../model/target/target-operation.ts";
 import type { ObservedStep } from "../../plans/route-plans.ts";
 import type { FixedRequest } from "../../play/play.ts";
 import type { RouteRun } from "../../play/route-run.ts";
-import { handlerOf } from "../own-trials.ts";
-import { effectAlone } from "../requests/lone-effect.ts";
-import { otherFieldsOf } from "../requests/other-fields.ts";
-import { asOtherUsers, copyOf } from "../requests/variants.ts";
+import { handlerOf } from "../columns/try-plans.ts";
+import { effectAlone } from "../experiments/requests/lone-effect.ts";
+import { otherFieldsOf } from "../experiments/requests/other-fields.ts";
+import { asOtherUsers, copyOf } from "../experiments/requests/variants.ts";
 import { isReplay, type KeyedRoute, playWithKey, type Sent, unjudged } from "./key-play.ts";
 
 /** Limits the candidate payloads, because each one costs a restore and a request. */

@@ -19,8 +19,8 @@ import { sequenceTrial } from "../../plans/route-plans.ts";
 import type { Play } from "../../play/play.ts";
 import { failAt } from "../../play/steps/play-steps.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
+import { copyOf } from "../experiments/requests/variants.ts";
 import { type JourneyRoute, join } from "../journey-route.ts";
-import { copyOf } from "../requests/variants.ts";
 import { freshKey, withFreshKey, withKey } from "./key-place.ts";
 
 /** A duplicate counts as blocked by the first request if it has no response after this time plus twice its usual latency. */

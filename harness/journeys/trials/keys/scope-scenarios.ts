@@ -1,5 +1,5 @@
 /** Scenarios that reuse an idempotency key in a different scope: from another user, or on another route. */
-import { haveOneUser } from "../requests/variants.ts";
+import { haveOneUser } from "../experiments/requests/variants.ts";
 import { acceptsSecond, otherUser } from "./key-experiments.ts";
 import { playWithKey, type Sent, unjudged } from "./key-play.ts";
 import { isDocumented, type KeyScenario, onlyForOperations } from "./key-scenario.ts";

@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import type { SituationId } from "../../../model/run/scorecard.ts";
 import { faultTrial } from "../../plans/route-plans.ts";
+import { CELLS, PHASES } from "../columns/list.ts";
+import type { ListedPhase } from "../columns/listed-phase.ts";
 import type { JourneyRoute } from "../journey-route.ts";
 import type { KeyChecks } from "../keys/key-checks.ts";
-import type { ListedPhase } from "../listed-phase.ts";
-import { CELLS, PHASES } from "../phases.ts";
 import { Agenda } from "./agenda.ts";
 import { failedJobCells, gapInWords, unfinishedCells } from "./open-cells.ts";
 import type { RouteList } from "./route-list.ts";

@@ -10,10 +10,11 @@ import type { ScenarioChoice } from "../../../model/run/route-choice.ts";
 import { SITUATION_IDS, type SituationId } from "../../../model/run/scorecard.ts";
 import type { Findings } from "../../play/findings.ts";
 import { isPage } from "../../record/journey-requests.ts";
+import { CELLS, PHASES } from "../columns/list.ts";
+import type { ListedPhase } from "../columns/listed-phase.ts";
+import { REPEATS } from "../columns/retry/phases.ts";
 import type { JourneyRoute } from "../journey-route.ts";
 import type { KeyChecks } from "../keys/key-checks.ts";
-import type { ListedPhase } from "../listed-phase.ts";
-import { CELLS, PHASES, REPEATS } from "../phases.ts";
 import { Costs } from "./costs.ts";
 import { RouteList } from "./route-list.ts";
 

@@ -3,8 +3,9 @@
  * The first guess for a phase is its size, times its effort, times one play of the route. Each finished phase corrects
  * the guess for its kind. One route can correct it only a little, because its failure or its search may be the only one.
  */
-import type { ListedPhase } from "../listed-phase.ts";
-import { CELLS, PHASES } from "../phases.ts";
+
+import { CELLS, PHASES } from "../columns/list.ts";
+import type { ListedPhase } from "../columns/listed-phase.ts";
 import { type Begun, type RouteList, SLOWER_MAX } from "./route-list.ts";
 
 const USUAL_EFFORT = 1.3;

@@ -1,13 +1,14 @@
 /** Derives the lists of a route's cells from its clean play. */
 
 import { isPage } from "../../record/journey-requests.ts";
-import { isPhaseChosen } from "../chosen-phases.ts";
+import { PHASES } from "../columns/list.ts";
+import type { CleanFacts, ListedPhase } from "../columns/listed-phase.ts";
+import { handlerOf } from "../columns/try-plans.ts";
 import { hasOwnKey, type JourneyRoute } from "../journey-route.ts";
-import type { CleanFacts, ListedPhase } from "../listed-phase.ts";
-import { handlerOf, jobOf } from "../own-trials.ts";
-import { PHASES } from "../phases.ts";
 import type { Agenda } from "./agenda.ts";
+import { isPhaseChosen } from "./chosen-phases.ts";
 import { urgencyOf } from "./route-order.ts";
+import { jobOf } from "./shared-jobs.ts";
 
 /** The time of a restore, and of the readings of the stores. */
 const AROUND_REQUEST_MS = 60;

@@ -2,7 +2,8 @@
 
 import { counted } from "../../../core/counted.ts";
 import { type CellGap, SITUATION_IDS, SITUATIONS, type SituationId } from "../../../model/run/scorecard.ts";
-import { PHASES, REPEATS } from "../phases.ts";
+import { PHASES } from "../columns/list.ts";
+import { REPEATS } from "../columns/retry/phases.ts";
 import type { RouteList } from "./route-list.ts";
 
 export const NOT_BEGUN = "the run ended before its first trial";

@@ -2,14 +2,14 @@
 
 import { ControlLost } from "../../play/clean/control.ts";
 import { expiredTokenIn } from "../../play/clean/expired-token.ts";
-import { isPhaseChosen } from "../chosen-phases.ts";
-import { LEFT_BY_QUICK } from "../common-gaps.ts";
+import { LEFT_BY_QUICK } from "../columns/common-gaps.ts";
+import { PHASES } from "../columns/list.ts";
+import { noteLife } from "../experiments/life/key-life.ts";
 import type { JourneyRoute, Part } from "../journey-route.ts";
-import { traceLateWrites } from "../late-writes.ts";
-import { noteLife } from "../life/key-life.ts";
-import { PHASES } from "../phases.ts";
 import { type Agenda, type Task, TURN_MS } from "./agenda.ts";
+import { isPhaseChosen } from "./chosen-phases.ts";
 import { gets, jobOwnerOf, type Listing } from "./derive-list.ts";
+import { traceLateWrites } from "./late-writes.ts";
 import { survivesRestarts } from "./restart-recovery.ts";
 
 /** The statuses that suggest an ended session: a refusal, or a redirect to the sign-in page. */

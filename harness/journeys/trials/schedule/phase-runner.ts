@@ -2,12 +2,12 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { LATE_WRITE_MS } from "../../play/background/stray-writes.ts";
+import { PHASES } from "../columns/list.ts";
+import type { ListedPhase } from "../columns/listed-phase.ts";
 import type { JourneyRoute } from "../journey-route.ts";
-import { awaitLateWrites } from "../late-writes.ts";
-import type { ListedPhase } from "../listed-phase.ts";
-import { PHASES } from "../phases.ts";
 import type { Agenda, Task } from "./agenda.ts";
 import type { Listing } from "./derive-list.ts";
+import { awaitLateWrites } from "./late-writes.ts";
 import { PhasePlayer } from "./phase-player.ts";
 import { survivesRestarts } from "./restart-recovery.ts";
 

@@ -7,11 +7,11 @@
 import { Failure } from "../../../core/fail.ts";
 import type { SavedFailures, SavedTrial } from "../../../model/run/route-choice.ts";
 import { ControlLost } from "../../play/clean/control.ts";
-import { prepare } from "../chosen-trials.ts";
+import { PHASES } from "../columns/list.ts";
+import type { ListedPhase } from "../columns/listed-phase.ts";
 import type { JourneyRoute } from "../journey-route.ts";
-import type { ListedPhase } from "../listed-phase.ts";
-import { PHASES } from "../phases.ts";
-import { failsAgain } from "../saved-trial.ts";
+import { prepare } from "../replay/chosen-trials.ts";
+import { failsAgain } from "../replay/saved-trial.ts";
 import type { JourneyRun } from "./journey-run.ts";
 import { PhaseRunner } from "./phase-runner.ts";
 import { recoverByRestarts } from "./restart-recovery.ts";

@@ -5,8 +5,9 @@
 
 import { isPage } from "../../record/journey-requests.ts";
 import { TestFailure } from "../../record/record-test.ts";
+import { PHASES } from "../columns/list.ts";
+import { REPEATS } from "../columns/retry/phases.ts";
 import type { JourneyRoute } from "../journey-route.ts";
-import { PHASES, REPEATS } from "../phases.ts";
 import type { Task } from "./agenda.ts";
 import { deriveList } from "./derive-list.ts";
 import type { JourneyRun } from "./journey-run.ts";

@@ -2,9 +2,10 @@
 
 import type { SituationId } from "../../../model/run/scorecard.ts";
 import { Findings } from "../../play/findings.ts";
-import type { ListedPhase } from "../listed-phase.ts";
-import { CELLS, PHASES, REPEATS } from "../phases.ts";
-import { SharedParts } from "../shared-parts.ts";
+import { CELLS, PHASES } from "../columns/list.ts";
+import type { ListedPhase } from "../columns/listed-phase.ts";
+import { REPEATS } from "../columns/retry/phases.ts";
+import { SharedParts } from "./shared-parts.ts";
 
 const BY_TITLE = new Map(PHASES.map((one) => [one.title, one]));
 

@@ -13,7 +13,7 @@ import { tablesIn } from "../../play/state/checkpoint.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 import { listedCalls } from "../../record/suite/suite-gaps.ts";
 import type { JourneyRoute } from "../journey-route.ts";
-import { withScripts } from "../trial-scripts.ts";
+import { withScripts } from "../replay/trial-scripts.ts";
 import { leftMsOf } from "./cell-count.ts";
 import type { JourneyRun } from "./journey-run.ts";
 import { failedJobCells, gapInWords, unfinishedCells } from "./open-cells.ts";

@@ -1,0 +1,30 @@
+/** The kinds of trials in the column `at once`, in their order. */
+
+import { burstTrials, heldTrials, jobRaces } from "../../../plans/route-plans.ts";
+import type { CellList } from "../listed-phase.ts";
+import { hasJob, RARE } from "../phase-sizes.ts";
+import { tryBursts, tryDuplicates } from "./duplicates.ts";
+
+export const AT_ONCE: CellList["phases"] = [
+  {
+    title: "held duplicates",
+    play: ({ run }, extent) => tryDuplicates(run, extent),
+    size: (clean) =>
+      RARE +
+      heldTrials(clean.handler, clean.handler, clean.isQuick).length +
+      (hasJob(clean) ? jobRaces(clean.handler, clean.isQuick).length : 0),
+    testsJob: true,
+    scenarios: [
+      ...["orders-of-equal-requests", "duplicates-against-slow-handler", "duplicates-at-completion"],
+      ...["retry-while-in-flight", "double-click", "scheduled-run", "work-two-workers"],
+    ],
+  },
+  {
+    title: "bursts",
+    play: ({ run }, extent) => tryBursts(run, extent),
+    size: ({ handler }) => burstTrials(handler).length,
+    scenarios: ["duplicates-at-once", "double-click", "scheduled-run"],
+    isBasic: true,
+    needsFirstEnvironment: true,
+  },
+];

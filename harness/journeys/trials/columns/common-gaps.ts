@@ -1,0 +1,10 @@
+/** Shared messages that explain why a trial did not run. Identical messages share one footnote in the scorecard. */
+import type { Handler } from "../../plans/route-plans.ts";
+
+export const LEFT_BY_QUICK = "--quick leaves these trials out. Run without it";
+export const UNOBSERVED = "Idemproof cannot hold the statements of this store";
+
+/** Whether a proxy or a mock observed a commit or an outgoing call of the request. Writes to SQLite or files bypass both. */
+export function isObserved({ points }: Handler): boolean {
+  return points.some(({ isDurable }) => isDurable);
+}

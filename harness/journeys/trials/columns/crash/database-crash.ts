@@ -1,0 +1,56 @@
+/** Retries after a crash of the database, which may have lost the stored key. */
+
+import { setTimeout as sleep } from "node:timers/promises";
+import { sequenceTrial } from "../../../plans/route-plans.ts";
+import { Play } from "../../../play/play.ts";
+import type { Checkpoint } from "../../../play/state/checkpoint.ts";
+import { hasClientKey } from "../../experiments/life/key-life.ts";
+import type { JourneyRoute, Phase } from "../../journey-route.ts";
+
+/**
+ * The time for a restored checkpoint to reach the disk.
+ * PostgreSQL flushes an asynchronous commit within three times `wal_writer_delay`.
+ */
+const WAL_FLUSH_MS = 700;
+/** The time that PostgreSQL needs to notice that one of its processes was killed, and to stop the others. */
+const CRASH_DETECTION_MS = 200;
+
+/** Retries the request after a database crash. `--quick` skips this, because the database and the service must restart. */
+export const tryDatabaseCrash: Phase = async (route, { isQuick }) => {
+  const { run, request } = route;
+  const { name, plays } = run;
+  if (isQuick || request.key === undefined || request.onceBy === undefined) return;
+  const { database } = plays.tools.stage.running.controls;
+  if (hasClientKey(route))
+    run.omitted.add("no key was tested under load or at a rate limit of the service: use `idemproof load`");
+  if (hasClientKey(route) && plays.target.polls.size > 0)
+    run.omitted.add("no background recovery of an abandoned key was paused beyond its own lease");
+  if (database?.crash === undefined)
+    return run.noteGap("crash", "partial", "no database crashed: that needs a PostgreSQL that Idemproof starts");
+  if (plays.losesMemory || run.hasFailed("repeat") || run.hasFailed("late-repeat")) return;
+  const story = `after ${name} and a crash`;
+  plays.checkpoints.set(story, await afterCrash(route));
+  const words = `${name} again, after a crash of the database`;
+  await run.try(
+    sequenceTrial("repeat", [name], { story, start: { after: name, hasCrashed: true }, expects: [[]], words }),
+  );
+};
+
+/**
+ * Crashes the database after the request, and returns the recovered state.
+ * The service is stopped meanwhile, so no cleanup job runs.
+ */
+export async function afterCrash({ run: { plays, name }, request }: JourneyRoute): Promise<Checkpoint> {
+  const { target, tools } = plays;
+  const play = new Play(plays, sequenceTrial("clean", []), await target.restore(request.after));
+  let recovered = play.base;
+  await target.restarts.all(async () => {
+    await sleep(WAL_FLUSH_MS);
+    await tools.faults.around({ fault: "database-crash" }, play.trial.namesOf(play.memberOf(name)), () =>
+      sleep(CRASH_DETECTION_MS),
+    );
+    // Date the checkpoint before the crash, so that the time spent on recovery does not count toward the key's age.
+    recovered = { ...(await target.checkpoint()), atMs: play.base.atMs };
+  });
+  return recovered;
+}

@@ -1,0 +1,26 @@
+/** The kinds of trials in the column `crash`, in their order. */
+
+import { killTrials } from "../../../plans/route-plans.ts";
+import type { CellList } from "../listed-phase.ts";
+import { RARE } from "../phase-sizes.ts";
+import { tryDatabaseCrash } from "./database-crash.ts";
+import { tryKills } from "./kills.ts";
+
+export const CRASH: CellList["phases"] = [
+  {
+    title: "kills",
+    play: ({ run }, extent) => tryKills(run, extent),
+    size: ({ handler, isQuick, isOnce }) =>
+      RARE + killTrials(handler, isQuick, { isOnce, stops: new Set(), records: [] }).length,
+    testsJob: true,
+    scenarios: ["holder-killed", "holder-lost", "work-killed"],
+    restarts: true,
+  },
+  {
+    title: "crashes of the database",
+    play: tryDatabaseCrash,
+    size: ({ isOnce, isQuick }) => Number(isOnce && !isQuick),
+    scenarios: ["database-crash"],
+    restarts: true,
+  },
+];

@@ -1,0 +1,162 @@
+/**
+ * Trials for failures that services handle specially: deadlocks, 429s, declined payments, client disconnects,
+ * and long outages.
+ */
+
+import { grouped } from "../../../../core/grouped.ts";
+import { routeAt } from "../../../../model/run/outbound.ts";
+import type { StateChange } from "../../../../model/run/state-changes.ts";
+import type { HandlerPoint } from "../../../../model/run/trial-plan.ts";
+import { faultTrial, type ObservedStep, sampled } from "../../../plans/route-plans.ts";
+import type { Play } from "../../../play/play.ts";
+import type { Played } from "../../../play/trial-player.ts";
+import {
+  hasClientKey,
+  noteCheck,
+  noteLife,
+  noteQuestion,
+  promisesOf,
+  settingsOf,
+} from "../../experiments/life/key-life.ts";
+import { ask, wrongPlayOf } from "../../experiments/unpromised.ts";
+import type { Extent, JourneyRoute, Phase } from "../../journey-route.ts";
+import { claimedPoint } from "../lease/lease-length.ts";
+import { handlerOf } from "../try-plans.ts";
+
+const ACCEPTED = 202;
+const PAYMENT = /charge|pay|capture|debit|transfer|refund|authori[sz]|withdraw/i;
+const NOTICE = /mail|sms|message|notif|event|hook|receipt|track/i;
+const AMOUNT = /amount|cents|total|price/i;
+
+/**
+ * Injects deadlock errors.
+ * `--quick` tries only the last lock-taking statement of an idempotent request, where a rollback undoes the most.
+ */
+export const tryDeadlocks: Phase = async (route, extent) => {
+  const { run, request } = route;
+  const all = await pointsOf(route, extent, (one) => one.mayDeadlock === true);
+  const chosen = extent.isQuick ? all.filter(({ isLate }) => request.onceBy && !isLate).slice(-1) : all;
+  for (const at of chosen) await run.try(faultTrial(run.name, { id: "write-refused", form: "deadlock", at }));
+};
+
+export const tryThrottles: Phase = async (route, extent) => {
+  const { run } = route;
+  for (const at of await callsOf(route, extent))
+    await run.try(faultTrial(run.name, { id: "call-failed", form: "throttle", at }));
+};
+
+export const tryDeclines: Phase = async (route, extent) => {
+  const { run, request } = route;
+  if (request.onceBy === undefined || request.onceBy === "event") return;
+  const { changes } = (await run.plays.of([run.name])).trial.end;
+  const { required = [], optional = [] } = run.facts.callRules ?? {};
+  const awaited = (await callsOf(route, extent)).filter(({ isLate }) => !isLate);
+  const booked = run.judge.bookingsIn(run.record(), changes).filter(({ cells = {} }) => Object.keys(cells).length > 0);
+  const hasAmount = ({ place }: HandlerPoint): boolean => booked.some((one) => one.place === place);
+  const isMessage = ({ place }: HandlerPoint): boolean => run.facts.evidence?.messages?.includes(place) === true;
+  const effects = awaited.filter((call) => changes.some(({ place }) => place === call.place));
+  const candidates = effects.filter((call) => hasAmount(call) || !isMessage(call));
+  // The names only choose the call whose decline can fail the route. The decline of any other call can raise a question.
+  const at =
+    awaited.find(({ place }) => changes.some((one) => one.place === place && isPayment(one))) ??
+    candidates.filter(hasAmount).find(({ place }) => required.includes(place));
+  for (const [call] of grouped(candidates, ({ place }) => place).values())
+    if (call.place !== at?.place && !optional.includes(call.place))
+      await tryOtherDecline(route, call, at === undefined && hasAmount(call));
+  if (at === undefined) return;
+  const promised = String(settingsOf(route).afterDecline ?? promisesOf(route)?.stored.declined ?? "undocumented");
+  const strict = promised === "stored" && ({ isStrict: true } as const);
+  const played = await run.try(faultTrial(run.name, { id: "call-failed", form: "decline", at, ...strict }));
+  if (played === null) return;
+  const { responses } = played.play.end;
+  const isCharged = await hasAllCalls(route, played.play, at);
+  const statuses = new Set(responses.slice(1).map(({ status }) => status || "no response"));
+  noteCheck(route, "declined-charge", { got: isCharged ? "runs" : [...statuses].join(" or ") });
+  const isReversed = isCharged && responses[0]?.reading === "refusal" && hasClientKey(route);
+  if (!isReversed || promised !== "undocumented" || !standInOf(route, at)?.facts.honoursKeys) return;
+  noteLife(route, { retriedDecline: at.place });
+  noteQuestion(route, "errors", "a retry after a decline is charged");
+};
+
+/**
+ * Any call may be a payment. A service need not expect the decline of an unlikely one, so there only a success without
+ * the call counts.
+ */
+async function tryOtherDecline(route: JourneyRoute, at: HandlerPoint, isLikely: boolean): Promise<void> {
+  const { name, facts } = route.run;
+  const plan = faultTrial(name, { id: "call-failed", form: "decline", at });
+  const counts = ({ play }: Played): boolean => isLikely || play.end.responses[0]?.reading === "success";
+  if (!(await wrongPlayOf(route, plan, counts))) return;
+  if (facts.callRules?.required.includes(at.place)) return void (await route.run.try(plan));
+  const call = routeAt(at.place);
+  const lineOf = (rule: "required" | "optional"): string =>
+    `dependencies.${call.dependency}.${rule}: ${JSON.stringify([...(standInOf(route, at)?.file[rule] ?? []), call.route])}`;
+  ask(route, "errors", {
+    name: `a decline of ${at.place}`,
+    harms: ["lost"],
+    message: `if ${at.place} is declined, ${facts.route} keeps a part of its work or misleads its client`,
+    choices: [
+      { when: "if that call is a payment", line: lineOf("required") },
+      { when: "if the request may go on without it", line: lineOf("optional") },
+    ],
+  });
+}
+
+export const tryDisconnects: Phase = async (route, extent) => {
+  const { run, request } = route;
+  if (request.onceBy === undefined) return;
+  const calls = await pointsOf(route, extent, ({ at }) => at.kind === "call" && !at.isLate);
+  const chosen = [...new Set([...calls, (await claimedPoint(route)) ?? []].flat())];
+  const strict = promisesOf(route)?.levels["no-blind-reexecution"] === "must" && ({ isStrict: true } as const);
+  for (const at of extent.isQuick ? chosen.slice(0, 1) : chosen)
+    await run.try(faultTrial(run.name, { id: "response-lost", form: "disconnect", at, ...strict }));
+};
+
+/**
+ * Keeps a provider down until the background job gives up. This needs a 202 response, which shows that the job is the
+ * main work. Routes that share a job are each tested, because they may handle its failure differently.
+ */
+export const tryOutages: Phase = async (route, extent) => {
+  const { run, request } = route;
+  if (!hasClientKey(route) || request.response.status !== ACCEPTED) return;
+  const [at] = await pointsOf(route, { ...extent, triesJob: true }, (one) => one.at.kind === "call" && !!one.at.isLate);
+  if (at === undefined || standInOf(route, at)?.facts.atMostOnce) return;
+  const { afterFailedJob } = settingsOf(route);
+  const strict = afterFailedJob === "released" && ({ isStrict: true } as const);
+  const played = await run.try(faultTrial(run.name, { id: "call-failed", form: "outage", at, ...strict }));
+  if (afterFailedJob !== undefined || played?.play.end.deadJob?.isTold !== false) return;
+  if (await hasAllCalls(route, played.play, at)) return;
+  noteLife(route, { deadJob: at.place });
+  noteQuestion(route, "errors", "a retry gets a success for a job that has given up");
+};
+
+async function pointsOf(
+  { run }: JourneyRoute,
+  { isQuick, triesJob }: Extent,
+  isWanted: (point: ObservedStep) => boolean,
+) {
+  const { points } = await handlerOf(run, run.name);
+  const isReachable = ({ at }: ObservedStep) => at.statement && !at.isImplicit && (triesJob || !at.isLate);
+  return sampled(points.filter(isWanted).filter(isReachable), isQuick).map(({ at }) => at);
+}
+
+/** Lists the breakpoints at the request's outgoing HTTP calls. SMTP calls are left out. */
+export async function callsOf(route: JourneyRoute, extent: Extent): Promise<readonly HandlerPoint[]> {
+  return pointsOf(route, extent, ({ at }) => at.kind === "call" && standInOf(route, at)?.file.preset !== "smtp");
+}
+
+function standInOf({ run }: JourneyRoute, { place }: HandlerPoint) {
+  const { dependencies, processor } = run.plays.tools.stage.running;
+  return dependencies?.standIns.find(({ name }) => name === routeAt(place).dependency) ?? processor?.standIn;
+}
+
+function isPayment({ place, cells }: StateChange): boolean {
+  return (
+    !NOTICE.test(place) && (PAYMENT.test(routeAt(place).route) || Object.keys(cells).some((one) => AMOUNT.test(one)))
+  );
+}
+
+async function hasAllCalls({ run }: JourneyRoute, { end }: Play, { place }: HandlerPoint): Promise<boolean> {
+  const countIn = (all: readonly StateChange[]): number => all.filter((one) => one.place === place).length;
+  return countIn(end.changes) >= countIn((await run.plays.of([run.name])).trial.end.changes);
+}

@@ -1,0 +1,69 @@
+/** The kinds of trials in the column `errors`, in their order. */
+
+import { errorTrials } from "../../../plans/route-plans.ts";
+import type { CellList } from "../listed-phase.ts";
+import { ifKey, ifOnce, keyChecks, RARE, rare, scaled } from "../phase-sizes.ts";
+import { tryDeadlocks, tryDeclines, tryDisconnects, tryOutages, tryThrottles } from "./failure-trials.ts";
+import { tryLookups } from "./lookup-trials.ts";
+import { tryRetryErrors } from "./retry-errors.ts";
+import { tryRetryRaces } from "./retry-races.ts";
+import { tryErrors, tryLostResponse } from "./step-errors.ts";
+import { tryTimeouts } from "./timeout-trials.ts";
+
+export const ERRORS: CellList["phases"] = [
+  {
+    title: "errors",
+    play: ({ run }, extent) => tryErrors(run, extent),
+    size: ({ handler, isQuick, isOnce }) => 1 + errorTrials(handler, isQuick).length + 2 * Number(isOnce),
+    hasParts: true,
+    awaitsLateWrites: true,
+    testsJob: true,
+    scenarios: [
+      ...["each-write-refused", "database-errors", "failure-before-effect", "each-reply-lost"],
+      ...["each-call-fails", "calls-one-at-a-time", "late-calls-fail", "work-statement-fails", "acknowledged-once"],
+    ],
+  },
+  {
+    title: "retries at once after an error",
+    play: tryRetryRaces,
+    size: ifOnce(1),
+    scenarios: ["retries-after-failure"],
+  },
+  { title: "errors in a retry", play: tryRetryErrors, size: ifOnce(2), effort: 3, scenarios: ["database-errors"] },
+  { title: "lookups after an error", play: tryLookups, size: rare, scenarios: ["each-call-fails"] },
+  { title: "deadlocks", play: tryDeadlocks, size: scaled(0.5), scenarios: ["each-write-refused", "database-errors"] },
+  {
+    title: "throttled calls",
+    play: tryThrottles,
+    size: ({ calls }) => calls + RARE,
+    scenarios: ["provider-throttles"],
+  },
+  {
+    title: "declines",
+    play: tryDeclines,
+    size: (clean) => ifOnce(clean.calls + RARE)(clean),
+    scenarios: ["declined-charge"],
+  },
+  {
+    title: "disconnects",
+    play: tryDisconnects,
+    size: ifOnce(1),
+    scenarios: ["disconnect-during-call", "client-disconnects"],
+  },
+  { title: "jobs that give up", play: tryOutages, size: ifKey(RARE), scenarios: ["late-calls-fail"] },
+  {
+    title: "slow providers",
+    play: tryTimeouts,
+    size: ({ calls }) => calls + RARE,
+    effort: 8,
+    scenarios: ["processor-faults"],
+  },
+  {
+    title: "lost responses",
+    play: ({ run }) => tryLostResponse(run),
+    size: () => 1,
+    scenarios: ["client-network", "client-disconnects"],
+    needsFirstEnvironment: true,
+  },
+  { title: "the key after an error", ...keyChecks(true), after: ["checks of the key"] },
+];

@@ -1,0 +1,52 @@
+/**
+ * Races two retries after an error. The first retry takes over the idempotency key, at once or when the lease has
+ * expired. The second arrives at each write of that takeover, and again just before the effect, where it must be locked
+ * out.
+ */
+
+import { trialOf } from "../../../../plan/trials/trial-steps.ts";
+import { takeoverWrites } from "../../../plans/lease-plans.ts";
+import type { ObservedStep } from "../../../plans/route-plans.ts";
+import { AGES_MS } from "../../../play/ending/ending.ts";
+import { isSamePoint } from "../../../play/gate/point-names.ts";
+import { failAt } from "../../../play/steps/play-steps.ts";
+import type { Phase } from "../../journey-route.ts";
+import { effectPoint } from "../../keys/key-experiments.ts";
+import { handlerOf } from "../try-plans.ts";
+
+const POINTS_MAX = { quick: 2, whole: 6 };
+
+export const tryRetryRaces: Phase = async ({ request, run }, { isQuick }) => {
+  const { name, plays } = run;
+  const at = request.onceBy && !run.hasFailed("duplicate-race") ? await effectPoint(run) : undefined;
+  if (at?.statement === undefined) return;
+  const fault = { id: at.kind === "call" ? "call-failed" : "write-refused", at } as const;
+  const failing = { do: "fail", member: name, fault } as const;
+  let observed: readonly ObservedStep[] = [];
+  let aged: { readonly agedMs: number } | undefined;
+  await plays.send(trialOf("clean", [failing]), async (play) => {
+    if (!(await failAt(play, failing)) || play.open.length === 0) return;
+    await plays.target.settle(plays.quietMs);
+    for (const agedMs of [0, AGES_MS.lease, AGES_MS.claim]) {
+      if (agedMs > 0) await play.ageTo(agedMs, false);
+      plays.target.gate.reset();
+      await play.send([name], 0);
+      if (agedMs > 0 && play.open.length > 0) continue;
+      observed = [...plays.target.gate.observed];
+      if (agedMs > 0) aged = { agedMs };
+      if (play.open.length === 0 || play.isHanging) return;
+    }
+  });
+  const takeovers = takeoverWrites(observed, await handlerOf(run, name));
+  const race = { do: "overtake", members: [name, name], ...aged } as const;
+  // Try both timings, because a faulty takeover may respect a completed key and still steal one that is in progress.
+  const atTakeover = takeovers.slice(0, POINTS_MAX[isQuick ? "quick" : "whole"]).flatMap((one) => [
+    { ...race, at: one.at },
+    { ...race, at: one.at, untilPassed: true as const },
+  ]);
+  const isTakeover = aged !== undefined || takeovers.length > 0;
+  const atEffect = isTakeover && observed.some((one) => isSamePoint(one.at, at)) ? [{ ...race, at }] : [];
+  // The breakpoint may never be hit, because a background job may take over the idempotency key before the retry does.
+  const isGuess = aged !== undefined && plays.target.polls.size > 0;
+  for (const step of [...atTakeover, ...atEffect]) await run.try(trialOf("fault", [failing, step]), { isGuess });
+};

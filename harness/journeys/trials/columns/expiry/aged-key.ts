@@ -1,0 +1,98 @@
+/** Simulates an old idempotency key: moves its stored timestamps back, and waits for the service's cleanup job. */
+
+import { until } from "../../../../environment/until.ts";
+import { baseNameOf } from "../../../../model/run/writes.ts";
+import { sequenceTrial } from "../../../plans/route-plans.ts";
+import type { Sweep } from "../../../play/background/sweeps.ts";
+import { POLL_MS_MAX } from "../../../play/service/restorable-target.ts";
+import type { Checkpoint } from "../../../play/state/checkpoint.ts";
+import type { JourneyRoute } from "../../journey-route.ts";
+import { deletesOldRows } from "./cleanup-in-code.ts";
+
+/** How long to wait for the next run of the service's cleanup job, with and without `--quick`. */
+export const CLEANUP_MS_MAX = { quick: 16_000, whole: 65_000 };
+/**
+ * The idle time to wait after a cleanup statement, because the job may select its rows first and delete them a moment
+ * later.
+ */
+const AFTER_SWEEP_MS = 50;
+
+/**
+ * Restores a checkpoint, makes the idempotency key `ms` older, waits up to `waitMs` for the cleanup job,
+ * and returns the new state.
+ */
+export async function aged(route: JourneyRoute, from: Checkpoint, ms: number, waitMs: number): Promise<Checkpoint> {
+  const { plays } = route.run;
+  const { target } = plays;
+  const places = placesOfKey(route);
+  await target.restore(from, plays.restoring);
+  // Move only the timestamps in tables that may hold the key, so that the user's session does not expire.
+  const mayMove = (_: number, site: string): boolean =>
+    !plays.keptTimes.has(site) && places.some((place) => site.startsWith(`${place}.`));
+  if (ms > 0) await target.age(target.first, ms, false, mayMove);
+  const sweeps = waitMs > 0 ? (await sweepsOf(route)).filter(({ isOverdue }) => !isOverdue) : [];
+  const since = performance.now();
+  const untilSent = async (sweep: Sweep): Promise<void> => {
+    const hasCome = (): boolean => sweep.sentAt > since || plays.tools.stage.signal.aborted;
+    sweep.isOverdue = !(await until(hasCome, sweep.deletes ? waitMs : POLL_MS_MAX));
+  };
+  await Promise.all(sweeps.map(untilSent));
+  if (sweeps.length > 0) {
+    target.gate.touch();
+    await target.settle(AFTER_SWEEP_MS);
+  }
+  return target.checkpoint();
+}
+
+/**
+ * Runs the request and its job, and returns a fresh checkpoint.
+ * The recorded checkpoint will not do, because some of its timestamps have aged since.
+ */
+export async function justCompleted({ run: { plays, name } }: JourneyRoute): Promise<Checkpoint> {
+  const hasJob = (await plays.of([name])).points.some(({ at }) => at.isLate);
+  await plays.send(sequenceTrial("clean", [name]), (play) => play.send([name], 0));
+  await plays.target.jobs.untilDone();
+  await plays.target.settle(plays.quietMs, hasJob ? POLL_MS_MAX : 0);
+  return plays.target.checkpoint();
+}
+
+/**
+ * Makes the key `ms` older for `idemproof again`.
+ * The service has only started, so this first waits to observe its cleanup job.
+ */
+export async function agedAnew(route: JourneyRoute, ms: number): Promise<Checkpoint> {
+  await until(async () => (await sweepsOf(route)).length > 0, CLEANUP_MS_MAX.quick, AFTER_SWEEP_MS);
+  return aged(route, await justCompleted(route), ms, CLEANUP_MS_MAX.whole);
+}
+
+/** Lists the background statements that may delete or release the route's idempotency key. */
+export async function sweepsOf(route: JourneyRoute): Promise<readonly Sweep[]> {
+  const { plays, name, facts } = route.run;
+  const { gate, polls } = plays.target;
+  const { points } = await plays.of([name]);
+  const holders = (facts.evidence?.holdsKey ?? []).filter((place) => placesOfKey(route).includes(place));
+  const tables = (holders.length > 0 ? holders : placesOfKey(route)).map(baseNameOf);
+  const isStep = (sweep: Sweep): boolean => points.some(({ at }) => at.statement?.name === sweep.name);
+  return gate.sweeps.on(tables).filter((one) => polls.has(one.name) || (one.deletes && !isStep(one)));
+}
+
+/** Whether the service's source code deletes old idempotency keys, although no such statement was observed. */
+export async function hasUnobservedCleanup(route: JourneyRoute): Promise<boolean> {
+  const { plays, facts } = route.run;
+  if ((await sweepsOf(route)).some(({ deletes }) => deletes)) return false;
+  const holders = (facts.evidence?.holdsKey ?? []).filter((place) => placesOfKey(route).includes(place));
+  const texts = plays.tools.stage.target.texts?.() ?? [];
+  return holders.some((place) => texts.some(({ text }) => deletesOldRows(text, baseNameOf(place))));
+}
+
+/**
+ * Lists the tables that may hold the idempotency key or its lock: those in which the request inserts a row,
+ * even temporarily.
+ */
+function placesOfKey({ run: { plays, facts } }: JourneyRoute): readonly string[] {
+  const { changes = [] } = plays.trials[0]?.end ?? {};
+  return [
+    ...changes.flatMap(({ kind, place }) => (kind === "insert" ? place : [])),
+    ...(facts.evidence?.transient ?? []),
+  ];
+}

@@ -1,0 +1,129 @@
+/**
+ * Measures how long a service remembers an idempotency key,
+ * and retries the request shortly before the required retention ends.
+ */
+
+import { spanText } from "../../../../core/span-text.ts";
+import { sequenceTrial } from "../../../plans/route-plans.ts";
+import { AGES_MS } from "../../../play/ending/ending.ts";
+import { Play } from "../../../play/play.ts";
+import { POLL_MS_MAX } from "../../../play/service/restorable-target.ts";
+import { noteCheck, noteLife, noteQuestion, promisesOf, settingsOf } from "../../experiments/life/key-life.ts";
+import { type Bounds, LONGEST_MS, narrowed } from "../../experiments/life/usual-times.ts";
+import type { JourneyRoute, Phase } from "../../journey-route.ts";
+import { aged, CLEANUP_MS_MAX, hasUnobservedCleanup, justCompleted, sweepsOf } from "./aged-key.ts";
+
+/** Margins around the expiry of a key. Stores count whole seconds, and a busy machine needs a few more to send the retry. */
+const MARGIN_MS = { measured: 1_000, promised: 4_000 };
+/**
+ * The share of the promised retention after which the retry is sent.
+ * The rest is slack, because a very old key keeps ageing in real time during a long run.
+ */
+const PROMISED_SHARE = 0.98;
+/**
+ * If one probe takes longer than this, because it waits for a slow cleanup job,
+ * only rough bounds of the retention are measured.
+ */
+const SLOW_PLAY_MS = 6_000;
+
+const SLOW_CLEANUP = "the cleanup of keys runs too seldom. Let it run every few seconds in tests";
+
+export const tryRetention: Phase = async (route, { isQuick }, routes) => {
+  const { request, run } = route;
+  if (request.key === undefined || !request.onceBy)
+    return run.noteGap("expiry", "impossible", "the request has no key");
+  const obstacle = obstacleOf(route);
+  if (obstacle !== undefined) return leaveOut(route, obstacle);
+  const waitMs = CLEANUP_MS_MAX[isQuick ? "quick" : "whole"];
+  const likely = routes.map((one) => one.run.facts.keyLife?.forgotten).find(Boolean);
+  const bounds = run.facts.keyLife?.forgotten ?? (await measured(route, waitMs, likely));
+  const isUnswept = (await sweepsOf(route)).some(({ deletes, isOverdue }) => deletes && isOverdue);
+  if (bounds === undefined && isUnswept) return leaveOut(route, SLOW_CLEANUP);
+  noteCheck(route, "expired-retention", { got: bounds ? `≤ ${spanText(bounds.withinMs)}` : "no cleanup seen" });
+  const { points } = await run.plays.of([run.name]);
+  const deletesOwnKey = bounds !== undefined && points.some(({ at }) => at.statement?.name.startsWith("delete"));
+  if (!deletesOwnKey && (await hasUnobservedCleanup(route))) run.noteGap("expiry", "limit", SLOW_CLEANUP);
+  else if (bounds === undefined && !(await sweepsOf(route)).some(({ deletes }) => deletes))
+    run.noteGap("expiry", "partial", "no cleanup of keys ran");
+  const promised = settingsOf(route).retentionMs ?? promisesOf(route)?.retentionMs;
+  const isAsked = typeof promised !== "number" && bounds !== undefined && bounds.withinMs <= AGES_MS.claim;
+  if (bounds) noteLife(route, { forgotten: { ...bounds, isAsked } });
+  if (isAsked) return noteQuestion(route, "expiry", `keys last only ${spanText(bounds.withinMs)}`);
+  await repeatWithin(route, typeof promised === "number" ? promised : AGES_MS.claim, waitMs);
+};
+
+function obstacleOf({ run }: JourneyRoute): string | undefined {
+  if (run.hasFailed("repeat") || run.hasFailed("late-repeat")) return "even a repeat with a young key fails";
+  return run.plays.losesMemory ? "keys in the memory of a process cannot be made older" : undefined;
+}
+
+function leaveOut(route: JourneyRoute, reason: string): void {
+  route.run.noteGap("expiry", "limit", reason);
+  noteCheck(route, "expired-retention", { notChecked: reason });
+}
+
+/** Finds bounds for the age at which the service forgets an idempotency key. Undefined if it remembers even the oldest key. */
+async function measured(route: JourneyRoute, waitMs: number, likely: Bounds | undefined): Promise<Bounds | undefined> {
+  let slowestMs = 0;
+  const isForgotten = async (ms: number): Promise<boolean> => {
+    const from = performance.now();
+    const ranAgain = await runsAgainAfter(route, ms < AGES_MS.lease ? ms : ms + MARGIN_MS.measured, waitMs);
+    slowestMs = Math.max(slowestMs, performance.now() - from);
+    return ranAgain;
+  };
+  const withinMs = likely && (await isForgotten(likely.withinMs)) ? likely.withinMs : LONGEST_MS;
+  if (withinMs === LONGEST_MS && !(await isForgotten(LONGEST_MS))) return undefined;
+  if (slowestMs < SLOW_PLAY_MS) return narrowed({ keptMs: 0, withinMs }, isForgotten, likely);
+  const isSoon = withinMs <= AGES_MS.claim || (await isForgotten(AGES_MS.claim));
+  return isSoon ? { keptMs: 0, withinMs: Math.min(withinMs, AGES_MS.claim) } : { keptMs: AGES_MS.claim, withinMs };
+}
+
+/** Whether a retry duplicates an effect of the first request when the idempotency key is `ms` old. */
+async function runsAgainAfter(route: JourneyRoute, ms: number, waitMs: number): Promise<boolean> {
+  const { run, request } = route;
+  const { plays, name } = run;
+  const base = await aged(route, ms < LONGEST_MS ? await justCompleted(route) : request.after, ms, waitMs);
+  const play = new Play(plays, sequenceTrial("repeat", [name], { expects: [[]] }), base);
+  plays.target.gate.reset();
+  await play.send([name], 0);
+  // Detect a replay by the request's own statements, because skipping time may also trigger background jobs that write.
+  const { observed } = plays.target.gate;
+  const isReplay = observed.length > 0 && observed.every(({ at, isDurable }) => !isDurable && at.kind !== "write");
+  if (isReplay || play.open.length > 0) return false;
+  await plays.lookBeforeJobs(play);
+  if ((await plays.of([name])).points.some(({ at }) => at.isLate))
+    await plays.target.settle(plays.quietMs, POLL_MS_MAX);
+  const changes = await play.look();
+  const { level, places } = run.judge.review(run.record(), play.record());
+  const usual = plays.trials[0]?.end.changes ?? [];
+  const again = changes.filter(({ place, kind }) => usual.some((one) => one.place === place && one.kind === kind));
+  return level === "failure" && again.some(({ place }) => places.includes(place));
+}
+
+/**
+ * Creates a checkpoint in which the key is close to the end of its retention.
+ * Real time ages the key too, so a slow attempt is repeated with a younger key.
+ */
+async function lateKey(route: JourneyRoute, retentionMs: number, waitMs: number) {
+  const { request, run } = route;
+  if (run.facts.keyLife?.forgotten === undefined)
+    return { agedMs: retentionMs, checkpoint: await aged(route, request.after, retentionMs, 0) };
+  const leftMs = Math.floor(PROMISED_SHARE * retentionMs) - MARGIN_MS.promised;
+  for (let agedMs = leftMs; agedMs > 0; ) {
+    const from = Date.now();
+    const checkpoint = await aged(route, await justCompleted(route), agedMs, waitMs);
+    const tookMs = Date.now() - from;
+    if (agedMs + tookMs < retentionMs - MARGIN_MS.promised / 2) return { agedMs, checkpoint };
+    agedMs -= tookMs;
+  }
+  return { agedMs: 0, checkpoint: request.after };
+}
+
+async function repeatWithin(route: JourneyRoute, retentionMs: number, waitMs: number): Promise<void> {
+  const { name } = route.request;
+  const { agedMs, checkpoint } = await lateKey(route, retentionMs, waitMs);
+  const story = `long after ${name}`;
+  route.run.plays.checkpoints.set(story, checkpoint);
+  const words = `${name} again, within a retention of ${spanText(retentionMs)}`;
+  await route.run.try(sequenceTrial("repeat", [name], { story, start: { after: name, agedMs }, expects: [[]], words }));
+}

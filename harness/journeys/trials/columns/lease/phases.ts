@@ -1,0 +1,18 @@
+/** The kinds of trials in the column `lease`, in their order. */
+
+import type { CellList } from "../listed-phase.ts";
+import { ifKey } from "../phase-sizes.ts";
+import { tryLeaseLength } from "./lease-length.ts";
+import { countLeaseTrials, tryExpiredLeases } from "./lease-trials.ts";
+
+export const LEASE: CellList["phases"] = [
+  {
+    title: "expired leases",
+    play: tryExpiredLeases,
+    size: ({ handler, isQuick }) => countLeaseTrials(handler, isQuick),
+    after: ["old keys"],
+    testsJob: true,
+    scenarios: ["expired-lease", "zombie-wakes-after-takeover", "takeover-race", "work-paused"],
+  },
+  { title: "abandoned keys", play: tryLeaseLength, size: ifKey(1), after: ["old keys"], scenarios: ["expired-lease"] },
+];

@@ -1,0 +1,47 @@
+/**
+ * The list of each cell of the scorecard: its kinds of trials ("phases"), in their order. A trial repeats one recorded
+ * request, races it, or injects a fault. It has no assertions, because the judge compares its result with baselines.
+ *
+ * Take the cell `errors` of `POST /orders`, which inserts an order, calls a provider, and commits.
+ *
+ * 1. `size` counts the trials from the steps of the clean play, so the list is known before it begins.
+ * 2. route-plans.ts makes a plan for each of these steps, such as "the call fails".
+ * 3. own-trials.ts passes each plan to `run.try`, and `play/` executes it.
+ * 4. The cell gets its tick when all of its phases have ended. schedule/ decides which cell goes next.
+ *
+ * requests/ makes modified copies of a request, keys/ checks the contract, and life/ tests the expiry and release of
+ * idempotency keys. To add a kind of trial, write a `Phase` and list it here.
+ */
+
+import type { SituationId } from "../../../model/run/scorecard.ts";
+import { AT_ONCE } from "./at-once/phases.ts";
+import { CRASH } from "./crash/phases.ts";
+import { ERRORS } from "./errors/phases.ts";
+import { EXPIRY } from "./expiry/phases.ts";
+import { LEASE } from "./lease/phases.ts";
+import type { CellList, ListedPhase } from "./listed-phase.ts";
+import { PAYLOAD } from "./payload/phases.ts";
+import { RACES } from "./races/phases.ts";
+import { RETRY } from "./retry/phases.ts";
+import { USER } from "./user/phases.ts";
+
+/**
+ * Repeats and races have found most failures in real products. An error reveals the timestamps that must not be moved,
+ * and the kills that would leave the same state.
+ */
+export const CELLS: Readonly<Record<SituationId, CellList>> = {
+  retry: { worth: 3, phases: RETRY },
+  "at-once": { worth: 6, phases: AT_ONCE },
+  user: { worth: 1, phases: USER },
+  payload: { worth: 1, phases: PAYLOAD },
+  races: { worth: 8, follows: ["held duplicates", "bursts"], phases: RACES },
+  errors: { worth: 3, follows: ["held duplicates", "bursts"], phases: ERRORS },
+  expiry: { worth: 0.5, follows: ["errors", "retries at once after an error"], phases: EXPIRY },
+  lease: { worth: 1, follows: ["held duplicates", "bursts", "errors"], phases: LEASE },
+  crash: { worth: 2, follows: ["errors"], phases: CRASH },
+};
+
+/** All phases, cell by cell. */
+export const PHASES: readonly ListedPhase[] = Object.entries(CELLS).flatMap(([situation, { phases }]) =>
+  phases.map((one) => ({ ...one, situation: situation as SituationId })),
+);

@@ -1,0 +1,63 @@
+/** What the agenda knows about one kind of trial. */
+
+import type { SituationId } from "../../../model/run/scorecard.ts";
+import type { Handler } from "../../plans/route-plans.ts";
+import type { JourneyRoute, Phase } from "../journey-route.ts";
+
+/** What the clean play of a route shows before any trial. */
+export interface CleanFacts {
+  readonly route: JourneyRoute;
+  readonly isQuick: boolean;
+  /** Its steps, without those of a job that another route tests. */
+  readonly handler: Handler;
+  readonly isOnce: boolean;
+  readonly hasKey: boolean;
+  readonly calls: number;
+}
+
+export interface ListedPhase {
+  readonly title: string;
+  /** The scorecard column of this phase. A phase that runs no trial must give the reason with `run.noteGap`. */
+  readonly situation: SituationId;
+  readonly play: Phase;
+  /**
+   * About how many trials the phase has on a route. A fraction says that few such routes get one.
+   * With exactly 0 it only gives its reason, which it does before all trials.
+   */
+  readonly size: (clean: CleanFacts) => number;
+  /** How many plays one of its trials takes with its setups, baselines, and waits, until the run has measured that. */
+  readonly effort?: number;
+  /** The titles of phases in other cells whose results it needs. */
+  readonly after?: readonly string[];
+  /** The scenario ids by which `--only` and `--except` select this phase. A phase without ids always runs. */
+  readonly scenarios?: readonly string[];
+  /**
+   * Runs the phase on every route. `--quick` skips the other phases for routes that write only logs or caches, and for
+   * installers and sign-ins that need slow restarts.
+   */
+  readonly isBasic?: true;
+  /**
+   * Keeps the phase out of the parallel copies of the service.
+   * Only the first environment has Toxiproxy, and only its facts and trials feed the self-check.
+   */
+  readonly needsFirstEnvironment?: true;
+  /** The phase passes its parts to `extent.share`, so several environments can work on it. */
+  readonly hasParts?: true;
+  /** The phase shares its work among the routes, so it waits until all are known. */
+  readonly needsAllRoutes?: true;
+  /** Before other work follows this phase, the run waits for delayed writes that its trials may have caused. */
+  readonly awaitsLateWrites?: true;
+  /** The phase also tests the route's job. If `--quick` does that on another route, the cell waits for that one. */
+  readonly testsJob?: true;
+  /** The phase restarts the service. It runs last if a restart may end the sessions in the service's memory. */
+  readonly restarts?: true;
+}
+
+/** The list of one column of the scorecard. */
+export interface CellList {
+  /** How likely its trials find a defect that is worth fixing, compared with the other columns. */
+  readonly worth: number;
+  /** The titles of simpler phases whose failure would explain its own. It waits until each has ended, or its cell has failed. */
+  readonly follows?: readonly string[];
+  readonly phases: readonly Omit<ListedPhase, "situation">[];
+}

@@ -1,0 +1,124 @@
+/** Checks that a different request takes effect when no idempotency key says that it is a repeat. */
+
+import { FORMS } from "../../../../model/run/route-identity.ts";
+import type { TrialPlan } from "../../../../model/run/trial-plan.ts";
+import { sameBody } from "../../../../model/target/operation.ts";
+import { sequenceTrial } from "../../../plans/route-plans.ts";
+import type { FixedRequest } from "../../../play/play.ts";
+import { clientIdsOf, freshId, suggestsKey } from "../../../record/identity/client-ids.ts";
+import type { Probe } from "../../../record/identity/probe.ts";
+import { withId } from "../../../record/identity/request-parts.ts";
+import { isSealed } from "../../../record/identity/signers.ts";
+import { mustRun } from "../../experiments/bounds/answers.ts";
+import { createsObjects, noteIdentity, probeFor } from "../../experiments/identity/route-identity.ts";
+import { noteQuestion } from "../../experiments/life/key-life.ts";
+import { otherFieldsOf } from "../../experiments/requests/other-fields.ts";
+import { copyOf, withNewKey } from "../../experiments/requests/variants.ts";
+import { hasOwnKey, type JourneyRoute, join, type Phase } from "../../journey-route.ts";
+import { withKey } from "../../keys/key-place.ts";
+import { tryAll } from "../try-plans.ts";
+
+export const tryDifferentOperations: Phase = async (route) => tryAll(route.run, await differentOperationPlans(route));
+
+/** Whether a request without a key creates objects, and its repeat does not. */
+export function mayMergeOperations(route: JourneyRoute): boolean {
+  const { request, run } = route;
+  const mayMerge = run.facts.repeat?.effect === "changes-nothing" && request.request.method === "POST";
+  const isOfClient = request.onceBy !== "event" && !request.isScheduled && !isSealed(request);
+  return request.key === undefined && isOfClient && mayMerge && createsObjects(route);
+}
+
+export async function differentOperationPlans(route: JourneyRoute): Promise<readonly TrialPlan[]> {
+  const probe = hasOwnKey(route) || mayMergeOperations(route) ? await probeFor(route) : undefined;
+  if (probe === undefined) return [];
+  return hasOwnKey(route) ? withoutKeyPlans(route, probe) : keylessPlans(route, probe);
+}
+
+/** Sends two different requests without their optional key. The control is the same pair with two keys. */
+async function withoutKeyPlans(route: JourneyRoute, probe: Probe): Promise<readonly TrialPlan[]> {
+  const { request } = route;
+  const { key = "", before } = request;
+  if (withKey(request.request, key, null) === request.request) return [];
+  const bare = (one: FixedRequest): FixedRequest => ({
+    ...copyOf({ ...request, ...one }, FORMS.withoutKey, withKey(one.request, key, null)),
+    onceBy: undefined,
+    key: undefined,
+    otherField: one.otherField,
+  });
+  const first = await probe.send(bare(request).request, before);
+  // If even an equal request runs again, the service keeps no record for a missing key.
+  if (!probe.hasRun(first) || probe.hasRun(await probe.send(bare(request).request, first.end))) return [];
+  route.run.noteGap(
+    "payload",
+    "partial",
+    "a second, equal request without a key does not run, even if the client means a new one",
+  );
+  const { requests } = await otherFieldsOf(route);
+  const lost: { readonly other: FixedRequest; readonly isSuccess: boolean }[] = [];
+  let hasRun = false;
+  for (const other of requests) {
+    const result = await probe.send(bare(other).request, first.end);
+    if (probe.hasRun(result)) hasRun = true;
+    else if (probe.hasRun(await probe.send(withNewKey({ ...request, ...other }, 1).request)))
+      lost.push({ other: bare(other), isSuccess: result.isSuccess });
+  }
+  const ignored = lost.flatMap(({ other, isSuccess }) => (isSuccess ? other : []));
+  // The service derives a missing key from some fields. Only the owner knows whether those are enough.
+  if (hasRun) return asAnswered(route, bare(request), ignored);
+  // A refusal loses nothing, because the client hears of it.
+  if (ignored.length < lost.length)
+    route.run.noteGap("payload", "partial", "only the first request without a key runs, and the next one is refused");
+  return ignored.slice(0, 1).map((other) => planOf(route, bare(request), other));
+}
+
+/** Finds the fields whose change creates another object alone, but gets the first object after the recorded request. */
+async function keylessPlans(route: JourneyRoute, probe: Probe): Promise<readonly TrialPlan[]> {
+  const { request } = route;
+  const { requests } = await otherFieldsOf(route);
+  // Two random ids have equal effects, because comparisons mask them. They still mean two operations.
+  const withNewIds = clientIdsOf(request)
+    .filter((id) => id.place === "field" && suggestsKey(id))
+    .filter((id) => requests.every(({ otherField }) => otherField !== id.name))
+    .slice(0, 1)
+    .map((id) => ({
+      ...copyOf(request, `with another ${id.name}`, withId(request.request, id, freshId(id))),
+      otherField: id.name,
+    }));
+  const ignored: FixedRequest[] = [];
+  for (const other of [...requests, ...withNewIds]) {
+    const result = await probe.send(other.request);
+    const named = { ...other, name: `${other.name} ${FORMS.otherOperation}` };
+    if (result.isSuccess && !probe.hasRun(result) && (await getsFirstObject(route, named))) ignored.push(named);
+  }
+  return asAnswered(route, request, ignored);
+}
+
+async function getsFirstObject(route: JourneyRoute, other: FixedRequest): Promise<boolean> {
+  const { plays, name } = route.run;
+  const { play, trial } = await plays.of([name, join(route, other)]);
+  const [first = [], second = []] = trial.end.responses.map(({ ids = {} }) => Object.values(ids));
+  if (first.length > 0) return first.some((id) => second.includes(id));
+  const [one, two] = play.outcomes;
+  return one?.kind === "responded" && two?.kind === "responded" && sameBody(one.body, two.body);
+}
+
+/** Asks about the ignored requests, unless the owner has answered. */
+function asAnswered(route: JourneyRoute, first: FixedRequest, ignored: readonly FixedRequest[]): readonly TrialPlan[] {
+  if (ignored.length === 0) return [];
+  const mustOf = (other: FixedRequest) => mustRun(route, "differentRequest", first, other);
+  const lost = ignored.find(mustOf);
+  if (lost) return [planOf(route, first, lost)];
+  const fields = ignored.flatMap(({ otherField }) => otherField ?? []);
+  const reason = `a request without a key is ignored if only ${fields.join(" or ")} differs`;
+  if (mustOf(first) !== undefined) route.run.noteGap("payload", "partial", reason);
+  else {
+    noteIdentity(route, { ignored: fields });
+    noteQuestion(route, "payload", reason);
+  }
+  return [];
+}
+
+function planOf(route: JourneyRoute, first: FixedRequest, second: FixedRequest): TrialPlan {
+  const sent = [join(route, first), join(route, second)];
+  return sequenceTrial("variation", sent, { expects: [sent.slice(0, 1), sent] });
+}

@@ -1,0 +1,47 @@
+/** The kinds of trials in the column `payload`, in their order. */
+
+import { isWorthMeasuring, measureIdentity } from "../../experiments/identity/route-identity.ts";
+import type { CellList } from "../listed-phase.ts";
+import { ifKey } from "../phase-sizes.ts";
+import { mayMergeOperations, tryDifferentOperations } from "./different-operations.ts";
+import { tryOtherPayloads, tryUsedKeys } from "./other-payloads.ts";
+
+/** These share one search for other values, and add facts to the route. So one environment plays them all. */
+export const PAYLOAD: CellList["phases"] = [
+  {
+    title: "other payloads",
+    play: tryOtherPayloads,
+    size: ifKey(2),
+    effort: 5,
+    scenarios: ["each-field-changed", "other-payload-after-completion"],
+    needsFirstEnvironment: true,
+    isBasic: true,
+  },
+  {
+    title: "keys of other requests",
+    play: tryUsedKeys,
+    size: ifKey(1),
+    effort: 4,
+    scenarios: ["same-key-other-route", "same-key-other-resource"],
+    needsFirstEnvironment: true,
+    isBasic: true,
+  },
+  {
+    title: "the identity",
+    play: measureIdentity,
+    size: ({ route, isQuick }) => Number(isWorthMeasuring(route, isQuick)),
+    effort: 5,
+    after: ["other users"],
+    scenarios: ["each-field-changed"],
+    needsFirstEnvironment: true,
+    isBasic: true,
+  },
+  {
+    title: "different operations",
+    play: tryDifferentOperations,
+    size: ({ route, hasKey }) => Number(hasKey || mayMergeOperations(route)),
+    scenarios: ["missing-key"],
+    needsFirstEnvironment: true,
+    isBasic: true,
+  },
+];

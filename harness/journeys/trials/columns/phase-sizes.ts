@@ -1,0 +1,28 @@
+/** The parts that the lists of several columns share. */
+
+import type { CleanFacts, ListedPhase } from "./listed-phase.ts";
+
+/** The size of a phase that only few routes get, and whose clean play does not show which. */
+export const RARE = 0.1;
+export const rare = (): number => RARE;
+export const ifOnce = (size: number) => (clean: CleanFacts) => (clean.isOnce ? size : 0);
+export const ifKey = (size: number) => (clean: CleanFacts) => (clean.hasKey ? size : 0);
+export const hasJob = ({ handler }: CleanFacts): boolean => handler.points.some(({ at }) => at.isLate);
+/** Stands for the further trials that a full run derives from the same steps. */
+export const scaled = (size: number) => (clean: CleanFacts) => (clean.isQuick ? size : 4 * size);
+
+/** The routes of an object share one search, whose checkpoints belong to one environment. */
+export const OF_STATES = { needsAllRoutes: true, needsFirstEnvironment: true } as const;
+
+/**
+ * Creates a phase for the contract checks, which apply `--only` themselves.
+ * They run in one environment, because the history may list each scenario only once.
+ */
+export function keyChecks(withFaults: boolean): Omit<ListedPhase, "title" | "situation"> {
+  return {
+    play: (route) => route.keyChecks.play(route, { withFaults }),
+    size: ({ route }) => (route.request.key === undefined ? 0 : withFaults ? 1 : 4),
+    isBasic: true,
+    needsFirstEnvironment: true,
+  };
+}

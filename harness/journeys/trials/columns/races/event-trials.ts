@@ -1,0 +1,153 @@
+/** Delivers a webhook too early or too late, and races the requests that wrote nothing where the test sent them. */
+
+import { fieldsOf } from "../../../../actions/request/exact-request.ts";
+import type { TrialPlan } from "../../../../model/run/trial-plan.ts";
+import { baseNameOf } from "../../../../model/run/writes.ts";
+import { heldTrials, sequenceTrial } from "../../../plans/route-plans.ts";
+import { changedRows, holds, tablesIn } from "../../../play/state/checkpoint.ts";
+import type { JourneyRequest } from "../../../record/journey-requests.ts";
+import { nameOneRow } from "../../experiments/requests/named-rows.ts";
+import { hasWorked } from "../../experiments/rivals/probe.ts";
+import type { Extent } from "../../journey-route.ts";
+import { type JourneyRoute, join, laterThan } from "../../journey-route.ts";
+import { handlerOf, tryHolds } from "../try-plans.ts";
+import { mayBeEvent, tryAsEvent } from "./possible-events.ts";
+import { tryBetweenCommits, tryRace } from "./race.ts";
+
+/** Limits the later requests for one route, so that the number of trials grows linearly with the routes. */
+const PARTNERS_MAX = { quick: 3, whole: 8 };
+/** The minimum length of a value that counts as an id. A shorter one could appear in the stores by chance. */
+const ID_CHARACTERS_MIN = 12;
+
+const rowsByRequest = new WeakMap<JourneyRequest, ReadonlySet<string>>();
+
+export async function tryOtherOrders(route: JourneyRoute, extent: Extent, isTested: (one: JourneyRequest) => boolean) {
+  const { request, run } = route;
+  const near = laterThan(route)
+    .filter((one, at, all) => all.findIndex(({ shape }) => shape === one.shape) === at && isTested(one))
+    .filter((one) => conflictScore(request, one) > 0)
+    .sort((one, other) => conflictScore(request, other) - conflictScore(request, one));
+  for (const other of near.slice(0, PARTNERS_MAX[extent.isQuick ? "quick" : "whole"])) {
+    const isIdle = other.changes.length === 0 || other.response.status >= 400;
+    if (triggersWebhook(request, other)) await tryEarlyEvent(route, join(route, other), extent);
+    else if (isIdle || request.onceBy === "event") {
+      const rivals = { anchor: run.name, rival: join(route, other), start: {} };
+      const works = hasWorked(await run.plays.of([other.name]));
+      if (!works && (await run.plays.of([run.name, other.name])).play.open.length > 0) continue;
+      if (isIdle) await (works ? tryRace : tryBetweenCommits)(route, rivals, extent);
+      if (request.onceBy === "event") await tryLateEvent(route, other);
+    }
+  }
+  await tryPossibleEvents(route, extent, isTested);
+}
+
+async function tryPossibleEvents(route: JourneyRoute, extent: Extent, isTested: (one: JourneyRequest) => boolean) {
+  const { request, run, all } = route;
+  const mayBeLate = mayBeEvent(request, all);
+  // Two routes without ids are more likely the steps of one client.
+  const isOtherEvent = (one: JourneyRequest): boolean =>
+    mayBeEvent(one, all) && (one.route === request.route || Boolean(one.key && request.key));
+  // A report on a call may also come after the next request of a user.
+  const isReport = mayBeLate && all.some((one) => reportsCall(one, request));
+  const isPeer = (one: JourneyRequest): boolean =>
+    mayBeLate && sharesRow(request, one) && (isReport || isOtherEvent(one));
+  const others = laterThan(route).filter(
+    (one) => (isPeer(one) || (mayBeEvent(one, all) && isAboutCall(request, one))) && isTested(one),
+  );
+  for (const other of others.slice(0, PARTNERS_MAX[extent.isQuick ? "quick" : "whole"])) {
+    const name = join(route, other);
+    if (!isPeer(other)) {
+      const { plans = [] } = (await earlyPlans(route, name, extent)) ?? {};
+      await tryAsEvent(route, other, plans, `before ${request.route} has ended`);
+    } else if ((await run.plays.of([name])).play.open.length === 0)
+      await tryAsEvent(route, request, [latePlan(route, name)], `after ${name}`);
+  }
+}
+
+export function sharesRow(one: JourneyRequest, other: JourneyRequest): boolean {
+  return [...rowsOf(one)].some((row) => rowsOf(other).has(row));
+}
+
+/**
+ * Delivers a provider's webhook early: after the outgoing call that triggers it,
+ * while the calling request is still running.
+ */
+async function tryEarlyEvent(route: JourneyRoute, event: string, extent: Extent): Promise<void> {
+  const early = await earlyPlans(route, event, extent);
+  if (early) await tryHolds(route.run, early.plans, early.ours, extent);
+}
+
+async function earlyPlans({ run }: JourneyRoute, event: string, extent: Extent) {
+  const { plays, name } = run;
+  const both = await plays.of([name, event]);
+  if (both.play.open.length > 0) return undefined;
+  const { points } = await handlerOf(run, name);
+  const ours = { member: name, points: points.slice(points.findIndex(({ at }) => at.kind === "call")) };
+  const holds = heldTrials(ours, { member: event, points: both.points }, extent.isQuick);
+  return { ours, plans: holds.map((plan): TrialPlan => ({ ...plan, kind: "early", expects: [[name, event]] })) };
+}
+
+/** Delivers a webhook out of order, after the request or event that followed it in the recording. */
+async function tryLateEvent(route: JourneyRoute, other: JourneyRequest): Promise<void> {
+  const { run } = route;
+  const alone = await run.plays.of([other.name]);
+  if (other.onceBy !== "event" && (alone.play.open.length > 0 || alone.trial.end.changes.length === 0)) return;
+  await run.try(latePlan(route, other.name));
+}
+
+function latePlan({ run }: JourneyRoute, other: string): TrialPlan {
+  return sequenceTrial("order", [other, run.name], { expects: [[run.name, other]] });
+}
+
+/**
+ * Whether the webhook `event` is about this request's outgoing call:
+ * it contains an id that first appeared during the request.
+ */
+export function triggersWebhook(request: JourneyRequest, event: JourneyRequest): boolean {
+  return event.onceBy === "event" && isAboutCall(request, event);
+}
+
+export function isAboutCall(request: JourneyRequest, event: JourneyRequest): boolean {
+  return idsOfCall(request, event).length > 0;
+}
+
+/** A client names its object by the id of the row. A provider knows its own id, or gives its event one. */
+function reportsCall(request: JourneyRequest, event: JourneyRequest): boolean {
+  const isRowId = (value: string): boolean => [...tablesIn(request.after).values()].some(({ rows }) => rows.has(value));
+  return idsOfCall(request, event).some((value) => event.key !== undefined || !isRowId(value));
+}
+
+function idsOfCall(request: JourneyRequest, event: JourneyRequest): readonly string[] {
+  if (!request.changes.some(({ kind }) => kind === "call")) return [];
+  const isNew = (value: string) =>
+    value.length >= ID_CHARACTERS_MIN && holds(request.after, value) && !holds(request.before, value);
+  return [...fieldsOf(event.request).values()].filter(isNew);
+}
+
+/**
+ * Scores how likely two requests are to conflict, from 0 to 4.
+ * A webhook or a retry that wrote nothing in the recording still scores, because it may write if it arrives earlier.
+ */
+function conflictScore(one: JourneyRequest, other: JourneyRequest): number {
+  if (triggersWebhook(one, other)) return 4;
+  if (other.changes.length === 0) return other.onceBy === "event" || other.route === one.route ? 2 : 0;
+  if (sharesRow(one, other)) return 3;
+  const isRead = (writer: JourneyRequest, reader: JourneyRequest) =>
+    writer.changes.some(({ place }) => reader.reads.includes(baseNameOf(place)));
+  const readEachOther = isRead(one, other) && isRead(other, one);
+  const areEvents = one.onceBy === "event" && other.onceBy === "event";
+  return readEachOther || areEvents || nameOneRow(one, other) ? 1 : 0;
+}
+
+function rowsOf(request: JourneyRequest): ReadonlySet<string> {
+  const isChanged = (place: string): boolean => request.changes.some((one) => one.place === place);
+  const rows =
+    rowsByRequest.get(request) ??
+    new Set(
+      changedRows(request.before, request.settled).flatMap(({ place, id }) =>
+        isChanged(place) ? `${place} ${id}` : [],
+      ),
+    );
+  rowsByRequest.set(request, rows);
+  return rows;
+}

@@ -1,0 +1,142 @@
+/** Races one pair of requests on each of its conflicts, and says what has become of the pair. */
+
+import type { PairResult } from "../../../../model/run/rivals.ts";
+import { writtenRows } from "../../../record/journey-actions.ts";
+import { atLimit } from "../../experiments/limits/at-limit.ts";
+import { secondOperationsOf } from "../../experiments/requests/siblings.ts";
+import { usesNaming } from "../../experiments/rivals/aim.ts";
+import { type Conflict, commute } from "../../experiments/rivals/conflicts.ts";
+import type { Rivals } from "../../experiments/rivals/join-rival.ts";
+import { type Meeting, meetingOn } from "../../experiments/rivals/meeting.ts";
+import { hasWorked } from "../../experiments/rivals/probe.ts";
+import { recordingOf } from "../../experiments/rivals/recording.ts";
+import type { Extent } from "../../journey-route.ts";
+import { type JourneyRoute, join } from "../../journey-route.ts";
+import { isNeeded, type Pair } from "./pairs.ts";
+import { tryBesideJob, tryBetweenCommits, tryRace } from "./race.ts";
+
+export type Outcome = Pick<PairResult, "result" | "reason">;
+
+const ONE_CUSTOMER = "the test has one customer, and no sign-up to repeat. Add a sign-up or a second user";
+
+export async function tryPair(route: JourneyRoute, { other, conflicts }: Pair, extent: Extent): Promise<Outcome> {
+  const { request } = route;
+  const isOwn = other === request;
+  if (!isOwn && commute(request, other)) return { result: "commutes" };
+  const races = new Races(route, extent);
+  if (isOwn) await races.ofSecondOperations();
+  const outcomes = new Map<string, Outcome>();
+  for (const conflict of await mostDistantFirst(route, conflicts)) {
+    if (races.covers(conflict)) continue;
+    const meeting = await meetingOn(route, conflict);
+    const hasRaced = await races.of(conflict, meeting);
+    const reason = isOwn ? lackBesideItself(route, conflict, meeting, races) : lackOf(meeting, hasRaced);
+    // Of several rows in one table, such as those of a transfer, the rival may be able to name only one.
+    const id = `${conflict.kind} ${conflict.sides[0].request.name} ${conflict.sides[0].row?.place}`;
+    if (isNeeded(conflict) && (outcomes.get(id)?.result ?? "unbuilt") === "unbuilt")
+      outcomes.set(id, reason ? { result: "unbuilt", reason } : { result: hasRaced ? "raced" : "apart" });
+  }
+  const withResult = (wanted: Outcome["result"]) => [...outcomes.values()].find(({ result }) => result === wanted);
+  return withResult("unbuilt") ?? withResult("raced") ?? { result: races.runsTwice ? "raced" : "apart" };
+}
+
+/**
+ * An older row is shared more widely, so its rival has the least in common with the anchor. Among the rows of the seed
+ * data, the shortest setup has.
+ */
+async function mostDistantFirst(route: JourneyRoute, conflicts: readonly Conflict[]): Promise<readonly Conflict[]> {
+  const { all } = recordingOf(route);
+  const ranks = new Map<Conflict, number>();
+  for (const conflict of conflicts.filter(({ kind }) => kind === "column")) {
+    const creator = conflict.sides[0].row?.creator;
+    const ofSetup = async () => ((await meetingOn(route, conflict)).ready?.built.sent.length ?? 0) - all.length;
+    ranks.set(conflict, creator ? all.indexOf(creator) : await ofSetup());
+  }
+  return conflicts.toSorted((one, other) => (ranks.get(one) ?? all.length) - (ranks.get(other) ?? all.length));
+}
+
+function lackOf({ ready, isApart, problem, problemOfCustomer }: Meeting, hasRaced: boolean): string | undefined {
+  if (ready && !hasRaced) return "one of them ends the session that both use";
+  return problemOfCustomer ?? (ready || isApart ? undefined : (problem ?? "no setup made both ready"));
+}
+
+/** On a row that the request names or owns, its only rival may be its duplicate. Any other row needs a second operation. */
+function lackBesideItself(
+  route: JourneyRoute,
+  { kind, sides: [{ row }] }: Conflict,
+  meeting: Meeting,
+  { runsTwice }: Races,
+) {
+  const [recording, { request }] = [recordingOf(route), route];
+  if (meeting.problemOfCustomer) return meeting.problemOfCustomer;
+  if (kind !== "column" || !row || meeting.ready || meeting.isApart || runsTwice) return undefined;
+  const isNamed = recording.owns(request, row) || usesNaming(recording, request, row).length > 0;
+  return isNamed || recording.credentialsOf(request).length === 0 ? undefined : (meeting.problem ?? ONE_CUSTOMER);
+}
+
+/** Several conflicts of a pair may lead to the same rivals, which race only once. */
+class Races {
+  /** Whether a second operation takes effect after the first one, without a setup. */
+  runsTwice = false;
+  #second: Rivals | undefined;
+  readonly #route: JourneyRoute;
+  readonly #extent: Extent;
+  readonly #raced: NonNullable<Meeting["ready"]>[] = [];
+  readonly #results = new Map<string, unknown>();
+
+  constructor(route: JourneyRoute, extent: Extent) {
+    this.#route = route;
+    this.#extent = extent;
+  }
+
+  async ofSecondOperations(): Promise<void> {
+    const { plays, name, facts } = this.#route.run;
+    this.runsTwice = facts.repeat?.effect === "runs-again";
+    for (const request of await secondOperationsOf(this.#route)) {
+      const rival = join(this.#route, request);
+      if (!hasWorked(await plays.of([rival]))) continue;
+      await this.#once(tryRace, { anchor: name, rival, start: {} });
+      if (hasWorked(await plays.of([name, rival])))
+        [this.runsTwice, this.#second] = [true, { anchor: name, rival, start: {} }];
+    }
+  }
+
+  /** Whether the races so far leave nothing to try on this conflict. */
+  covers({ kind, sides }: Conflict): boolean {
+    const hasRacedWith = (isStranger: boolean) =>
+      this.#raced.some(({ candidate }) => (candidate.owns === "customer") === isStranger);
+    if (kind === "mutual" && sides[0].request === sides[1].request)
+      return hasRacedWith(true) || !this.#route.run.facts.mayRace;
+    if (kind === "job" || !this.#extent.isQuick) return false;
+    if (kind === "mutual" || kind === "read") return hasRacedWith(false);
+    return this.#raced.some(({ built: { rival }, candidate: { anchor } }) => {
+      const { row } = sides.find(({ request }) => request === anchor.request) ?? {};
+      const isWritten = rival && writtenRows(rival).some(({ place, id }) => place === row?.place && id === row.id);
+      // Two rows of the seed data may each have a rival that avoids the other one.
+      return isWritten && row?.creator !== undefined && row.place !== anchor.row?.place;
+    });
+  }
+
+  /** Returns whether both requests have raced while they were ready. */
+  async of({ kind }: Conflict, { ready, between }: Meeting): Promise<boolean> {
+    const { findings } = this.#route.run;
+    if (kind === "job") {
+      const rivals = ready?.rivals ?? between[0] ?? this.#second;
+      if (rivals) await this.#once(tryBesideJob, rivals);
+      return rivals !== undefined;
+    }
+    for (const rivals of between) await this.#once(tryBetweenCommits, rivals);
+    if (ready === undefined) return false;
+    if (!(await this.#once(tryRace, ready.rivals))) return false;
+    this.#raced.push(ready);
+    const last = !findings.hasFailedWith(ready.rivals.rival) && (await atLimit(this.#route, ready));
+    if (last) await this.#once(tryRace, last);
+    return true;
+  }
+
+  async #once(race: (route: JourneyRoute, rivals: Rivals, extent: Extent) => Promise<unknown>, rivals: Rivals) {
+    const id = `${race.name} ${rivals.anchor} ${rivals.rival}`;
+    if (!this.#results.has(id)) this.#results.set(id, await race(this.#route, rivals, this.#extent));
+    return this.#results.get(id);
+  }
+}

@@ -1,0 +1,29 @@
+/** The kinds of trials in the column `races`, in their order. */
+
+import { heldTrials } from "../../../plans/route-plans.ts";
+import { tryLostWebhook } from "../../experiments/bounds/bound-trials.ts";
+import { tryRacesInStates } from "../../experiments/states/from-states.ts";
+import type { CellList } from "../listed-phase.ts";
+import { OF_STATES, RARE, rare, scaled } from "../phase-sizes.ts";
+import { tryLastAllowed, tryLaterRace, tryOtherObjects } from "./limit-trials.ts";
+import { countPairs, tryPairs } from "./pair-trials.ts";
+
+/** A race of two requests goes before a race for a limit, which takes long to prepare. */
+export const RACES: CellList["phases"] = [
+  {
+    title: "races with other requests",
+    play: tryPairs,
+    size: ({ route, isQuick, handler }) =>
+      RARE +
+      countPairs(route, isQuick) * Math.min(heldTrials(handler, handler, isQuick).length, isQuick ? 3 : Infinity),
+    effort: 4,
+    hasParts: true,
+    needsAllRoutes: true,
+    scenarios: ["race", "distinct-keys-at-once", "same-fact", "out-of-order"],
+  },
+  { title: "the last allowed request", play: tryLastAllowed, size: scaled(1), effort: 5, scenarios: ["race"] },
+  { title: "races after a first request", play: tryLaterRace, size: rare, effort: 5, scenarios: ["race"] },
+  { title: "races on two objects", play: tryOtherObjects, size: scaled(0.5), effort: 4, scenarios: ["race"] },
+  { title: "races in other states", play: tryRacesInStates, size: scaled(0.5), scenarios: ["race"], ...OF_STATES },
+  { title: "lost webhooks", play: tryLostWebhook, size: rare, scenarios: ["out-of-order"] },
+];

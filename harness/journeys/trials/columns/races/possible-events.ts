@@ -1,0 +1,68 @@
+/**
+ * An unsigned webhook with unknown names looks like the request of a client. So each request that a provider could have
+ * sent also comes early and out of order. If that does harm, the run asks who sends it.
+ */
+import { fieldsOf } from "../../../../actions/request/exact-request.ts";
+import { answerLine } from "../../../../model/run/answer-line.ts";
+import type { Question } from "../../../../model/run/footprint.ts";
+import type { TrialPlan } from "../../../../model/run/trial-plan.ts";
+import type { JourneyRequest } from "../../../record/journey-requests.ts";
+import { isOfUser, userOf } from "../../experiments/requests/credentials.ts";
+import { areInOrder } from "../../experiments/requests/ordered-updates.ts";
+import { ask, wrongPlayOf } from "../../experiments/unpromised.ts";
+import type { JourneyRoute } from "../../journey-route.ts";
+
+/**
+ * A provider posts its fields without the session of a user, and without a key that is named as one. A request that says
+ * which of two is the newer one may have any method, an id in its path, and the token that the whole test uses.
+ */
+export function mayBeEvent(one: JourneyRequest, all: readonly JourneyRequest[]): boolean {
+  const { request, onceBy, key, measuredKey, sender, answer, isScheduled, response } = one;
+  const isDecided = onceBy === "event" || sender || isScheduled || answer === "allowed" || (key && !measuredKey);
+  if (isDecided || response.status >= 300 || fieldsOf(request).size === 0) return false;
+  // The URL of a webhook seldom names an object, so such a request needs an id of its own.
+  if (request.method === "POST" && (key !== undefined || !one.route.includes(":id")) && !isOfUser(one, all))
+    return true;
+  return all.some((other) => areInOrder(one, other) || areInOrder(other, one)) && userOf(one, all) === undefined;
+}
+
+/** Whether the request is an event, or has an id of its own and may be one. */
+export function isLikeEvent(one: JourneyRequest, all: readonly JourneyRequest[]): boolean {
+  return one.onceBy === "event" || (one.key !== undefined && mayBeEvent(one, all));
+}
+
+/** A refusal does no harm, because a provider delivers its event again. `when` describes the arrival. */
+export async function tryAsEvent(
+  route: JourneyRoute,
+  event: JourneyRequest,
+  plans: readonly TrialPlan[],
+  when: string,
+) {
+  for (const plan of plans) {
+    const wrong = await wrongPlayOf(route, plan, ({ play }) =>
+      play.end.responses.every(({ reading }) => reading === "success"),
+    );
+    if (wrong === undefined || wrong.review.places.length === 0) continue;
+    const message = `if ${event.route} arrives ${when}, it gets a success and leaves other data in ${wrong.review.places.join(", ")}`;
+    return ask(route, "races", senderQuestion(route, event, "provider", message));
+  }
+}
+
+const SENDERS = {
+  provider: ["if it is a webhook, which may arrive in any order", "if its sender keeps the order"],
+  scheduler: ["if a scheduler sends it again and again", "if a user sends it once"],
+} as const;
+
+export function senderQuestion(
+  { run }: JourneyRoute,
+  { route }: JourneyRequest,
+  sender: keyof typeof SENDERS,
+  message: string,
+): Question {
+  const [facts, [ifSo, ifNot]] = [{ journey: run.facts.journey, route }, SENDERS[sender]];
+  const choices = [
+    { when: ifSo, line: answerLine(facts, "sentBy", sender) },
+    { when: ifNot, line: answerLine(facts, "sentBy", "client") },
+  ];
+  return { name: `the sender of ${route}`, harms: ["lost"], message, choices };
+}

@@ -1,0 +1,127 @@
+/** Plays the races of two rivals: each one is paused in turn while the other runs. */
+
+import { bodyTextOf } from "../../../../actions/request/exact-request.ts";
+import type { TrialPlan } from "../../../../model/run/trial-plan.ts";
+import { baseNameOf } from "../../../../model/run/writes.ts";
+import { aroundCheck, jobInputTrials, pairTrials } from "../../../plans/pair-plans.ts";
+import { afterFirstEffect, burstTrials, type Handler, heldTrials, twoJobTrials } from "../../../plans/route-plans.ts";
+import type { Start } from "../../../play/clean/clean-plays.ts";
+import type { FixedRequest } from "../../../play/play.ts";
+import type { RouteRun } from "../../../play/route-run.ts";
+import { headerParts } from "../../../record/identity/request-parts.ts";
+import { isRefusedForSession } from "../../experiments/requests/used-sessions.ts";
+import type { Rivals } from "../../experiments/rivals/join-rival.ts";
+import { UnsteadyRival } from "../../experiments/rivals/probe.ts";
+import type { Extent, JourneyRoute } from "../../journey-route.ts";
+import { handlerOf, tryAll, tryHolds } from "../try-plans.ts";
+import { conflictFactsOf } from "./pairs.ts";
+
+/** Races two requests that are both ready. Returns false if the first one ends the session that both use. */
+export async function tryRace(route: JourneyRoute, { anchor, rival, start }: Rivals, extent: Extent): Promise<boolean> {
+  const { run } = route;
+  const { plays } = run;
+  const [alone, theirsAlone] = [await plays.of([anchor], start), await plays.of([rival], start)];
+  const [both, reversed] = [await plays.of([anchor, rival], start), await plays.of([rival, anchor], start)];
+  const refused = [alone, theirsAlone, both, reversed].find(
+    ({ trial }) => trial.end.responses[0]?.reading !== "success",
+  );
+  if (refused) throw new UnsteadyRival(plays.requestOf(refused.trial.sent[0] ?? rival).route, { anchor, rival, start });
+  if (both.play.open.length > 0 && isDuplicate(plays.requestOf(anchor), plays.requestOf(rival))) return true;
+  if (reversed.play.open.length > 0 && (await isRefusedForSession(route, [anchor, rival], start))) return false;
+  const [ours, theirs] = [await handlerOf(run, anchor, start), await handlerOf(run, rival, start)];
+  const { isEffect } = conflictFactsOf(route);
+  const shared = alone.play.rows.filter(
+    ({ place, id, before }) => before && theirsAlone.play.rows.some((one) => one.place === place && one.id === id),
+  );
+  const tables = {
+    contested: shared.flatMap(({ place }) => (isEffect(place) ? baseNameOf(place) : [])),
+    records: start.setup ? run.records.map(baseNameOf) : [],
+  };
+  // If both run the same code, only one of them needs to be paused.
+  const runsSameCode = plays.requestOf(anchor).response === plays.requestOf(rival).response && !start.setup?.aim;
+  const turns = [[ours, theirs] as const, ...(runsSameCode ? [] : [[theirs, ours] as const])];
+  const sum = [...alone.trial.end.changes, ...theirsAlone.trial.end.changes];
+  const areIndependent =
+    shared.length === 0 &&
+    [both, reversed].every(
+      ({ play, trial }) =>
+        play.open.length === 0 && plays.differences(trial.end.changes, sum, [anchor, rival]).length === 0,
+    );
+  // If each does the same after the other as alone, `--quick` keeps only the hold that finds shared memory.
+  const isBrief = extent.isQuick && areIndependent && (start.setup !== undefined || !runsSameCode);
+  for (const [held, other] of turns) {
+    const plans = pairTrials(withoutJob(held), other, tables, extent.isQuick);
+    const contested = tables.contested.filter((table) => aroundCheck(held.points, table).length > 0);
+    await tryHolds(
+      run,
+      from({ ...start, ...(start.setup && { contested }) }, plans.slice(isBrief ? -1 : 0)),
+      held,
+      extent,
+    );
+  }
+  for (const [held, other] of turns)
+    await tryHolds(run, from(start, twoJobTrials(held, other, extent.isQuick)), held, extent);
+  if (!ours.points.some(({ at }) => at.statement && at.kind === "write"))
+    await tryAll(run, from(start, burstTrials(ours, rival)));
+  return true;
+}
+
+/**
+ * A rival that is aimed at the anchor's object may become the same request. Both may then succeed with one effect, and the
+ * trials of duplicates judge that.
+ */
+function isDuplicate(one: FixedRequest, other: FixedRequest): boolean {
+  // Any header may name the user.
+  const headersIn = ({ request }: FixedRequest) =>
+    headerParts(request).map(({ name, value }) => `${name.toLowerCase()} ${value}`);
+  const textOf = (sent: FixedRequest) =>
+    JSON.stringify([sent.route, sent.request.path, bodyTextOf(sent.request), headersIn(sent).sort()]);
+  return other.follows === undefined && textOf(one) === textOf(other);
+}
+
+/** Sends a rival that is not ready before the anchor in between the anchor's commits, where a guard may admit it. */
+export async function tryBetweenCommits({ run }: JourneyRoute, { anchor, rival, start }: Rivals, extent: Extent) {
+  const ours = withoutJob(await handlerOf(run, anchor, start));
+  const gaps = afterFirstEffect(ours.points).map(({ at }) => at);
+  if (gaps.length === 0) return;
+  const { points } = await run.plays.of([anchor, rival], start);
+  await run.plays.of([rival, anchor], start);
+  const holds = heldTrials(ours, { member: rival, points }, extent.isQuick).filter(
+    ({ steps: [step] }) => step?.do === "overtake" && gaps.includes(step.at),
+  );
+  await tryHolds(run, from(start, holds), ours, extent);
+}
+
+/** Sends the rival while the anchor's job is paused. It may rightly end as if it came before that job, or after it. */
+export async function tryBesideJob({ run }: JourneyRoute, { anchor, rival, start }: Rivals, extent: Extent) {
+  const { plays } = run;
+  const ours = await withJob(run, anchor, start);
+  const { points } = await plays.of([anchor, rival], start, { isPatient: true });
+  await playBeforeJob(run, [anchor, rival], start);
+  await tryHolds(run, from(start, jobInputTrials(ours, { member: rival, points }, extent.isQuick)), ours, extent);
+}
+
+/** Plays the baseline in which the second request comes before the job of the first. Later baselines keep that order too. */
+export async function playBeforeJob(run: RouteRun, members: readonly string[], start: Start): Promise<void> {
+  run.plays.delaysPolls = true;
+  const { points } = await withJob(run, members[0] ?? run.name, start);
+  const first = points.find(({ at }) => at.isLate && at.statement && !at.isImplicit);
+  if (first) await run.plays.of(members, start, { delaysJobAt: first.at, isPatient: true });
+}
+
+/** A plain baseline does not wait for a slow poll. */
+async function withJob({ plays }: RouteRun, member: string, start: Start): Promise<Handler> {
+  const plain = await plays.of([member], start);
+  const { points } = plain.points.some(({ at }) => at.isLate)
+    ? plain
+    : await plays.of([member], start, { isPatient: true });
+  return { member, points };
+}
+
+function from(start: Partial<TrialPlan>, plans: readonly TrialPlan[]): readonly TrialPlan[] {
+  return plans.map((plan) => ({ ...plan, ...start }));
+}
+
+function withoutJob({ member, points }: Handler): Handler {
+  return { member, points: points.filter(({ at }) => !at.isLate) };
+}

@@ -1,0 +1,53 @@
+/**
+ * Finds the service's source lines that a repeated request executes again.
+ * The report shows them when it asks the user whether that is intended.
+ */
+
+import { until } from "../../../../environment/until.ts";
+import { routeAt } from "../../../../model/run/outbound.ts";
+import type { RouteGroup } from "../../../../model/run/route-group.ts";
+import type { StateChange } from "../../../../model/run/state-changes.ts";
+import { baseNameOf } from "../../../../model/run/writes.ts";
+import type { Sent } from "../../../../runner/trace/noted-texts.ts";
+import { PlayLines } from "../../../../runner/trace/play-lines.ts";
+import { isSentAs, sharedSource } from "../../../../runner/trace/with-lines.ts";
+import { sequenceTrial } from "../../../plans/route-plans.ts";
+import type { RouteRun } from "../../../play/route-run.ts";
+import { POLL_MS_MAX } from "../../../play/service/restorable-target.ts";
+import { takeSteps } from "../../../play/steps/play-steps.ts";
+
+const LOOK_EVERY_MS = 15;
+
+/** Sends the request twice with source-line tracing, if the report will ask about its repeat. This run is not judged. */
+export async function noteRepeatLines(run: RouteRun): Promise<void> {
+  const { plays, name } = run;
+  const { target, quietMs } = plays;
+  const lines = PlayLines.of(plays.tools.stage);
+  const change = lines && run.judge.questionedChange(run.record());
+  if (lines === undefined || change === undefined) return;
+  const play = await plays.begin(sequenceTrial("clean", [name, name]));
+  using _ = lines.during(markerOf(run));
+  await takeSteps(play, 0);
+  await target.settle(quietMs);
+  const isOver = (): boolean =>
+    causesOf(change, lines.sentIn(markerOf(run))).length > 0 || target.isSettled(quietMs, POLL_MS_MAX);
+  await until(isOver, POLL_MS_MAX, LOOK_EVERY_MS);
+  await target.jobs.untilDone();
+}
+
+export function withQuestionedLines(group: RouteGroup, run: RouteRun): RouteGroup {
+  const sent = PlayLines.of(run.plays.tools.stage)?.sentIn(markerOf(run)) ?? [];
+  const change = sent.length > 0 ? run.judge.questionedChange(group) : undefined;
+  const source = change ? sharedSource(causesOf(change, sent)) : [];
+  return source.length > 0 ? { ...group, facts: { ...group.facts, source } } : group;
+}
+
+function markerOf({ name }: RouteRun): string {
+  return `the repeat of ${name}`;
+}
+
+function causesOf({ kind, place }: StateChange, sent: readonly Sent[]): readonly Sent[] {
+  return sent.filter((one) =>
+    kind === "call" ? isSentAs(one, routeAt(place).route) : one.writes.includes(baseNameOf(place)),
+  );
+}

@@ -1,0 +1,103 @@
+/** Checks that an operation counts once in each form: with its key's header twice, or as a new delivery of an event. */
+
+import { setTimeout as sleep } from "node:timers/promises";
+import { changed, headersOf } from "../../../../actions/request/exact-request.ts";
+import { FORMS } from "../../../../model/run/route-identity.ts";
+import { isNumeric, type StateChange } from "../../../../model/run/state-changes.ts";
+import type { TrialPlan } from "../../../../model/run/trial-plan.ts";
+import { senseOfColumn } from "../../../../model/run/usual-names.ts";
+import { valueFor } from "../../../../model/target/journeys.ts";
+import { sequenceTrial } from "../../../plans/route-plans.ts";
+import { isSealed, NO_SIGNER } from "../../../record/identity/signers.ts";
+import { askAboutDeliveries } from "../../experiments/identity/delivery-fields.ts";
+import { movablePartsOf, redelivered } from "../../experiments/identity/redelivery.ts";
+import { noteIdentity, probeFor } from "../../experiments/identity/route-identity.ts";
+import { settingsOf } from "../../experiments/life/key-life.ts";
+import { copyOf } from "../../experiments/requests/variants.ts";
+import { type JourneyRoute, join, type Phase } from "../../journey-route.ts";
+import { tryAll } from "../try-plans.ts";
+
+/** A signature has its time in whole seconds. */
+const NEW_SIGNATURE_MS = 1_000;
+
+export const tryOtherForms: Phase = async (route) => {
+  await tryAll(route.run, await otherFormPlans(route));
+  if (!route.run.hasFailed("repeat") && deliveryFieldsOf(route) === undefined) await askAboutDeliveries(route);
+};
+
+export async function otherFormPlans(route: JourneyRoute): Promise<readonly TrialPlan[]> {
+  const { onceBy, isSigned } = route.request;
+  if (route.run.hasFailed("repeat")) return [];
+  return [
+    ...(onceBy === "header" ? await headerTwicePlans(route) : []),
+    ...(onceBy === "event" || (onceBy && isSigned) || deliveryFieldsOf(route) ? await redeliveryPlans(route) : []),
+  ];
+}
+
+/**
+ * Node.js and WSGI join two headers to `K, K`, so most services on them see a new key. Only a faulty client or proxy
+ * sends that, so it fails only if the target file says so.
+ */
+async function headerTwicePlans(route: JourneyRoute): Promise<readonly TrialPlan[]> {
+  const { request, run } = route;
+  const headers = headersOf(request.request).flatMap((one) =>
+    one[1].replaceAll('"', "") === request.key ? [one, one] : [one],
+  );
+  const twice = copyOf(request, FORMS.headerTwice, changed(request.request, { headers }));
+  const { repeatedHeader } = settingsOf(route);
+  const probe = await probeFor(route);
+  const result = await probe?.send(twice.request);
+  if (probe && result) {
+    const hasRun = probe.hasRun(result);
+    noteIdentity(route, {
+      headerTwice: hasRun ? "runs again" : result.isSuccess ? "the same key" : String(result.status),
+    });
+    const line = `journeys.${run.facts.journey}.repeatedHeader: same-key`;
+    if (hasRun && repeatedHeader === undefined)
+      run.noteGap("retry", "partial", `a retry with its key's header twice runs again. To fail that, add \`${line}\``);
+  }
+  if (repeatedHeader !== "same-key") return [];
+  return [sequenceTrial("repeat", [run.name, join(route, twice)], { expects: [[run.name]] })];
+}
+
+async function redeliveryPlans(route: JourneyRoute): Promise<readonly TrialPlan[]> {
+  const { request, run } = route;
+  const leaveOut = (reason: string): readonly TrialPlan[] => {
+    run.noteGap("retry", "partial", `a repeat with a new time and signature was not tested: ${reason}`);
+    return [];
+  };
+  if (isSealed(request)) return leaveOut(NO_SIGNER);
+  await sleep(Math.max(0, request.before.atMs + NEW_SIGNATURE_MS - Date.now()));
+  const listed = deliveryFieldsOf(route);
+  const absent = listed?.find((field) => movablePartsOf(request.request).every(({ name }) => name !== field));
+  if (absent !== undefined)
+    run.noteGap(
+      "retry",
+      "partial",
+      `deliveryFields names ${absent}, but the request has no such counter, time, or flag`,
+    );
+  // Without an id, the time in the body may be all that tells two events apart.
+  const copy =
+    request.onceBy === "event" || listed
+      ? redelivered(request.request, request.key !== undefined, listed)
+      : request.request;
+  const again = copyOf(request, FORMS.redelivery, copy);
+  if (copy === request.request && String(headersOf(again.request)) === String(headersOf(copy))) return [];
+  const sent = [run.name, join(route, again)];
+  if ((await run.plays.of([again.name])).play.open.length > 0) return leaveOut("the service refuses such a copy");
+  const { changes = [] } = (await (await probeFor(route))?.send(again.request)) ?? {};
+  const notesAttempt = changes.length > 0 && changes.every((one) => isNoteOfDelivery(route, one));
+  return [sequenceTrial("repeat", sent, { expects: notesAttempt ? [[run.name], sent] : [[run.name]] })];
+}
+
+function deliveryFieldsOf(route: JourneyRoute): readonly string[] | undefined {
+  return valueFor(route.request.route, settingsOf(route).deliveryFields);
+}
+
+/** Whether the change stores the latest attempt, time, or payload in the row that the first delivery has inserted. */
+function isNoteOfDelivery({ request }: JourneyRoute, { kind, place, cells }: StateChange): boolean {
+  const isOwnRow = request.changes.some((one) => one.place === place && one.kind === "insert");
+  const isAmount = (column: string): boolean =>
+    isNumeric(cells[column]) && !column.includes("/") && senseOfColumn(column) !== "bookkeeping";
+  return kind === "update" && isOwnRow && !Object.keys(cells).some(isAmount);
+}

@@ -1,0 +1,79 @@
+/** The kinds of trials in the column `retry`, in their order. */
+
+import { tryBounds } from "../../experiments/bounds/bound-trials.ts";
+import { tryRetriesInStates } from "../../experiments/states/from-states.ts";
+import type { CellList } from "../listed-phase.ts";
+import { ifOnce, keyChecks, OF_STATES, RARE, rare, scaled } from "../phase-sizes.ts";
+import { tryBatches } from "./batch-trials.ts";
+import { tryFinishedJob } from "./finished-job.ts";
+import { noteRepeatLines } from "./journey-lines.ts";
+import { tryLateRepeats } from "./late-repeats.ts";
+import { tryOtherForms } from "./other-forms.ts";
+import { tryOtherReplica } from "./other-replica.ts";
+import { tryRepeat } from "./repeats.ts";
+import { trySecondOperation } from "./second-operation.ts";
+import { tryStates } from "./state-trials.ts";
+
+/** The title of the plain repeat, which goes first because its failure explains most others. */
+export const REPEATS = "repeats";
+
+export const RETRY: CellList["phases"] = [
+  {
+    title: REPEATS,
+    play: ({ run }) => noteRepeatLines(run).then(() => tryRepeat(run)),
+    size: () => 1,
+    isBasic: true,
+    needsFirstEnvironment: true,
+  },
+  {
+    title: "late repeats",
+    play: tryLateRepeats,
+    size: (clean) => ifOnce(scaled(3)(clean))(clean),
+    scenarios: ["retry-after-answer", "resource-used-up"],
+    isBasic: true,
+  },
+  {
+    title: "repeats on another replica",
+    play: tryOtherReplica,
+    size: ifOnce(RARE),
+    scenarios: ["retry-after-answer"],
+    isBasic: true,
+  },
+  {
+    title: "a second operation",
+    play: trySecondOperation,
+    size: rare,
+    effort: 5,
+    scenarios: ["same-key-other-route", "same-key-other-resource"],
+    needsFirstEnvironment: true,
+    isBasic: true,
+  },
+  {
+    title: "repeats in another form",
+    play: tryOtherForms,
+    size: ({ isOnce }) => (isOnce ? 1 : RARE),
+    scenarios: ["equal-spellings"],
+    needsFirstEnvironment: true,
+    isBasic: true,
+  },
+  { title: "related operations in turn", play: tryBounds, size: rare, effort: 5, scenarios: ["same-fact"] },
+  {
+    title: "the states of objects",
+    play: tryStates,
+    size: () => 1,
+    effort: 5,
+    scenarios: ["same-fact"],
+    ...OF_STATES,
+  },
+  {
+    title: "repeats in other states",
+    play: tryRetriesInStates,
+    size: ifOnce(1),
+    scenarios: ["same-fact"],
+    ...OF_STATES,
+  },
+  { title: "batches", play: tryBatches, size: rare, scenarios: ["equal-spellings"], isBasic: true },
+  { title: "finished jobs", play: tryFinishedJob, size: rare, scenarios: ["work-paused"] },
+  // A scenario is not judged if a trial of its kind has failed.
+  { title: "checks of the key", ...keyChecks(false), after: ["bursts", "other users", "different operations"] },
+];

@@ -1,0 +1,62 @@
+/** Sends a request again right after its response. */
+
+import type { StateDifference } from "../../../../model/run/state-changes.ts";
+import { isNumeric } from "../../../../model/run/state-changes.ts";
+import type { RepeatEffect } from "../../../../model/target/journeys.ts";
+import { sameBody } from "../../../../model/target/operation.ts";
+import { sequenceTrial } from "../../../plans/route-plans.ts";
+import { type CleanPlay, callCountOf } from "../../../play/clean/clean-plays.ts";
+import type { RouteRun } from "../../../play/route-run.ts";
+import { POLL_MS_MAX } from "../../../play/service/restorable-target.ts";
+
+const REPEATS_AFTER_SURPLUS = 6;
+
+/** Sends the request twice, and records whether the second one is replayed, is refused, changes nothing, or executes again. */
+export async function learnRepeat(run: RouteRun): Promise<void> {
+  const { plays, name } = run;
+  await plays.of([]);
+  const [once, twice] = [await plays.of([name]), await plays.of([name, name])];
+  plays.results.learnFromRepeat(twice.play.outcomes, run.judge.sideTablesOf(run.record()));
+  const effect = effectOf(run, await withLateStates(run, once, twice));
+  run.facts.repeat = { effect, status: twice.trial.end.responses[1]?.status ?? 0 };
+  const again = plays.differences(twice.trial.end.changes, once.trial.end.changes);
+  const isReplayed = callCountOf(twice) > callCountOf(once) && !again.some(({ change }) => change.kind === "call");
+  const hasAmount = again.some(({ change }) => Object.values(change.cells).some(isNumeric));
+  // Booking an amount twice is always wrong if the provider deduplicated the call, so such a route must be idempotent.
+  const booksReplayAgain = effect === "runs-again" && isReplayed && hasAmount;
+  if (booksReplayAgain && !plays.main.onceBy && !run.facts.answer)
+    plays.requests.set(name, { ...plays.main, onceBy: "provider" });
+}
+
+/** A job may set its last state after a pause. A baseline that ended before that looks like another result of the repeat. */
+async function withLateStates({ plays, name }: RouteRun, once: CleanPlay, twice: CleanPlay): Promise<CleanPlay> {
+  const differences = plays.differences(twice.trial.end.changes, once.trial.end.changes);
+  const isWord = (one: StateDifference): boolean => one.side === "other" && !/\d/.test(`${one.actual}${one.expected}`);
+  const mayLag = differences.length > 0 && differences.every(isWord) && once.points.some(({ at }) => at.isLate);
+  return mayLag ? plays.of([name, name], {}, { isPatient: true, waitsMs: POLL_MS_MAX }) : twice;
+}
+
+export async function tryRepeat(run: RouteRun): Promise<void> {
+  const { name, plays, facts } = run;
+  if (facts.repeat?.effect === "runs-again" && !plays.requestOf(name).onceBy && !facts.wasSafe) return;
+  // If a retry has already executed twice in the baseline, one passing trial is not enough: the defect may be intermittent.
+  for (let left = facts.repeat?.effect === "runs-again" ? REPEATS_AFTER_SURPLUS : 1; left > 0; left -= 1) {
+    const played = await run.try(sequenceTrial("repeat", [name, name], { expects: [[name]] }));
+    if (played?.review.level !== "right") return;
+  }
+}
+
+function effectOf(run: RouteRun, { play, trial }: CleanPlay): RepeatEffect {
+  if (trial.end.responses[1]?.reading !== "success") return "refused";
+  const [first, second] = play.outcomes;
+  const isSame = first?.kind === "responded" && second?.kind === "responded" && sameBody(first.body, second.body);
+  // A login writes only sessions and logs, which the judge ignores.
+  // So twice as many writes also count as a second execution.
+  const limiters = run.facts.evidence?.rateLimiters ?? [];
+  const [once = 0, twice = 0] = [run.plays.trials[0], trial].map(
+    (one) => one?.end.changes.filter(({ place }) => !limiters.includes(place)).length,
+  );
+  const isDoubled = !run.plays.main.onceBy && twice >= 2 * once;
+  if (isDoubled || run.judge.runsAgain(run.record(), trial)) return "runs-again";
+  return isSame && run.plays.main.key !== undefined ? "same-response" : "changes-nothing";
+}

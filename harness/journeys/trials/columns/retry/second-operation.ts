@@ -1,0 +1,131 @@
+/**
+ * Checks that neither the service nor its provider mistakes a user's second operation for a retry of the first.
+ * A smoke test seldom has two, so the second is derived from the recorded request.
+ */
+
+import type { TrialPlan } from "../../../../model/run/trial-plan.ts";
+import { withoutIds } from "../../../../model/target/operation.ts";
+import { sequenceTrial } from "../../../plans/route-plans.ts";
+import { type CleanPlay, callCountOf } from "../../../play/clean/clean-plays.ts";
+import type { FixedRequest } from "../../../play/play.ts";
+import { effectAlone } from "../../experiments/requests/lone-effect.ts";
+import { otherFieldsOf } from "../../experiments/requests/other-fields.ts";
+import { withNewValues } from "../../experiments/requests/siblings.ts";
+import { withKey, withNewKey } from "../../experiments/requests/variants.ts";
+import { hasOwnKey, type JourneyRoute, join, type Phase } from "../../journey-route.ts";
+import { tryAll } from "../try-plans.ts";
+
+export const trySecondOperation: Phase = async (route) => tryAll(route.run, await secondOperationPlans(route));
+
+export async function secondOperationPlans(route: JourneyRoute): Promise<readonly TrialPlan[]> {
+  const { request, run } = route;
+  const { name, plays } = run;
+  const once = await plays.of([name]);
+  // An earlier request may have sent the same idempotency key to the provider.
+  // Confirm that with a run that waits for background calls, which the first baseline may have missed.
+  const hasMismatchedCall = plays.trials.some(({ end }) => end.mismatchedCalls);
+  if (hasMismatchedCall && (await plays.of([name], {}, { isPatient: true })).trial.end.mismatchedCalls)
+    return [planOf([name])];
+  if (hasOwnKey(route)) return newKeyPlans(route, once);
+  const second = callCountOf(once) > 0 && !request.isSigned ? withNewValues(request)[0]?.(1) : undefined;
+  return second ? mismatchPlans(route, second) : [];
+}
+
+async function newKeyPlans(route: JourneyRoute, once: CleanPlay): Promise<readonly TrialPlan[]> {
+  const { request, run } = route;
+  const { name, plays, judge } = run;
+  const second = join(route, withNewKey(request, 1));
+  const both = await plays.of([name, second]);
+  if (failsToStoreNewKey(route, both)) return [planOf([name, second])];
+  if (!judge.runsAgain(run.record(), both.trial)) return ignoredKeyPlans(route, both);
+  // This sequence retries only the second operation, because the trial ends with a retry of the first anyway.
+  const retries = sequenceTrial("variation", [name, second, second], { expects: [[name], [name, second]] });
+  // If the key sent to the provider is derived from the payload or the object, the provider merges distinct operations,
+  // such as two equal refunds.
+  const isMerged = both.play.open.length === 0 && deduplicatedCallsIn(both) > 2 * deduplicatedCallsIn(once);
+  const [other] = (await otherFieldsOf(route)).requests;
+  return [
+    ...(isMerged ? [planOf([name, second])] : []),
+    ...(other ? await refusedPayloadPlans(route, other) : []),
+    ...(other && isMerged ? await mismatchPlans(route, withNewKey({ ...request, ...other }, 1)) : []),
+    ...(run.hasFailed("repeat") || both.play.open.length > 0 ? [] : [retries]),
+  ];
+}
+
+/**
+ * Handles a request that was not executed despite its new idempotency key. That is correct if a unique field or the
+ * object allows only one operation. It is a defect if the service uses keys, but treats a new key like the used one
+ * whichever field changes.
+ */
+async function ignoredKeyPlans(route: JourneyRoute, both: CleanPlay): Promise<readonly TrialPlan[]> {
+  const { run } = route;
+  const { name, plays } = run;
+  if (run.hasFailed("other-payload")) return [];
+  const { requests, untried } = await otherFieldsOf(route);
+  if (requests.length === 0 || untried.length > 0 || !haveSameResult(route, both, await plays.of([name, name])))
+    return [];
+  for (const other of requests) if (!(await treatsNewKeyAsUsed(route, other))) return [];
+  return (await usesKeys(route)) ? [planOf(both.trial.sent)] : [];
+}
+
+/**
+ * Plans a trial if a different payload with a new key is refused as if the key were used.
+ * Each payload must work twice on its own, which rules out a business limit.
+ */
+async function refusedPayloadPlans(route: JourneyRoute, other: FixedRequest): Promise<readonly TrialPlan[]> {
+  const { name, plays } = route.run;
+  const second = join(route, withNewKey({ ...route.request, ...other }, 1));
+  const withNew = await plays.of([name, second]);
+  if (withNew.play.open.length === 0 || !(await treatsNewKeyAsUsed(route, other))) return [];
+  return (await plays.of([other.name, second])).play.open.length === 0 ? [planOf([name, second])] : [];
+}
+
+/** Whether `other`, sent after the recorded request, has the same result with a new idempotency key as with the used one. */
+async function treatsNewKeyAsUsed(route: JourneyRoute, other: FixedRequest): Promise<boolean> {
+  const { name, plays } = route.run;
+  const withUsed = await plays.of([name, join(route, other)]);
+  const withNew = await plays.of([name, join(route, withNewKey({ ...route.request, ...other }, 1))]);
+  return haveSameResult(route, withNew, withUsed);
+}
+
+/** Whether the statement that stored the first idempotency key stores nothing for the second, and that request gets a 5xx. */
+function failsToStoreNewKey({ run }: JourneyRoute, { points, trial }: CleanPlay): boolean {
+  const { keyRecords = [] } = run.record().facts.evidence ?? {};
+  const claim = points.find(({ at }) => at.kind === "write" && keyRecords.includes(at.place))?.at.statement?.name;
+  const storesNothing =
+    claim !== undefined && points.some(({ at }) => at.kind === "read" && at.statement?.name === claim);
+  return storesNothing && (trial.end.responses[1]?.status ?? 0) >= 500;
+}
+
+async function usesKeys(route: JourneyRoute): Promise<boolean> {
+  const { request, run } = route;
+  if (run.record().facts.evidence?.holdsKey.length) return true;
+  return (await effectAlone(route, withKey(request, "with an empty key", ""))) === "refused";
+}
+
+/**
+ * Whether two runs end with the same state and response.
+ * Refusals must have the same text too, because one status may mean "key reused" or "already paid".
+ */
+function haveSameResult({ run }: JourneyRoute, one: CleanPlay, other: CleanPlay): boolean {
+  const responseOf = ({ play }: CleanPlay): string => {
+    const last = play.outcomes.at(-1);
+    return last?.kind === "responded" ? `${last.status} ${play.open.length > 0 ? withoutIds(last.body.text) : ""}` : "";
+  };
+  return responseOf(one) === responseOf(other) && run.plays.isEqual(one.trial.end.changes, other.trial.end.changes);
+}
+
+async function mismatchPlans(route: JourneyRoute, second: FixedRequest): Promise<readonly TrialPlan[]> {
+  const { run } = route;
+  const { trial } = await run.plays.of([run.name, join(route, second)], {}, { isPatient: true });
+  return trial.end.mismatchedCalls && run.judge.runsAgain(run.record(), trial) ? [planOf(trial.sent)] : [];
+}
+
+function planOf(sent: readonly string[]): TrialPlan {
+  return sequenceTrial("variation", sent, { expects: [sent.slice(0, -1), sent] });
+}
+
+/** Counts the outgoing calls that had no effect at the provider, such as those that it deduplicated. */
+function deduplicatedCallsIn(one: CleanPlay): number {
+  return callCountOf(one) - one.trial.end.changes.filter(({ kind }) => kind === "call").length;
+}

@@ -1,0 +1,166 @@
+/**
+ * Learns the states of each object, and guards them.
+ *
+ * Take a test that charges an order, ships it, and refunds a part.
+ *
+ * 1. object-kinds.ts sees that the three requests act on one order.
+ * 2. search.ts sends each of them as a new operation, in each state that it reaches.
+ * 3. saved-guards.ts finds the steps that the snapshot saw refused, and that now book. They fail.
+ * 4. second-bookings.ts and swallowed-steps.ts find the steps that look harmful without a snapshot. The run asks about
+ *    them, unless the owner has answered.
+ *
+ * The search only points at a step. A trial with a bound then plays that step twice, and decides.
+ */
+
+import { breachOf, EFFECT } from "../../../../model/run/effect-bound.ts";
+import { stateName } from "../../../../model/run/object-states.ts";
+import { isSameScope, scopeOf } from "../../../../model/target/route-answer.ts";
+import { withoutEnvironment } from "../../../../model/target/secrets.ts";
+import { inTurn, trialOf } from "../../../../plan/trials/trial-steps.ts";
+import { answerOf, customerPartOf, isStrict, mustRun } from "../../experiments/bounds/answers.ts";
+import type { BoundPlan } from "../../experiments/bounds/bound-plan.ts";
+import { tryBound } from "../../experiments/bounds/bound-trials.ts";
+import { effectsOf } from "../../experiments/bounds/step-effects.ts";
+import { settingsOf } from "../../experiments/life/key-life.ts";
+import { recordingOf } from "../../experiments/rivals/recording.ts";
+import type { Explored } from "../../experiments/states/explore.ts";
+import { explore, noteStates } from "../../experiments/states/explore.ts";
+import { joinWalk, sequenceInWords } from "../../experiments/states/join-walk.ts";
+import { objectKindsOf } from "../../experiments/states/object-kinds.ts";
+import { partsNaming, secondBookingOf } from "../../experiments/states/second-bookings.ts";
+import type { Marks } from "../../experiments/states/state-graph.ts";
+import { swallowedIn } from "../../experiments/states/swallowed-steps.ts";
+import type { Passage, Walker } from "../../experiments/states/walker.ts";
+import { walkerOf } from "../../experiments/states/walker.ts";
+import type { JourneyRoute, Phase } from "../../journey-route.ts";
+import { forbiddenBooking, tryAnswer, withoutBooking } from "./answer-trials.ts";
+
+interface Suspect extends Pick<BoundPlan, "bound" | "byDefault" | "answers"> {
+  readonly walker: Walker;
+  readonly passage: Passage;
+}
+
+/** One defect shows in many states, so only the shortest sequences of a route get a trial. */
+const SUSPECTS_MAX = 3;
+
+export const tryStates: Phase = async (route, _, routes) => {
+  const { run } = route;
+  const all = await explore(route, routes);
+  const marks: Marks = new Map();
+  noteStates(route, all);
+  if (run.plays.losesMemory) return noteMemory(route);
+  noteLostObjects(route);
+  for (const { walker, own } of all)
+    for (const passage of own.filter(({ breaksRule }) => breaksRule).slice(0, SUSPECTS_MAX)) {
+      const { members, start } = joinWalk(route, walker, passage.from, [passage]);
+      await run.plays.of(members, start);
+    }
+  const surplus = [...all.flatMap((one) => lostGuards(route, one)), ...all.flatMap((one) => secondUses(route, one))];
+  for (const suspects of [surplus, all.flatMap((one) => swallowed(route, one))])
+    for (const suspect of suspects.slice(0, SUSPECTS_MAX)) {
+      if (!(await isConfirmed(route, suspect))) continue;
+      const { passage, byDefault } = suspect;
+      marks.set(passage, byDefault === "failure" ? "failed" : "asked");
+      break;
+    }
+  noteStates(route, all, marks);
+  if (![...marks.values()].includes("failed")) await tryAnswer(route, all);
+};
+
+async function isConfirmed(route: JourneyRoute, { walker, passage, ...rest }: Suspect): Promise<boolean> {
+  const { members, start } = joinWalk(route, walker, passage.from, [passage]);
+  const plan = trialOf("variation", inTurn(members), { ...start, phrases: sequenceInWords(passage.to), expects: [[]] });
+  // A job of an earlier step may have been too slow for the search.
+  const { changes } = (await route.run.plays.of([], start, { isPatient: true })).trial.end;
+  if (rest.bound.most === 0 && breachOf(rest.bound, changes)) return false;
+  return tryBound(route, { ...plan, ...rest });
+}
+
+function noteLostObjects(route: JourneyRoute): void {
+  const { states = {} } = settingsOf(route);
+  const used = objectKindsOf(route).map((kind) => walkerOf(route, kind).saved);
+  const isOfRoute = (name: string): boolean =>
+    recordingOf(route).all.some((one) => name.startsWith(withoutEnvironment(one.route)));
+  const lost = Object.entries(states).filter(([name, lines]) => !used.includes(lines) && !isOfRoute(name));
+  if (lost.length > 0 && !route.run.plays.tools.stage.target.updatesSnapshots)
+    route.run.noteGap(
+      "retry",
+      "partial",
+      `no request acts on ${lost.map(([name]) => name).join(", ")}, so its saved states were not checked. Restore them in the test, or run with --update-routes`,
+    );
+}
+
+function noteMemory(route: JourneyRoute): void {
+  const { run, request } = route;
+  const isPromised = isStrict(route, "secondUse") || isStrict(route, "afterUndo") || request.scope !== undefined;
+  const reason = "the states of its object were not explored, because the service keeps its state in memory";
+  if (isPromised || effectsOf(route, request).moves.length > 0)
+    run.noteGap("retry", isPromised ? "limit" : "partial", reason);
+}
+
+function lostGuards({ run }: JourneyRoute, { walker, check, own }: Explored): readonly Suspect[] {
+  // The failure of the plain repeat already says that.
+  if (run.facts.wasSafe) return [];
+  const lost = own.flatMap((passage) => check.lost.filter((one) => one.passage === passage));
+  const lines = [...new Set(lost.map(({ line }) => line.line))].sort((one, other) => one - other);
+  const where = `${lines.length > 1 ? "lines" : "line"} ${lines.join(", ")} of ${run.facts.snapshot?.name}`;
+  return lost.map(({ passage, line, was, opening }) => {
+    const [move] = passage.moves;
+    const now = move?.isCall
+      ? `calls ${EFFECT}`
+      : `books ${move?.amount === undefined ? "" : `${move.amount} `}at ${EFFECT}`;
+    const words = `${line.after.length > 0 ? stateName(line.after) : "as the first step"}, \`${passage.step.name}\` ${was === "refused" ? "was refused" : "changed nothing"}, and now ${now}${opening ? ` again, because \`${opening.step.name}\` takes effect` : ""}`;
+    const advice = `If you intend that, delete ${where}, and run with --update-routes`;
+    return {
+      walker,
+      passage,
+      byDefault: "failure",
+      bound: { ...withoutBooking(passage.moves, words), kind: "savedState", advice },
+    };
+  });
+}
+
+function secondUses(route: JourneyRoute, { walker, search, check, own }: Explored): readonly Suspect[] {
+  const { request, run } = route;
+  // If even a plain repeat runs again, the route already has a failure, a question, or an answer about that.
+  if (run.facts.repeat?.effect === "runs-again" || answerOf(route, "secondUse") === "allowed") return [];
+  return own.flatMap((passage): Suspect | [] => {
+    // After a lost guard, the numbers of the object mean nothing.
+    if (check.lost.some((one) => passage.from.path.includes(one.passage))) return [];
+    const forbidden = forbiddenBooking(route, walker, passage);
+    if (forbidden) return { walker, passage, byDefault: "failure", bound: forbidden };
+    const found = secondBookingOf(walker, search, passage);
+    if (found === undefined) return [];
+    const { earlier, moves, words, answer } = found;
+    // Up to 0.9.0, the setting of the route that finishes an object also covered the other routes.
+    const setting = answerOf(route, "secondUse") ?? answerOf(route, "secondUse", earlier?.sent.route);
+    const isForbidden =
+      setting === "once" ? !answer.startsWith("once up to") : isSameScope(request.scope, scopeOf(answer));
+    if (!isForbidden && (setting || request.scope || request.answer === "allowed")) return [];
+    const ofUser =
+      passage.step.way === "other" &&
+      earlier &&
+      `once per ${customerPartOf(earlier.sent, passage.sent)}, ${partsNaming(passage)}`;
+    const answers = { strict: answer, lenient: ofUser || (request.key === undefined ? "allowed" : "once per key") };
+    return {
+      walker,
+      passage,
+      answers,
+      byDefault: isForbidden ? "failure" : "question",
+      bound: withoutBooking(moves, words),
+    };
+  });
+}
+
+function swallowed(route: JourneyRoute, { walker, own }: Explored): readonly Suspect[] {
+  return own.flatMap((passage): Suspect | [] => {
+    const found = swallowedIn(passage);
+    const must = found && mustRun(route, "afterUndo", found.earlier.sent, passage.sent);
+    if (!found || must === false) return [];
+    const answers =
+      passage.sent.key === undefined
+        ? { strict: "allowed", lenient: "once" }
+        : { strict: "once", lenient: `once per ${partsNaming(passage)}` };
+    return { walker, passage, answers, bound: found.bound, byDefault: must ? "failure" : found.byDefault };
+  });
+}

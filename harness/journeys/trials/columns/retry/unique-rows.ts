@@ -1,0 +1,106 @@
+/**
+ * Looks for a sign that a request without a key must not insert its row twice, although the row has no amount.
+ * A second comment is usual, so the run asks only about a row with such a sign.
+ */
+
+import { isNumeric } from "../../../../model/run/state-changes.ts";
+import { baseNameOf } from "../../../../model/run/writes.ts";
+import { snakeCased } from "../../../../model/target/secret-names.ts";
+import { changedRows, tablesIn } from "../../../play/state/checkpoint.ts";
+import { isNamedAsId, isRandom, objectIdsOf } from "../../../record/identity/client-ids.ts";
+import type { RequestPart } from "../../../record/identity/request-parts.ts";
+import { partsOf } from "../../../record/identity/request-parts.ts";
+import type { JourneyRequest } from "../../../record/journey-requests.ts";
+import { cellsNamedBy } from "../../experiments/requests/named-rows.ts";
+import type { JourneyRoute } from "../../journey-route.ts";
+import { join, laterThan } from "../../journey-route.ts";
+
+const READERS_MAX = 2;
+const NAME_WORDS_MAX = 2;
+const DATE = /^\d{4}-\d\d-\d\d/;
+
+export async function noteUniqueRow(route: JourneyRoute): Promise<void> {
+  const { request, run } = route;
+  const { facts, judge, plays, name, records } = run;
+  if (
+    facts.repeat?.effect !== "runs-again" ||
+    plays.requestOf(name).onceBy ||
+    facts.answer ||
+    judge.questionedChange(run.record())
+  )
+    return;
+  const [once, twice] = [await plays.of([name]), await plays.of([name, name])];
+  const doubled = plays
+    .differences(twice.trial.end.changes, once.trial.end.changes)
+    .flatMap(({ side, change }) =>
+      side === "extra" && change.kind === "insert" && !change.expires ? change.place : [],
+    );
+  for (const place of new Set(doubled)) {
+    // A table may be named like a log, and hold the only work of the request, as the booked `sessions` of a studio do.
+    const because = records.includes(place)
+      ? run.writesOnlyRecords && !facts.ofEachRequest?.includes(place)
+        ? sentSlotIn(request)
+        : undefined
+      : (signOfUniqueRow(request, place) ?? (await brokenReader(route, place)));
+    if (because === undefined) continue;
+    facts.uniqueRow = { place, because };
+    return;
+  }
+}
+
+function sentSlotIn({ request, route }: JourneyRequest): string | undefined {
+  const slot = partsOf(request, route).find((one) => one.place === "field" && isFuture(one));
+  return slot && `both rows book the same ${slot.name}`;
+}
+
+function isFuture({ value }: { readonly value: unknown }): boolean {
+  return DATE.test(String(value)) && Date.parse(String(value)) > Date.now();
+}
+
+function signOfUniqueRow(request: JourneyRequest, place: string): string | undefined {
+  const changed = changedRows(request.before, request.settled);
+  // A request that updates an object may note that in a history.
+  if (changed.some(({ before }) => before !== undefined) && request.request.method !== "POST") return undefined;
+  if (request.request.method === "PUT") return "HTTP lets clients and proxies retry a PUT";
+  const row = Object.entries(changed.find((one) => one.place === place && one.before === undefined)?.after ?? {});
+  const isStored = ({ value }: RequestPart): boolean => row.some(([, cell]) => cell === String(value));
+  const id = objectIdsOf(request).find((one) => (isNamedAsId(one) || isRandom(one)) && isStored(one));
+  if (id) return `both rows have the same ${id.name}`;
+  const fields = partsOf(request.request, request.route).filter((one) => one.place === "field");
+  const stored = cellsNamedBy(request).map((one) => ({ name: one.column, value: one.cell }));
+  // A comment on a future event books nothing. A booking has no free text.
+  const hasText = fields.some(({ value }) => String(value).split(" ").length > NAME_WORDS_MAX);
+  const slot = [...fields, ...(hasText ? [] : stored)].find(isFuture);
+  if (slot) return `both rows book the same ${slot.name}`;
+  const tables = tablesIn(request.before);
+  const isLink = (name: string, value: string): boolean =>
+    /._id$/.test(snakeCased(name)) ||
+    (tables.get(place)?.types?.[name] === "id" && !tables.get(place)?.key.includes(name)) ||
+    (!isNumeric(value) && [...tables.values()].some(({ rows }) => rows.has(value)));
+  const linked = row.filter(([column, value]) => value !== null && isLink(column, value));
+  const links = linked.map(([column]) => column);
+  const hasContent = fields.some(
+    ({ name, value }) => !/(^|_)id$/.test(snakeCased(name)) && linked.every(([, cell]) => cell !== String(value)),
+  );
+  return links.length > 1 && !hasContent && request.changes.length === 1
+    ? `both rows link the same ${links.join(" and ")}`
+    : undefined;
+}
+
+/** Finds a later request of the test that expects one row, and so gets a server error once the row exists twice. */
+async function brokenReader(route: JourneyRoute, place: string): Promise<string | undefined> {
+  const { plays, name } = route.run;
+  if (plays.losesMemory) return undefined;
+  const readers = laterThan(route).filter(
+    (one) => one.reads.includes(baseNameOf(place)) && one.response.status < 400 && one.answer !== "untested",
+  );
+  for (const reader of readers.slice(0, READERS_MAX)) {
+    const story = `before ${join(route, reader)}`;
+    plays.checkpoints.set(story, reader.before);
+    const statusAfter = async (first: readonly string[]): Promise<number> =>
+      (await plays.of([...first, reader.name], { story })).trial.end.responses.at(-1)?.status ?? 0;
+    const status = await statusAfter([name]);
+    if (status >= 500 && (await statusAfter([])) < 400) return `${reader.route} then gets ${status}`;
+  }
+  return undefined;
+}

@@ -1,0 +1,61 @@
+/**
+ * Looks for a user in the headers with unknown names. If another recorded value gives the request another effect, but
+ * gets a replay under the used key, the header names a user or only describes the request. The owner knows which.
+ */
+
+import { sequenceTrial } from "../../../plans/route-plans.ts";
+import { holds } from "../../../play/state/checkpoint.ts";
+import { isCredentialOf } from "../../../record/credential-headers.ts";
+import { DISTINCT_CHARACTERS, headerParts, type RequestPart } from "../../../record/identity/request-parts.ts";
+import { settingsOf } from "../../experiments/life/key-life.ts";
+import { effectAlone } from "../../experiments/requests/lone-effect.ts";
+import { copyOf } from "../../experiments/requests/variants.ts";
+import { ask, wrongPlayOf } from "../../experiments/unpromised.ts";
+import { type JourneyRoute, join } from "../../journey-route.ts";
+
+/** Limits the values of one header that are tried, because each one costs a play. */
+const VALUES_MAX = 2;
+
+export async function askAboutUserHeaders(route: JourneyRoute): Promise<void> {
+  const { request, run } = route;
+  const answered = Object.keys(settingsOf(route).userHeaders ?? {}).map((name) => name.toLowerCase());
+  for (const header of headerParts(request.request)) {
+    const name = header.name.toLowerCase();
+    if (header.value === request.key || isCredentialOf(request, name) || answered.includes(name)) continue;
+    if (!(await sharesKeys(route, header))) continue;
+    const lineOf = (isUser: boolean): string => `journeys.${run.facts.journey}.userHeaders.${name}: ${isUser}`;
+    ask(route, "user", {
+      name: `the header ${name}`,
+      harms: ["lost"],
+      message: `another \`${name}\` changes the effect of ${request.route}, but under a used key that request neither runs nor is refused`,
+      choices: [
+        { when: "if that header names the user", line: lineOf(true) },
+        { when: "if a retry may change it", line: lineOf(false) },
+      ],
+    });
+  }
+}
+
+async function sharesKeys(route: JourneyRoute, header: RequestPart): Promise<boolean> {
+  const { request } = route;
+  for (const [at, value] of otherValuesOf(route, header).entries()) {
+    const other = copyOf(request, `with ${header.name} #${at + 2}`, header.setIn(request.request, value));
+    if ((await effectAlone(route, other)) !== "other") continue;
+    const sent = [request.name, join(route, other)];
+    const plan = sequenceTrial("variation", sent, { expects: [[request.name], sent] });
+    return (await wrongPlayOf(route, plan)) !== undefined;
+  }
+  return false;
+}
+
+/** A long value that is new in each request is a trace id or a time. A user comes again, or is known before. */
+function otherValuesOf({ request, all }: JourneyRoute, { name, value }: RequestPart): readonly string[] {
+  const values = all.flatMap((one) => one.request.headers[name.toLowerCase()] ?? []);
+  const distinct = new Set(values);
+  const others = [...distinct].filter((one) => one !== request.request.headers[name.toLowerCase()]);
+  const text = String(value);
+  const isIssued = all.slice(0, all.indexOf(request)).some(({ response }) => response.body.text.includes(text));
+  const isKnown = text.length < DISTINCT_CHARACTERS || text.includes("@") || isIssued;
+  const mayBeUser = others.length > 0 && (isKnown || distinct.size < values.length || holds(request.before, text));
+  return mayBeUser ? others.slice(0, VALUES_MAX) : [];
+}

@@ -1,0 +1,136 @@
+/**
+ * Plans the trials that reuse an idempotency key with another user's credentials,
+ * or with a second credential of the same user.
+ */
+
+import { fieldsOf } from "../../../../actions/request/exact-request.ts";
+import { SECOND_CREDENTIAL } from "../../../../model/run/key-use.ts";
+import type { TrialPlan } from "../../../../model/run/trial-plan.ts";
+import { snakeCased } from "../../../../model/target/secret-names.ts";
+import { sequenceTrial } from "../../../plans/route-plans.ts";
+import type { CleanPlay, Start } from "../../../play/clean/clean-plays.ts";
+import type { FixedRequest } from "../../../play/play.ts";
+import { storesOwnerOfBoth } from "../../experiments/requests/credential-rows.ts";
+import { AFTER_SIGN_IN, afterSecondSignIn, userOf } from "../../experiments/requests/credentials.ts";
+import { effectAlone, UNAUTHORIZED } from "../../experiments/requests/lone-effect.ts";
+import { asOtherUsers, copyOf, type OfOtherUser, withNewKey } from "../../experiments/requests/variants.ts";
+import { type JourneyRoute, join, laterThan } from "../../journey-route.ts";
+
+const ONE_USER = "the test has one user. Let a second user send the request";
+const SIGNED_OUT = "the other user gets 401. Sign in both users before the request";
+const OWNER = /^(user|account|owner|customer|merchant|tenant)(_id)?$|^created_by/;
+
+/** Plans trials in which another user sends the same idempotency key. Returns the reason as a string if none is possible. */
+export async function otherUserPlans(route: JourneyRoute): Promise<readonly TrialPlan[] | string> {
+  const { request, run } = route;
+  const { name } = request;
+  const others = (await othersOf(route)).filter(({ isSameUser }) => !isSameUser);
+  const plans: TrialPlan[] = [];
+  for (const { other, effect, isSameUser } of others.filter((one) => one.effect !== "unknown-user")) {
+    // Credentials with the same effect may be those of the same user, who rightly gets a replay.
+    const isUnclear = effect === "same" && isSameUser === undefined;
+    if (effect !== "same" || (await takesEffect(route, isUnclear ? other : withNewKey({ ...request, ...other }, 1))))
+      plans.push(await planOf(route, [name], other));
+    if (effect === "other") plans.push(...(await retryPlans(route, other)));
+  }
+  const later = others.some(({ effect }) => effect === "other")
+    ? []
+    : others.filter(({ effect }) => effect === "unknown-user");
+  // Skip routes that keep state in process memory, because restoring a later checkpoint would not bring that state back.
+  for (const { other } of run.plays.losesMemory ? [] : later) {
+    const plan = await laterUserPlan(route, other);
+    if (plan !== undefined) return [...plans, plan];
+  }
+  return plans.length > 0 ? plans : later.length > 0 ? SIGNED_OUT : ONE_USER;
+}
+
+/**
+ * Plans a retry after a new sign-in or with another API key.
+ * An idempotency key belongs to the user, so that retry must not execute again.
+ */
+export async function secondCredentialPlans(route: JourneyRoute): Promise<readonly TrialPlan[]> {
+  const { name } = route.request;
+  const recorded = (await othersOf(route)).find(({ isSameUser, effect }) => isSameUser && effect === "same");
+  if (recorded !== undefined) {
+    const second = join(route, copyOf(route.request, SECOND_CREDENTIAL, recorded.other.request));
+    return [sequenceTrial("repeat", [name, second], { expects: [[name]] })];
+  }
+  const second = await afterSecondSignIn(route);
+  return second ? [sequenceTrial("repeat", [join(route, second)], { story: AFTER_SIGN_IN, expects: [[]] })] : [];
+}
+
+/** Tries the request with other credentials from the recording. `isSameUser` is undefined if their owner is unknown. */
+async function othersOf(route: JourneyRoute) {
+  const { request, all } = route;
+  const others = [];
+  for (const other of asOtherUsers(request, all)) others.push({ other, effect: await effectAlone(route, other) });
+  const showsUser = others.some(({ effect }) => effect === "other") || storesOwner(route);
+  const ours = userOf(request, all);
+  return others.map(({ other, effect }) => {
+    const theirs = userOf(other.donor, all);
+    const isShown = effect === "same" && (showsUser || storesOwnerOfBoth(request, other.donor, route.run.records));
+    const isSameUser = ours && theirs ? ours === theirs : isShown || undefined;
+    return { other, effect, isSameUser };
+  });
+}
+
+/** Whether the request stores an owner, such as `user_id`, that can only come from its credentials. */
+function storesOwner({ request, run: { records } }: JourneyRoute): boolean {
+  const fields = [...fieldsOf(request.request).keys()].map((pointer) => snakeCased(pointer.slice(1)));
+  if (request.route.includes(":id") || fields.some((field) => OWNER.test(field) || field.endsWith("_id"))) return false;
+  const rows = request.changes.filter(({ kind, place }) => kind === "insert" && !records.includes(place));
+  return rows.some(({ cells }) => Object.keys(cells).some((column) => OWNER.test(snakeCased(column))));
+}
+
+/** Whether `other` has an effect of its own when it is sent after the recorded request. */
+async function takesEffect(route: JourneyRoute, other: FixedRequest): Promise<boolean> {
+  const { run } = route;
+  const { trial } = await run.plays.of([run.name, join(route, other)]);
+  return run.judge.runsAgain(run.record(), trial);
+}
+
+/**
+ * Plans a trial in which another user reuses the key.
+ * If that causes outgoing calls, an extra baseline with a fresh key shows how many calls to expect.
+ */
+async function planOf(route: JourneyRoute, first: readonly string[], other: OfOtherUser, from: Start = {}) {
+  const { request, run } = route;
+  const sent = [...first, join(route, other)];
+  const expects = [first, sent];
+  if (request.changes.some(({ kind }) => kind === "call")) {
+    const [before, both] = [await run.plays.of(first, from), await run.plays.of(sent, from)];
+    const callsIn = ({ points }: CleanPlay) =>
+      points.filter(({ at }) => at.kind === "call" || at.kind === "lookup").length;
+    if (callsIn(both) > callsIn(before)) expects.push([...first, join(route, withNewKey({ ...request, ...other }, 1))]);
+  }
+  return sequenceTrial("variation", sent, { ...from, expects });
+}
+
+/**
+ * Plans a retry by the second user.
+ * A service may store keys for each user, and still look up the saved response by the key alone.
+ */
+async function retryPlans(route: JourneyRoute, other: OfOtherUser): Promise<readonly TrialPlan[]> {
+  const { name } = route.run;
+  const second = join(route, other);
+  if (!(await takesEffect(route, other))) return [];
+  return [sequenceTrial("variation", [name, second, second], { expects: [[name], [name, second]] })];
+}
+
+/** Plans key reuse by a user who signs in later in the test. The trial starts after a recorded request of that user. */
+async function laterUserPlan(route: JourneyRoute, other: OfOtherUser): Promise<TrialPlan | undefined> {
+  const {
+    request,
+    run: { plays },
+  } = route;
+  if (!laterThan(route).includes(other.donor)) return undefined;
+  const from = { story: `after ${other.donor.name}`, start: { after: other.donor.name } };
+  plays.checkpoints.set(from.story, other.donor.after);
+  const withFreshKey = (one: FixedRequest) => plays.of([join(route, withNewKey({ ...request, ...one }, 1))], from);
+  const [ours, theirs] = [await withFreshKey(request), await withFreshKey(other)];
+  if (theirs.trial.end.responses[0]?.status === UNAUTHORIZED) return undefined;
+  const isNamed = [request, other.donor].every((one) => userOf(one, route.all) !== undefined);
+  // Only a different effect proves a different user, because a second session of the same user would write the same rows.
+  const differs = ours.play.open.length === 0 && !plays.isEqual(ours.trial.end.changes, theirs.trial.end.changes);
+  return differs || (isNamed && theirs.play.open.length > 0) ? planOf(route, [], other, from) : undefined;
+}

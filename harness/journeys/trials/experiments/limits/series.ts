@@ -1,0 +1,140 @@
+/** Sends a series of similar requests one after another, and then races the next two. */
+
+import { counted } from "../../../../core/counted.ts";
+import { Failure } from "../../../../core/fail.ts";
+import { until } from "../../../../environment/until.ts";
+import type { AfterRepeats, TrialPlan } from "../../../../model/run/trial-plan.ts";
+import { endingWith } from "../../../../plan/trials/trial-steps.ts";
+import { burstTrials, heldTrials, sequenceTrial, twoJobTrials } from "../../../plans/route-plans.ts";
+import type { Play } from "../../../play/play.ts";
+import { handlerOf, tryHolds } from "../../columns/try-plans.ts";
+import type { Extent } from "../../journey-route.ts";
+import { hasOwnKey, type JourneyRoute, join } from "../../journey-route.ts";
+import { furtherObjects } from "../requests/further-objects.ts";
+import { type Series, siblingsOf } from "../requests/siblings.ts";
+import { isRefusedForSession } from "../requests/used-sessions.ts";
+import { withRaised } from "./raised-amounts.ts";
+
+const LATE_COMMIT_MS = 400;
+const LOOK_EVERY_MS = 20;
+
+export type SeriesKind = Pick<AfterRepeats, "raised" | "objects">;
+
+/** Recreates the checkpoint and the requests of a saved trial that starts after a series of requests. */
+export async function prepareSeries(route: JourneyRoute, limit: AfterRepeats): Promise<void> {
+  const series = await seriesOf(route, limit);
+  if (series === null) throw new Failure("usage", `${route.run.name} can no longer be varied: run all of it again`);
+  await startAfter(route, series, limit);
+}
+
+export async function seriesOf(route: JourneyRoute, { raised, objects }: SeriesKind): Promise<Series | null> {
+  if (objects !== undefined) return furtherObjects(route, objects, raised);
+  const nth = await siblingsOf({ ...route, request: withRaised(route.request, raised) });
+  return nth && { nth, length: Infinity, from: {} };
+}
+
+export async function raceAfter(
+  route: JourneyRoute,
+  series: Series,
+  limit: AfterRepeats,
+  extent: Extent,
+): Promise<void> {
+  const { run } = route;
+  const { plays } = run;
+  const { one, other, ...start } = await startAfter(route, series, limit);
+  const alone = await plays.of([one], start);
+  if (alone.play.open.length > 0) return;
+  const { responses, changes } = (await plays.of([one, other], start)).trial.end;
+  const { reading } = responses.at(-1) ?? {};
+  // If both requests take effect in sequence, the limit was not really reached, so there is nothing to race for.
+  if (!limit.hasRoom && reading === "success" && !plays.target.isEqual(changes, alone.trial.end.changes)) return;
+  // With a raised amount, only a clear refusal shows a limit.
+  // A server error may mean that the amount is too large to handle.
+  if (limit.raised && reading !== "refusal") return;
+  if (await isRefusedForSession(route, [one, other], { story: start.story })) return;
+  const handler = await handlerOf(run, one, start);
+  const ours = { ...handler, points: handler.points.filter(({ at }) => !at.isLate) };
+  const plans: readonly TrialPlan[] = [
+    // A request beyond the limit must write nothing.
+    // Skip this if each request has its own object, which it may mark as failed.
+    ...(limit.objects || limit.hasRoom || reading === "success"
+      ? []
+      : [sequenceTrial("repeat", [one, other], { expects: [[one]] })]),
+    // Retry the last accepted request.
+    // A service that checks the limit before the idempotency key wrongly refuses that retry.
+    ...(hasOwnKey(route) && !limit.hasRoom
+      ? [sequenceTrial("repeat", [one, one], { expects: [[one]], isRetryAtLimit: true })]
+      : []),
+    ...heldTrials(ours, { ...ours, member: other }, extent.isQuick),
+    ...burstTrials(ours, other),
+  ];
+  const fromStart = (plan: TrialPlan): TrialPlan => endingWith({ ...plan, ...start }, `, ${start.story}`);
+  // Race the background jobs first, so that their defects are not blamed on other trials in which they overlap by chance.
+  for (const some of [twoJobTrials(handler, { ...handler, member: other }, extent.isQuick), plans])
+    await tryHolds(run, some.map(fromStart), handler, extent);
+  // A duplicate of the last allowed request may miss the key, and then find the limit used up by its own operation.
+  if (
+    hasOwnKey(route) &&
+    !limit.hasRoom &&
+    !(["limit", "duplicate-race", "repeat"] as const).some((family) => run.hasFailed(family))
+  )
+    await tryHolds(run, heldTrials(ours, ours, extent.isQuick).slice(1).map(fromStart), handler, extent);
+}
+
+/** Creates a checkpoint after `start.repeats` requests of the series, and returns the names of the next two requests. */
+export async function startAfter(route: JourneyRoute, series: Series, start: AfterRepeats) {
+  const { plays } = route.run;
+  const { repeats, objects, hasRoom } = start;
+  const earlier = counted(repeats, objects ? "other object" : "such request");
+  const after = hasRoom ? `after ${earlier}` : `when ${earlier} had left room for one more`;
+  const story = repeats > 0 ? after : (series.from.story ?? "when there was room for one");
+  if (!plays.checkpoints.has(story)) {
+    await acceptedOf(route, series, repeats);
+    await plays.keepAs(story);
+  }
+  return { story, start, one: join(route, series.nth(repeats + 1)), other: join(route, series.nth(repeats + 2)) };
+}
+
+/**
+ * Counts the requests of the series that succeed before the first refusal. Returns Infinity if none is refused.
+ * `heldFor` receives, for each of the `rules` that the series leaves broken, the number of requests before that.
+ */
+export async function acceptedOf(
+  route: JourneyRoute,
+  series: Series,
+  most: number,
+  heldFor = new Map<string, number>(),
+): Promise<number> {
+  const { plays } = route.run;
+  let accepted = Infinity;
+  await plays.send(sequenceTrial("clean", [], series.from), async (play) => {
+    accepted = await repeatUntilRefused(route, series, play, Math.min(most, series.length), heldFor);
+  });
+  await plays.target.settle(plays.quietMs);
+  return accepted;
+}
+
+async function repeatUntilRefused(
+  route: JourneyRoute,
+  { nth }: Series,
+  play: Play,
+  most: number,
+  heldFor: Map<string, number>,
+): Promise<number> {
+  const { plays } = route.run;
+  for (let count = 0; count < most; count += 1) {
+    const before = play.end.changes;
+    const [response] = await play.send([join(route, nth(count + 1))], 0);
+    if (play.hasMetRateLimit) break;
+    if (response?.reading !== "success") return count;
+    // An HTML page may refuse with status 200, so check that the state changed.
+    // Wait briefly, since the commit may follow the response.
+    const hasChanged = async (): Promise<boolean> => !plays.target.isEqual(await play.look(), before);
+    if (count > 0 && before.length > 0 && !(await until(hasChanged, LATE_COMMIT_MS, LOOK_EVERY_MS))) return count;
+    if (count === 0 || play.rules) await play.look();
+    const broken = play.rules?.broken.map(({ rule }) => rule) ?? [];
+    for (const rule of heldFor.keys()) if (!broken.includes(rule)) heldFor.delete(rule);
+    for (const rule of broken) heldFor.set(rule, heldFor.get(rule) ?? count);
+  }
+  return Infinity;
+}

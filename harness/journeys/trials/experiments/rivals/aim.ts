@@ -1,0 +1,67 @@
+/** Finds the values that make a request, and its prerequisites, name another row of the same table. */
+import { replyOf, takenText, type UserValues } from "../../../../actions/action.ts";
+import type { Use } from "../../../../actions/recorded-actions.ts";
+import { isDistinct, likenessOf } from "../../../../actions/value-sources.ts";
+import { isNumeric } from "../../../../model/run/state-changes.ts";
+import { isNamedAsQuantity } from "../../../../model/run/usual-names.ts";
+import type { JourneyRequest } from "../../../record/journey-requests.ts";
+import { storedFormsOf } from "../../../record/stored-ids.ts";
+import type { Recording, UsedRow } from "./recording.ts";
+
+export function aimedValues(recording: Recording, action: JourneyRequest, from: UsedRow, to: UsedRow): UserValues {
+  const values: UserValues = new Map();
+  for (const request of [...recording.before(action), action]) {
+    // A transfer that names both rows gets them the other way round.
+    const namesBoth =
+      request === action && recording.rowsOf(action).some((row) => row.place === to.place && row.id === to.id);
+    for (const [old, wanted] of namesBoth ? [[to, from] as const, [from, to] as const] : [[from, to] as const])
+      for (const { use, column } of usesNaming(recording, request, old)) {
+        const [was, cell] = [cellOf(old, column), cellOf(wanted, column)];
+        const prefix = was && use.recorded.endsWith(was) ? use.recorded.slice(0, -was.length) : "";
+        if (cell) values.set(use.variable, prefix + cell);
+      }
+  }
+  // The response that created the row also has the ids of its parts, and ids that no table spells in the same way.
+  if (from.creator && from.creator !== to.creator && from.creator.route === to.creator?.route)
+    for (const taken of recording.actionOf(from.creator).takes) {
+      const value = takenText(replyOf(to.creator.response), taken);
+      if (value !== null) values.set(taken, value);
+    }
+  return values;
+}
+
+/** The values of a request that identify the row, each with its column. */
+export function usesNaming(recording: Recording, request: JourneyRequest, row: UsedRow) {
+  const { key, unique = [], types = {} } = row.table;
+  const { uses } = recording.actionOf(request);
+  const named = new Map<Use, string>();
+  for (const column of new Set([...key, ...Object.keys(row.before ?? {})])) {
+    const cell = cellOf(row, column) ?? "";
+    const isIdentity = key.includes(column) || unique.includes(column) || types[column] === "id";
+    if (!isIdentity && !isDistinct(cell)) continue;
+    const equal = uses.filter(({ recorded }) => storedFormsOf(recorded).includes(cell));
+    const fitOf = (use: Use): number => fitOfNumber(recording, request, use, row, column);
+    const [best] = equal.filter((use) => fitOf(use) > 0).sort((one, other) => fitOf(other) - fitOf(one));
+    for (const use of isNumeric(cell) && !isDistinct(cell) ? (best ? [best] : []) : equal) {
+      const earlier = named.get(use);
+      if (!earlier || fitOf(use) > fitOfNumber(recording, request, use, row, earlier)) named.set(use, column);
+    }
+  }
+  return [...named].map(([use, column]) => ({ use, column }));
+}
+
+/** A small number may be an amount, or the id of another table. A play shows whether the choice was right. */
+function fitOfNumber(recording: Recording, request: JourneyRequest, use: Use, row: UsedRow, column: string): number {
+  const { kind, name } = use.slot;
+  const isKey = row.table.key.join() === column;
+  const [source] = recording.sourcesOf(request, [use]);
+  const mayBeId = kind === "path" || (kind !== "header" && !isNamedAsQuantity(name));
+  const hasSameOrigin = mayBeId && source === row.creator && (isKey || source === undefined);
+  return (
+    10 * likenessOf(name, isKey ? `${row.place} ${column}` : column) + Number(hasSameOrigin) * (kind === "path" ? 2 : 1)
+  );
+}
+
+function cellOf({ before, after }: UsedRow, column: string): string | null | undefined {
+  return (before ?? after)?.[column];
+}

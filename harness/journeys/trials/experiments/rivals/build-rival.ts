@@ -1,0 +1,104 @@
+/** Plays a setup: sends the prerequisites of a rival, takes a checkpoint, and sends the rival once to see what it does. */
+
+import { onceFor } from "../../../../core/once-for.ts";
+import { sequenceTrial } from "../../../plans/route-plans.ts";
+import type { Play } from "../../../play/play.ts";
+import type { RouteRun } from "../../../play/route-run.ts";
+import { POLL_MS_MAX } from "../../../play/service/restorable-target.ts";
+import { withCells } from "../../../play/state/checkpoint.ts";
+import type { JourneyRequest } from "../../../record/journey-requests.ts";
+import type { JourneyRoute } from "../../journey-route.ts";
+import { isJobApart } from "./apart-jobs.ts";
+import { recordingOf } from "./recording.ts";
+import { RivalClient } from "./rival-client.ts";
+import { type Sent, sendAction } from "./send-action.ts";
+import type { Setup } from "./setups.ts";
+
+export interface BuiltRival {
+  readonly setup: Setup;
+  readonly client: RivalClient;
+  /** The prerequisites that succeeded, with their new responses. */
+  readonly sent: readonly JourneyRequest[];
+  /** The rival with its response and changes. Its race starts from `before`. Absent if the setup ended earlier. */
+  readonly rival?: JourneyRequest;
+  /** The step that failed, in words. */
+  readonly problem?: string;
+}
+
+/** A longer setup takes more time than the race that it prepares. */
+const PREREQUISITES_MAX = 40;
+
+const builtIn = onceFor((_: RouteRun) => new Map<string, BuiltRival>());
+
+/** Each setup is played once for a route. */
+export async function buildRival(route: JourneyRoute, setup: Setup): Promise<BuiltRival> {
+  const { plays } = route.run;
+  const [known, id] = [builtIn(route.run), JSON.stringify([setup, plays.restoring])];
+  if (!known.has(id)) {
+    const plan = sequenceTrial("clean", [setup.action], startBefore(route, setup.anchor));
+    await plays.send(plan, async (play) => known.set(id, await playSetup(route, play, setup)));
+  }
+  return known.get(id) as BuiltRival;
+}
+
+/** Registers the checkpoint before a recorded request. */
+export function startBefore(route: JourneyRoute, name: string): { readonly story?: string } {
+  if (name === route.run.name) return {};
+  route.run.plays.checkpoints.set(`before ${name}`, recordingOf(route).named(name).before);
+  return { story: `before ${name}` };
+}
+
+async function playSetup(route: JourneyRoute, play: Play, setup: Setup): Promise<BuiltRival> {
+  const recording = recordingOf(route);
+  const [action, steps] = [recording.named(setup.action), setup.prerequisites.map((name) => recording.named(name))];
+  const sent: JourneyRequest[] = [];
+  const client = new RivalClient(recording, setup);
+  const built = { setup, client, sent };
+  if (steps.length > PREREQUISITES_MAX)
+    return { ...built, problem: `${action.route} needs more than ${PREREQUISITES_MAX} earlier requests` };
+  const failed = new Map<JourneyRequest, string>();
+  const problemOfSource = (one: JourneyRequest) =>
+    recording
+      .sourcesOf(one)
+      .map((source) => failed.get(source))
+      .find(Boolean);
+  // The rival may work without a step that fails, such as a coupon that is used up.
+  const { target, quietMs } = route.run.plays;
+  const isPolled = (table: string): boolean => target.polls.reads(table);
+  const leftJobs = steps.filter((step, at) => isJobApart(step, steps.slice(at + 1), isPolled));
+  for (const step of steps) {
+    const lack = problemOfSource(step);
+    const send = () => sendAction(route, play, step, client.copyOf(step), leftJobs.includes(step));
+    const { exchange, problem }: Sent = lack ? { problem: lack } : await sendAnew(client, step, send);
+    if (problem) failed.set(step, problem);
+    else if (exchange) sent.push(exchange);
+  }
+  if (leftJobs.length > 0) await target.settle(quietMs, Math.min(target.polls.jobPeriodMs, POLL_MS_MAX));
+  const lack = problemOfSource(action) ?? (await writeCell(route, setup));
+  if (lack) return { ...built, problem: lack };
+  client.renewAction();
+  const { exchange, problem } = await sendAction(route, play, action, client.copyOf(action));
+  const words = problem && [...[...failed.values()].slice(0, 1), problem].join(", and then ");
+  return { ...built, ...(exchange && { rival: exchange }), ...(words && { problem: words }) };
+}
+
+/** Returns the problem, if there is one. */
+async function writeCell(route: JourneyRoute, { anchor, cell }: Setup): Promise<string | undefined> {
+  if (cell === undefined) return undefined;
+  const row = recordingOf(route).rowAt(recordingOf(route).named(anchor), cell);
+  const isWritten =
+    row && (await route.run.plays.target.edit((now) => withCells(now, row, { [cell.column]: String(cell.value) })));
+  return isWritten ? undefined : `${cell.place}.${cell.column} could not be set to ${cell.value}`;
+}
+
+/** If the service refuses a copy, one of its plain texts may have to be unique. */
+async function sendAnew(client: RivalClient, step: JourneyRequest, send: () => Promise<Sent>): Promise<Sent> {
+  client.renew(step, ["key", "id", "name"]);
+  let sent = await send();
+  if (sent.problem && client.renew(step, ["text"])) {
+    client.renew(step, ["key"]);
+    sent = await send();
+  }
+  if (sent.exchange && !sent.problem) client.take(step, sent.exchange.response);
+  return sent;
+}

@@ -1,0 +1,173 @@
+/**
+ * Two actions conflict if one writes what the other reads or writes. Rows of one table count as one row here, because
+ * a rival can be aimed at any of them. Plays then show whether both really meet.
+ */
+import { baseNameOf } from "../../../../model/run/writes.ts";
+import type { ObservedStep } from "../../../plans/route-plans.ts";
+import type { JourneyRequest } from "../../../record/journey-requests.ts";
+import type { Recording, UsedRow } from "./recording.ts";
+
+/**
+ * The kinds of conflicts, the closest first.
+ *
+ * - `column`: both write one column of a row.
+ * - `job`: one writes what the job of the other reads.
+ * - `row`: both write one row in another way.
+ * - `mutual`: each reads what the other writes, or both are about one object.
+ * - `read`: only one reads what the other writes.
+ */
+export const CONFLICT_KINDS = ["column", "job", "row", "mutual", "read"] as const;
+
+export interface Side {
+  readonly request: JourneyRequest;
+  readonly row: UsedRow | undefined;
+}
+
+export interface Conflict {
+  readonly kind: (typeof CONFLICT_KINDS)[number];
+  /** For a `job`, the request with the job comes first. */
+  readonly sides: readonly [Side, Side];
+}
+
+export interface ConflictFacts {
+  readonly recording: Recording;
+  /** False for logs, caches, and keys, and for what the run does not compare. */
+  isEffect(place: string, column?: string): boolean;
+  isPolled(table: string): boolean;
+}
+
+const VALUE = String.raw`(?:\$\d+|\?)`;
+const INCREMENT = new RegExp(String.raw`^update \S+ set (\w+) ?= ?\1 ?[+-] ?${VALUE} where (?!\1\b)\w+ ?= ?${VALUE}$`);
+const PLAIN_INSERT = /^insert (?!.*\b(select|conflict|duplicate)\b)/;
+
+/** `one` and `other` may be the same request, which then stands for two operations. */
+export function conflictsBetween(
+  one: JourneyRequest,
+  other: JourneyRequest,
+  facts: ConflictFacts,
+): readonly Conflict[] {
+  const rowsOf = (request: JourneyRequest) =>
+    facts.recording.rowsOf(request).filter((row) => facts.isEffect(row.place));
+  const isSame = ([ours, theirs]: readonly [UsedRow, UsedRow]): boolean => isSameRow(ours, theirs);
+  const rows = rowsOf(one)
+    .flatMap((ours) =>
+      rowsOf(other).flatMap((theirs) => (ours.place === theirs.place ? [[ours, theirs] as const] : [])),
+    )
+    .filter((pair) => pair.every(({ before }) => before) || (isSame(pair) && one !== other))
+    .sort((first, second) => Number(isSame(second)) - Number(isSame(first)));
+  const on = (kind: Conflict["kind"], [ours, theirs]: readonly UsedRow[] = rows[0] ?? []): Conflict => ({
+    kind,
+    sides: [
+      { request: one, row: ours },
+      { request: other, row: theirs },
+    ],
+  });
+  const ofWrites = new Map<string, Conflict>();
+  for (const pair of rows) {
+    const [ours, theirs] = [columnsOf(one, pair[0], facts), columnsOf(other, pair[1], facts)];
+    if (ours.length === 0 || theirs.length === 0) continue;
+    const { place } = pair[0];
+    // On a row that exists, an insert writes only what its `do update` names.
+    const [own, their] = [
+      ours.filter((column) => pair[0].before || upserts(one, place, column)),
+      theirs.filter((column) => pair[1].before || upserts(other, place, column)),
+    ];
+    const isShared =
+      own.length > 0 &&
+      their.length > 0 &&
+      (own.some((column) => their.includes(column) || sets(other, place, column)) ||
+        their.some((column) => sets(one, place, column)));
+    // The two rows of a transfer have different guards, but the three items of a cart do not.
+    const ways = [wayOf(pair[0], ours), wayOf(pair[1], theirs)];
+    const id = `${place} ${one === other ? ways.sort() : ways}`;
+    if (!ofWrites.has(id)) ofWrites.set(id, on(isShared ? "column" : "row", pair));
+  }
+  const written = [...ofWrites.values()].flatMap(({ kind, sides }) => (kind === "column" ? sides[0].row?.place : []));
+  const reads = (reader: JourneyRequest, { changes }: JourneyRequest): boolean =>
+    changes
+      .filter(({ kind }) => kind !== "call" || reader.dependencies.length > 0)
+      .some(({ place }) => facts.isEffect(place) && !written.includes(place) && mayRead(reader, place));
+  const areOfOneObject =
+    (ofWrites.size === 0 && rows.some((pair) => pair.every(({ before }) => before))) ||
+    (one.onceBy === "event" && other.onceBy === "event");
+  const isMutual = one === other || areOfOneObject || (reads(one, other) && reads(other, one));
+  const job = on("job");
+  return [
+    ...ofWrites.values(),
+    ...(writesInputOfJob(other, one, facts) ? [job] : []),
+    ...(one !== other && writesInputOfJob(one, other, facts) ? [mirrored(job)] : []),
+    ...(isMutual ? [on("mutual")] : reads(one, other) || reads(other, one) ? [on("read")] : []),
+  ].sort((first, second) => CONFLICT_KINDS.indexOf(first.kind) - CONFLICT_KINDS.indexOf(second.kind));
+}
+
+export function mirrored({ kind, sides: [one, other] }: Conflict): Conflict {
+  return { kind, sides: [other, one] };
+}
+
+/** Whether each request only adds to one number and inserts rows, and reads no table that the other writes. */
+export function commute(one: JourneyRequest, other: JourneyRequest): boolean {
+  const textOf = ({ at }: ObservedStep): string => at.statement?.name ?? "";
+  const isBlind = ({ steps, reads, changes }: JourneyRequest, rival: JourneyRequest): boolean => {
+    const effects = steps.filter(({ at }) => at.kind !== "read" && at.kind !== "commit");
+    const [update, ...more] = effects.filter((step) => !PLAIN_INSERT.test(textOf(step)));
+    // A trigger or a function may read and write anything.
+    const isPlain = changes.every(({ place }) => effects.some(({ tables }) => tables.includes(baseNameOf(place))));
+    const readsRival = reads.includes("*") || rival.changes.some(({ place }) => reads.includes(baseNameOf(place)));
+    return isPlain && !readsRival && more.length === 0 && update !== undefined && INCREMENT.test(textOf(update));
+  };
+  return isBlind(one, other) && isBlind(other, one);
+}
+
+export function isSameRow(one: UsedRow, other: UsedRow): boolean {
+  return one.place === other.place && one.id === other.id && one.creator === other.creator;
+}
+
+/** No proxy sees the statements of SQLite, and a function or a Redis command names no table. */
+export function mayRead({ reads, steps }: JourneyRequest, place: string): boolean {
+  const hasQuery = ({ at }: ObservedStep): boolean => !at.isLate && /\bselect\b/.test(at.statement?.name ?? "");
+  const read = [...reads, ...steps.filter(hasQuery).flatMap(({ tables }) => tables)];
+  return read.includes(baseNameOf(place)) || steps.every(({ at }) => at.kind === "call" || at.kind === "lookup");
+}
+
+function columnsOf({ changes }: JourneyRequest, row: UsedRow, { isEffect }: ConflictFacts): readonly string[] {
+  const { place, before, after } = row;
+  const own = changes.filter((change) => change.place === place);
+  if (own.length === 0) return [];
+  if (before === undefined || after === undefined) return Object.keys({ ...before, ...after });
+  const compared = own.flatMap(({ was = {} }) => Object.keys(was).map((column) => column.replace(/\/.*/, "")));
+  return [...new Set(compared)].filter((column) => before[column] !== after[column] && isEffect(place, column));
+}
+
+/** An ORM may save a whole row, and so write a column that it does not change. */
+function sets({ steps }: JourneyRequest, place: string, column: string): boolean {
+  return steps.some(({ at, tables }) => {
+    const [, list = ""] = /^update .*? set (.*?)(?: where |$)/.exec(at.statement?.name ?? "") ?? [];
+    return tables.includes(baseNameOf(place)) && list.match(/\w+(?= ?=)/g)?.includes(column.toLowerCase());
+  });
+}
+
+/** Whether an insert of the request updates the row if it exists. With `column`, that update must name it. */
+export function upserts({ steps }: JourneyRequest, place: string, column?: string): boolean {
+  return steps.some(({ at, tables }) => {
+    const [, list] = /\b(?:do|duplicate key) update\b(.*?)(?: returning |$)/s.exec(at.statement?.name ?? "") ?? [];
+    const namesColumn = column === undefined || list?.includes(column.toLowerCase());
+    return tables.includes(baseNameOf(place)) && list !== undefined && namesColumn;
+  });
+}
+
+function wayOf({ before, after }: UsedRow, columns: readonly string[]): string {
+  return columns.map((column) => `${column} ${Number(after?.[column]) > Number(before?.[column])}`).join();
+}
+
+/** A new row of a queue is a job of its own, and no input of the running one. */
+function writesInputOfJob(writer: JourneyRequest, { steps }: JourneyRequest, facts: ConflictFacts): boolean {
+  const job = steps.filter(({ at }) => at.isLate && !PLAIN_INSERT.test(at.statement?.name ?? ""));
+  return writer.changes.some(({ place, kind }) => {
+    const table = baseNameOf(place);
+    const isWritten = writer.steps.some(
+      ({ at, tables }) => !at.isLate && at.kind === "write" && tables.includes(table),
+    );
+    const isRead = job.some(({ at, tables }) => tables.includes(table) && (kind !== "insert" || at.kind === "read"));
+    return isWritten && isRead && facts.isEffect(place) && (kind !== "insert" || !facts.isPolled(table));
+  });
+}

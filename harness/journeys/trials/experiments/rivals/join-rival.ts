@@ -1,0 +1,96 @@
+/** Gives a built rival a name and a checkpoint, so that the trials of a route can send it. */
+import { Failure } from "../../../../core/fail.ts";
+import type { RivalSetup } from "../../../../model/run/rivals.ts";
+import type { TrialPlan } from "../../../../model/run/trial-plan.ts";
+import type { Responded } from "../../../../model/target/operation.ts";
+import type { FixedRequest } from "../../../play/play.ts";
+import type { JourneyRequest } from "../../../record/journey-requests.ts";
+import { type JourneyRoute, join, unusedName } from "../../journey-route.ts";
+import { type BuiltRival, buildRival, startBefore } from "./build-rival.ts";
+import { recordingOf } from "./recording.ts";
+import { requestsUpToRival } from "./setup-requests.ts";
+
+/** Two requests by their names, and the part of a plan that leads to their checkpoint. */
+export interface Rivals {
+  readonly anchor: string;
+  readonly rival: string;
+  readonly start: Pick<TrialPlan, "story" | "setup" | "walk">;
+}
+
+const joined = new WeakMap<BuiltRival, Rivals>();
+
+export function joinRival(route: JourneyRoute, built: BuiltRival, sent: JourneyRequest, savedName?: string): Rivals {
+  const known = joined.get(built);
+  if (known && (savedName ?? known.rival) === known.rival) return known;
+  const [recording, { setup, client }, { plays }] = [recordingOf(route), built, route.run];
+  const [anchor, action] = [recording.named(setup.anchor), recording.named(setup.action)];
+  const hasOwnState = built.sent.length > 0 || setup.cell !== undefined;
+  const isRecorded = sent.request === action.request && !hasOwnState && !setup.followsAnchor;
+  const name =
+    savedName ?? (isRecorded ? action.name : unusedName(route, `${action.name} ${wordsOf(route, built, sent)}`));
+  const after = (response: Responded) => {
+    client.take(anchor, response);
+    return client.copyOf(action).request;
+  };
+  // Responses are read against the recorded one, because the probe may have been refused.
+  const request: FixedRequest = {
+    ...action,
+    name,
+    request: sent.request,
+    key: sent.key,
+    amountFields: [],
+    hasOtherValues: setup.hasOtherValues,
+    ...(setup.followsAnchor && { follows: { member: anchor.name, after } }),
+  };
+  join(route, anchor);
+  if (name === action.name) join(route, action);
+  else plays.requests.set(name, request);
+  const from = !hasOwnState ? startBefore(route, anchor.name) : { story: `after the setup of ${name}` };
+  if (hasOwnState && from.story) plays.checkpoints.set(from.story, sent.before);
+  const { aliases } = plays.restoring;
+  const isPlain = !aliases && name === action.name && from.story === undefined;
+  const rivals = {
+    anchor: anchor.name,
+    rival: name,
+    start: isPlain ? {} : { ...from, setup: { name, ...setup, ...(aliases && { aliases }) } },
+  };
+  // No script can write to the store.
+  if (!isPlain && !setup.cell)
+    requestsUpToRival.set(plays.requestOf(name), [...recording.before(anchor), ...built.sent, { ...sent, name }]);
+  joined.set(built, rivals);
+  return rivals;
+}
+
+/** Makes the rival of a saved plan ready on a new recording. */
+export async function prepareRival(
+  route: JourneyRoute,
+  { name, aliases, ...setup }: RivalSetup,
+  story: string | undefined,
+) {
+  const { plays } = route.run;
+  if (aliases) plays.restoring = { ...plays.restoring, aliases };
+  if (plays.requests.has(name) && plays.requests.has(setup.anchor) && plays.checkpoints.has(story)) return;
+  const built = await buildRival(route, setup);
+  if (built.rival === undefined)
+    throw new Failure("usage", `the setup of ${name} no longer works, because ${built.problem}: run all of it again`);
+  joinRival(route, built, built.rival, name);
+  if (story !== undefined && !plays.checkpoints.has(story)) plays.checkpoints.set(story, built.rival.before);
+}
+
+function wordsOf(route: JourneyRoute, { setup, sent: steps }: BuiltRival, { key }: JourneyRequest): string {
+  const { isNewCustomer, customerOf, aim, amount, cell, hasOtherValues, followsAnchor } = setup;
+  const isBorrowed = customerOf !== undefined && customerOf !== setup.anchor;
+  const words = [
+    isNewCustomer && "as a new user",
+    isBorrowed && `as the user of ${customerOf}`,
+    aim || followsAnchor ? "for the same object" : customerOf === setup.anchor && "for the same user",
+    hasOtherValues && "with other values",
+    amount && `with the ${amount.field} ${amount.to}`,
+    cell && `with ${cell.place}.${cell.column} set to ${cell.value}`,
+  ].filter(Boolean);
+  const hasNewKey = key !== recordingOf(route).named(setup.action).key;
+  // The trials of `user` send a request of this name with the recorded key, and a name stands for one request only.
+  if (isBorrowed && words.length === 1 && key !== undefined) words.push("with its own key");
+  if (words.length > 0) return words.join(" ");
+  return steps.length > 0 ? "after its own setup" : hasNewKey ? "with its own key" : "with new ids";
+}

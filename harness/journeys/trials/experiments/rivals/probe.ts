@@ -1,0 +1,152 @@
+/** The plays that test one setup: does the rival work, does the anchor still work, and do both write the contested row? */
+import { afterFirstEffect } from "../../../plans/route-plans.ts";
+import type { CleanPlay } from "../../../play/clean/clean-plays.ts";
+import type { ChangedRow } from "../../../play/state/checkpoint.ts";
+import { writtenRows } from "../../../record/journey-actions.ts";
+import type { JourneyRequest } from "../../../record/journey-requests.ts";
+import { conflictFactsOf } from "../../columns/races/pairs.ts";
+import type { JourneyRoute } from "../../journey-route.ts";
+import { type BuiltRival, buildRival } from "./build-rival.ts";
+import type { Conflict } from "./conflicts.ts";
+import { joinRival, type Rivals } from "./join-rival.ts";
+import { recordingOf } from "./recording.ts";
+import { overwritesOf } from "./rival-client.ts";
+import type { Candidate } from "./setups.ts";
+
+type Finding =
+  | { readonly is: "ready"; readonly rivals: Rivals }
+  /** `between`: the rival is refused before its anchor, but is worth sending while that runs. */
+  | { readonly is: "apart"; readonly between?: Rivals }
+  | { readonly is: "unready"; readonly between?: Rivals; readonly problem: string | undefined };
+
+/** A request that has worked is refused on the same checkpoint, so its races would prove nothing. */
+export class UnsteadyRival extends Error {
+  readonly rivals: Rivals;
+
+  constructor(route: string, rivals: Rivals) {
+    super(`${route} worked once, and was refused after a restore. The service probably keeps state in memory`);
+    this.rivals = rivals;
+  }
+}
+
+/** Other values do not help against these statuses. */
+const NOT_ALLOWED = [401, 403, 404];
+
+export function hasWorked({ play, trial }: CleanPlay): boolean {
+  return play.open.length === 0 && trial.end.changes.length > 0;
+}
+
+export class Probe {
+  readonly #route: JourneyRoute;
+  readonly #kind: Conflict["kind"];
+  readonly #candidate: Candidate;
+  readonly #action: JourneyRequest;
+
+  constructor(route: JourneyRoute, { kind }: Conflict, candidate: Candidate) {
+    this.#route = route;
+    this.#kind = kind;
+    this.#candidate = candidate;
+    this.#action = recordingOf(route).named(candidate.setup.action);
+  }
+
+  /** Undefined if the rival would be a duplicate of the anchor, or differ only in its key. Other trials send those. */
+  async build(): Promise<BuiltRival | undefined> {
+    const [route, action, { setup, owns }] = [this.#route, this.#action, this.#candidate];
+    const recording = recordingOf(route);
+    const overwrites = overwritesOf(recording, action).length > 0;
+    const withOtherValues = () => buildRival(route, { ...setup, hasOtherValues: true });
+    const hasOwnObject = recording
+      .rowsOf(action)
+      .some(
+        ({ creator }) =>
+          creator && setup.prerequisites.includes(creator.name) && recording.sourcesOf(action).includes(creator),
+      );
+    if (setup.action === setup.anchor && owns !== "customer" && !setup.aim && !hasOwnObject)
+      return overwrites && setup.prerequisites.length === 0 ? withOtherValues() : undefined;
+    const built = await buildRival(route, setup);
+    if (setup.action === setup.anchor && built.rival?.request === action.request) return undefined;
+    const hasTexts = recording
+      .actionOf(action)
+      .uses.some(({ variable }) => "kind" in variable && ["name", "text"].includes(variable.kind));
+    const wasSent = !recording.before(action).includes(recording.named(setup.anchor));
+    const mayHelp =
+      wasSent && (overwrites || hasTexts) && built.rival && !NOT_ALLOWED.includes(built.rival.response.status);
+    if (!mayHelp || this.#problemOf(built) === undefined) return built;
+    const other = await withOtherValues();
+    return this.#problemOf(other) === undefined ? other : built;
+  }
+
+  async examine(built: BuiltRival): Promise<Finding> {
+    const { anchor, owns } = this.#candidate;
+    const problem = this.#problemOf(built);
+    const mayFollow = owns !== "customer" && this.#isOnRow(built);
+    if (built.rival === undefined || (problem && !mayFollow)) return { is: "unready", problem };
+    const rivals = joinRival(this.#route, built, built.rival);
+    if (problem) {
+      if (await this.#worksAfterAnchor(rivals)) return { is: "apart", between: rivals };
+      return { is: "unready", problem, ...((this.#kind === "column" || this.#kind === "job") && { between: rivals }) };
+    }
+    if (await this.#anchorWorks(rivals)) return { is: "ready", rivals };
+    // Only a change of the contested row shows that both exclude each other. A second sign-in may just end a session.
+    const [{ status } = { status: 0 }] = (await this.#route.run.plays.of([rivals.anchor], rivals.start)).trial.end
+      .responses;
+    if (status !== 401 && built.sent.some((one) => this.#meets(writtenRows(one)))) return { is: "apart" };
+    return { is: "unready", problem: `${anchor.request.route} no longer worked after the setup of its rival` };
+  }
+
+  #problemOf({ rival, problem }: BuiltRival): string | undefined {
+    if (problem || rival === undefined) return problem;
+    const { isEffect } = conflictFactsOf(this.#route);
+    const hasEffect = ({ changes }: JourneyRequest): boolean => changes.some(({ place }) => isEffect(place));
+    if (hasEffect(this.#action) && !hasEffect(rival)) return `${rival.route} changed nothing`;
+    return this.#meets(writtenRows(rival))
+      ? undefined
+      : `${rival.route} did not change the same row of ${this.#candidate.anchor.row?.place}`;
+  }
+
+  /** Whether a rival that is not ready is worth a play after its anchor. It then needs no more than its sign-in. */
+  #isOnRow({ setup, rival }: BuiltRival): boolean {
+    const signIn = recordingOf(this.#route)
+      .signInOf(this.#action)
+      .map(({ name }) => name);
+    const { steps } = this.#candidate.anchor.request;
+    const hasGap = afterFirstEffect(steps.filter(({ at }) => !at.isLate)).length > 0;
+    const isBare = setup.prerequisites.every((name) => signIn.includes(name)) && rival?.response.status !== 403;
+    return isBare && setup.action !== setup.anchor && (hasGap || this.#kind === "column" || this.#kind === "job");
+  }
+
+  async #anchorWorks(rivals: Rivals): Promise<boolean> {
+    const { anchor, start } = rivals;
+    const alone = await this.#route.run.plays.of([anchor], start);
+    const isUntouched = this.#candidate.setup.prerequisites.length === 0;
+    if (isUntouched && alone.play.open.length > 0)
+      throw new UnsteadyRival(this.#candidate.anchor.request.route, rivals);
+    // The row may be written by a job for which this baseline does not wait.
+    const hasJob = this.#candidate.anchor.request.steps.some(({ at }) => at.isLate);
+    return hasWorked(alone) && (isUntouched || hasJob || this.#meets(alone.play.rows));
+  }
+
+  async #worksAfterAnchor({ anchor, rival, start }: Rivals): Promise<boolean> {
+    const { plays } = this.#route.run;
+    const [alone, both] = [
+      await plays.of([anchor], start),
+      await plays.of([anchor, rival], start, this.#kind === "job" ? { isPatient: true } : {}),
+    ];
+    const added = plays.differences(both.trial.end.changes, alone.trial.end.changes, [rival]);
+    const { row } = this.#candidate.anchor;
+    const isOnOtherRow = ({ place, id, before }: ChangedRow): boolean =>
+      place === row?.place &&
+      before !== undefined &&
+      alone.play.rows.every((one) => one.place !== place || one.id !== id);
+    const missesRow =
+      this.#kind === "column" &&
+      (added.every(({ change }) => change.place !== row?.place) || both.play.rows.some(isOnOtherRow));
+    return both.play.open.length === 0 && added.length > 0 && !missesRow;
+  }
+
+  #meets(written: readonly ChangedRow[]): boolean {
+    const { row } = this.#candidate.anchor;
+    if ((this.#kind !== "column" && this.#kind !== "row") || !row?.before) return true;
+    return written.some(({ place, id }) => place === row.place && id === row.id);
+  }
+}

@@ -1,0 +1,132 @@
+/** Fills in the actions of one setup, as a client would: with fresh keys and names, and the values of its own responses. */
+
+import { replyOf, requestFor, takenText, type UserValues } from "../../../../actions/action.ts";
+import { isId } from "../../../../actions/origins.ts";
+import type { ClientValue, Use } from "../../../../actions/recorded-actions.ts";
+import { exactRequest } from "../../../../actions/request/exact-request.ts";
+import { isNumeric } from "../../../../model/run/state-changes.ts";
+import type { HttpRequest, Responded } from "../../../../model/target/operation.ts";
+import { cellsOf } from "../../../play/state/row-cells.ts";
+import type { JourneyRequest } from "../../../record/journey-requests.ts";
+import { copyOf, UNUSED_KEY, withCredentialsOf, withNewKey } from "../requests/variants.ts";
+import { aimedValues } from "./aim.ts";
+import { upserts } from "./conflicts.ts";
+import type { Recording } from "./recording.ts";
+import type { Setup } from "./setups.ts";
+
+export class RivalClient {
+  readonly #recording: Recording;
+  readonly #setup: Setup;
+  readonly #action: JourneyRequest;
+  readonly #anchor: JourneyRequest;
+  /** The values that name the contested row. No response changes them. */
+  readonly #aimed: UserValues;
+  readonly #values: UserValues = new Map();
+  readonly #renewed = new Set<JourneyRequest>();
+
+  constructor(recording: Recording, setup: Setup) {
+    this.#recording = recording;
+    this.#setup = setup;
+    [this.#action, this.#anchor] = [recording.named(setup.action), recording.named(setup.anchor)];
+    const from = setup.aim && recording.rowAt(this.#action, setup.aim.from);
+    const to = setup.aim && recording.rowAt(this.#anchor, setup.aim.to);
+    this.#aimed = from && to ? aimedValues(recording, this.#action, from, to) : new Map();
+    for (const { variable } of setup.isNewCustomer ? recording.credentialsOf(this.#action) : [])
+      if ("kind" in variable && variable.kind !== "constant") this.#values.set(variable, variable.next());
+  }
+
+  /** Gives the request a new key, and new values of these kinds. Returns whether it has any such value. */
+  renew(request: JourneyRequest, kinds: readonly ClientValue["kind"][]): boolean {
+    const recording = this.#recording;
+    const credentials = recording.credentialsOf(request);
+    // An id that the anchor sends too names their common object.
+    const common = request === this.#action && request !== this.#anchor ? recording.actionOf(this.#anchor).uses : [];
+    const own = recording.actionOf(request).uses.flatMap((use) => {
+      const { variable } = use;
+      if (!("kind" in variable) || !kinds.includes(variable.kind) || credentials.includes(use)) return [];
+      const isFirst = variable.firstStep === recording.before(request).length;
+      return use.recorded === request.key || (isFirst && common.every((one) => one.variable !== variable))
+        ? variable
+        : [];
+    });
+    for (const variable of own) this.#values.set(variable, variable.next());
+    this.#renewed.add(request);
+    return own.length > 0;
+  }
+
+  /** Makes the rival a new operation, unless the checkpoint has never seen it. */
+  renewAction(): void {
+    const [action, anchor] = [this.#action, this.#anchor];
+    const isUnused = this.#recording.before(action).includes(anchor) && (!action.key || action.key !== anchor.key);
+    if (!isUnused) this.renew(action, ["key", "id"]);
+    if (!this.#setup.hasOtherValues) return;
+    this.renew(action, ["name", "text"]);
+    for (const { variable, recorded } of overwritesOf(this.#recording, action))
+      if ("next" in variable)
+        this.#values.set(variable, isNumeric(recorded) ? String(Number(recorded) + 1) : variable.next());
+  }
+
+  take(request: JourneyRequest, response: Responded): void {
+    for (const taken of this.#recording.actionOf(request).takes) {
+      const value = takenText(replyOf(response), taken);
+      if (value !== null) this.#values.set(taken, value);
+    }
+  }
+
+  /** Returns the recorded request itself if none of its values has changed. */
+  copyOf(recorded: JourneyRequest): JourneyRequest {
+    const [recording, { customerOf }] = [this.#recording, this.#setup];
+    const customer = customerOf && recording.haveOneCustomer(recorded, this.#action) && recording.named(customerOf);
+    const filled = this.#filled(recorded);
+    const request = customer ? withCredentialsOf({ ...customer, request: this.#filled(customer) }, filled) : filled;
+    const use = recording.actionOf(recorded).uses.find((one) => one.recorded === recorded.key);
+    const copy = { ...recorded, request, key: use ? this.#textOf(use) : recorded.key };
+    // A key that is a small number, or a part of a header, has no variable of its own.
+    const lacksKey = this.#renewed.has(recorded) && copy.key === recorded.key && !(use && "source" in use.variable);
+    if (lacksKey && copy.key !== undefined) return { ...recorded, ...withNewKey(copy, UNUSED_KEY) };
+    return request === recorded.request ? recorded : { ...recorded, ...copyOf(copy, "again", request) };
+  }
+
+  #filled(recorded: JourneyRequest): HttpRequest {
+    return filledRequest(this.#recording, recorded, (use) => this.#textOf(use));
+  }
+
+  #textOf(use: Use): string {
+    const { amount } = this.#setup;
+    const isRaised = amount?.field === use.slot.name && amount.from === Number(use.recorded);
+    return (
+      this.#aimed.get(use.variable) ?? (isRaised ? String(amount.to) : this.#values.get(use.variable)) ?? use.recorded
+    );
+  }
+}
+
+/** Returns the recorded request itself if none of its values changes. */
+export function filledRequest(
+  recording: Recording,
+  recorded: JourneyRequest,
+  textOf: (use: Use) => string,
+): HttpRequest {
+  const action = recording.actionOf(recorded);
+  if (action.uses.every((use) => textOf(use) === use.recorded)) return recorded.request;
+  const values = new Map(action.uses.map((use) => [use.variable, textOf(use)]));
+  const { method, path, headers, body, exact } = requestFor(action, values) ?? recorded.request;
+  return exactRequest(method, path, Object.entries(headers), exact?.body ?? Buffer.from(body));
+}
+
+/** The values of a request that replace those of a stored row. An amount that replaces 0 may have been added. */
+export function overwritesOf(recording: Recording, request: JourneyRequest): readonly Use[] {
+  const written = recording.rowsOf(request).flatMap(({ place, table, before, after = {} }) => {
+    if (!before && !upserts(request, place)) return [];
+    const [old, now] = [cellsOf(before ?? {}), cellsOf(after)];
+    return Object.keys(now)
+      .filter((column) => before || ![...table.key, ...(table.unique ?? [])].includes(column))
+      .flatMap((column) => (now[column] === old[column] || /^0(\.0+)?$/.test(old[column] ?? "") ? [] : now[column]));
+  });
+  return recording
+    .actionOf(request)
+    .uses.filter(({ slot, variable }) => "kind" in variable && (slot.kind === "field" || slot.kind === "query"))
+    .filter(
+      ({ slot, recorded }) =>
+        !(isNumeric(recorded) && isId(slot.name)) && recorded !== request.key && written.includes(recorded),
+    );
+}

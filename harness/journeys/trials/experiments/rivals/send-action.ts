@@ -1,0 +1,88 @@
+/** Sends one copy of a recorded request within a play, waits for its jobs, and reads what it has changed. */
+import type { StateChange } from "../../../../model/run/state-changes.ts";
+import { baseNameOf } from "../../../../model/run/writes.ts";
+import { describe } from "../../../../model/target/operation.ts";
+import { asLogin } from "../../../../model/target/tokens.ts";
+import { detailsOf } from "../../../play/clean/play-difference.ts";
+import type { Play } from "../../../play/play.ts";
+import { POLL_MS_MAX } from "../../../play/service/restorable-target.ts";
+import type { Checkpoint } from "../../../play/state/checkpoint.ts";
+import { isSealed, NO_SIGNER } from "../../../record/identity/signers.ts";
+import type { JourneyRequest } from "../../../record/journey-requests.ts";
+import type { JourneyRoute } from "../../journey-route.ts";
+
+export interface Sent {
+  readonly exchange?: JourneyRequest;
+  readonly problem?: string;
+}
+
+/** `leavesJob`: the caller waits for the request's usual job later. */
+export async function sendAction(
+  { run }: JourneyRoute,
+  play: Play,
+  recorded: JourneyRequest,
+  copy: JourneyRequest,
+  leavesJob = false,
+): Promise<Sent> {
+  if (copy !== recorded && isSealed(recorded)) return { problem: NO_SIGNER };
+  const { target, requests, quietMs } = run.plays;
+  const [name, before] = [`${recorded.name} in a setup`, await target.checkpoint()];
+  requests.set(name, { ...copy, name });
+  play.forget(name);
+  const { length: stepCount } = target.gate.observed;
+  // The response may have a new token, which the log of the service must not show.
+  const [read] = await asLogin(() => play.send([name], 0));
+  requests.delete(name);
+  const response = play.outcomes.at(-1);
+  if (response?.kind !== "responded") return { problem: `${recorded.route} got no response` };
+  const hasJob =
+    recorded.steps.some(({ at }) => at.isLate) ||
+    !target.isEqual(target.changes(recorded.responded, recorded.settled), []);
+  await target.drain(quietMs);
+  // In another state, the request may start a job that it did not start in the recording.
+  const feedsPoll = target.gate.observed
+    .slice(stepCount)
+    .some(({ commits = [] }) =>
+      commits.some(
+        (table) => target.polls.reads(table) && recorded.changes.every(({ place }) => baseNameOf(place) !== table),
+      ),
+    );
+  const awaitsJob = hasJob && !leavesJob && read?.reading === "success";
+  if (feedsPoll || (awaitsJob && !(await endsAsRecorded(play, recorded, before))))
+    await target.settle(quietMs, POLL_MS_MAX);
+  const settled = await target.checkpoint();
+  const changes = target.changes(before, settled).filter((one) => !target.isEqual([one], []));
+  const exchange = {
+    ...copy,
+    name,
+    response,
+    outcome: response,
+    before,
+    responded: settled,
+    settled,
+    after: settled,
+    changes,
+    steps: target.gate.observed.slice(stepCount),
+  };
+  target.aliases.learn(exchange);
+  if (read?.reading === "success") return { exchange };
+  const [detail = ""] =
+    response.status === recorded.response.status ? detailsOf(play, response, recorded.response) : [];
+  return { exchange, problem: `${recorded.route} was refused with ${describe(response)}${detail}` };
+}
+
+/**
+ * Waits for the polls that are known to find jobs, and returns whether the request has then made the writes of its
+ * recording. Slower polls found no work after those writes, so they need no wait.
+ */
+async function endsAsRecorded({ setting }: Play, recorded: JourneyRequest, before: Checkpoint): Promise<boolean> {
+  const { target, quietMs } = setting;
+  const { jobPeriodMs } = target.polls;
+  if (jobPeriodMs === 0 || jobPeriodMs >= POLL_MS_MAX) return false;
+  await target.settle(quietMs, jobPeriodMs);
+  if (target.isSettled(quietMs, POLL_MS_MAX)) return true;
+  const writesOf = (changes: readonly StateChange[]): string =>
+    String(changes.map(({ kind, place, was = {} }) => `${kind} ${place} ${Object.keys(was)}`).sort());
+  const changes = target.changes(before, await target.checkpoint()).filter((one) => !target.isEqual([one], []));
+  return writesOf(changes) === writesOf(recorded.changes);
+}

@@ -1,0 +1,68 @@
+/** Names the actions of an object for its lines in the snapshot, such as `ship` or `cards (card.frozen)`. */
+
+import { onceFor } from "../../../../core/once-for.ts";
+import { isNumeric } from "../../../../model/run/state-changes.ts";
+import { isSecretOrCardField } from "../../../../model/target/secret-names.ts";
+import { redacted, withoutEnvironment } from "../../../../model/target/secrets.ts";
+import type { JourneyRequest } from "../../../record/journey-requests.ts";
+import type { JourneyRoute } from "../../journey-route.ts";
+import { effectsOf } from "../bounds/step-effects.ts";
+import { recordingOf } from "../rivals/recording.ts";
+
+const LABEL = /^((v\d\.)?[a-z][a-z_./:-]{0,47}(v\d)?|\d)$/i;
+
+export function actionNamesIn<One extends { readonly request: JourneyRequest }>(
+  route: JourneyRoute,
+  samples: readonly One[],
+): (sample: One) => string {
+  const all = samples.map(({ request }) => request);
+  return onceFor(({ request }: One) => {
+    const short = shortNameOf(request.route);
+    const isTaken = all.some((one) => one.route !== request.route && shortNameOf(one.route) === short);
+    const name = `${isTaken ? request.route : short} ${labelsOf(route, request, all)}`;
+    return withoutEnvironment(name).replaceAll(",", " ").replace(/\s+/g, " ").trim();
+  });
+}
+
+/** The first word of the request that selects its work, such as the type of an event. Empty if its route has one kind of work. */
+export function labelsOf(route: JourneyRoute, request: JourneyRequest, all: readonly JourneyRequest[]): string {
+  const recording = recordingOf(route);
+  const workOf = (one: JourneyRequest): string => {
+    const { moves, transitions } = effectsOf(route, one);
+    const sites = moves.map(({ site, amount = 0 }) => `${site} ${Math.sign(amount)}`);
+    return String([...new Set([...sites, ...transitions.map(({ column, to }) => `${column} ${to}`)])].sort());
+  };
+  const fieldsIn = (one: JourneyRequest) =>
+    recording.actionOf(one).uses.filter(({ slot, variable, recorded }) => {
+      const isChoice = "kind" in variable && (variable.kind === "constant" || variable.kind === "text");
+      const isWord = !isNumeric(recorded) || effectsOf(route, one).transitions.some(({ to }) => to === recorded);
+      const isSecret =
+        isSecretOrCardField(slot.name) || redacted(recorded, route.run.plays.tools.stage.secrets) !== recorded;
+      return (
+        isChoice && isWord && !isSecret && (slot.kind === "field" || slot.kind === "query") && LABEL.test(recorded)
+      );
+    });
+  const same = all.filter((one) => one.route === request.route && recording.all.includes(one));
+  const { size: kindsOfWork } = new Set(same.map(workOf));
+  // A small number may also be a version, so a word goes first.
+  const fields = fieldsIn(request).toSorted(
+    (one, other) => Number(isNumeric(one.recorded)) - Number(isNumeric(other.recorded)),
+  );
+  const label = fields.find(({ slot }) => {
+    const values = same.map((one) => fieldsIn(one).find((use) => use.slot.name === slot.name)?.recorded);
+    const { size } = new Set(values);
+    return size > 1 && size <= kindsOfWork;
+  });
+  return label ? `(${label.recorded})` : "";
+}
+
+export function labelIn(name: string): string | undefined {
+  return / \((.*)\)$/.exec(name)?.[1];
+}
+
+/** Keeps the last word of the path, the operation after it, and a method other than POST. */
+function shortNameOf(route: string): string {
+  const [method, path = "", ...operation] = route.split(" ");
+  const word = path.split("/").findLast((one) => /^\w/.test(one)) ?? path;
+  return [...(method === "POST" ? [] : [method]), ...(operation.length > 0 ? operation : [word])].join(" ");
+}

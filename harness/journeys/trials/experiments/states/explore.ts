@@ -1,0 +1,64 @@
+/** Explores the objects of a route. The first route of an object plays the search, and the others find its result. */
+
+import type { ObjectStates } from "../../../../model/run/object-states.ts";
+import { hasEffect } from "../../../../model/run/object-states.ts";
+import type { JourneyRoute } from "../../journey-route.ts";
+import { settingsOf } from "../life/key-life.ts";
+import type { ObjectKind } from "./object-kinds.ts";
+import { actionsOf, objectKindsOf, ownKindOf } from "./object-kinds.ts";
+import type { SavedCheck } from "./saved-guards.ts";
+import { checkSaved } from "./saved-guards.ts";
+import type { Search } from "./search.ts";
+import { searchOf } from "./search.ts";
+import type { Marks } from "./state-graph.ts";
+import { graphOf } from "./state-graph.ts";
+import type { Passage } from "./walker.ts";
+import { type Walker, walkerOf } from "./walker.ts";
+
+export interface Explored {
+  readonly walker: Walker;
+  readonly search: Search;
+  readonly check: SavedCheck;
+  /** The route's own steps, the shortest sequences first. */
+  readonly own: readonly Passage[];
+}
+
+export async function explore(route: JourneyRoute, routes: readonly JourneyRoute[]): Promise<readonly Explored[]> {
+  const { request, run } = route;
+  // A checkpoint does not bring back the state that the service keeps in its memory.
+  const isRestorable = (kind: ObjectKind): boolean =>
+    routes.every((one) => actionsOf(kind, one).length === 0 || !(one.run.plays.losesMemory || one.isRefused));
+  if (run.plays.losesMemory) return [];
+  const all: Explored[] = [];
+  for (const kind of objectKindsOf(route))
+    if (actionsOf(kind, route).length > 0 && isRestorable(kind)) all.push(await exploreKind(route, kind));
+  const books = all.some(({ own }) => own.some(({ outcome }) => outcome === "books"));
+  const isSaved = (ownKindOf(route)?.name ?? "") in (settingsOf(route).states ?? {});
+  const alone = (books && !isSaved) || request.isScheduled ? undefined : ownKindOf(route);
+  // Two uses of a route may have one name in the snapshot. The first one keeps it.
+  const isFirst =
+    routes.find((one) => one.request.route === request.route && ownKindOf(one)?.name === alone?.name)?.run.name ===
+    run.name;
+  if (alone && isFirst) all.push(await exploreKind(route, alone));
+  return all.filter(({ walker }) => walker.passages.some(({ outcome }) => hasEffect(outcome)));
+}
+
+export function noteStates({ run }: JourneyRoute, all: readonly Explored[], marks: Marks = new Map()): void {
+  const marksOf = ({ passages }: Walker): Marks => new Map([...marks].filter(([one]) => passages.includes(one)));
+  const graphs = all.map(({ walker, search, check }) => graphOf(walker, search, check, marksOf(walker)));
+  // An object on which each step always takes effect has nothing to guard.
+  const hasGuard = ({ states, unchecked }: ObjectStates): boolean =>
+    unchecked !== undefined ||
+    states.some(({ steps }) => steps.some(({ outcome, mark }) => mark || !hasEffect(outcome)));
+  if (!run.plays.losesMemory) run.facts.objects = graphs.filter((one) => one.hasLostGuard || hasGuard(one));
+}
+
+async function exploreKind(route: JourneyRoute, kind: ObjectKind): Promise<Explored> {
+  const walker = walkerOf(route, kind);
+  const [search, check] = [await searchOf(walker), await checkSaved(walker)];
+  const actions = actionsOf(kind, route);
+  const own = walker.passages
+    .filter(({ step }) => actions.includes(step.action))
+    .sort((one, other) => one.to.path.length - other.to.path.length);
+  return { walker, search, check, own };
+}

@@ -1,0 +1,92 @@
+/** Starts late retries and races in the states that the search has found, and that the test never reached. */
+
+import { grouped } from "../../../../core/grouped.ts";
+import { hasEffect } from "../../../../model/run/object-states.ts";
+import { isNumeric } from "../../../../model/run/state-changes.ts";
+import { sequenceTrial } from "../../../plans/route-plans.ts";
+import { holds } from "../../../play/state/checkpoint.ts";
+import { sharesRow } from "../../columns/races/event-trials.ts";
+import { tryRace } from "../../columns/races/race.ts";
+import type { JourneyRoute, Phase } from "../../journey-route.ts";
+import { laterThan } from "../../journey-route.ts";
+import type { StepEffects } from "../bounds/step-effects.ts";
+import { effectsOf } from "../bounds/step-effects.ts";
+import { UnsteadyRival } from "../rivals/probe.ts";
+import { explore } from "./explore.ts";
+import { joinWalk, sequenceInWords } from "./join-walk.ts";
+import { isProbe } from "./steps.ts";
+import type { Passage } from "./walker.ts";
+
+const RETRIES_MAX = { quick: 2, whole: 12 };
+const RACES_MAX = { quick: 1, whole: 8 };
+
+/** Retries a request after each other action that has followed it. */
+export const tryRetriesInStates: Phase = async (route, { isQuick }, routes) => {
+  const { request, run } = route;
+  if (request.onceBy === undefined || run.hasFailed("repeat")) return;
+  const tested = new Set(laterThan(route).flatMap((one) => (sharesRow(request, one) ? one.route : [])));
+  const retries = (await explore(route, routes)).flatMap(({ walker, own }) =>
+    walker.passages.flatMap((last) => {
+      const first = last.from.path.findLast((one) => own.includes(one));
+      const isNew = hasEffect(last.outcome) && !own.includes(last) && !tested.has(last.sent.route);
+      // An id that names an object is free again once that object is deleted.
+      const isFree = request.mayNameObject && !holds(last.to.checkpoint, first?.sent.key ?? "");
+      return first && isNew && !isFree && !isProbe(last.step) ? { walker, first, last } : [];
+    }),
+  );
+  const distinct = [...grouped(retries, ({ last }) => last.step.action).values()];
+  for (const [{ walker, first, last }] of distinct.slice(0, RETRIES_MAX[isQuick ? "quick" : "whole"])) {
+    const { members, start } = joinWalk(route, walker, last.to, [first]);
+    const phrases = [...sequenceInWords(last.to), `a retry of ${request.route}`];
+    await run.try(sequenceTrial("repeat", members, { ...start, phrases, expects: [[]] }));
+  }
+};
+
+/** Races two steps that both take effect in a state, but not one after the other. */
+export const tryRacesInStates: Phase = async (route, extent, routes) => {
+  const { run } = route;
+  if (run.findings.hasFailedIn("races") && extent.isQuick) return;
+  const races = (await explore(route, routes)).flatMap(({ walker, search, own }) =>
+    search.states
+      .filter(({ like }) => !like)
+      .flatMap(({ passages, targets }) => {
+        const ready = passages.filter(({ step, outcome }) => hasEffect(outcome) && step.way === "plain");
+        const excludes = (one: Passage, other: Passage): boolean =>
+          targets
+            .get(one.step.name)
+            ?.passages.some(({ step, outcome }) => step.name === other.step.name && outcome !== other.outcome) ?? false;
+        return ready
+          .filter((one) => own.includes(one) && !isAsRecorded(route, one))
+          .flatMap((ours) =>
+            ready.flatMap((theirs) => {
+              const isWorthIt =
+                (excludes(ours, theirs) || excludes(theirs, ours)) &&
+                [ours, theirs].some(({ outcome }) => outcome === "books");
+              return isWorthIt ? { walker, ours, theirs } : [];
+            }),
+          );
+      }),
+  );
+  const distinct = [...grouped(races, ({ ours, theirs }) => `${workOf(ours)} ${workOf(theirs)}`).values()];
+  const most = RACES_MAX[extent.isQuick ? "quick" : "whole"];
+  for (const [{ walker, ours, theirs }] of distinct.slice(0, most)) {
+    const { members, start } = joinWalk(route, walker, ours.from, [ours, theirs]);
+    const [anchor = "", rival = ""] = members;
+    await tryRace(route, { anchor, rival, start }, extent).catch((error: unknown) => {
+      if (!(error instanceof UnsteadyRival)) throw error;
+      run.noteGap("races", "partial", `no race began in ${start.story}: ${error.message}`);
+    });
+  }
+};
+
+/** The rivals of the recorded request have already raced with this work. */
+function isAsRecorded(route: JourneyRoute, passage: Passage): boolean {
+  const { action } = passage.step;
+  return [action, ...action.peers].some(({ request }) => workOf(effectsOf(route, request)) === workOf(passage));
+}
+
+/** Two steps with equal work most likely run the same code. */
+function workOf({ changes, transitions }: StepEffects): string {
+  const states = transitions.flatMap(({ column, from, to }) => (isNumeric(to) ? column : `${column} ${from} ${to}`));
+  return String([...new Set([...changes.map(({ kind, place }) => `${kind} ${place}`), ...states])].sort());
+}

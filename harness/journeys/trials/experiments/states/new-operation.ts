@@ -1,0 +1,104 @@
+/** Makes a new operation from a recorded request, for the object at a position. */
+
+import type { Variable } from "../../../../actions/action.ts";
+import { replyOf, takenText } from "../../../../actions/action.ts";
+import type { ClientValue, Use } from "../../../../actions/recorded-actions.ts";
+import type { Row } from "../../../../model/run/store-state.ts";
+import { isSealed } from "../../../record/identity/signers.ts";
+import type { JourneyRequest } from "../../../record/journey-requests.ts";
+import { isLikeEvent } from "../../columns/races/possible-events.ts";
+import { newerThan } from "../bounds/newer-event.ts";
+import { copyOf, withCredentialsOf, withNewKey } from "../requests/variants.ts";
+import type { Recording } from "../rivals/recording.ts";
+import { filledRequest } from "../rivals/rival-client.ts";
+import type { Sample } from "./object-kinds.ts";
+import type { Position } from "./position.ts";
+import { creatorAt, partAt, rowAt } from "./position.ts";
+import type { Subject } from "./subjects.ts";
+
+export interface Wish {
+  /** The kinds of values that the client makes anew. The key is always new. */
+  readonly renews: readonly ClientValue["kind"][];
+  readonly amount?: { readonly use: Use; readonly text: string } | undefined;
+  /** The request whose customer sends the operation. */
+  readonly customer?: JourneyRequest | undefined;
+  readonly isNewCustomer?: boolean;
+  /** The value that selects the action, such as the code of a state. */
+  readonly label?: string | undefined;
+}
+
+/** The numbers of new keys begin here, after those that other trials use for the same request. */
+const FIRST_KEY = 20;
+
+/** Undefined if the request names a part that the object does not have yet, or cannot be signed. */
+export function newOperation(recording: Recording, position: Position, sample: Sample, wish: Wish) {
+  const { request: recorded, object, part } = sample;
+  const { trail } = position;
+  const chosen = new Map<Variable, string>();
+  if (part?.naming.length && !partAt(position, part)) return undefined;
+  if (isSealed(recorded)) {
+    const isUnused = position.object?.id === object?.id && trail.every((one) => one.recorded !== recorded);
+    return isUnused ? { copy: recorded, chosen } : undefined;
+  }
+  const { uses } = recording.actionOf(recorded);
+  const naming = [object, part].flatMap((one) => one?.naming.map(({ use }) => use.variable) ?? []);
+  for (const use of uses) {
+    const { variable } = use;
+    if (!("kind" in variable) || variable.kind === "constant" || naming.includes(variable)) continue;
+    const isOwn = variable.firstStep === recording.before(recorded).length && wish.renews.includes(variable.kind);
+    const isNew = recording.credentialsOf(recorded).includes(use)
+      ? wish.isNewCustomer
+      : isOwn || use.recorded === recorded.key;
+    if (isNew) chosen.set(variable, variable.next());
+  }
+  const textOf = (use: Use): string =>
+    use.variable === wish.amount?.use.variable
+      ? wish.amount.text
+      : (chosen.get(use.variable) ?? valueAt(recording, position, sample, use));
+  const { customer } = wish;
+  const filled = filledRequest(recording, recorded, textOf);
+  const theirs = (one: JourneyRequest) =>
+    !recording.all.includes(one)
+      ? one.request
+      : filledRequest(recording, one, (use) => valueAt(recording, position, { request: one, object: undefined }, use));
+  const own = customer ? withCredentialsOf({ ...customer, request: theirs(customer) }, filled) : filled;
+  const keyUse = uses.find((one) => one.recorded === recorded.key);
+  const key = keyUse ? textOf(keyUse) : recorded.key;
+  // A service may rightly drop an event that is older than the last one.
+  const isEvent = (one: JourneyRequest): boolean => isLikeEvent(one, recording.all);
+  const last = isEvent(recorded) && trail.findLast((one) => one.role === "action" && isEvent(one.recorded));
+  const request = last ? newerThan({ request: own, key }, last.sent.request, wish.label) : own;
+  const copy = { ...recorded, request, key };
+  // A key that is a small number, or a part of a header, has no variable of its own.
+  const isGiven = keyUse && ("source" in keyUse.variable || naming.includes(keyUse.variable));
+  const lacksKey = key !== undefined && key === recorded.key && !isGiven;
+  const signed = lacksKey ? withNewKey(copy, FIRST_KEY + trail.length) : copyOf(copy, "again", request);
+  return { copy: { ...recorded, ...signed }, chosen };
+}
+
+/** A value comes from the request on the way that stands for its source, or else from the row that it names. */
+function valueAt(recording: Recording, position: Position, { request, object, part }: Sample, use: Use): string {
+  const { variable, recorded } = use;
+  const trail = position.trail.filter(({ role }) => role !== "aside");
+  const cell =
+    cellFor(use, part, partAt(position, part)) ??
+    cellFor(use, object, rowAt(position, position.object) ?? position.object?.cells);
+  if ("kind" in variable)
+    return cell ?? trail.findLast(({ chosen }) => chosen.has(variable))?.chosen.get(variable) ?? recorded;
+  const [source] = recording.sourcesOf(request, [use]);
+  const isOfObject = source === object?.creator && !recording.credentialsOf(request).includes(use);
+  const from =
+    part && source === part.creator
+      ? creatorAt(position, part)
+      : isOfObject
+        ? trail.find((one) => one.role === "creator" && one.recorded.route === source?.route)
+        : trail.findLast((one) => one.recorded === source);
+  return cell ?? (from && takenText(replyOf(from.sent.response), variable)) ?? recorded;
+}
+
+/** Spells the id of `row` as the request has spelled that of its own row. */
+function cellFor(use: Use, subject: Subject | undefined, row: Row | undefined): string | undefined {
+  const { column = "" } = subject?.naming.find((one) => one.use.variable === use.variable) ?? {};
+  const [was, now] = [subject?.cells[column], row?.[column]];
+  return was && now && use.recorded.endsWith(was) ? use.recorded.slice(0, -was.length) + now : undefined;
+}

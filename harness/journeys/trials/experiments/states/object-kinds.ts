@@ -1,0 +1,172 @@
+/**
+ * Sorts the writing requests of a recording by the kind of object on which they act.
+ *
+ * `POST /charges` names an order, and creates a payment. `POST /refunds` names only that payment. A payment has few
+ * actions of its own, so it counts as a part of its order, and both requests are actions of `orders`.
+ */
+
+import { byRanks } from "../../../../core/by-ranks.ts";
+import { grouped } from "../../../../core/grouped.ts";
+import { onceFor } from "../../../../core/once-for.ts";
+import { meantStatus } from "../../../../model/target/inner-error.ts";
+import { withoutEnvironment } from "../../../../model/target/secrets.ts";
+import { isSealed } from "../../../record/identity/signers.ts";
+import type { JourneyRequest } from "../../../record/journey-requests.ts";
+import { isPage } from "../../../record/journey-requests.ts";
+import type { JourneyRoute } from "../../journey-route.ts";
+import { effectsOf } from "../bounds/step-effects.ts";
+import { settingsOf } from "../life/key-life.ts";
+import { type Recording, recordingOf } from "../rivals/recording.ts";
+import { actionNamesIn, labelsOf } from "./action-names.ts";
+import type { Subject } from "./subjects.ts";
+import { isSameSubject, subjectsOf } from "./subjects.ts";
+
+/** A recorded request with the object on which it acted. */
+export interface Sample {
+  readonly request: JourneyRequest;
+  /** Undefined if the request has no stored object. */
+  readonly object: Subject | undefined;
+  /** The row that the request names, if another action of the object creates that row. */
+  readonly part?: Subject | undefined;
+}
+
+export interface ObjectAction extends Sample {
+  readonly name: string;
+  /** The further requests of the test that take this action. */
+  readonly peers: readonly Sample[];
+}
+
+export interface ObjectKind {
+  readonly name: string;
+  /** The first request on the recorded object that the search takes as its model. */
+  readonly first: Sample;
+  readonly samples: readonly Sample[];
+  /** In the order of their names, so that the order of the test does not matter. */
+  readonly actions: readonly ObjectAction[];
+}
+
+/** A row with more routes than this is an object of its own. */
+const ROUTES_OF_PART_MAX = 2;
+/** The further requests of one kind in a long recording add no action. */
+const ALIKE_MAX = 12;
+/** The work of a search grows with the square of its actions. Each further action is explored alone. */
+const ACTIONS_MAX = 12;
+
+const known = new WeakMap<Recording, readonly ObjectKind[]>();
+
+export function objectKindsOf(route: JourneyRoute): readonly ObjectKind[] {
+  const recording = recordingOf(route);
+  const kinds = known.get(recording) ?? find(route, recording);
+  known.set(recording, kinds);
+  return kinds;
+}
+
+/** The route's request as the only action of its own object. It serves if no shared object accepts the request. */
+export const ownKindOf = onceFor((route: JourneyRoute): ObjectKind | undefined => {
+  const { request, all } = route;
+  if (!isAction(route, request) || effectsOf(route, request).moves.length === 0) return undefined;
+  // A plain repeat already shows all that such a request can do.
+  const hasAmount = effectsOf(route, request).moves.some(({ amount }) => amount !== undefined);
+  if (!hasAmount && request.key === undefined && subjectsOf(route, request).length === 0) return undefined;
+  const samples = all.filter((one) => one.route === request.route && isAction(route, one)).slice(0, ALIKE_MAX);
+  const sample = { request, object: subjectsOf(route, request)[0] };
+  const labels = labelsOf(route, request, samples);
+  return kindOf(route, withoutEnvironment(`${request.route} ${labels}`.trim()), [sample]);
+});
+
+/** Whether the kind has the route's request, or one that does the same. */
+export function actionsOf({ actions }: ObjectKind, { request }: JourneyRoute): readonly ObjectAction[] {
+  return actions.filter((action) => [action, ...action.peers].some((one) => one.request.shape === request.shape));
+}
+
+function isAction(route: JourneyRoute, one: JourneyRequest): boolean {
+  const isWrite = one.changes.length > 0 && meantStatus(one.response) < 400 && !isPage(one);
+  return isWrite && one.answer !== "untested" && effectsOf(route, one).changes.length > 0;
+}
+
+function find(route: JourneyRoute, { all }: Recording): readonly ObjectKind[] {
+  const kept = new Set([...grouped(all, ({ shape }) => shape).values()].flatMap((one) => one.slice(0, ALIKE_MAX)));
+  const direct = all
+    .filter((one) => kept.has(one) && isAction(route, one))
+    .flatMap((request) => subjectsOf(route, request).map((object) => ({ request, object })));
+  const samples = direct.flatMap(({ request, object: row }): readonly Sample[] => {
+    const routes = new Set(direct.flatMap((one) => (one.object.place === row.place ? one.request.route : [])));
+    const references = Object.keys(row.cells).flatMap((column) =>
+      column === row.table.key.join() ? [] : row.cells[column],
+    );
+    const wholes = direct.filter(
+      (one) => one.request === row.creator && one.request.route !== request.route && references.includes(one.object.id),
+    );
+    const ofWholes = wholes.flatMap(({ object }) => {
+      const own = direct.find((one) => one.request === request && isSameSubject(one.object, object))?.object;
+      return own || routes.size <= ROUTES_OF_PART_MAX || decidesCreation(route, direct, object, row)
+        ? { request, object: own ?? { ...object, naming: [] }, part: row }
+        : [];
+    });
+    return ofWholes.length > 0 && routes.size <= ROUTES_OF_PART_MAX
+      ? ofWholes
+      : [...ofWholes, { request, object: row }];
+  });
+  const kinds = [...grouped(samples, ({ object }) => object?.place ?? "")].map(([place, same]) => {
+    const each = [...grouped(same, ({ request }) => request).values()];
+    return kindOf(
+      route,
+      place,
+      each.map((one) => one.find(({ part }) => part) ?? one[0]),
+    );
+  });
+  return kinds
+    .filter(
+      ({ actions }) => actions.length > 1 || actions.some((one) => effectsOf(route, one.request).moves.length > 0),
+    )
+    .sort((one, other) => byRanks(ranksOf(other), ranksOf(one)) || one.name.localeCompare(other.name))
+    .filter(
+      (kind, at, sorted) =>
+        kind.name in (settingsOf(route).states ?? {}) || !sorted.slice(0, at).some((larger) => covers(larger, kind)),
+    );
+}
+
+/** Whether one route has created such rows in different ways for this object, as it does for a seat and a waiting list. */
+function decidesCreation(route: JourneyRoute, all: readonly Sample[], whole: Subject, { creator }: Subject): boolean {
+  const same = all.filter(({ request, object }) => request.route === creator?.route && isSameSubject(object, whole));
+  return new Set(same.map(({ request }) => effectsOf(route, request).moves.length)).size > 1;
+}
+
+function ranksOf({ actions }: ObjectKind): readonly number[] {
+  const uses = actions.flatMap(({ object }) => object?.naming ?? []);
+  return [actions.length, uses.length, uses.filter(({ use }) => use.slot.kind === "path").length];
+}
+
+/** A coupon that one action names keeps its own search, because there it meets a second order. */
+function covers(larger: ObjectKind, { actions, samples, first }: ObjectKind): boolean {
+  if (actions.length === 1 && first.object?.naming.length) return false;
+  return samples.every(({ request }) => larger.samples.some((one) => one.request === request));
+}
+
+/** The model is the object on which the test takes the most actions. */
+function kindOf(route: JourneyRoute, name: string, all: readonly Sample[]): ObjectKind {
+  const nameOf = actionNamesIn(route, all);
+  const namesOf = ({ object }: Sample) =>
+    [...new Set(all.filter((one) => isSameSubject(one.object, object)).map(nameOf))].sort();
+  const [first] = all
+    .map((sample) => ({ sample, names: namesOf(sample) }))
+    .sort((one, other) => other.names.length - one.names.length || `${one.names}`.localeCompare(`${other.names}`))
+    .map(({ sample }) => sample) as [Sample];
+  const isOfModel = ({ object }: Sample): boolean => isSameSubject(object, first.object);
+  const isAimable = ({ object, part, request }: Sample): boolean =>
+    !isSealed(request) && [object, part].some((one) => one?.naming.length);
+  const recording = recordingOf(route);
+  const ofModel = all.filter(isOfModel);
+  // A member can leave only after joining. So each action comes from the customer who takes the most actions.
+  const reachOf = onceFor(
+    ({ request }: Sample) =>
+      new Set(ofModel.filter((one) => recording.haveOneCustomer(one.request, request)).map(nameOf)).size,
+  );
+  const byReach = ofModel.toSorted((one, other) => reachOf(other) - reachOf(one));
+  const others = all.filter((one) => !isOfModel(one) && isAimable(one));
+  const samples = [...ofModel, ...others];
+  const actions = [...grouped([...byReach, ...others], nameOf)]
+    .slice(0, ACTIONS_MAX)
+    .map(([name, [sample, ...peers]]) => ({ ...sample, name, peers }));
+  return { name, first, samples, actions: actions.sort((one, other) => one.name.localeCompare(other.name)) };
+}

@@ -1,0 +1,115 @@
+/** An object at one checkpoint, with the requests that have brought it there. */
+
+import type { Variable } from "../../../../actions/action.ts";
+import { grouped } from "../../../../core/grouped.ts";
+import { WHOLE_TIME } from "../../../../core/timestamps.ts";
+import { isNumeric } from "../../../../model/run/state-changes.ts";
+import type { Row } from "../../../../model/run/store-state.ts";
+import { isSecretOrCardField } from "../../../../model/target/secret-names.ts";
+import type { ChangedRow, Checkpoint } from "../../../play/state/checkpoint.ts";
+import { tablesIn } from "../../../play/state/checkpoint.ts";
+import { cellsOf } from "../../../play/state/row-cells.ts";
+import { writtenRows } from "../../../record/journey-actions.ts";
+import type { JourneyRequest } from "../../../record/journey-requests.ts";
+import type { JourneyRoute } from "../../journey-route.ts";
+import { effectsOf, rounded } from "../bounds/step-effects.ts";
+import { haveOneUser } from "../requests/variants.ts";
+import type { ObjectKind, Sample } from "./object-kinds.ts";
+import type { Subject } from "./subjects.ts";
+import { isLowered, isSameSubject } from "./subjects.ts";
+
+/** One request that was sent on the way. */
+export interface Trace {
+  readonly recorded: JourneyRequest;
+  readonly sent: JourneyRequest;
+  /** The values that the client has made up for it. */
+  readonly chosen: ReadonlyMap<Variable, string>;
+  /** `aside`: it served only one step, as the sign-up of another customer does. */
+  readonly role: "creator" | "action" | "setup" | "aside";
+}
+
+export interface Position {
+  readonly checkpoint: Checkpoint;
+  readonly object: Pick<Subject, "place" | "id" | "cells"> | undefined;
+  readonly trail: readonly Trace[];
+}
+
+/** Where the recorded object was before this request. */
+export function recordedPosition({ samples }: ObjectKind, { request, object }: Sample): Position {
+  const own = samples.filter((one) => isSameSubject(one.object, object)).map((one) => one.request);
+  const trace = (one: JourneyRequest, role: Trace["role"]): Trace => ({
+    recorded: one,
+    sent: one,
+    chosen: new Map(),
+    role,
+  });
+  const earlier = own.slice(0, own.indexOf(request)).map((one) => trace(one, "action"));
+  return {
+    checkpoint: request.before,
+    object,
+    trail: [...(object?.creator ? [trace(object.creator, "creator")] : []), ...earlier],
+  };
+}
+
+export function rowAt({ checkpoint }: Position, row: Pick<Subject, "place" | "id"> | undefined): Row | undefined {
+  return row && tablesIn(checkpoint).get(row.place)?.rows.get(row.id);
+}
+
+/** The request on the way that stands for the creator of a recorded part: the latest, of the same user if it can. */
+export function creatorAt({ trail }: Position, { creator, place }: Subject): Trace | undefined {
+  const all = trail.filter(
+    ({ role, recorded, sent }) => role === "action" && recorded.route === creator?.route && newRowOf(sent, place),
+  );
+  return all.findLast(({ recorded }) => creator && haveOneUser(recorded, creator)) ?? all.at(-1);
+}
+
+/** The row that now stands for a recorded part. Undefined if no step has created one. */
+export function partAt(position: Position, part: Subject | undefined): Row | undefined {
+  const creator = part && creatorAt(position, part);
+  const row = creator && newRowOf(creator.sent, part.place);
+  return row && (rowAt(position, row) ?? row.after);
+}
+
+export function newRowOf(request: JourneyRequest, place: string): ChangedRow | undefined {
+  return writtenRows(request).find((row) => row.place === place && !row.before);
+}
+
+/**
+ * The numbers that may limit an action, by their columns: those of the object and its part, those of the other rows
+ * that the action changes, and the sums of what the object's requests have inserted.
+ */
+export function numbersAt(route: JourneyRoute, position: Position, sample: Sample): ReadonlyMap<string, number> {
+  const { moves } = effectsOf(route, sample.request);
+  const others = writtenRows(sample.request)
+    .filter(({ place, before }) => before && moves.some(({ pattern }) => pattern.place === place))
+    .sort((one, other) => Number(isLowered(other)) - Number(isLowered(one)))
+    .flatMap((row) => numbersOf(row, rowAt(position, row)));
+  const inserted = position.trail
+    .flatMap(({ role, recorded, sent }) =>
+      role === "creator" || role === "action" ? effectsOf(route, recorded, sent).moves : [],
+    )
+    .filter(({ pattern, isCall, amount }) => pattern.column === undefined && !isCall && amount !== undefined);
+  const sums = [...grouped(inserted, ({ site }) => site)].map(
+    ([site, all]) => [site, Math.abs(rounded(all.reduce((sum, { amount = 0 }) => sum + amount, 0)))] as const,
+  );
+  const all = [...ownNumbersAt(position, sample), ...others, ...sums];
+  return new Map([...grouped(all, ([site]) => site).values()].map(([first]) => first));
+}
+
+/** The numbers in the row of the object, and in the part that the action names. */
+export function ownNumbersAt(position: Position, { object, part }: Sample): ReadonlyMap<string, number> {
+  return new Map([
+    ...(object ? numbersOf(object, rowAt(position, position.object)) : []),
+    ...(part ? numbersOf(part, partAt(position, part)) : []),
+  ]);
+}
+
+function numbersOf({ place, table: { key, types = {} } }: Pick<Subject, "place" | "table">, row: Row = {}) {
+  return Object.entries(cellsOf(row)).flatMap(([column, value]) => {
+    const isLabel =
+      key.includes(column) || types[column] === "id" || types[column] === "label" || isSecretOrCardField(column);
+    return isNumeric(value) && !isLabel && !WHOLE_TIME.test(value ?? "")
+      ? [[`${place}.${column}`, Number(value)] as const]
+      : [];
+  });
+}

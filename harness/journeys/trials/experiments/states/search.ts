@@ -1,0 +1,154 @@
+/**
+ * Searches the states of an object breadth first.
+ *
+ * Two sequences reach one state if they take the same steps and leave the same values. The search also ends at a sequence
+ * that has the values of a state on its own way, and the same outcome for each step, as "pause, resume" has. If a step has
+ * no effect there, that sequence still gets a line, because its guard may be other code.
+ */
+
+import { hasEffect } from "../../../../model/run/object-states.ts";
+import type { ObjectAction } from "./object-kinds.ts";
+import { atLimitOf } from "./repeat-limit.ts";
+import { fingerprintOf } from "./state-values.ts";
+import type { Step } from "./steps.ts";
+import { isProbe, stepOf, TO_LIMIT } from "./steps.ts";
+import type { Passage, Visit, Walker } from "./walker.ts";
+
+export interface State {
+  readonly after: readonly string[];
+  readonly visit: Visit;
+  readonly parent: State | undefined;
+  /** The earlier state that behaves alike. The steps lead where they do from there. */
+  readonly like?: State;
+  readonly passages: readonly Passage[];
+  /** Where each step with an effect leads, by its name. */
+  readonly targets: Map<string, State>;
+}
+
+export interface Search {
+  readonly states: readonly State[];
+  readonly bound: string | undefined;
+}
+
+/** The same for `--quick`, a full run, and `init`, so that all three find the same lines. */
+const BOUNDS = { depth: 7, states: 24 };
+
+const searches = new WeakMap<Walker, Search>();
+
+/** The end of a turn may interrupt the search. The next call then finds the played steps in the walker. */
+export async function searchOf(walker: Walker): Promise<Search> {
+  const search = searches.get(walker) ?? (await new StateSearch(walker).run());
+  searches.set(walker, search);
+  return search;
+}
+
+class StateSearch {
+  readonly #walker: Walker;
+  readonly #states: State[] = [];
+  readonly #byFingerprint = new Map<string, State>();
+  /** The steps that were seen to lead from a state to itself. */
+  readonly #loops = new Set<string>();
+  readonly #repeated = new Set<ObjectAction>();
+  readonly #servesOthers = new Map<ObjectAction, boolean>();
+  #bound: string | undefined;
+
+  constructor(walker: Walker) {
+    this.#walker = walker;
+  }
+
+  async run(): Promise<Search> {
+    await this.#stateAt(await this.#walker.start(), [], undefined);
+    for (const state of this.#states)
+      for (const passage of state.like ? [] : state.passages) {
+        const { step, outcome, to } = passage;
+        if (!hasEffect(outcome) || isProbe(step)) continue;
+        const isLoop = this.#loops.has(step.name) && fingerprintOf(to) === fingerprintOf(state.visit);
+        const target = isLoop ? state : await this.#stateAt(to, [...state.after, step.name], state);
+        if (target) state.targets.set(step.name, target);
+        if ((target?.like ?? target) === state && !state.after.includes(step.name)) this.#loops.add(step.name);
+        if (target && outcome === "books") await this.#repeat(state, passage);
+      }
+    return { states: this.#states, bound: this.#bound };
+  }
+
+  async #stateAt(visit: Visit, after: readonly string[], parent: State | undefined): Promise<State | undefined> {
+    const taken = visit.path.map(({ step, outcome }) => `${step.name} ${outcome}`);
+    const id = `${[...new Set([...after, ...taken])].sort()}  ${fingerprintOf(visit)}`;
+    const known = this.#byFingerprint.get(id);
+    if (known) return known;
+    if (after.length > BOUNDS.depth || this.#isFull) {
+      this.#bound = after.length > BOUNDS.depth ? `${BOUNDS.depth} steps` : `${BOUNDS.states} states`;
+      return undefined;
+    }
+    const state: State = { after, visit, parent, passages: await this.#tryAll(visit), targets: new Map() };
+    let same = parent;
+    while (same && behaviourOf(same) !== behaviourOf(state)) same = same.parent;
+    const hasGuard = state.passages.some(({ step, outcome }) => !hasEffect(outcome) && !isProbe(step));
+    const found = same ? (hasGuard ? { ...state, like: same, targets: same.targets } : same) : state;
+    this.#byFingerprint.set(id, found);
+    if (found !== same) this.#states.push(found);
+    return found;
+  }
+
+  get #isFull(): boolean {
+    return this.#states.filter(({ like }) => !like).length >= BOUNDS.states;
+  }
+
+  async #tryAll(visit: Visit): Promise<readonly Passage[]> {
+    const walker = this.#walker;
+    const passages: (Passage | undefined)[] = [];
+    for (const action of walker.kind.actions) {
+      const plain = await walker.take(visit, stepOf(action));
+      passages.push(plain);
+      for (const step of plain ? await this.#furtherSteps(plain) : []) passages.push(await walker.take(visit, step));
+    }
+    return passages.filter((one) => one !== undefined);
+  }
+
+  /** A step with an effect is tried at its limit. A repeat without one may lack only another customer, or a new cart. */
+  async #furtherSteps({ step: { action }, outcome, from }: Passage): Promise<readonly Step[]> {
+    const walker = this.#walker;
+    const limit = walker.limits.get(action);
+    if (hasEffect(outcome)) {
+      if (limit?.site === undefined) return limit && limit.largest < limit.huge ? [stepOf(action, "huge")] : [];
+      return (limit.isDivisible ? (["whole", "above"] as const) : (["above"] as const)).map((way) =>
+        stepOf(action, way, limit.site),
+      );
+    }
+    const first = from.path.find(({ step }) => step.action === action);
+    if (first === undefined) return [];
+    const other = stepOf(action, "other");
+    if (!this.#servesOthers.has(action))
+      this.#servesOthers.set(action, hasEffect((await walker.take(first.from, other))?.outcome));
+    const isRepeat = from.path.at(-1)?.step.action === action;
+    return [...(this.#servesOthers.get(action) ? [other] : []), ...(isRepeat ? [stepOf(action, "refilled")] : [])];
+  }
+
+  /** Repeats each action that books twice in a row up to its limit, from the first state in which it does. */
+  async #repeat(state: State, { step, from, to }: Passage): Promise<void> {
+    const [walker, { action }] = [this.#walker, step];
+    const booksAgain = to.next.get(step.name)?.outcome === "books";
+    const limit = walker.limits.get(action);
+    if (!booksAgain || this.#repeated.has(action) || limit?.isDivisible || step.way === "refilled") return;
+    this.#repeated.add(action);
+    if (action.object === undefined && (!limit || limit.largest === limit.huge)) return;
+    if (limit && limit.largest === limit.huge) await walker.take(from, stepOf(action, "huge"));
+    const isLimited = limit && step.way === "plain" && limit.largest > limit.recorded && limit.largest < limit.huge;
+    const repeated = isLimited ? stepOf(action, "large") : step;
+    const name = repeated.name + TO_LIMIT;
+    const visit = await atLimitOf(walker, from, repeated, false);
+    if (visit === undefined || this.#isFull) return;
+    // Whether a smaller amount still fits there is chance.
+    const others = (await this.#tryAll(visit)).filter((one) => one.step.action !== action);
+    const passages = [...others, ...[await walker.take(visit, repeated)].filter((one) => one !== undefined)];
+    const end: State = { after: [...state.after, name], visit, parent: state, passages, targets: new Map() };
+    this.#states.push(end);
+    state.targets.set(name, end);
+  }
+}
+
+function behaviourOf({ visit, passages }: State): string {
+  // The further steps after a refusal are tried only for a repeat.
+  const telling = passages.filter(({ step, outcome }) => hasEffect(outcome) || step.way === "plain");
+  return `${fingerprintOf(visit)} ${telling.map(({ step, outcome }) => `${step.name} ${outcome}`)}`;
+}

@@ -1,0 +1,258 @@
+/** Finds the steps whose numbers suggest harm: they book a finished object again, or more than its own amount. */
+
+import { fieldsOf } from "../../../../actions/request/exact-request.ts";
+import { EFFECT } from "../../../../model/run/effect-bound.ts";
+import { isNumeric } from "../../../../model/run/state-changes.ts";
+import { isState } from "../../../../model/run/usual-names.ts";
+import { objectIdsOf } from "../../../record/identity/client-ids.ts";
+import { partsOf, quantitiesOf } from "../../../record/identity/request-parts.ts";
+import { writtenRows } from "../../../record/journey-actions.ts";
+import type { JourneyRequest } from "../../../record/journey-requests.ts";
+import { isLikeEvent } from "../../columns/races/possible-events.ts";
+import type { Move, Transition } from "../bounds/step-effects.ts";
+import { effectsOf, isSameCell, rounded, stateInWords } from "../bounds/step-effects.ts";
+import type { AmountLimit } from "../limits/amount-limit.ts";
+import { objectKindsOf } from "./object-kinds.ts";
+import { ownNumbersAt } from "./position.ts";
+import { haveOneDirection, totalOf } from "./repeat-limit.ts";
+import { movesAmount } from "./saved-guards.ts";
+import type { Search } from "./search.ts";
+import { TO_LIMIT } from "./steps.ts";
+import { isSameSubject } from "./subjects.ts";
+import type { Passage, Walker } from "./walker.ts";
+
+export interface SecondBooking {
+  readonly passage: Passage;
+  /** The step that has made the same booking before. */
+  readonly earlier: Passage | undefined;
+  readonly moves: readonly Move[];
+  /** Describes the harm. `EFFECT` stands for the booking. */
+  readonly words: string;
+  /** The answer that forbids it. */
+  readonly answer: string;
+}
+
+const INSTALMENTS = { least: 13, most: 60 };
+
+/** These names only raise a question that the numbers alone do not. */
+const OWED = /total|amount/i;
+
+export function secondBookingOf(walker: Walker, search: Search, passage: Passage): SecondBooking | undefined {
+  if (passage.outcome !== "books" || passage.sent.isScheduled) return undefined;
+  const { action } = passage.step;
+  const hasLimit = search.states.some(
+    ({ after, visit }) => after.at(-1)?.endsWith(TO_LIMIT) && visit.path.at(-1)?.step.action === action,
+  );
+  const repeat = repeatIn(passage);
+  const room = repeat ? roomFor(passage, repeat) : 0;
+  // A near limit would have been found. A number that holds very many such bookings, as a total holds its bonus, is unrelated.
+  const isInstalment = hasLimit || room === Infinity || (room >= INSTALMENTS.least && room <= INSTALMENTS.most);
+  const isPart = isInstalment || (room >= 2 && walker.limits.get(action) !== undefined);
+  const again =
+    repeat && !isPart ? (afterFinish(walker, passage, repeat) ?? ofOneFact(walker, passage, repeat)) : undefined;
+  return again ?? beyondAmount(walker, passage, isPart || room >= 2);
+}
+
+interface Repeat {
+  readonly earlier: Passage;
+  readonly moves: readonly Move[];
+}
+
+/** The last step with an equal booking, if no other amount has moved since. Two actions may send different mails. */
+function repeatIn({ from, step, moves: all }: Passage): Repeat | undefined {
+  const earlier = from.path.findLast((one) => movesAmount(one) || one.step.action === step.action);
+  const moves = all.filter(({ site, amount }) =>
+    earlier?.moves.some(
+      (one) =>
+        one.site === site && one.amount === amount && (amount !== undefined || earlier.step.action === step.action),
+    ),
+  );
+  return earlier && moves.length > 0 ? { earlier, moves } : undefined;
+}
+
+/** The bookings of this step and of those before it, back to one that moves another amount or begins the same cycle. */
+export function runOf(passage: Passage, move: Move): readonly Passage[] {
+  const isCycle = (one: Passage): boolean =>
+    one !== passage &&
+    one.transitions.some((old) => passage.transitions.some((now) => isSameCell(old, now) && old.from === now.from));
+  const isAlike = (one: Passage): boolean =>
+    one.step.action === passage.step.action && one.moves.some((other) => haveOneDirection(other, move));
+  const booking = passage.to.path.filter(movesAmount);
+  return booking.slice(booking.findLastIndex((one) => !isAlike(one) || isCycle(one)) + 1);
+}
+
+export function excessInWords(total: number, site: string, whole: number): string {
+  return `its bookings at ${EFFECT} add up to ${total}, although ${site} is ${whole}`;
+}
+
+/** How many such bookings fit into a fixed number of the object. Those for different periods have no limit. */
+function roomFor(passage: Passage, { earlier, moves }: Repeat): number {
+  const datesOf = ({ changes }: Passage) =>
+    changes.flatMap(({ cells }) => Object.values(cells).filter((one) => /^<in |^20\d\d-/.test(one ?? "")));
+  const extendsPeriod = passage.changes.some(({ times = {}, was = {} }) =>
+    Object.keys(times).some((column) => was[column]),
+  );
+  const hasNewDate = datesOf(passage).some((date) => !datesOf(earlier).includes(date));
+  if (extendsPeriod || hasNewDate) return Infinity;
+  const size = Math.max(...moves.map((move) => totalOf([passage], move)));
+  return size && Math.max(0, ...fixedNumbersOf(passage, earlier).map(([, value]) => value / size));
+}
+
+function afterFinish(walker: Walker, passage: Passage, { earlier, moves }: Repeat): SecondBooking | undefined {
+  const { step, to } = passage;
+  const since = to.path.slice(earlier.to.path.length).flatMap(({ transitions }) => transitions);
+  // Another action finishes the object only if it leads to the same state by itself.
+  const alone = step.action === earlier.step.action ? earlier : earlier.from.next.get(step.name);
+  const finished = earlier.transitions.find(
+    (one) =>
+      finishes(earlier, one) &&
+      !since.some((other) => isSameCell(one, other)) &&
+      !isTimeOfUse(walker, passage, one) &&
+      alone?.transitions.some((other) => isSameCell(one, other) && one.to === other.to),
+  );
+  if (finished === undefined) return undefined;
+  const words = `${senderOf(passage, earlier)} has the same effect on ${EFFECT} again, although ${stateInWords(finished, finished.to)}`;
+  return { passage, earlier, moves, words, answer: `once per ${partsNaming(passage)}` };
+}
+
+/** A part of the object's amount finishes nothing. A flag on a row that the request does not name only describes the user. */
+function finishes(passage: Passage, { place, to }: Transition): boolean {
+  const { object, part } = passage.step.action;
+  const isNamed = [object, part].some((one) => one?.place === place && one.naming.length > 0);
+  if (to === null) return false;
+  return /^(t|f|true|false|<today>)$/.test(to) ? isNamed : isWhole(passage, place) && (isNamed || !isNumeric(to));
+}
+
+/** Whether the request books no amount of its own choice, or one that the row has stored. */
+function isWhole({ sent, moves }: Passage, place: string): boolean {
+  const stored = writtenRows(sent).flatMap((one) =>
+    one.place === place ? Object.values(one.before ?? {}).map(Number) : [],
+  );
+  const amounts = [...fieldsOf(sent.request).values()]
+    .map(Number)
+    .filter((one) => one > 1 && moves.some(({ amount = 0 }) => Math.abs(amount) === one));
+  return amounts.length === 0 || amounts.some((amount) => stored.includes(amount));
+}
+
+/**
+ * A time that each operation moves may be that of the last use. A second redemption moves its time too, so something else
+ * must show that the object is used many times. A time in whole seconds may only seem to stay.
+ */
+function isTimeOfUse(walker: Walker, passage: Passage, { place, column, to }: Transition): boolean {
+  const timesIn = (one: JourneyRequest) =>
+    writtenRows(one).flatMap((row) =>
+      row.place === place ? { was: row.before?.[column], now: row.after?.[column] } : [],
+    );
+  const moves = timesIn(passage.sent).some(({ was, now }) => was !== now || !/\.\d|^\d{13}/.test(now ?? ""));
+  if (to !== "<today>" || !moves) return false;
+  const isMovedByTest = walker.sender.route.all.flatMap(timesIn).some(({ was, now }) => was && now && was !== now);
+  return isMovedByTest || !isWhole(passage, place) || isSale(walker, passage);
+}
+
+/** An event with a new id stores the id of the same payment with a second booking. */
+function ofOneFact({ sender }: Walker, passage: Passage, { earlier, moves }: Repeat): SecondBooking | undefined {
+  if (!isLikeEvent(passage.step.action.request, sender.route.all) || earlier.step.action !== passage.step.action)
+    return undefined;
+  const booked = writtenRows(passage.sent).flatMap(({ place, table, before, after = {} }) =>
+    !before && !table.dependency && moves.some(({ pattern }) => pattern.place === place) ? Object.values(after) : [],
+  );
+  const { name } =
+    objectIdsOf(earlier.sent).find(({ value }) => value !== earlier.sent.key && booked.includes(String(value))) ?? {};
+  const words = `${senderOf(passage, earlier)} has the same effect on ${EFFECT} again, for the same ${name}`;
+  return name === undefined ? undefined : { passage, earlier, moves, words, answer: `once per ${name}` };
+}
+
+function beyondAmount(walker: Walker, passage: Passage, isPart: boolean): SecondBooking | undefined {
+  const limit = walker.limits.get(passage.step.action);
+  for (const move of passage.moves) {
+    const run = runOf(passage, move);
+    const [total, before] = [totalOf(run, move), totalOf(run.slice(0, -1), move)];
+    const isOwed = ([site, whole]: readonly [string, number]): boolean => {
+      if (whole <= 1 || total <= whole || before > whole) return false;
+      if (limit?.isDivisible) return site === limit.site && isRequested(passage, move, limit);
+      if (limit && passage.step.way === "huge")
+        return (
+          isRequested(passage, move, limit) && whole >= limit.recorded && isDebt(walker, passage, move, site, whole)
+        );
+      return (
+        before === whole && (run.length > 2 ? !limit || limit.site !== undefined : !isPart && !isPrice(walker, passage))
+      );
+    };
+    const [site, whole = 0] = fixedNumbersOf(passage, run[0] ?? passage).find(isOwed) ?? [];
+    if (site === undefined) continue;
+    const isOnce = run.length === 2 && !limit?.isDivisible;
+    const answer = isOnce ? `once per ${partsNaming(passage)}` : `once up to ${site}`;
+    return { passage, earlier: run.at(-2), moves: [move], words: excessInWords(total, site, whole), answer };
+  }
+  return undefined;
+}
+
+export function isRequested({ sent }: Passage, { amount = 0 }: Move, { scale }: AmountLimit): boolean {
+  return partsOf(sent.request, "").some(({ value }) => rounded(Math.abs(Number(value)) * scale) === Math.abs(amount));
+}
+
+/** A number is owed if another request has booked all of it. The first amount of a gift card is no limit for its top-ups. */
+function isDebt(
+  { sender: { route } }: Walker,
+  { from, moves }: Passage,
+  move: Move,
+  site: string,
+  whole: number,
+): boolean {
+  const earlier = from.trail.flatMap(({ recorded, sent }) => effectsOf(route, recorded, sent).moves);
+  const ofWhole = earlier.filter((one) => Math.abs(one.amount ?? 0) === whole && one.site !== site);
+  const isStart = moves.some(
+    ({ now, amount = 0 }) => now !== undefined && amount > 0 && rounded(now - amount) === whole,
+  );
+  if (isStart || ofWhole.some((one) => [move, ...moves].some((own) => haveOneDirection(one, own)))) return false;
+  return ofWhole.length > 0 || OWED.test(site.replace(/^.*\./, ""));
+}
+
+/** A price is rightly booked many times: by others, in a sale, with a count of its uses, or from a seeded list. */
+function isPrice(walker: Walker, passage: Passage): boolean {
+  const { step, changes } = passage;
+  const { object, part } = step.action;
+  const naming = [object, part].flatMap((one) => one?.naming.map(({ use }) => use) ?? []);
+  const columns = Object.keys(object?.cells ?? {});
+  const isOwn = object?.creator !== undefined || naming.some(({ slot }) => slot.kind === "path");
+  const isNamedAsBill = columns.some(isState) && columns.some((one) => OWED.test(one));
+  const counts = changes.some(
+    ({ place, cells, was = {} }) =>
+      place === object?.place && Object.keys(was).some((one) => Math.abs(Number(cells[one]) - Number(was[one])) === 1),
+  );
+  if (step.way === "other" || naming.length === 0) return true;
+  return !isNamedAsBill && (!isOwn || counts || isSale(walker, passage));
+}
+
+/** Whether the step takes from a stock or makes a new order, or the test itself takes it twice on this object. */
+function isSale({ sender }: Walker, { step, moves }: Passage): boolean {
+  const { object, peers, request } = step.action;
+  const hasStock = moves.some(({ amount, now }) => amount === -1 && now !== undefined);
+  const isRepeatedByTest = peers.some((one) => isSameSubject(one.object, object));
+  const createsObject = objectKindsOf(sender.route).some(({ first }) => first.object?.creator?.route === request.route);
+  return hasStock || isRepeatedByTest || createsObject || quantitiesOf(request).includes(1);
+}
+
+/** The numbers of the object that have not changed since the step `first`. */
+function fixedNumbersOf({ to, step }: Passage, first: Passage): readonly (readonly [string, number])[] {
+  const before = ownNumbersAt(first.from, step.action);
+  return [...ownNumbersAt(to, step.action)].filter(([site, value]) => before.get(site) === value);
+}
+
+export function senderOf({ step, sent }: Passage, earlier: Passage): string {
+  if (step.action !== earlier.step.action) return `after ${earlier.sent.route}, it`;
+  if (step.way === "other") return "the request of another user";
+  if (sent.key === earlier.sent.key) return "a repeat";
+  return sent.onceBy === "event" ? "an event with a new id" : "a request with a new key";
+}
+
+/** The part of the request that names its object, as an answer spells it. */
+export function partsNaming({ step: { action } }: Passage): string {
+  const { request, object, part } = action;
+  const { use } = [object, part].flatMap((one) => one?.naming ?? [])[0] ?? {};
+  if (use?.slot.kind === "path") return ":id";
+  const equal = partsOf(request.request, request.route).filter(
+    ({ place, value }) => place === "field" && String(value) === use?.recorded,
+  );
+  return (equal.find(({ name }) => name.endsWith(use?.slot.name ?? "")) ?? equal[0])?.name ?? "user";
+}

@@ -1,0 +1,93 @@
+/** Sends single operations from any checkpoint. It restores the stores only if they hold another state. */
+
+import { sequenceTrial } from "../../../plans/route-plans.ts";
+import { type Play, TOO_MANY_REQUESTS } from "../../../play/play.ts";
+import type { RestoreOptions } from "../../../play/service/restorable-target.ts";
+import type { Checkpoint } from "../../../play/state/checkpoint.ts";
+import { writtenRows } from "../../../record/journey-actions.ts";
+import type { JourneyRequest } from "../../../record/journey-requests.ts";
+import type { JourneyRoute } from "../../journey-route.ts";
+import { recordingOf } from "../rivals/recording.ts";
+import { sendAction } from "../rivals/send-action.ts";
+import type { Wish } from "./new-operation.ts";
+import { newOperation } from "./new-operation.ts";
+import type { Sample } from "./object-kinds.ts";
+import type { Position, Trace } from "./position.ts";
+
+export interface SentOperation {
+  readonly trace: Trace;
+  readonly isSuccess: boolean;
+  /** Whether one of the target file's `rules` seemed broken afterwards. */
+  readonly breaksRule: boolean;
+  readonly next: Position;
+}
+
+const STORY = "in a search of states";
+
+export class Sender {
+  /** The route whose turn it is. All routes of an object share one search. */
+  route: JourneyRoute;
+  requests = 0;
+  ms = 0;
+  #open: { readonly play: Play; readonly checkpoint: Checkpoint; readonly playCount: number } | undefined;
+
+  constructor(route: JourneyRoute) {
+    this.route = route;
+  }
+
+  /** Undefined if the operation cannot be built, or if its result says nothing about the object. */
+  async send(from: Position, sample: Sample, wish: Wish, role: Trace["role"]): Promise<SentOperation | undefined> {
+    const { request: recorded } = sample;
+    const { copy, chosen } = newOperation(recordingOf(this.route), from, sample, wish) ?? {};
+    if (!copy || !chosen) return undefined;
+    const startedAt = performance.now();
+    let play = await this.#playAt(from.checkpoint, {});
+    let { exchange: sent, problem } = await sendAction(this.route, play, recorded, copy);
+    // A restart resets a rate limit that counts in memory.
+    if (play.hasMetRateLimit && this.route.run.facts.repeat?.status !== TOO_MANY_REQUESTS) {
+      play = await this.#playAt(from.checkpoint, { restarts: true });
+      ({ exchange: sent, problem } = await sendAction(this.route, play, recorded, copy));
+    }
+    this.requests += 1;
+    this.ms += performance.now() - startedAt;
+    if (sent === undefined || play.hasMetRateLimit) return undefined;
+    const isUnchanged = writtenRows(sent).length === 0;
+    const checkpoint = isUnchanged ? from.checkpoint : sent.settled;
+    if (!isUnchanged) await play.rules?.look(checkpoint);
+    const breaksRule = Boolean(play.rules?.broken.length);
+    if (!breaksRule) this.#open = { play, checkpoint, playCount: this.#playCount };
+    const [trace, isSuccess] = [{ recorded, sent, chosen, role }, problem === undefined];
+    return {
+      trace,
+      isSuccess,
+      breaksRule,
+      next: { ...from, checkpoint, trail: isSuccess ? [...from.trail, trace] : from.trail },
+    };
+  }
+
+  /** Sends recorded requests again, with fresh names. The object may do without one that fails. */
+  async replay(from: Position, requests: readonly JourneyRequest[], role: Trace["role"] = "setup"): Promise<Position> {
+    let position = from;
+    for (const request of requests) {
+      const send = (...renews: Wish["renews"]) => this.send(position, { request, object: undefined }, { renews }, role);
+      const first = await send("id", "name");
+      // One of its plain texts may have to be unique.
+      const sent = first?.isSuccess === false ? await send("id", "name", "text") : first;
+      if (sent?.isSuccess) position = sent.next;
+    }
+    return position;
+  }
+
+  get #playCount(): number {
+    return this.route.run.plays.tools.stage.state.trialPlans.size;
+  }
+
+  async #playAt(checkpoint: Checkpoint, options: RestoreOptions): Promise<Play> {
+    const [{ plays, name }, open] = [this.route.run, this.#open];
+    this.#open = undefined;
+    if (open?.checkpoint === checkpoint && open.playCount === this.#playCount && open.play.setting === plays)
+      return open.play;
+    plays.checkpoints.set(STORY, checkpoint);
+    return plays.begin(sequenceTrial("clean", [name], { story: STORY }), options);
+  }
+}

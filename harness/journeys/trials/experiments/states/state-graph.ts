@@ -1,0 +1,87 @@
+/** Turns a search into the plain data that the history, the snapshot, and the reports use. */
+
+import type { ObjectState, ObjectStates, StateStep } from "../../../../model/run/object-states.ts";
+import { hasEffect } from "../../../../model/run/object-states.ts";
+import type { SavedCheck } from "./saved-guards.ts";
+import type { Search, State } from "./search.ts";
+import { valuesOf } from "./state-values.ts";
+import { TO_LIMIT } from "./steps.ts";
+import { isSameSubject } from "./subjects.ts";
+import type { Passage, Walker } from "./walker.ts";
+
+export type Marks = Map<Passage, "failed" | "asked">;
+
+/** A bulk request has thousands. */
+const BOOKINGS_MAX = 8;
+
+export function graphOf(walker: Walker, { states, bound }: Search, check: SavedCheck, marks: Marks): ObjectStates {
+  const { kind, sender, saved, passages } = walker;
+  const { run } = sender.route;
+  const { target } = run.plays.tools.stage;
+  // If an action from another object works in no state, it may not fit this one, and its refusals say nothing.
+  const working = new Set(passages.flatMap(({ step, outcome }) => (hasEffect(outcome) ? step.action : [])));
+  for (const action of kind.actions) if (isSameSubject(action.object, kind.first.object)) working.add(action);
+  const shown = (state: State): ObjectState => {
+    const { after, visit, targets } = state;
+    const line = saved.find((one) => String(one.after) === String(after));
+    const stepOf = (passage: Passage, name = passage.step.name): StateStep => {
+      const { outcome, moves, sent } = passage;
+      const [next, was] = [targets.get(name), line?.steps[name]];
+      const isNew = saved.length > 0 && name === passage.step.name && was !== outcome && hasEffect(outcome);
+      return {
+        name,
+        route: sent.route,
+        outcome,
+        bookings: moves.slice(0, BOOKINGS_MAX).map(({ site, amount, isCall }) => ({ site, amount, isCall })),
+        to: next && states.indexOf(next),
+        was: was === outcome ? undefined : was,
+        mark: isNew ? "new" : undefined,
+      };
+    };
+    const own = state.passages.filter(({ step }) => working.has(step.action)).map((one) => stepOf(one));
+    const toLimits = (state.like ? [] : [...targets]).flatMap(([name, end]) =>
+      name.endsWith(TO_LIMIT)
+        ? end.visit.path.slice(-1).map((one) => ({ ...stepOf(one, name), isExtra: true as const }))
+        : [],
+    );
+    return { after, values: valuesOf(visit), steps: [...own, ...toLimits] };
+  };
+  const all = states.map(shown);
+  return {
+    object: kind.name,
+    states: [...marks].reduce((graph, [passage, mark]) => withMark(graph, states, passage, mark, check), all),
+    bound,
+    hasLostGuard: check.lost.length > 0 || undefined,
+    isUnsaved: (run.facts.snapshot !== undefined && saved.length === 0 && !target.updatesSnapshots) || undefined,
+    unchecked: check.unchecked.length > 0 ? check.unchecked : undefined,
+    requests: sender.requests,
+    ms: Math.round(sender.ms),
+  };
+}
+
+/** A marked step may begin in a sequence that the search has joined with a shorter one. Its mark belongs to that state. */
+function withMark(
+  states: ObjectState[],
+  found: readonly State[],
+  passage: Passage,
+  mark: StateStep["mark"],
+  { lost }: SavedCheck,
+): ObjectState[] {
+  const { step, from, sent, outcome, moves } = passage;
+  const own = found.findIndex(({ visit }) => visit === from);
+  const at =
+    own >= 0
+      ? own
+      : from.path.reduce((now, one) => states[now]?.steps.find(({ name }) => name === one.step.name)?.to ?? now, 0);
+  const state = states[at] as ObjectState;
+  const bookings = moves.slice(0, BOOKINGS_MAX).map(({ site, amount, isCall }) => ({ site, amount, isCall }));
+  const old = state.steps.find(({ name }) => name === step.name) ?? {
+    name: step.name,
+    route: sent.route,
+    outcome,
+    bookings,
+    isExtra: true as const,
+  };
+  const marked = { ...old, mark, was: lost.find((one) => one.passage === passage)?.was };
+  return states.with(at, { ...state, steps: [...state.steps.filter((one) => one !== old), marked] });
+}

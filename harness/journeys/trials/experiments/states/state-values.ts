@@ -1,0 +1,39 @@
+/** Reduces an object to what may decide its next step, without a look at the names of its columns. */
+
+import { grouped } from "../../../../core/grouped.ts";
+import { isNumeric } from "../../../../model/run/state-changes.ts";
+import { rounded } from "../bounds/step-effects.ts";
+import type { Passage, Visit } from "./walker.ts";
+
+/**
+ * The cells that differ from those of the first state. A word counts by its value, and a sum by its sign. A small number
+ * may be a state or a version, so it counts by the action that wrote it.
+ */
+export function fingerprintOf({ path, object }: Visit): string {
+  const states = changedStates(path).map(({ site, to, by }) => `${site} ${isNumeric(to) ? by : to}`);
+  const sums = path
+    .flatMap(({ moves }) => moves)
+    .filter(({ pattern, now }) => pattern.place === object?.place && now !== undefined);
+  const signs = [...grouped(sums, ({ site }) => site)].flatMap(([site, all]) => {
+    const [{ now: first = 0, amount = 0 }, { now = 0 } = {}] = [all[0], all.at(-1)];
+    return Math.sign(rounded(first - amount)) === Math.sign(now) ? [] : `${site} ${Math.sign(now)}`;
+  });
+  return [...states, ...signs].sort().join();
+}
+
+/** The changed states for people, such as `status: paid`. */
+export function valuesOf({ path, object }: Visit): readonly string[] {
+  return changedStates(path).map(
+    ({ place, column, site, to }) =>
+      `${place === object?.place ? column : site}: ${to === "<today>" ? "set" : (to ?? "empty")}`,
+  );
+}
+
+function changedStates(path: readonly Passage[]) {
+  const all = path.flatMap(({ transitions, step }) =>
+    transitions.map((one) => ({ ...one, site: `${one.place}.${one.column}`, by: step.action.name })),
+  );
+  return [...grouped(all, ({ site }) => site).values()].flatMap((same) =>
+    same.slice(-1).filter(({ to }) => to !== same[0].from),
+  );
+}

@@ -1,0 +1,52 @@
+/** Finds a new operation that is taken for a repeat after another step has undone the first, as in "pause, resume, pause". */
+
+import type { EffectBound, EffectPattern } from "../../../../model/run/effect-bound.ts";
+import { EFFECT } from "../../../../model/run/effect-bound.ts";
+import { routeAt } from "../../../../model/run/outbound.ts";
+import { isNumeric } from "../../../../model/run/state-changes.ts";
+import type { Transition } from "../bounds/step-effects.ts";
+import { isSameCell, stateInWords } from "../bounds/step-effects.ts";
+import type { Passage } from "./walker.ts";
+
+export interface SwallowedStep {
+  readonly earlier: Passage;
+  readonly bound: EffectBound;
+  readonly byDefault: "question" | "failure";
+}
+
+export function swallowedIn(passage: Passage): SwallowedStep | undefined {
+  const { from, step, sent, outcome, transitions, moves } = passage;
+  const [earlier, undo] = from.path.slice(-2);
+  if (!earlier || !undo || earlier.step.name !== step.name || outcome === "refused") return undefined;
+  const isNew = sent.onceBy === undefined || sent.key !== earlier.sent.key;
+  // A number that both steps raise is a version.
+  const isBack = (one: Transition): boolean =>
+    undo.transitions.some((back) => isSameCell(one, back) && back.to === one.from);
+  const state = earlier.transitions.find(isBack);
+  if (!isNew || sent.isScheduled || !state || !earlier.transitions.every((one) => isBack(one) || isNumeric(one.to)))
+    return undefined;
+  const boundOf = (effects: readonly EffectPattern[], result: string): EffectBound => {
+    const words = `after ${undo.sent.route} has undone it, a new request gets a success, but ${result}`;
+    return { kind: "afterUndo", effects, least: 1, words };
+  };
+  if (!transitions.some((one) => isSameCell(one, state))) {
+    const bound = boundOf([{ place: state.place, column: state.column }], stateInWords(state, state.from));
+    return { earlier, bound, byDefault: "question" };
+  }
+  // If the undo has reached a provider, that provider now needs the new call too.
+  const told = undo.moves.flatMap(({ isCall, site }) => (isCall ? routeAt(site).dependency : []));
+  const dropped = earlier.moves.filter(
+    ({ isCall, site }) =>
+      isCall &&
+      told.includes(routeAt(site).dependency) &&
+      sent.steps.some(({ at }) => at.kind === "call" && at.place === site) &&
+      moves.every((one) => one.site !== site),
+  );
+  if (dropped.length === 0) return undefined;
+  const bound = boundOf(
+    dropped.map(({ site }) => ({ place: site })),
+    `its call to ${EFFECT} has the key of the first one, and no effect`,
+  );
+  // A service may rightly charge a period only once, so only a call without an amount fails at once.
+  return { earlier, bound, byDefault: dropped.some(({ amount }) => amount !== undefined) ? "question" : "failure" };
+}

@@ -1,0 +1,91 @@
+/**
+ * Reruns the saved trials of a failure for `idemproof replay` and `again --keep`.
+ * Requests are matched by name, because ids differ between recordings.
+ */
+
+import { Failure } from "../../../core/fail.ts";
+import type { TrialPlan } from "../../../model/run/trial-plan.ts";
+import { membersIn } from "../../../plan/trials/trial-steps.ts";
+import type { Stage } from "../../../runner/stage.ts";
+import type { RelatedStep } from "../../../runner/trials/related/group-run.ts";
+import { isInJob } from "../../play/findings.ts";
+import { afterCrash } from "../columns/crash/database-crash.ts";
+import { agedAnew } from "../columns/expiry/aged-key.ts";
+import { playBeforeJob } from "../columns/races/race.ts";
+import { answerPlans } from "../columns/retry/answer-trials.ts";
+import { batchPlans } from "../columns/retry/batch-trials.ts";
+import { secondOperationPlans } from "../columns/retry/second-operation.ts";
+import { tryAll } from "../columns/try-plans.ts";
+import { prepareBound } from "../experiments/bounds/bound-trials.ts";
+import { olderUsesOf } from "../experiments/bounds/older-bounds.ts";
+import { prepareSeries } from "../experiments/limits/series.ts";
+import { secondOperationsOf } from "../experiments/requests/siblings.ts";
+import { prepareRival } from "../experiments/rivals/join-rival.ts";
+import { olderRivalsOf } from "../experiments/rivals/older-rivals.ts";
+import { prepareWalk } from "../experiments/states/join-walk.ts";
+import { type JourneyRoute, join } from "../journey-route.ts";
+import type { JourneyRun } from "../schedule/journey-run.ts";
+import { recoverByRestarts } from "../schedule/restart-recovery.ts";
+import { prepareKeyTrials } from "./key-trials.ts";
+
+/** The run context of `idemproof again --keep`, which leaves the service running for inspection. */
+export interface KeptStage extends Stage {
+  /** Called while the stores hold the trial's final state. The checkpoints are kept until the promise resolves. */
+  readonly keep?: (playAgain: () => Promise<void>) => Promise<void>;
+}
+
+export async function playRecipe(
+  journey: JourneyRun,
+  { group, trials }: NonNullable<RelatedStep["only"]>,
+  { keep }: KeptStage,
+): Promise<void> {
+  await recoverByRestarts(journey, await journey.record(({ name }) => name === group));
+  const route = journey.routes.get(group);
+  if (route === undefined || route.run.facts.notTested) return;
+  const { run } = route;
+  await prepare(route, trials);
+  if (keep === undefined) {
+    for (const plan of trials) await run.confirm(plan);
+    return;
+  }
+  // The first run of a failing trial is followed by baseline runs, which overwrite its final state.
+  // So run a throwaway copy first.
+  await tryAll(run, structuredClone(trials));
+  await tryAll(run, trials);
+  await keep(() => tryAll(run, trials));
+}
+
+/** Recreates the checkpoints and the additional requests that the saved trials refer to. */
+export async function prepare(route: JourneyRoute, plans: readonly TrialPlan[]): Promise<void> {
+  const { run, all, recorded = all } = route;
+  const known = [...recorded, ...(await secondOperationsOf(route)), ...olderRivalsOf(route)];
+  const named = <One extends { readonly name: string }>(some: readonly One[], name: string): One => {
+    const named = some.find((one) => one.name === name);
+    if (named === undefined) throw new Failure("usage", `the journey no longer sends ${name}: run all of it again`);
+    return named;
+  };
+  for (const plan of plans) {
+    const { start, story, steps, expects = [] } = plan;
+    if (plan.setup) await prepareRival(route, plan.setup, story);
+    if (plan.walk) await prepareWalk(route, story ?? "", plan.walk);
+    else if (plan.batch) await batchPlans(route);
+    else if (plan.bound) {
+      await prepareBound(route, plan.bound);
+      await answerPlans(route);
+      known.push(...olderUsesOf(route, plan));
+    } else if (plan.kind === "variation" || (plan.kind === "repeat" && !start))
+      await prepareKeyTrials(route, steps.flatMap(membersIn));
+    if (plan.kind === "variation" && steps.flatMap(membersIn).some((one) => !run.plays.requests.has(one)))
+      await secondOperationPlans(route);
+    if (start && "hasCrashed" in start) run.plays.checkpoints.set(story, await afterCrash(route));
+    else if (start && "agedMs" in start) run.plays.checkpoints.set(story, await agedAnew(route, start.agedMs));
+    else if (start && "after" in start) run.plays.checkpoints.set(story, named(all, start.after).after);
+    else if (start && !run.plays.checkpoints.has(story)) await prepareSeries(route, start);
+    for (const name of steps.flatMap(membersIn)) if (!run.plays.requests.has(name)) join(route, named(known, name));
+    if (plan.isOfRules && !run.plays.checkpoints.has(story))
+      throw new Failure("usage", `only a whole run reaches the state ${story}: run all of it again`);
+    for (const sequence of expects) await run.plays.of(sequence, plan);
+    if (isInJob(plan) && steps[0]?.do === "overtake" && new Set(steps[0].members).size === 2)
+      await playBeforeJob(run, steps[0].members, plan);
+  }
+}

@@ -1,0 +1,31 @@
+/** The service of a journey after the verdict, on which the run tries its scripts. Each try can start from the seed data. */
+import { onceFor } from "../../../core/once-for.ts";
+import type { Stage } from "../../../runner/stage.ts";
+import { RestorableTarget } from "../../play/service/restorable-target.ts";
+import type { Checkpoint } from "../../play/state/checkpoint.ts";
+
+interface ScriptMemory {
+  /** The values of each script's variables, by the reference of its trial. */
+  readonly variables: Map<string, Readonly<Record<string, string>>>;
+  /** The state before the test. Set only while the stores differ from it, as they do after `--bail`. */
+  seed?: Checkpoint | undefined;
+}
+
+/** What scripts need, and the history must not hold. All environments of a run share its journal. */
+export const scriptMemoryOf = onceFor((_: Stage["journal"]): ScriptMemory => ({ variables: new Map() }));
+
+export interface ScriptService extends AsyncDisposable {
+  readonly sqliteFiles: readonly string[];
+  /** Restores the seed data. With `restarts`, it also empties the caches and pools of the processes. */
+  reset(restarts: boolean): Promise<void>;
+}
+
+export async function openScriptService(stage: Stage): Promise<ScriptService> {
+  const target = await RestorableTarget.open(stage);
+  const seed = scriptMemoryOf(stage.journal).seed ?? target.first;
+  return {
+    sqliteFiles: await target.sqliteFiles().catch(() => []),
+    reset: async (restarts) => void (await target.restore(seed, { restarts })),
+    [Symbol.asyncDispose]: () => target[Symbol.asyncDispose](),
+  };
+}

@@ -1,0 +1,121 @@
+/**
+ * Finds the trial that caused a delayed write, which arrived after that trial had ended. It bisects the recent trials
+ * by rerunning them and waiting. The remaining trial then runs with a final wait, so that its result includes the
+ * write.
+ */
+import { isExtra, placeOfWrong } from "../../../model/run/wrong-place.ts";
+import { endingWith } from "../../../plan/trials/trial-steps.ts";
+import { sequenceTrial } from "../../plans/route-plans.ts";
+import { type EndedTrial, LATE_WRITE_MS, type Observation } from "../../play/background/stray-writes.ts";
+import { isWrong } from "../../play/ending/ending.ts";
+import type { RouteRun } from "../../play/route-run.ts";
+import { POLL_MS_MAX } from "../../play/service/restorable-target.ts";
+
+/** Extra waiting time, because a timer in the service may fire later than it did the first time. */
+const MARGIN_MS = 500;
+const WAIT_MS_MAX = 10_000;
+
+interface Suspect extends EndedTrial {
+  readonly run: RouteRun;
+}
+
+/** Waits for timers that recent trials started in the service, before a kill or the end of the run cancels them. */
+export async function awaitLateWrites(run: RouteRun): Promise<void> {
+  const fromMs = Date.now();
+  const wrong = await wrongAfterWait(run, LATE_WRITE_MS);
+  run.plays.target.strays.noteObservation({ route: run.name, wrong, atMs: Date.now() }, fromMs);
+}
+
+/** Finds the cause of each delayed write seen so far. `runs` lists the routes whose recorded requests still work. */
+export async function traceLateWrites(run: RouteRun, runs: readonly RouteRun[]): Promise<void> {
+  const { strays } = run.plays.target;
+  for (const observation of strays.observations.splice(0)) {
+    const observer = runs.find(({ name }) => name === observation.route) ?? run;
+    const fresh = observation.wrong.filter((one) => !strays.traced.has(one) && !observer.findings.hasFailedAt(one));
+    const isTraced = fresh.length > 0 && (await trace({ ...observation, wrong: fresh }, observer, runs));
+    for (const one of fresh) strays.traced.set(one, isTraced);
+    if (observation.victim && observation.wrong.every((one) => strays.traced.get(one)))
+      observer.explain(observation.victim);
+  }
+}
+
+/** Bisects the suspected trials to find the cause of one delayed write. Returns false if no cause was found. */
+async function trace(observation: Observation, observer: RouteRun, runs: readonly RouteRun[]): Promise<boolean> {
+  const { wrong, atMs, victim } = observation;
+  const { tools, target } = observer.plays;
+  const places = wrong.map(placeOfWrong).join(", ");
+  tools.stage.trialWatch?.tell(`tracing a late write to ${places}`);
+  const waitMsOf = ([oldest]: readonly EndedTrial[]) =>
+    Math.min(atMs - (oldest?.beganAtMs ?? atMs) + MARGIN_MS, WAIT_MS_MAX);
+  const reproduces = async (some: readonly Suspect[], waitMs = waitMsOf(some)): Promise<boolean> =>
+    (await wrongAfter(some, observer, waitMs)).some((one) => wrong.includes(one));
+  let suspects = observation.suspects.flatMap((one) =>
+    runs.flatMap((run) => (run.name === one.route ? { ...one, run } : [])),
+  );
+  const situation = suspects.map(({ run, plan }) => run.player.situationOf(plan)).at(-1) ?? "retry";
+  await observer.player.awaitTimers();
+  if (await reproduces([], waitMsOf(suspects))) {
+    observer.noteGap(
+      situation,
+      "partial",
+      `${places} also changes seconds after a clean request, and that write got no trial`,
+    );
+    return true;
+  }
+  while (suspects.length > 1) {
+    const middle = Math.floor(suspects.length / 2);
+    suspects = (await reproduces(suspects.slice(middle))) ? suspects.slice(middle) : suspects.slice(0, middle);
+  }
+  const [cause] = suspects;
+  if (cause !== undefined) {
+    const seconds = Math.ceil(waitMsOf(suspects) / 1000);
+    const played = await cause.run.try(
+      endingWith(
+        { ...cause.plan, phrases: [cause.plan.words], waitsMs: 1000 * seconds },
+        `, and a wait of ${seconds} s`,
+      ),
+    );
+    // The write is explained even if its trial passes: a correct service may retry late,
+    // and so write into the next trial's state.
+    if ((played && isWrong(played.review)) || (await reproduces(suspects))) return true;
+  }
+  const isEffect = (one: string) =>
+    isExtra(one) && !target.noise.mayBeOfTimer({ kind: "insert", place: placeOfWrong(one), cells: {} });
+  // If the delayed write spoiled a trial (`victim`), the scorecard already shows that trial and needs no further entry.
+  if (victim === undefined && wrong.some(isEffect))
+    observer.noteGap(
+      situation,
+      "undecided",
+      `a write to ${places} came after its trial had ended, and no trial caused it again. Look for a timer that writes there`,
+    );
+  return false;
+}
+
+/** Reruns the suspected trials without recording them, and returns the unexpected writes seen during or after them. */
+async function wrongAfter(
+  suspects: readonly Suspect[],
+  observer: RouteRun,
+  waitMs: number,
+): Promise<readonly string[]> {
+  const { strays } = observer.plays.target;
+  const wrong: string[] = [];
+  strays.lastLook = undefined;
+  strays.observations.length = 0;
+  for (const [index, { run, plan }] of suspects.entries()) {
+    const played = await run.player.play(plan, false);
+    if (played === null) continue;
+    strays.noteTrial({ route: run.name, plan, beganAtMs: played.play.base.atMs });
+    if (index > 0) wrong.push(...run.player.wrongWritesOf(played.play));
+  }
+  wrong.push(...(await wrongAfterWait(observer, waitMs)));
+  return [...wrong, ...strays.observations.splice(0).flatMap((one) => one.wrong)];
+}
+
+/** Sends one normal request, waits, and returns the unexpected writes. A delayed write may depend on that request's rows. */
+async function wrongAfterWait({ name, plays, player }: RouteRun, waitMs: number): Promise<readonly string[]> {
+  const play = await plays.send(sequenceTrial("clean", [name]), (one) => one.send([name], 0));
+  await player.awaitTimers(waitMs);
+  await plays.target.settle(plays.quietMs, POLL_MS_MAX);
+  await play.look();
+  return player.wrongWritesOf(play);
+}
