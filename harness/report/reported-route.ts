@@ -1,6 +1,7 @@
 /** The table of routes in a report, and what a violation says about its route. */
 
 import { z } from "zod";
+import { CANDIDATE_STATES } from "../model/run/candidates.ts";
 import { DAMAGES } from "../model/run/damage.ts";
 import { CELL_STATES, SITUATION_IDS, TRIAL_RESULTS } from "../model/run/scorecard.ts";
 import { TRIAL_FAMILIES } from "../model/run/trial-identity.ts";
@@ -22,6 +23,14 @@ export function testedAmong(routes: readonly ReportedRoute[]): number {
   return routes.filter(({ result, repeat }) => result === "fail" || repeat !== undefined).length;
 }
 
+const reportedCandidate = z.strictObject({
+  id: z.string().describe("What would be tried. The same in each run of one test on one service"),
+  state: z.enum(CANDIDATE_STATES),
+  rule: z.string().optional().describe("The rule that makes it implied or impossible"),
+  reason: z.string().optional().describe("Why it is open, or why its rule holds"),
+  blocksPass: z.literal(true).optional().describe("It is open, and makes the run inconclusive"),
+});
+
 const reportedCell = z.strictObject({
   situation: z.enum(SITUATION_IDS),
   state: z.enum(CELL_STATES).describe("`limit`: not tested, for a stated reason. `impossible`: it cannot occur"),
@@ -29,6 +38,10 @@ const reportedCell = z.strictObject({
   partners: z.array(z.string()).optional().describe("In the column `races`: the routes with which it has raced"),
   trialsLeft: z.int().optional().describe("If the run ended early: about how many trials its list still has"),
   trials: z.array(z.strictObject({ name: z.string(), result: z.enum(TRIAL_RESULTS), detail: z.string().optional() })),
+  candidates: z
+    .array(reportedCandidate)
+    .optional()
+    .describe("Journeys only: what the mark rests on. An open one allows no tick"),
 });
 
 export const reportedRoute = z.strictObject({

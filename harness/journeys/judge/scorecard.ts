@@ -1,20 +1,22 @@
 /**
- * Builds a route's row in the scorecard. A cell passes only if it has trials, all of them hit their breakpoints and
- * passed, and no coverage gap blocks it. An undecided cell keeps the run from passing.
+ * Builds a route's row in the scorecard: sorts its trials, and the candidates without a trial, into cells.
+ * An undecided cell keeps the run from passing.
  */
 
 import { onceFor } from "../../core/once-for.ts";
+import { type Candidate, openCandidate } from "../../model/run/candidates.ts";
 import { plainRequests } from "../../model/run/key-use.ts";
 import { olderMissedSituation } from "../../model/run/older-files.ts";
 import { repeatOf } from "../../model/run/route-facts.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import {
-  CELL_STATES,
   type CellGap,
   type CellTrial,
+  NO_TRIAL,
   type ScoreCell,
   SITUATION_IDS,
   type SituationId,
+  withCandidates,
 } from "../../model/run/scorecard.ts";
 import type { TrialIdentity } from "../../model/run/trial-identity.ts";
 import { type MissedGap, missedGap, situationOfTrial } from "../../model/run/trial-situation.ts";
@@ -26,13 +28,26 @@ import { routeJudge } from "./route-judge.ts";
 import { assessmentsOf, routeLineOf } from "./route-tallies.ts";
 import { findingInWords, type TrialResult, trialResults } from "./trial-results.ts";
 
-const NO_TRIAL = "no trial was played";
+/** The id of a candidate that stands for a whole cell. */
+const ANY_TRIAL = "any trial";
 const NOT_PROVED = "it writes nothing that counts as an effect";
 /** This message names no route, so the report prints it once for all unfinished routes. */
 const UNFINISHED = "the run ended before its last trial. The scorecard says which trials each route has had";
 
-/** A trial result or a coverage gap in one scorecard cell. The worst one decides the cell's state. */
-interface Evidence extends TrialResult {
+const STATES = {
+  pass: "passed",
+  fail: "failed",
+  limit: "open",
+  undecided: "open",
+  implied: "implied",
+  impossible: "impossible",
+} as const;
+
+/** What the history says about one candidate. */
+interface Evidence extends Omit<TrialResult, "state"> {
+  readonly id: string;
+  readonly state: keyof typeof STATES;
+  readonly rule?: string | undefined;
   readonly situation: SituationId;
   readonly trial?: CellTrial;
   readonly played?: RouteTrial;
@@ -47,20 +62,31 @@ export function cellsOf(group: RouteGroup): ScoreCell[] {
   const missesPlantedDefects = victimsIn(group).length > 0 && !isProved(group);
   return SITUATION_IDS.map((situation) => {
     const own = evidenceOf(group).filter((one) => one.situation === situation);
-    const state = CELL_STATES.find((worst) => own.some((one) => one.state === worst)) ?? "undecided";
-    const reasons = [...new Set(own.flatMap((one) => (one.state === state && one.reason) || []))];
-    const reason = state === "pass" ? reasons.join("; ") : reasons[0];
     const { trialsLeft } = group.facts.gaps?.find((one) => one.situation === situation && one.trialsLeft) ?? {};
     const trials = own.flatMap(({ trial }) => trial ?? []);
-    const cell = { situation, state, ...(reason && { reason }), ...(trialsLeft && { trialsLeft }), trials };
-    if (state === "pass" && obstacle) return { ...cell, state: "undecided", reason: obstacle };
-    return state === "pass" && missesPlantedDefects ? { ...cell, state: "limit", reason: NOT_PROVED } : cell;
+    const hasPassed = own.some(({ state }) => state === "pass");
+    const doubt = hasPassed && (obstacle ?? (missesPlantedDefects && NOT_PROVED));
+    return withCandidates({ situation, ...(trialsLeft && { trialsLeft }), trials }, [
+      ...own.map(candidateOf),
+      ...(doubt ? [openCandidate("a comparison of all effects", doubt, obstacle !== undefined)] : []),
+    ]);
   });
 }
 
-/** Lists the trials of this route that also involve the route `other`. */
-export function racesWith(group: RouteGroup, other: string): readonly CellTrial[] {
-  return evidenceOf(group).flatMap(({ partner, trial }) => (partner === other && trial) || []);
+/** Lists the races of this route with the route `other`. */
+export function racesWith(group: RouteGroup, other: string) {
+  const shared = evidenceOf(group).filter(({ partner, situation }) => partner === other && situation === "races");
+  return { trials: shared.flatMap(({ trial }) => trial ?? []), candidates: shared.map(candidateOf) };
+}
+
+function candidateOf({ id, state, rule, reason }: Evidence): Candidate {
+  return {
+    id: plainRequests(id),
+    state: STATES[state],
+    ...(rule && { rule }),
+    ...(reason && { reason }),
+    ...(state === "undecided" && { blocksPass: true }),
+  };
 }
 
 /** Lists the trials and gaps that are undecided, apart from open questions. */
@@ -81,19 +107,22 @@ export function routeObstacles(group: RouteGroup): readonly string[] {
 
 const evidenceOf = onceFor((group: RouteGroup): readonly Evidence[] => {
   if (group.facts.answer === "untested")
-    return SITUATION_IDS.map((situation) => ({ situation, state: "limit", reason: "the target file leaves it out" }));
+    return SITUATION_IDS.map((situation) => ({
+      id: ANY_TRIAL,
+      situation,
+      state: "limit",
+      reason: "the target file leaves it out",
+    }));
   const played = trialResults(group).map(([trial, result]) => ofTrial(group, trial, result));
-  const hasTrial = (situation: SituationId): boolean => played.some((one) => one.situation === situation);
-  const all = [
-    ...ofRepeat(group, played),
-    ...played,
-    ...gapsOf(group).map((gap) => ofGap(gap, hasTrial(gap.situation))),
-  ];
+  const all = [...ofRepeat(group, played), ...played, ...withoutFinished(gapsOf(group), group).map(ofGap)];
   const empty = SITUATION_IDS.filter((situation) => all.every((one) => one.situation !== situation));
   // An empty cell prevents a pass only if the run had that column. Histories without `gaps` had no scorecard at all.
   const columns: readonly SituationId[] = group.facts.situations ?? (group.facts.gaps ? SITUATION_IDS : []);
   const stateOf = (situation: SituationId) => (columns.includes(situation) ? "undecided" : "limit");
-  return [...all, ...empty.map((situation): Evidence => ({ situation, state: stateOf(situation), reason: NO_TRIAL }))];
+  return [
+    ...all,
+    ...empty.map((situation): Evidence => ({ id: ANY_TRIAL, situation, state: stateOf(situation), reason: NO_TRIAL })),
+  ];
 });
 
 function ofTrial(group: RouteGroup, trial: RouteTrial, result: TrialResult): Evidence {
@@ -101,6 +130,7 @@ function ofTrial(group: RouteGroup, trial: RouteTrial, result: TrialResult): Evi
   const statuses = trial.end.responses.map(({ status }) => status || "none").join(", ");
   return {
     ...result,
+    id: trial.end.candidate ?? trial.words,
     played: trial,
     situation: situationOfTrial(group, trial),
     partner: trial.sent.map((one) => group.facts.requests?.[one]?.route).find((one) => one !== group.facts.route),
@@ -112,14 +142,26 @@ function ofTrial(group: RouteGroup, trial: RouteTrial, result: TrialResult): Evi
   };
 }
 
-function ofGap(
-  { situation, kind, reason, trial, identity: missed, isRateLimited }: MissedGap,
-  hasTrial: boolean,
-): Evidence {
-  const state = kind !== "partial" ? kind : hasTrial ? "pass" : "limit";
+/** A listed candidate is open only if nothing else has its id. It goes last, because other entries have better reasons. */
+function withoutFinished(gaps: readonly CellGap[], { trials }: RouteGroup): readonly CellGap[] {
+  const others = gaps.filter(({ kind }) => kind !== "listed");
+  const finished = new Set(
+    [...others, ...trials.map(({ end }) => end)].map((one) => `${one.situation} ${one.candidate}`),
+  );
+  return [
+    ...others,
+    ...gaps.filter((one) => one.kind === "listed" && !finished.has(`${one.situation} ${one.candidate}`)),
+  ];
+}
+
+function ofGap(gap: MissedGap): Evidence {
+  const { situation, kind, reason, trial, identity: missed, isRateLimited } = gap;
   return {
+    id: gap.candidate ?? trial ?? reason,
     situation,
-    state,
+    state: kind === "partial" || kind === "listed" ? "limit" : kind,
+    rule: gap.rule,
+    partner: gap.partner ?? missed?.partner,
     reason,
     missed,
     isRateLimited,
@@ -142,10 +184,10 @@ function gapsOf({ facts: { gaps, missedTrials = [], notTested } }: RouteGroup): 
 
 /** Keeps the retry cell from passing if a retry executes again or gets a server error, even if the user has allowed that. */
 function ofRepeat(group: RouteGroup, played: readonly Evidence[]): readonly Evidence[] {
-  const situation = "retry";
+  const [id, situation] = ["a repeat that changes nothing", "retry"] as const;
   const isAsked =
     routeQuestions(group).length > 0 || (callQuestions(group).length > 0 && !group.facts.acceptsQuestions);
-  if (isAsked) return [{ situation, state: "undecided", reason: "a question is open", isAsked }];
+  if (isAsked) return [{ id, situation, state: "undecided", reason: "a question is open", isAsked }];
   const { effect } = repeatOf(group.facts) ?? {};
   const twice = effect === "runs-again" && promisesOnce(group) && cleanOf(group, [group.name, group.name]);
   const retries = played.filter((one) => one.situation === situation);
@@ -153,12 +195,14 @@ function ofRepeat(group: RouteGroup, played: readonly Evidence[]): readonly Evid
   if (twice && isUnconfirmed && routeJudge.runsAgain(group, twice))
     return [
       {
+        id,
         situation,
         state: "undecided",
         reason: "one repeat ran again, and further repeats did not",
         missed: retries[0]?.played?.end.identity,
       },
     ];
-  if (effect === "runs-again") return [{ situation, state: "limit", reason: "a repeat runs again, as a new request" }];
-  return effect === "server-error" ? [{ situation, state: "limit", reason: "a repeat gets a server error" }] : [];
+  if (effect === "runs-again")
+    return [{ id, situation, state: "limit", reason: "a repeat runs again, as a new request" }];
+  return effect === "server-error" ? [{ id, situation, state: "limit", reason: "a repeat gets a server error" }] : [];
 }

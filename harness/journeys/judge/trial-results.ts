@@ -44,7 +44,7 @@ function withRateLimit({ trials, facts }: RouteGroup, trial: RouteTrial, result:
   const isRefused = ({ status }: { readonly status: number }): boolean => status === 429;
   const { responses } = trial.end;
   if (result.state === "pass" && responses.length > 0 && responses.every(isRefused))
-    return { ...result, reason: RATE_LIMITED };
+    return { state: "limit", reason: RATE_LIMITED };
   const isRateLimited =
     result.state === "undecided" &&
     (trials.some(({ words, end }) => words === trial.words && end.responses.some(isRefused)) ||

@@ -1,11 +1,14 @@
 /** Runs a trial, and tries again if the service did not reach its breakpoint. */
 
+import { impossible } from "../../model/run/candidates.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import type { ObservedStep } from "../plans/route-plans.ts";
 import type { Played, TrialPlayer } from "./trial-player.ts";
 
 /** On a busy machine, a trial sometimes misses a breakpoint in background work, so it gets several tries. */
 const TRIES = 4;
+
+export const OPTIONAL_STEP = impossible("optional-step", "the request now does its work without that step");
 
 /** Returns `absent` if the service does not run the step with the breakpoint, and `missed` if all tries failed to hit it. */
 export async function reachedPlay(

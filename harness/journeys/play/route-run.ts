@@ -23,6 +23,8 @@ import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import { missedGap } from "../../model/run/trial-situation.ts";
 import { isExtra } from "../../model/run/wrong-place.ts";
 import { redacted } from "../../model/target/secrets.ts";
+import { candidateIdOf, type PlannedTrial } from "../plans/planned-trial.ts";
+import { CandidateLog, type CandidateName } from "./candidate-log.ts";
 import type { CleanPlays } from "./clean/clean-plays.ts";
 import { learnKeptTimes } from "./clean/kept-times.ts";
 import { isWrong } from "./ending/ending.ts";
@@ -31,7 +33,7 @@ import { explainFailure } from "./follow-up/explain-failure.ts";
 import type { Healer } from "./follow-up/healing.ts";
 import { hasRecovered, secondPlay } from "./follow-up/second-play.ts";
 import type { Play } from "./play.ts";
-import { reachedPlay } from "./reached-play.ts";
+import { OPTIONAL_STEP, reachedPlay } from "./reached-play.ts";
 import { type Facts, groupOf, trialsApart } from "./recorded-group.ts";
 import { type Played, TrialPlayer } from "./trial-player.ts";
 import { Turn } from "./turn.ts";
@@ -49,6 +51,7 @@ export class RouteRun {
   trials: RouteTrial[] = [];
   readonly omitted = new Set<string>();
   readonly gaps: CellGap[] = [];
+  readonly candidates = new CandidateLog(this.gaps, (text) => redacted(text, this.plays.tools.stage.secrets));
   /** The later requests of the recorded test that may repair the state after a fault. */
   later: readonly Healer[] = [];
   readonly findings: Findings;
@@ -109,10 +112,20 @@ export class RouteRun {
     this.gaps.push({ situation, kind, reason: redacted(reason, this.plays.tools.stage.secrets) });
   }
 
+  candidateOf(plan: TrialPlan): CandidateName {
+    const { partner } = this.player.named(plan).identity;
+    return { situation: this.player.situationOf(plan), id: candidateIdOf(plan), partner };
+  }
+
   noteMissed(plan: TrialPlan): void {
     const { player } = this;
-    const facts = { identity: player.named(plan).identity, isRateLimited: player.wasRateLimited };
-    this.gaps.push(missedGap(player.situationOf(plan), redacted(plan.words, this.plays.tools.stage.secrets), facts));
+    const { secrets } = this.plays.tools.stage;
+    const facts = {
+      candidate: redacted(candidateIdOf(plan), secrets),
+      identity: player.named(plan).identity,
+      isRateLimited: player.wasRateLimited,
+    };
+    this.gaps.push(missedGap(player.situationOf(plan), redacted(plan.words, secrets), facts));
   }
 
   /** Marks a trial as having looked wrong only because of a delayed write from another trial. */
@@ -169,16 +182,14 @@ export class RouteRun {
   }
 
   /**
-   * Runs and judges a trial. Null if it missed its breakpoint, or was skipped because it would hang.
+   * Runs and judges a trial. Null if it missed its breakpoint, would hang, or is settled by a rule.
    * `isGuess`: a miss is acceptable.
    */
-  async try(plan: TrialPlan, { isGuess = false } = {}): Promise<Played | null> {
-    if (!this.findings.wouldHang(this.player.named(plan))) return this.turn.play(plan, () => this.#try(plan, isGuess));
-    this.noteGap(
-      this.player.situationOf(plan),
-      "limit",
-      "a failure of this route makes requests hang. Repair it first",
-    );
+  async try(plan: PlannedTrial, { isGuess = false } = {}): Promise<Played | null> {
+    if (plan.settledBy) this.candidates.settle(this.candidateOf(plan), plan.settledBy);
+    else if (this.findings.wouldHang(this.player.named(plan)))
+      this.candidates.leaveOpen(this.candidateOf(plan), "a failure of this route makes requests hang. Repair it first");
+    else return this.turn.play(plan, () => this.#try(plan, isGuess));
     return null;
   }
 
@@ -186,6 +197,7 @@ export class RouteRun {
     for (const sequence of plan.expects ?? []) await this.plays.of(sequence, plan);
     const first = await reachedPlay(this.player, plan, isGuess);
     if (first === "missed") this.noteMissed(plan);
+    if (first === "absent") this.candidates.settle(this.candidateOf(plan), OPTIONAL_STEP);
     return typeof first === "string" ? null : this.#conclude(plan, first);
   }
 

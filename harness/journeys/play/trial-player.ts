@@ -16,6 +16,7 @@ import { membersIn } from "../../plan/trials/trial-steps.ts";
 import { PlayLines } from "../../runner/trace/play-lines.ts";
 import { generatedIdentity } from "../plans/generated-plans.ts";
 import { identityOf } from "../plans/identify-trial.ts";
+import { candidateIdOf } from "../plans/planned-trial.ts";
 import type { ObservedStep } from "../plans/route-plans.ts";
 import { JobClaims } from "./background/job-claims.ts";
 import { LATE_WRITE_MS } from "./background/stray-writes.ts";
@@ -108,6 +109,7 @@ export class TrialPlayer {
     const trial = this.named(plan);
     play.end.identity = trial.identity;
     play.end.situation = this.situationOf(plan);
+    play.end.candidate = redacted(candidateIdOf(plan), plays.tools.stage.secrets);
     if (isSecond) play.end.isSecondPlay = true;
     using _ = isSecond ? PlayLines.of(plays.tools.stage)?.during(play.trial.marker) : undefined;
     const isReached = await takeAllSteps(play, points);

@@ -5,11 +5,12 @@ import { onceFor } from "../../core/once-for.ts";
 import { type Finding, weight } from "../../judge/finding.ts";
 import type { Judgement } from "../../judge/judge.ts";
 import { uncheckedRoutes } from "../../judge/unchecked-routes.ts";
+import { openCandidate } from "../../model/run/candidates.ts";
 import { isKeyCheck, situationOf } from "../../model/run/contract-checks.ts";
 import type { History } from "../../model/run/history.ts";
 import { isKeySituation, type KeyCheck, situationInWords } from "../../model/run/key-checks.ts";
 import type { RouteGroup } from "../../model/run/route-group.ts";
-import { joinedCells, type ScoreCell } from "../../model/run/scorecard.ts";
+import { joinedCells, type ScoreCell, withCandidates } from "../../model/run/scorecard.ts";
 import { columnsOfScenario } from "../../report/operations/scenario-columns.ts";
 import type { ReportedRoute } from "../../report/reported-route.ts";
 
@@ -64,7 +65,9 @@ function cellOf(history: History, state: "fail" | "undecided", reason: string): 
     result: state === "fail" ? "failed" : state,
     detail: reason,
   } as const;
-  return { situation: columnsOfScenario(scenario)[0] ?? "retry", state, reason, trials: [trial] };
+  return withCandidates({ situation: columnsOfScenario(scenario)[0] ?? "retry", trials: [trial] }, [
+    state === "fail" ? { id: trial.name, state: "failed", reason } : openCandidate(trial.name, reason, true),
+  ]);
 }
 
 function isBrokenOn(route: string, { verdict, history }: Finding): boolean {

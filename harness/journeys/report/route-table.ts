@@ -1,10 +1,11 @@
 /** Builds the report's table of routes, with the result of each route and the reason for it. */
 
 import type { Judgement } from "../../judge/judge.ts";
+import { openCandidate } from "../../model/run/candidates.ts";
 import type { RouteGap } from "../../model/run/route-facts.ts";
 import { repeatOf } from "../../model/run/route-facts.ts";
 import { type RouteGroup, routeGroupsIn } from "../../model/run/route-group.ts";
-import { type ScoreCell, SITUATION_IDS } from "../../model/run/scorecard.ts";
+import { type ScoreCell, SITUATION_IDS, withCandidates } from "../../model/run/scorecard.ts";
 import { isSafeRepeat } from "../../model/target/journeys.ts";
 import type { Report } from "../../report/report.ts";
 import { type FailedRoute, type ReportedRoute, worstOf } from "../../report/reported-route.ts";
@@ -26,7 +27,9 @@ export function routeRows(judgement: Judgement, report: Report): readonly Report
 }
 
 function lostRowOf({ route, reason }: RouteGap): ReportedRoute {
-  const cells = SITUATION_IDS.map((situation): ScoreCell => ({ situation, state: "undecided", reason, trials: [] }));
+  const cells = SITUATION_IDS.map((situation) =>
+    withCandidates({ situation, trials: [] }, [openCandidate("any trial", reason, true)]),
+  );
   return { route, result: "inconclusive", reason, operations: [route], obstacles: [`${route}: ${reason}`], cells };
 }
 
@@ -35,30 +38,37 @@ function checkedCells(group: RouteGroup, { proof = [], reasons }: Report): Score
   const gap = proof.find((one) => one.operation === group.name && [one.second, one.missing].includes("passes"));
   if (gap === undefined) return cellsOf(group);
   const reason = `a wrong write to ${gap.name} would not have been noticed`;
-  const state = reasons.length > 0 ? "undecided" : "limit";
-  return cellsOf(group).map((cell) => (cell.state === "pass" ? { ...cell, state, reason } : cell));
+  const open = openCandidate(`a wrong write to ${gap.name}`, reason, reasons.length > 0);
+  return cellsOf(group).map((cell) => (hasPassedTrial(cell) ? withCandidates(cell, [open]) : cell));
 }
 
-/** Credits a race between two routes to the later route too, because the trial is stored only under the earlier one. */
+function hasPassedTrial({ trials }: ScoreCell): boolean {
+  return trials.some(({ result }) => result === "right");
+}
+
+/** A race is stored under one of its two routes, and is a candidate of both. Only the first one fails for it. */
 function asPartner(cell: ScoreCell, { facts }: RouteGroup, all: readonly RouteGroup[]): ScoreCell {
-  if (cell.situation !== "races" || cell.state === "fail" || cell.state === "undecided") return cell;
-  const theirs = all.flatMap((group) => racesWith(group, facts.route));
   // Up to 0.9.0, no route left a race to its partner.
-  if (theirs.length === 0 || (facts.pairs === undefined && cell.state !== "impossible")) return cell;
-  const trials = [...cell.trials, ...theirs];
-  if (theirs.some(({ result }) => result !== "right"))
-    return { ...cell, state: "limit", reason: "its race with another route did not end right", trials };
-  if (cell.state === "impossible") return { situation: cell.situation, state: "pass", trials };
-  const kinds = facts.gaps?.flatMap(({ situation, kind }) => (situation === "races" ? kind : [])) ?? [];
-  const lackedOnlyTrials = cell.trials.length === 0 && kinds.includes("impossible") && !kinds.includes("limit");
-  return { ...cell, trials, ...(lackedOnlyTrials && { state: "pass" }) };
+  if (cell.situation !== "races" || (facts.pairs === undefined && cell.state !== "impossible")) return cell;
+  const theirs = all.map((group) => racesWith(group, facts.route));
+  const candidates = theirs
+    .flatMap((one) => one.candidates)
+    .map((one) =>
+      one.state === "failed" || one.blocksPass
+        ? openCandidate(one.id, "its race with another route did not end right")
+        : one,
+    );
+  const isDecided = cell.state === "fail" || cell.state === "undecided";
+  const trials = isDecided ? cell.trials : [...cell.trials, ...theirs.flatMap((one) => one.trials)];
+  return withCandidates({ ...cell, trials }, candidates);
 }
 
-/** Withdraws a route's pass for races if it took part in the failed race of another route. */
+/** Withdraws a route's pass for races if it took part in the failed race of another route. That reason goes first. */
 function besideRival(cell: ScoreCell, route: string, { invariants }: Report): ScoreCell {
-  if (cell.situation !== "races" || cell.state === "fail" || cell.state === "undecided") return cell;
   const rival = invariants.flatMap(({ violations }) => violations).find((one) => one.route?.partners.includes(route));
-  return rival ? { ...cell, state: "limit", reason: `it has a part in the failure of ${rival.route?.name}` } : cell;
+  if (cell.situation !== "races" || !rival?.route) return cell;
+  const open = openCandidate(`a race with ${rival.route.name}`, `it has a part in the failure of ${rival.route.name}`);
+  return withCandidates({ ...cell, candidates: [open] }, cell.candidates ?? []);
 }
 
 function rowOf(group: RouteGroup, all: readonly RouteGroup[], report: Report): ReportedRoute {
@@ -115,8 +125,7 @@ function resultOf(
   if (cells.some(({ state }) => state === "fail")) return open("a trial has failed, which does not fail this run");
   if (!isSafeRepeat(repeatOf(group.facts)?.effect)) return { result: "skip", ...(answer && { reason: answer }) };
   if (!isProved(group)) return { result: "skip", reason: "not proved: no planted defect would fail it" };
-  if (cells.every(({ state }) => state !== "pass"))
-    return { result: "skip", reason: `not proved: ${cells[0]?.reason}` };
+  if (!cells.some(hasPassedTrial)) return { result: "skip", reason: `not proved: ${cells[0]?.reason}` };
   const [records, moved] = [recordsOfRepeat(group), maskedIn(group).filter(({ isMoved }) => isMoved)];
   const limits = [
     answer === "allowed" && answer,

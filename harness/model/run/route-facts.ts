@@ -213,6 +213,8 @@ export interface TrialEnd {
   readonly identity?: TrialIdentity;
   /** The trial's column in the scorecard. Absent for a baseline, and in older histories. */
   readonly situation?: SituationId;
+  /** The id of the candidate that the trial plays. Absent in older histories. */
+  readonly candidate?: string;
   /** The responses in the order of their arrival. */
   readonly responses: readonly ReadResponse[];
   readonly changes: readonly StateChange[];

@@ -3,6 +3,8 @@
  * only if trials tested it.
  */
 
+import { CANDIDATE_STATES, type Candidate } from "./candidates.ts";
+
 /** The columns, in their order, each with its heading and its meaning. */
 export const SITUATIONS = {
   retry: { title: "retry", meaning: "The same request comes again after its response" },
@@ -41,27 +43,61 @@ export interface ScoreCell {
   /** Why the cell did not pass, or what its pass leaves out. The text omits the route, so that equal reasons share a footnote. */
   readonly reason?: string | undefined;
   readonly trials: CellTrial[];
+  /** What the mark rests on. Absent for `operations`, and in older reports. */
+  readonly candidates?: Candidate[] | undefined;
   /** If the run ended early: about how many trials its list still has. */
   readonly trialsLeft?: number | undefined;
   /** In the column `races`: the routes with which the route has raced. */
   readonly partners?: string[] | undefined;
 }
 
-/** Explains why a scorecard cell lacks trials. A cell with neither a trial nor such an explanation is undecided. */
+/** How a history stores a candidate without a trial. A cell with neither a trial nor such an entry is undecided. */
 export interface CellGap {
   readonly situation: SituationId;
   /**
-   * - `impossible`: the situation cannot occur. Applies only if the cell has no trial.
-   * - `partial`: some trials were skipped. The cell can still pass, with a footnote.
-   * - `limit`: the cell does not pass, for a reason that the user has chosen or can accept.
-   * - `undecided`: the missing trials could hide a defect, so the run cannot pass.
+   * - `implied`, `impossible`: a rule settles the candidate.
+   * - `listed`: it is open, unless a trial or another entry has its id.
+   * - `limit`: it is open, and the run can still pass. Older histories call some of these `partial`.
+   * - `undecided`: it is open, and the run cannot pass.
    */
-  readonly kind: "impossible" | "partial" | "limit" | "undecided";
+  readonly kind: "implied" | "impossible" | "listed" | "partial" | "limit" | "undecided";
   readonly reason: string;
+  /** The id of the candidate. Absent in older histories. */
+  readonly candidate?: string;
+  readonly rule?: string;
+  /** The other route of a race, whose cell has this candidate too. */
+  readonly partner?: string | undefined;
   /** The description of the trial that never hit its breakpoint. */
   readonly trial?: string;
   /** If the run ended early: about how many trials the cell's list still has. */
   readonly trialsLeft?: number;
+}
+
+export const NO_TRIAL = "no trial was played";
+
+/** Makes the mark of a cell. A tick needs a candidate that has passed, and none that is open. */
+export function markOf(candidates: readonly Candidate[]): Pick<ScoreCell, "state" | "reason"> {
+  const [failed, open, passed, implied, impossible] = CANDIDATE_STATES.map((state) =>
+    candidates.find((one) => one.state === state),
+  );
+  const blocking = candidates.find(({ blocksPass }) => blocksPass);
+  if (failed) return { state: "fail", ...(failed.reason && { reason: failed.reason }) };
+  if (blocking) return { state: "undecided", reason: blocking.reason };
+  if (open) return { state: "limit", reason: open.reason };
+  if (passed) return { state: "pass" };
+  if (implied) return { state: "limit", reason: `${NO_TRIAL}, because ${implied.reason}` };
+  return impossible ? { state: "impossible", reason: impossible.reason } : { state: "undecided", reason: NO_TRIAL };
+}
+
+/** Adds candidates to a cell, and makes its mark anew. Of several entries with one id, the worst one stays. */
+export function withCandidates(cell: Omit<ScoreCell, "state">, more: readonly Candidate[]): ScoreCell {
+  const { reason: _, candidates: own = [], ...rest } = cell;
+  const rankOf = ({ state, blocksPass }: Candidate): number =>
+    2 * CANDIDATE_STATES.indexOf(state) + Number(!blocksPass);
+  const byId = new Map<string, Candidate>();
+  for (const one of [...own, ...more]) if (rankOf(one) <= rankOf(byId.get(one.id) ?? one)) byId.set(one.id, one);
+  const candidates = [...byId.values()];
+  return { ...rest, ...markOf(candidates), candidates };
 }
 
 /** Merges the scorecard rows of one route. Each situation gets one cell, with the worst state among the rows. */
@@ -72,6 +108,7 @@ export function joinedCells(cells: readonly ScoreCell[]): ScoreCell[] {
     const reason = same.find((one) => one.state === state && one.reason)?.reason;
     const partners = [...new Set(same.flatMap((one) => one.partners ?? []))];
     const trialsLeft = same.reduce((sum, one) => sum + (one.trialsLeft ?? 0), 0);
+    const candidates = same.flatMap((one) => one.candidates ?? []);
     return state
       ? {
           situation,
@@ -80,6 +117,9 @@ export function joinedCells(cells: readonly ScoreCell[]): ScoreCell[] {
           ...(partners.length > 0 && { partners }),
           ...(trialsLeft > 0 && { trialsLeft }),
           trials: same.flatMap(({ trials }) => trials),
+          ...(candidates.length > 0 && {
+            candidates: withCandidates({ situation, trials: [] }, candidates).candidates,
+          }),
         }
       : [];
   });

@@ -47,7 +47,7 @@ export interface MissedGap extends CellGap {
 export function missedGap(
   situation: SituationId,
   trial: string,
-  facts: Omit<MissedGap, keyof CellGap> = {},
+  facts: Pick<MissedGap, "identity" | "isRateLimited" | "candidate"> = {},
 ): MissedGap {
   const reason = facts.isRateLimited
     ? RATE_LIMITED

@@ -1,6 +1,7 @@
 /** Plays a list of planned trials. */
 
 import type { TrialPlan } from "../../../model/run/trial-plan.ts";
+import { type PlannedTrial, toPlay } from "../../plans/planned-trial.ts";
 import type { Handler } from "../../plans/route-plans.ts";
 import type { Start } from "../../play/clean/clean-plays.ts";
 import type { RouteRun } from "../../play/route-run.ts";
@@ -11,8 +12,16 @@ export async function handlerOf({ plays }: RouteRun, member: string, start: Star
   return { member, points: (await plays.of([member], start)).points };
 }
 
-export async function tryAll(run: RouteRun, plans: readonly TrialPlan[]): Promise<void> {
-  for (const plan of plans) await run.try(plan);
+/** Announces the candidates, records those that a rule settles, and returns those to play. */
+export function listed(run: RouteRun, plans: readonly PlannedTrial[]): readonly TrialPlan[] {
+  for (const plan of plans)
+    if (plan.settledBy) run.candidates.settle(run.candidateOf(plan), plan.settledBy);
+    else run.candidates.list(run.candidateOf(plan));
+  return toPlay(plans);
+}
+
+export async function tryAll(run: RouteRun, plans: readonly PlannedTrial[]): Promise<void> {
+  for (const plan of listed(run, plans)) await run.try(plan);
 }
 
 /**
