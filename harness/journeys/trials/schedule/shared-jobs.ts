@@ -1,6 +1,7 @@
 /** Decides which of the routes that start one job test it. */
 
-import type { TrialPlan } from "../../../model/run/trial-plan.ts";
+import { implied } from "../../../model/run/candidates.ts";
+import { type PlannedTrial, settled } from "../../plans/planned-trial.ts";
 import { isInJob } from "../../play/findings.ts";
 import type { RouteRun } from "../../play/route-run.ts";
 import { handlerOf } from "../columns/try-plans.ts";
@@ -12,6 +13,12 @@ export async function jobOf(run: RouteRun): Promise<string> {
   return JSON.stringify(points.flatMap(({ at }) => (at.isLate ? at.statement?.name : [])));
 }
 
-export function withoutTriedJobs(plans: readonly TrialPlan[], { triesJob }: Extent): readonly TrialPlan[] {
-  return plans.filter((plan) => triesJob || !isInJob(plan));
+export const SHARED_JOB = implied("shared-job", "another route tests the same job with data of the same shape");
+
+/** Settles the trials inside a job that another route tests. */
+export function withoutTriedJobs(
+  plans: readonly PlannedTrial[],
+  { triesJob }: Pick<Extent, "triesJob">,
+): readonly PlannedTrial[] {
+  return plans.map((plan) => settled(plan, !triesJob && isInJob(plan) && SHARED_JOB));
 }
