@@ -32,6 +32,7 @@ export function gapOf({ run }: JourneyRoute, situation: SituationId, question: Q
   return {
     situation,
     kind: run.facts.acceptsQuestions ? "limit" : "undecided",
+    candidate: question.name,
     reason: `answer the question about ${question.name}`,
     question: { ...question, message: redacted(question.message, run.plays.tools.stage.secrets) },
   };

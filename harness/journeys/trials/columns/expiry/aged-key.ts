@@ -67,22 +67,23 @@ export async function agedAnew(route: JourneyRoute, ms: number): Promise<Checkpo
 
 /** Lists the background statements that may delete or release the route's idempotency key. */
 export async function sweepsOf(route: JourneyRoute): Promise<readonly Sweep[]> {
-  const { plays, name, facts } = route.run;
+  const { plays, name } = route.run;
   const { gate, polls } = plays.target;
   const { points } = await plays.of([name]);
-  const holders = (facts.evidence?.holdsKey ?? []).filter((place) => placesOfKey(route).includes(place));
-  const tables = (holders.length > 0 ? holders : placesOfKey(route)).map(baseNameOf);
   const isStep = (sweep: Sweep): boolean => points.some(({ at }) => at.statement?.name === sweep.name);
-  return gate.sweeps.on(tables).filter((one) => polls.has(one.name) || (one.deletes && !isStep(one)));
+  return gate.sweeps.on(tablesOfKey(route)).filter((one) => polls.has(one.name) || (one.deletes && !isStep(one)));
 }
 
-/** Whether the service's source code deletes old idempotency keys, although no such statement was observed. */
-export async function hasUnobservedCleanup(route: JourneyRoute): Promise<boolean> {
-  const { plays, facts } = route.run;
-  if ((await sweepsOf(route)).some(({ deletes }) => deletes)) return false;
-  const holders = (facts.evidence?.holdsKey ?? []).filter((place) => placesOfKey(route).includes(place));
-  const texts = plays.tools.stage.target.texts?.() ?? [];
-  return holders.some((place) => texts.some(({ text }) => deletesOldRows(text, baseNameOf(place))));
+/** Whether the service's source code deletes old idempotency keys. */
+export function hasCleanupInSource(route: JourneyRoute): boolean {
+  const texts = route.run.plays.tools.stage.target.texts?.() ?? [];
+  return tablesOfKey(route).some((table) => texts.some(({ text }) => deletesOldRows(text, table)));
+}
+
+/** If no table shows the key, any of them may hold its hash. */
+function tablesOfKey(route: JourneyRoute): readonly string[] {
+  const holders = (route.run.facts.evidence?.holdsKey ?? []).filter((place) => placesOfKey(route).includes(place));
+  return (holders.length > 0 ? holders : placesOfKey(route)).map(baseNameOf);
 }
 
 /**

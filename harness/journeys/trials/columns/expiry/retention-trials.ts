@@ -4,6 +4,7 @@
  */
 
 import { spanText } from "../../../../core/span-text.ts";
+import { impossible } from "../../../../model/run/candidates.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
 import { AGES_MS } from "../../../play/ending/ending.ts";
 import { Play } from "../../../play/play.ts";
@@ -11,7 +12,9 @@ import { POLL_MS_MAX } from "../../../play/service/restorable-target.ts";
 import { noteCheck, noteLife, noteQuestion, promisesOf, settingsOf } from "../../experiments/life/key-life.ts";
 import { type Bounds, LONGEST_MS, narrowed } from "../../experiments/life/usual-times.ts";
 import type { JourneyRoute, Phase } from "../../journey-route.ts";
-import { aged, CLEANUP_MS_MAX, hasUnobservedCleanup, justCompleted, sweepsOf } from "./aged-key.ts";
+import { noteUnplayed } from "../../keys/unplayed.ts";
+import { aged, CLEANUP_MS_MAX, hasCleanupInSource, justCompleted, sweepsOf } from "./aged-key.ts";
+import { SLOW_CLEANUP, unplayedCleanup } from "./cleanup.ts";
 
 /** Margins around the expiry of a key. Stores count whole seconds, and a busy machine needs a few more to send the retry. */
 const MARGIN_MS = { measured: 1_000, promised: 4_000 };
@@ -26,12 +29,12 @@ const PROMISED_SHARE = 0.98;
  */
 const SLOW_PLAY_MS = 6_000;
 
-const SLOW_CLEANUP = "the cleanup of keys runs too seldom. Let it run every few seconds in tests";
+const OLD_KEY = "a repeat with an old key";
+const NO_KEY = impossible("no-key-to-expire", "the request has no key");
 
 export const tryRetention: Phase = async (route, { isQuick }, routes) => {
   const { request, run } = route;
-  if (request.key === undefined || !request.onceBy)
-    return run.noteGap("expiry", "impossible", "the request has no key");
+  if (request.key === undefined || !request.onceBy) return noteUnplayed(route, "expiry", OLD_KEY, NO_KEY);
   const obstacle = obstacleOf(route);
   if (obstacle !== undefined) return leaveOut(route, obstacle);
   const waitMs = CLEANUP_MS_MAX[isQuick ? "quick" : "whole"];
@@ -41,10 +44,13 @@ export const tryRetention: Phase = async (route, { isQuick }, routes) => {
   if (bounds === undefined && isUnswept) return leaveOut(route, SLOW_CLEANUP);
   noteCheck(route, "expired-retention", { got: bounds ? `≤ ${spanText(bounds.withinMs)}` : "no cleanup seen" });
   const { points } = await run.plays.of([run.name]);
-  const deletesOwnKey = bounds !== undefined && points.some(({ at }) => at.statement?.name.startsWith("delete"));
-  if (!deletesOwnKey && (await hasUnobservedCleanup(route))) run.noteGap("expiry", "limit", SLOW_CLEANUP);
-  else if (bounds === undefined && !(await sweepsOf(route)).some(({ deletes }) => deletes))
-    run.noteGap("expiry", "partial", "no cleanup of keys ran");
+  const unplayed = unplayedCleanup({
+    isPolled: (await sweepsOf(route)).some(({ deletes }) => deletes),
+    isInSource: hasCleanupInSource(route),
+    forgetsKeys: bounds !== undefined,
+    requestDeletes: points.some(({ at }) => at.statement?.name.startsWith("delete")),
+  });
+  if (unplayed) noteUnplayed(route, "expiry", "a repeat after the cleanup of keys", unplayed);
   const promised = settingsOf(route).retentionMs ?? promisesOf(route)?.retentionMs;
   const isAsked = typeof promised !== "number" && bounds !== undefined && bounds.withinMs <= AGES_MS.claim;
   if (bounds) noteLife(route, { forgotten: { ...bounds, isAsked } });
@@ -58,7 +64,7 @@ function obstacleOf({ run }: JourneyRoute): string | undefined {
 }
 
 function leaveOut(route: JourneyRoute, reason: string): void {
-  route.run.noteGap("expiry", "limit", reason);
+  noteUnplayed(route, "expiry", OLD_KEY, reason);
   noteCheck(route, "expired-retention", { notChecked: reason });
 }
 

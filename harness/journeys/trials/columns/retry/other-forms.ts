@@ -54,7 +54,7 @@ async function headerTwicePlans(route: JourneyRoute): Promise<readonly TrialPlan
     });
     const line = `journeys.${run.facts.journey}.repeatedHeader: same-key`;
     if (hasRun && repeatedHeader === undefined)
-      run.noteGap("retry", "partial", `a retry with its key's header twice runs again. To fail that, add \`${line}\``);
+      run.omitted.add(`a retry with its key's header twice runs again. To fail that, add \`${line}\``);
   }
   if (repeatedHeader !== "same-key") return [];
   return [sequenceTrial("repeat", [run.name, join(route, twice)], { expects: [[run.name]] })];

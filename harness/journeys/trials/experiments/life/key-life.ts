@@ -33,5 +33,6 @@ export function noteCheck(route: JourneyRoute, id: KeySituation, seen: Seen): vo
  * With `tables.undecided: warn`, the cell does not prevent a pass.
  */
 export function noteQuestion({ run }: JourneyRoute, situation: SituationId, reason: string): void {
-  run.noteGap(situation, run.facts.acceptsQuestions ? "limit" : "undecided", `${reason}: answer the question`);
+  const blocksPass = !run.facts.acceptsQuestions;
+  run.candidates.leaveOpen({ situation, id: reason }, `${reason}: answer the question`, { blocksPass });
 }
