@@ -43,7 +43,7 @@ export function isDistinct(value: string): boolean {
 
 /** Counts the nouns that two names share, less a little for each further noun of the second name. */
 export function likenessOf(name: string, other: string): number {
-  const [ours, theirs] = [nounsOf(name), nounsOf(other)];
+  const [ours, theirs] = [stemsOf(name), stemsOf(other)];
   const { length } = theirs.filter((noun) => ours.includes(noun));
   return length && length - (theirs.length - length) / 10;
 }
@@ -97,7 +97,7 @@ export class ValueSources {
     const { createdIn } = row;
     if (createdIn === undefined) return undefined;
     const rankOf = ({ name }: Offer): number =>
-      likenessOf(`${slot.name} ${row.table}`, name) - nounsOf(name).length / 10 + Number(/id$/i.test(name));
+      likenessOf(`${slot.name} ${row.table}`, name) - stemsOf(name).length / 10 + Number(/id$/i.test(name));
     const [offer] = this.#firstOffers(slot, createdIn, step).toSorted((one, other) => rankOf(other) - rankOf(one));
     const source = offer && this.#all[offer.step];
     // `floor: 1` may equal an id by chance. It counts only if nothing else in the request can name the changed row.
@@ -148,7 +148,7 @@ const offersOf = onceFor((response: Responded): readonly Omit<Offered, "step">[]
   }),
 );
 
-function nounsOf(name: string): readonly string[] {
+function stemsOf(name: string): readonly string[] {
   const words = snakeCased(name).match(/[a-z]{3,}/g) ?? [];
   return [...new Set(words.map((word) => word.replace(/(ies|y|e?s|e)$/, "")))];
 }

@@ -1,5 +1,6 @@
 /** Tells from the rows of one request which of its numbers are amounts, and which are running sums. No name is used. */
 
+import { rounded } from "../../core/rounded.ts";
 import { isNumeric } from "../../model/run/state-changes.ts";
 import { SMALL_NUMBER_MAX } from "../../model/run/tolerances.ts";
 import { type ChangedRow, type Checkpoint, tablesIn } from "../play/state/checkpoint.ts";
@@ -50,8 +51,4 @@ function numbersIn({ table, after = {} }: ChangedRow): readonly (readonly [strin
     const isCode = table.key.includes(column) || ["id", "label"].includes(table.types?.[column] ?? "");
     return isNumeric(value) && !isCode ? [[column, Number(value)] as const] : [];
   });
-}
-
-function rounded(value: number): number {
-  return Number(value.toFixed(6));
 }

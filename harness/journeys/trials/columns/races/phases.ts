@@ -1,12 +1,12 @@
 /** The kinds of trials in the column `races`, in their order. */
 
 import { heldTrials } from "../../../plans/route-plans.ts";
-import { tryLostWebhook } from "../../experiments/bounds/bound-trials.ts";
-import { tryRacesInStates } from "../../experiments/states/from-states.ts";
 import type { CellList } from "../listed-phase.ts";
 import { OF_STATES, RARE, rare, scaled } from "../phase-sizes.ts";
 import { tryLastAllowed, tryLaterRace, tryOtherObjects } from "./limit-trials.ts";
+import { tryLostWebhook } from "./lost-webhooks.ts";
 import { countPairs, tryPairs } from "./pair-trials.ts";
+import { tryRacesInStates } from "./state-races.ts";
 
 /** A race of two requests goes before a race for a limit, which takes long to prepare. */
 export const RACES: CellList["phases"] = [

@@ -1,7 +1,5 @@
 /** The kinds of trials in the column `retry`, in their order. */
 
-import { tryBounds } from "../../experiments/bounds/bound-trials.ts";
-import { tryRetriesInStates } from "../../experiments/states/from-states.ts";
 import type { CellList } from "../listed-phase.ts";
 import { ifOnce, keyChecks, OF_STATES, RARE, rare, scaled } from "../phase-sizes.ts";
 import { tryBatches } from "./batch-trials.ts";
@@ -10,8 +8,10 @@ import { noteRepeatLines } from "./journey-lines.ts";
 import { tryLateRepeats } from "./late-repeats.ts";
 import { tryOtherForms } from "./other-forms.ts";
 import { tryOtherReplica } from "./other-replica.ts";
+import { tryBounds } from "./related-operations.ts";
 import { tryRepeat } from "./repeats.ts";
 import { trySecondOperation } from "./second-operation.ts";
+import { tryRetriesInStates } from "./state-retries.ts";
 import { tryStates } from "./state-trials.ts";
 
 /** The title of the plain repeat, which goes first because its failure explains most others. */

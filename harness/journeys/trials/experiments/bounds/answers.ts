@@ -2,7 +2,7 @@
 
 import type { BoundSetting } from "../../../../model/run/effect-bound.ts";
 import { BOUND_SETTINGS } from "../../../../model/run/effect-bound.ts";
-import { plainRoute } from "../../../../model/target/journeys.ts";
+import { valueFor } from "../../../../model/target/journeys.ts";
 import type { FixedRequest } from "../../../play/play.ts";
 import { partsOf } from "../../../record/identity/request-parts.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
@@ -17,8 +17,7 @@ export function answerOf(
   setting: BoundSetting | "differentRequest",
   name = route.request.route,
 ): string | undefined {
-  const answers = Object.entries<string>(settingsOf(route)[setting] ?? {});
-  return answers.find(([one]) => plainRoute(one) === plainRoute(name))?.[1];
+  return valueFor<string>(name, settingsOf(route)[setting]);
 }
 
 export function isStrict(route: JourneyRoute, kind: BoundSetting): boolean {

@@ -10,7 +10,7 @@ import type { Answers, AskedGap, BoundSetting, EffectBound } from "../../../../m
 import { BOUND_NAMES, BOUND_SETTINGS, breachOf } from "../../../../model/run/effect-bound.ts";
 import { redacted } from "../../../../model/target/secrets.ts";
 import { membersIn } from "../../../../plan/trials/trial-steps.ts";
-import type { JourneyRoute, Phase } from "../../journey-route.ts";
+import type { JourneyRoute } from "../../journey-route.ts";
 import { answerOf, isStrict, mustRun } from "./answers.ts";
 import type { BoundPlan } from "./bound-plan.ts";
 import { equalEffectPlans } from "./equal-effects.ts";
@@ -27,21 +27,13 @@ const PLANNERS: Readonly<Record<PlannedKind, (route: JourneyRoute) => Promise<re
   lostWebhook: lostWebhookPlans,
 };
 
-export const tryBounds: Phase = async (route) => {
-  for (const kind of ["equalEffects", "whileQueued", "otherSender"] as const) await tryKind(route, kind);
-};
-
-export const tryLostWebhook: Phase = async (route, { isQuick }) => {
-  if (!isQuick || isStrict(route, "lostWebhook")) await tryKind(route, "lostWebhook");
-};
-
 /** Recreates the requests and checkpoints of a saved trial. */
 export async function prepareBound(route: JourneyRoute, bound: EffectBound): Promise<void> {
   const plans = bound.kind in PLANNERS ? await PLANNERS[bound.kind as PlannedKind](route) : [];
   if (bound.repeatsStep !== undefined) bound.repeatsStep = plans.some((plan) => plan.bound.repeatsStep);
 }
 
-async function tryKind(route: JourneyRoute, kind: PlannedKind): Promise<void> {
+export async function tryKind(route: JourneyRoute, kind: PlannedKind): Promise<void> {
   const { run } = route;
   const situation = kind === "lostWebhook" ? "races" : "retry";
   // A later checkpoint does not bring back the state that the service keeps in its memory.

@@ -1,6 +1,7 @@
 /** Reads what a request has done: the amounts and calls that it booked, and the states that it changed. */
 
 import { fieldsOf } from "../../../../actions/request/exact-request.ts";
+import { rounded } from "../../../../core/rounded.ts";
 import type { EffectPattern } from "../../../../model/run/effect-bound.ts";
 import type { Booking } from "../../../../model/run/object-states.ts";
 import type { RouteGroup } from "../../../../model/run/route-group.ts";
@@ -10,6 +11,8 @@ import { isNamedAsQuantity, isRecordTable } from "../../../../model/run/usual-na
 import { isListed } from "../../../../model/run/writes.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
+
+export { rounded };
 
 export interface Move extends Booking {
   readonly pattern: EffectPattern;
@@ -133,11 +136,6 @@ function changedSums(pattern: EffectPattern, sent: JourneyRequest): readonly Mov
     const isSum = !isSmall || isIncrement(sent, column) || isNamedAsQuantity(column) || sends(sent, amount);
     return isSum ? { pattern, site, amount, now } : [];
   });
-}
-
-/** Removes the error of binary fractions from a sum. */
-export function rounded(sum: number): number {
-  return Number(sum.toFixed(8));
 }
 
 function sends({ request }: JourneyRequest, amount: number): boolean {

@@ -2,6 +2,7 @@
 
 import type { Variable } from "../../../../actions/action.ts";
 import { grouped } from "../../../../core/grouped.ts";
+import { rounded } from "../../../../core/rounded.ts";
 import { WHOLE_TIME } from "../../../../core/timestamps.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
 import type { Row } from "../../../../model/run/store-state.ts";
@@ -12,7 +13,7 @@ import { cellsOf } from "../../../play/state/row-cells.ts";
 import { writtenRows } from "../../../record/journey-actions.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
-import { effectsOf, rounded } from "../bounds/step-effects.ts";
+import { effectsOf } from "../bounds/step-effects.ts";
 import { haveOneUser } from "../requests/variants.ts";
 import type { ObjectKind, Sample } from "./object-kinds.ts";
 import type { Subject } from "./subjects.ts";

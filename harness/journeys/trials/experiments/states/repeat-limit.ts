@@ -1,7 +1,7 @@
 /** Repeats a step for as long as it books, as the instalments of a loan do. */
 
+import { rounded } from "../../../../core/rounded.ts";
 import type { Move } from "../bounds/step-effects.ts";
-import { rounded } from "../bounds/step-effects.ts";
 import { numbersAt, ownNumbersAt } from "./position.ts";
 import type { Step } from "./steps.ts";
 import type { Passage, Visit, Walker } from "./walker.ts";

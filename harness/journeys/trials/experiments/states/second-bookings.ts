@@ -1,6 +1,7 @@
 /** Finds the steps whose numbers suggest harm: they book a finished object again, or more than its own amount. */
 
 import { fieldsOf } from "../../../../actions/request/exact-request.ts";
+import { rounded } from "../../../../core/rounded.ts";
 import { EFFECT } from "../../../../model/run/effect-bound.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
 import { isState } from "../../../../model/run/usual-names.ts";
@@ -10,7 +11,7 @@ import { writtenRows } from "../../../record/journey-actions.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import { isLikeEvent } from "../../columns/races/possible-events.ts";
 import type { Move, Transition } from "../bounds/step-effects.ts";
-import { effectsOf, isSameCell, rounded, stateInWords } from "../bounds/step-effects.ts";
+import { effectsOf, isSameCell, stateInWords } from "../bounds/step-effects.ts";
 import type { AmountLimit } from "../limits/amount-limit.ts";
 import { objectKindsOf } from "./object-kinds.ts";
 import { ownNumbersAt } from "./position.ts";

@@ -1,8 +1,8 @@
 /** Reduces an object to what may decide its next step, without a look at the names of its columns. */
 
 import { grouped } from "../../../../core/grouped.ts";
+import { rounded } from "../../../../core/rounded.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
-import { rounded } from "../bounds/step-effects.ts";
 import type { Passage, Visit } from "./walker.ts";
 
 /**

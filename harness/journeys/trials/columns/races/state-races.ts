@@ -1,46 +1,18 @@
-/** Starts late retries and races in the states that the search has found, and that the test never reached. */
+/** Starts races in the states that the search has found, and that the test never reached. */
 
 import { grouped } from "../../../../core/grouped.ts";
 import { hasEffect } from "../../../../model/run/object-states.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
-import { sequenceTrial } from "../../../plans/route-plans.ts";
-import { holds } from "../../../play/state/checkpoint.ts";
-import { sharesRow } from "../../columns/races/event-trials.ts";
-import { tryRace } from "../../columns/races/race.ts";
+import type { StepEffects } from "../../experiments/bounds/step-effects.ts";
+import { effectsOf } from "../../experiments/bounds/step-effects.ts";
+import { UnsteadyRival } from "../../experiments/rivals/probe.ts";
+import { explore } from "../../experiments/states/explore.ts";
+import { joinWalk } from "../../experiments/states/join-walk.ts";
+import type { Passage } from "../../experiments/states/walker.ts";
 import type { JourneyRoute, Phase } from "../../journey-route.ts";
-import { laterThan } from "../../journey-route.ts";
-import type { StepEffects } from "../bounds/step-effects.ts";
-import { effectsOf } from "../bounds/step-effects.ts";
-import { UnsteadyRival } from "../rivals/probe.ts";
-import { explore } from "./explore.ts";
-import { joinWalk, sequenceInWords } from "./join-walk.ts";
-import { isProbe } from "./steps.ts";
-import type { Passage } from "./walker.ts";
+import { tryRace } from "./race.ts";
 
-const RETRIES_MAX = { quick: 2, whole: 12 };
 const RACES_MAX = { quick: 1, whole: 8 };
-
-/** Retries a request after each other action that has followed it. */
-export const tryRetriesInStates: Phase = async (route, { isQuick }, routes) => {
-  const { request, run } = route;
-  if (request.onceBy === undefined || run.hasFailed("repeat")) return;
-  const tested = new Set(laterThan(route).flatMap((one) => (sharesRow(request, one) ? one.route : [])));
-  const retries = (await explore(route, routes)).flatMap(({ walker, own }) =>
-    walker.passages.flatMap((last) => {
-      const first = last.from.path.findLast((one) => own.includes(one));
-      const isNew = hasEffect(last.outcome) && !own.includes(last) && !tested.has(last.sent.route);
-      // An id that names an object is free again once that object is deleted.
-      const isFree = request.mayNameObject && !holds(last.to.checkpoint, first?.sent.key ?? "");
-      return first && isNew && !isFree && !isProbe(last.step) ? { walker, first, last } : [];
-    }),
-  );
-  const distinct = [...grouped(retries, ({ last }) => last.step.action).values()];
-  for (const [{ walker, first, last }] of distinct.slice(0, RETRIES_MAX[isQuick ? "quick" : "whole"])) {
-    const { members, start } = joinWalk(route, walker, last.to, [first]);
-    const phrases = [...sequenceInWords(last.to), `a retry of ${request.route}`];
-    await run.try(sequenceTrial("repeat", members, { ...start, phrases, expects: [[]] }));
-  }
-};
 
 /** Races two steps that both take effect in a state, but not one after the other. */
 export const tryRacesInStates: Phase = async (route, extent, routes) => {

@@ -1,0 +1,35 @@
+/** Starts late retries in the states that the search has found, and that the test never reached. */
+
+import { grouped } from "../../../../core/grouped.ts";
+import { hasEffect } from "../../../../model/run/object-states.ts";
+import { sequenceTrial } from "../../../plans/route-plans.ts";
+import { holds } from "../../../play/state/checkpoint.ts";
+import { explore } from "../../experiments/states/explore.ts";
+import { joinWalk, sequenceInWords } from "../../experiments/states/join-walk.ts";
+import { isProbe } from "../../experiments/states/steps.ts";
+import type { Phase } from "../../journey-route.ts";
+import { laterThan } from "../../journey-route.ts";
+import { sharesRow } from "../races/event-trials.ts";
+
+const RETRIES_MAX = { quick: 2, whole: 12 };
+/** Retries a request after each other action that has followed it. */
+export const tryRetriesInStates: Phase = async (route, { isQuick }, routes) => {
+  const { request, run } = route;
+  if (request.onceBy === undefined || run.hasFailed("repeat")) return;
+  const tested = new Set(laterThan(route).flatMap((one) => (sharesRow(request, one) ? one.route : [])));
+  const retries = (await explore(route, routes)).flatMap(({ walker, own }) =>
+    walker.passages.flatMap((last) => {
+      const first = last.from.path.findLast((one) => own.includes(one));
+      const isNew = hasEffect(last.outcome) && !own.includes(last) && !tested.has(last.sent.route);
+      // An id that names an object is free again once that object is deleted.
+      const isFree = request.mayNameObject && !holds(last.to.checkpoint, first?.sent.key ?? "");
+      return first && isNew && !isFree && !isProbe(last.step) ? { walker, first, last } : [];
+    }),
+  );
+  const distinct = [...grouped(retries, ({ last }) => last.step.action).values()];
+  for (const [{ walker, first, last }] of distinct.slice(0, RETRIES_MAX[isQuick ? "quick" : "whole"])) {
+    const { members, start } = joinWalk(route, walker, last.to, [first]);
+    const phrases = [...sequenceInWords(last.to), `a retry of ${request.route}`];
+    await run.try(sequenceTrial("repeat", members, { ...start, phrases, expects: [[]] }));
+  }
+};
